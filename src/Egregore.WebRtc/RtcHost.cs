@@ -32,6 +32,7 @@ public sealed class RtcHost : IDisposable
     private readonly ConcurrentDictionary<TransactionId, IHostClient> _byTransaction = new();
     private readonly HostReceiver _receiver;
     private readonly long _startTimestamp;
+    private readonly bool _ownsThreads;
     private int _clients;
     private int _shares;
     private long _stunSecond;
@@ -42,16 +43,31 @@ public sealed class RtcHost : IDisposable
 
     /// <exception cref="RtcException">No address can be bound: <see cref="RtcErrorKind.System"/>.</exception>
     public RtcHost(RtcHostOptions? options = null)
+        : this(options ?? new RtcHostOptions(), null) { }
+
+    private RtcHost(RtcHostOptions options, RtcHost? threadsOf)
     {
-        _options = options ?? new RtcHostOptions();
-        _startTimestamp = _options.Time.GetTimestamp();
+        _options = options;
+        _ownsThreads = threadsOf is null;
+        _startTimestamp = threadsOf?._startTimestamp ?? _options.Time.GetTimestamp();
         UsesLinuxCalls = LinuxSockets.IsSupported && !_options.Portable;
         _first = BindFirst();
         Port = _first[0].Local.Port;
-        Timers = new HostTimers(() => NowUs);
-        _receiver = new HostReceiver(this, UsesLinuxCalls);
+        Timers = threadsOf?.Timers ?? new HostTimers(() => NowUs);
+        _receiver = threadsOf?._receiver ?? new HostReceiver(UsesLinuxCalls);
         foreach (var socket in _first)
             _receiver.Add(socket);
+    }
+
+    /// <summary>
+    /// A host with a port of its own that uses this host's threads. Give one to each of many peers in one process: on
+    /// a common port, every connection between two of them needs spare sockets. Dispose it before this host.
+    /// </summary>
+    /// <exception cref="RtcException">No address can be bound: <see cref="RtcErrorKind.System"/>.</exception>
+    public RtcHost OpenPort()
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        return new RtcHost(_options with { Port = 0, Addresses = [.. EndPoints.Select(point => point.Address)] }, this);
     }
 
     /// <summary>The UDP port.</summary>
@@ -295,12 +311,18 @@ public sealed class RtcHost : IDisposable
             _disposed = true;
         }
 
-        _receiver.Dispose();
-        Timers.Dispose();
-        foreach (var socket in _first)
+        if (_ownsThreads)
+        {
+            _receiver.Dispose();
+            Timers.Dispose();
+        }
+
+        foreach (var socket in _first.Concat(_spare))
+        {
+            if (!_ownsThreads)
+                _receiver.Remove(socket);
             socket.Dispose();
-        foreach (var socket in _spare)
-            socket.Dispose();
+        }
     }
 
     private static ulong Key(ReadOnlySpan<byte> ufrag) =>

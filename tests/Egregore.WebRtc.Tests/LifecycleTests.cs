@@ -7,6 +7,28 @@ namespace Egregore.WebRtc.Tests;
 public sealed class LifecycleTests
 {
     [Fact]
+    public async Task Ports_share_their_hosts_threads_which_go_on_when_a_port_closes()
+    {
+        using var host = Peers.LoopbackHost();
+        for (byte round = 0; round < 2; round++)
+        {
+            using var portA = host.OpenPort();
+            using var portB = host.OpenPort();
+            using var a = new RtcPeerConnection(host: portA);
+            using var b = new RtcPeerConnection(host: portB);
+            var channel = a.CreateDataChannel("x");
+            var incoming = b.IncomingChannelAsync();
+            Peers.Connect(a, b);
+            await channel.OpenAsync();
+            var inbox = (await incoming).Inbox();
+            channel.Send([round]);
+            Assert.Equal([round], (await inbox.NextAsync()).Bytes);
+            Assert.Same(host.Timers, portA.Timers);
+            Assert.Equal(0, a.Transport.Agent.Counters.TupleConflicts + b.Transport.Agent.Counters.TupleConflicts);
+        }
+    }
+
+    [Fact]
     public async Task An_ice_restart_from_either_side_keeps_the_channel()
     {
         using var hostA = Peers.LoopbackHost();

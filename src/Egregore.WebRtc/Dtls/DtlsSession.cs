@@ -55,6 +55,10 @@ internal sealed unsafe class DtlsSession : IDisposable
         + "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:"
         + "ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305";
 
+    // In the order of browsers. Where the system prefers P-384, that took a quarter of the CPU of 200 players, and it
+    // adds no strength beside P-256 certificates and AES-128.
+    private static ReadOnlySpan<byte> Groups => "X25519:P-256:P-384\0"u8;
+
     private static readonly Lazy<nint> Context = new(CreateContext);
 
     private readonly nint _in;
@@ -417,6 +421,13 @@ internal sealed unsafe class DtlsSession : IDisposable
         );
         if (OpenSsl.SSL_CTX_set_cipher_list(context, Ciphers) != 1)
             throw new RtcException(RtcErrorKind.System, "OpenSSL knows none of the ciphers: " + OpenSsl.TakeError());
+        fixed (byte* groups = Groups)
+        {
+            // A system without X25519, such as one in FIPS mode, keeps its own list.
+            if (OpenSsl.SSL_CTX_ctrl(context, OpenSsl.CtrlGroups, 0, (nint)groups) != 1)
+                OpenSsl.ERR_clear_error();
+        }
+
         // No media flows here, but pion refuses a handshake without the extension. 0 is success.
         if (OpenSsl.SSL_CTX_set_tlsext_use_srtp(context, "SRTP_AEAD_AES_128_GCM:SRTP_AES128_CM_SHA1_80") != 0)
             throw new RtcException(RtcErrorKind.System, "OpenSSL has no use_srtp: " + OpenSsl.TakeError());

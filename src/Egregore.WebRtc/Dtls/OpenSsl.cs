@@ -17,6 +17,7 @@ internal static unsafe partial class OpenSsl
         CtrlMaxSendFragment = 52,
         CtrlDtlsGetTimeout = 73,
         CtrlDtlsHandleTimeout = 74,
+        CtrlGroups = 92,
         CtrlMinVersion = 123,
         CtrlSessionCache = 44;
     public const int VerifyPeer = 1,

@@ -21,7 +21,6 @@ internal sealed unsafe class HostReceiver : IDisposable
     private const int TrainBytesMax = 65_536;
     private const int EventsMax = 16;
     private const int ControlBytes = 64;
-    private readonly RtcHost _host;
     private readonly bool _linux;
     private readonly Dictionary<int, HostSocket> _sockets = [];
     private readonly Lock _lock = new();
@@ -30,9 +29,8 @@ internal sealed unsafe class HostReceiver : IDisposable
     private readonly int _wake = -1;
     private volatile bool _stopped;
 
-    public HostReceiver(RtcHost host, bool linux)
+    public HostReceiver(bool linux)
     {
-        _host = host;
         _linux = linux;
         if (!linux)
             return;
@@ -179,7 +177,7 @@ internal sealed unsafe class HostReceiver : IDisposable
                         // Longer ones than anybody may send are cut, and so fail their checks.
                         var length = Math.Min(train.Length, segment > 0 ? segment : train.Length);
                         touched.Add(
-                            _host.Dispatch(socket, remote, train[..Math.Min(length, SendBatch.DatagramBytesMax)])
+                            socket.Host.Dispatch(socket, remote, train[..Math.Min(length, SendBatch.DatagramBytesMax)])
                         );
                         train = train[length..];
                     } while (!train.IsEmpty);
@@ -222,7 +220,7 @@ internal sealed unsafe class HostReceiver : IDisposable
             }
 
             SendBatch.Current.Enter();
-            touched.Add(_host.Dispatch(socket, SocketAddresses.Read(from), buffer.AsSpan(0, length)));
+            touched.Add(socket.Host.Dispatch(socket, SocketAddresses.Read(from), buffer.AsSpan(0, length)));
             touched.EndBatch();
             SendBatch.Current.Exit();
         }

@@ -224,8 +224,17 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
         Assert.Equal(
             "relay",
             await page.GetAsync<string>(
-                "async () => { const all = await pc.getStats(); for (const s of all.values()) if (s.type === "
-                    + "'candidate-pair' && s.state === 'succeeded') return all.get(s.localCandidateId).candidateType; }"
+                """
+                async () => {
+                  for (let tries = 0; tries < 100; tries++) {
+                    const all = await pc.getStats();
+                    const pair = [...all.values()].find((s) => s.type === 'candidate-pair' && s.state === 'succeeded');
+                    if (pair) return all.get(pair.localCandidateId).candidateType;
+                    await new Promise((waited) => setTimeout(waited, 100));
+                  }
+                  return 'no pair has succeeded';
+                }
+                """
             )
         );
     }
