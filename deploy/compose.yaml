@@ -12,7 +12,19 @@ x-node: &node
     db: { condition: service_healthy }
   environment:
     PGPASSWORD: ${DB_PASSWORD:?}
-  secrets: [turn.secret, api-keys]
+  secrets: [turn.secret]
+  # The image has no curl.
+  healthcheck:
+    test:
+      - CMD
+      - bash
+      - -c
+      - exec 3<>/dev/tcp/127.0.0.1/5170 && printf 'GET /health/ready HTTP/1.0\r\n\r\n' >&3 && grep -q '^HTTP.* 200' <&3
+    interval: 2s
+    retries: 30
+
+# A folder: a container does not see a single file that an editor has replaced, so a revoked key would stay valid.
+x-keys: &keys ./keys:/keys:ro
 
 services:
   node-a:
@@ -21,8 +33,8 @@ services:
       MyGame.dll --url http://0.0.0.0:5170 --data /data --proxy 10.77.0.0/24 --origin https://${DOMAIN:?}
       --cluster "Host=db;Database=egregore;Username=egregore"
       --node-url https://a.${DOMAIN} --node-endpoint 10.77.0.11:15170
-      --turn turn:${DOMAIN} --turn-secret /run/secrets/turn.secret --api-keys /run/secrets/api-keys
-    volumes: ['node-a:/data']
+      --turn turn:${DOMAIN} --turn-secret /run/secrets/turn.secret --api-keys /keys/api-keys
+    volumes: ['node-a:/data', *keys]
     networks: { inside: { ipv4_address: 10.77.0.11 } }
 
   node-b:
@@ -31,8 +43,8 @@ services:
       MyGame.dll --url http://0.0.0.0:5170 --data /data --proxy 10.77.0.0/24 --origin https://${DOMAIN}
       --cluster "Host=db;Database=egregore;Username=egregore"
       --node-url https://b.${DOMAIN} --node-endpoint 10.77.0.12:15170
-      --turn turn:${DOMAIN} --turn-secret /run/secrets/turn.secret --api-keys /run/secrets/api-keys
-    volumes: ['node-b:/data']
+      --turn turn:${DOMAIN} --turn-secret /run/secrets/turn.secret --api-keys /keys/api-keys
+    volumes: ['node-b:/data', *keys]
     networks: { inside: { ipv4_address: 10.77.0.12 } }
 
   db:
@@ -71,4 +83,3 @@ volumes: { node-a: {}, node-b: {}, db: {}, proxy: {} }
 
 secrets:
   turn.secret: { file: ./turn.secret }
-  api-keys: { file: ./api-keys }

@@ -121,3 +121,16 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: { app: world }
+---
+# Whoever reaches the nodes' own port can do everything.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: world
+spec:
+  podSelector:
+    matchLabels: { app: world }
+  ingress:
+    - ports: [{ port: http }]
+    - ports: [{ port: nodes }]
+      from: [{ podSelector: { matchLabels: { app: world } } }]

@@ -30,6 +30,7 @@ export default defineConfig({
     target: 'es2022',
     rolldownOptions: {
       input: {
+        appeal: 'appeal.html',
         dashboard: 'dashboard.html',
         inspect: 'inspect.html',
         lend: 'lend.html',

@@ -27,6 +27,7 @@ public sealed class ContentArea : IBenchArea
         ThingType.Item,
         ThingType.Quest,
         ThingType.Dialog,
+        ThingType.Map,
     ];
 
     private sealed record InTab(double[] MedianMs);
@@ -71,12 +72,9 @@ public sealed class ContentArea : IBenchArea
             "content.distinct",
             "of 1",
             distinct,
-            $"by name and text, of {Things} of the worst kind"
+            $"by name and text, or by tiles, of {Things} of the worst kind"
         );
 
-        var maps = Make(ThingType.Map).TimesMs;
-        yield return Measure.Alone("content.map_p50_ms", "ms", maps[Things / 2], "to make a map of 32 by 24 tiles");
-        yield return Measure.Alone("content.map_p99_ms", "ms", maps[Things * 99 / 100], "to make such a map");
         var scores = new List<LevelScore>();
         foreach (var problem in LevelProblem.CreateAll())
         {
@@ -104,7 +102,7 @@ public sealed class ContentArea : IBenchArea
             "content.tab_p50_ms",
             "ms",
             await InTabAsync(context, cancellation).ConfigureAwait(false),
-            "until the workshop's page has a new thing of the slowest kind: an agent tries eight and keeps the best"
+            "until the workshop's page has a new thing of the slowest kind, from an agent"
         );
     }
 
@@ -152,9 +150,11 @@ public sealed class ContentArea : IBenchArea
             Level = 1 + (i % Recipe.LevelMax),
         };
 
-    /// <summary>All that a player reads.</summary>
+    /// <summary>All that a player reads or sees.</summary>
     private static string Read(Creation creation) =>
-        string.Join('\n', ContentTexts.Of(creation).Select(text => text.Text));
+        creation.Thing.Value is Map map
+            ? Convert.ToHexString(map.Tiles.Span)
+            : string.Join('\n', ContentTexts.Of(creation).Select(text => text.Text));
 
     private static double StartAgent()
     {
@@ -190,7 +190,7 @@ public sealed class ContentArea : IBenchArea
         var cache = new ContentCache();
         var recipes = Enumerable
             .Range(0, ContentCache.DefaultCapacity)
-            .Select(i => RecipeOf(Kinds[i % 4], i))
+            .Select(i => RecipeOf(Kinds[i % Kinds.Length], i))
             .ToArray();
         cache.MakeMany(recipes);
         var started = Stopwatch.GetTimestamp();

@@ -19,11 +19,11 @@ public sealed class RoomArea : IBenchArea
     private const int Clients = 200;
     private const int RateHz = 20;
     private const int SightBlocks = 64;
-    private const int SideBlocks = 280;
+    private const int SideBlocks = 250;
     private const int SmallCrowd = 21;
     private const int SmallSideBlocks = 40;
 
-    // From the spawn to the farthest home it is 200 blocks: half a minute's run, and trees and lakes on the way.
+    // From the spawn to the farthest home it is 180 blocks: half a minute's run, and trees and lakes on the way.
     private const int SpreadSeconds = 60;
     private const int SmallSpreadSeconds = 10;
     private const int WindowSeconds = 10;
@@ -68,7 +68,7 @@ public sealed class RoomArea : IBenchArea
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("CPU and bytes of a server with 200 walking players, beside Colyseus", "Node, Linux", Seconds: 420);
+        new("CPU and bytes of a server with 200 walking players, beside Colyseus", "Node, Linux", Seconds: 660);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -103,57 +103,60 @@ public sealed class RoomArea : IBenchArea
         yield return Cpu("room.attention_cpu", attention, name, peer, Policy);
         yield return Bytes("room.attention_bytes", attention, name, peer, Policy);
         var hybrid = await OursAsync(context, "hybrid", [], Clients, SideBlocks, cancellation).ConfigureAwait(false);
-        foreach (var measure in Hybrid(hybrid, attention))
+        foreach (var measure in Savings("hybrid", hybrid, attention))
+            yield return measure;
+        var mesh = await OursAsync(context, "mesh", [], Clients, SideBlocks, cancellation).ConfigureAwait(false);
+        foreach (var measure in Savings("mesh", mesh, attention))
             yield return measure;
     }
 
     /// <summary>What the server saves where peers carry the crowd, beside the same load without them.</summary>
-    private static IEnumerable<Measure> Hybrid(List<Window> hybrid, List<Window> server)
+    private static IEnumerable<Measure> Savings(string authority, List<Window> ours, List<Window> server)
     {
         const string Peer = "the same under server authority";
         var note =
-            $"{Clients} bots with direct links, {Others(hybrid):0.0} others in view; clients' process "
-            + $"{Median(hybrid).ClientsCpu:0.00} CPU s/s";
+            $"{Clients} bots with direct links, {Others(ours):0.0} others in view; clients' process "
+            + $"{Median(ours).ClientsCpu:0.00} CPU s/s";
         yield return Measure.LessIsBetter(
-            "room.hybrid_cpu",
+            $"room.{authority}_cpu",
             "CPU s/s",
-            Figure.Of(hybrid.Select(window => window.Cpu)),
+            Figure.Of(ours.Select(window => window.Cpu)),
             Peer,
             Figure.Of(server.Select(window => window.Cpu)),
             note
         );
         yield return Measure.LessIsBetter(
-            "room.hybrid_bytes",
+            $"room.{authority}_bytes",
             "bytes/s",
-            Figure.Of(hybrid.Select(window => window.Bytes)),
+            Figure.Of(ours.Select(window => window.Bytes)),
             Peer,
             Figure.Of(server.Select(window => window.Bytes)),
             "down to all clients"
         );
         yield return Measure.MoreIsBetter(
-            "room.hybrid_players",
+            $"room.{authority}_players",
             "players",
-            Figure.Of(hybrid.Select(window => Clients / window.Cpu)),
+            Figure.Of(ours.Select(window => Clients / window.Cpu)),
             Peer,
             Figure.Of(server.Select(window => Clients / window.Cpu)),
             $"that one core would carry if each costs as much as one of {Clients}; not tried"
         );
         yield return Measure.Alone(
-            "room.hybrid_error_near",
+            $"room.{authority}_error_near",
             "blocks",
-            Figure.Of(hybrid.Select(window => window.Error.Near)),
+            Figure.Of(ours.Select(window => window.Error.Near)),
             "from where a player sees itself to where others draw it, the ten nearest, median"
         );
         yield return Measure.Alone(
-            "room.hybrid_error_far",
+            $"room.{authority}_error_far",
             "blocks",
-            Figure.Of(hybrid.Select(window => window.Error.Far)),
+            Figure.Of(ours.Select(window => window.Error.Far)),
             "the rest of those in view"
         );
         yield return Measure.Alone(
-            "room.hybrid_up_bytes",
+            $"room.{authority}_up_bytes",
             "bytes/s",
-            Figure.Of(hybrid.Select(window => window.UpBytes)),
+            Figure.Of(ours.Select(window => window.UpBytes)),
             "that a player sends, to the server and to others"
         );
     }

@@ -25,6 +25,9 @@ public sealed partial class Orchard : Game
     /// <summary>512 units along one side.</summary>
     public override int ZoneCells => 32;
 
+    /// <summary>A busy zone is split, down to 128 units.</summary>
+    public override int ZoneCellsMin => 8;
+
     protected override IMotion Motion =>
         new TopDown
         {

@@ -15,9 +15,10 @@ public readonly struct VoxelWorld : IVoxelSource
 
     private readonly TerrainCache _terrain;
     private readonly Table<Block, ulong> _blocks;
-    private readonly bool _isForBodies;
-    private readonly long _nowMs;
-    private readonly long _uncertainMs;
+    private readonly long _freshAfterMs;
+
+    // Blocks that were placed and dug again have no row. Null: no body is judged by these voxels.
+    private readonly RecentDeletes<ulong>? _undone;
 
     /// <summary>As this machine shows them: where rows are missing, the land as it was made.</summary>
     /// <param name="terrain">The land.</param>
@@ -36,9 +37,8 @@ public readonly struct VoxelWorld : IVoxelSource
     public VoxelWorld(TerrainCache terrain, Table<Block, ulong> blocks, long nowMs, long sinceMs)
         : this(terrain, blocks)
     {
-        _isForBodies = true;
-        _nowMs = nowMs;
-        _uncertainMs = Math.Max(UncertainMs, sinceMs);
+        _undone = blocks.TrackDeletes();
+        _freshAfterMs = nowMs - Math.Max(UncertainMs, sinceMs);
     }
 
     /// <summary>What is at a place.</summary>
@@ -51,13 +51,16 @@ public readonly struct VoxelWorld : IVoxelSource
     /// <inheritdoc/>
     public VoxelClass At(int x, int y, int z)
     {
-        if (_isForBodies && !_blocks.Knows(new Cell(x >> 4, z >> 4)))
+        if (_undone is null)
+            return Class(KindAt(x, y, z));
+        if (!_blocks.Knows(new Cell(x >> 4, z >> 4)))
             return VoxelClass.Unknown;
         var change = Change(x, y, z);
-        if (change is null)
-            return Class(_terrain.At(x, y, z));
-        var voxel = Class(change.Kind);
-        return _isForBodies && _nowMs - change.Changed < _uncertainMs ? voxel | VoxelClass.Uncertain : voxel;
+        var isFresh = change is null
+            ? (uint)y < TerrainGenerator.Height && _undone.Contains(new BlockAt(x, y, z).Packed, _freshAfterMs)
+            : change.Changed > _freshAfterMs;
+        var voxel = Class(change?.Kind ?? _terrain.At(x, y, z));
+        return isFresh ? voxel | VoxelClass.Uncertain : voxel;
     }
 
     /// <summary>A chunk as it is now, laid out as <see cref="TerrainGenerator.Fill"/> says.</summary>

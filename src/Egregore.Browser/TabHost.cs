@@ -91,6 +91,8 @@ public sealed class TabHost : IParticipantHost
             Participant.LinkClosed(failed.Peer, failed.Connection, nowMs);
         if ((queues & LinksQueue) != 0)
             DrainLinks();
+        if (Participant.TakeTruthAhead() is { } ahead)
+            Socket.Prepare(ahead.Node + ahead.Path);
         if (Participant.IsTruthSilent)
         {
             Socket.Close();

@@ -36,6 +36,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     private readonly Dictionary<uint, TaskCompletionSource> _calls = [];
     private readonly Queue<(TaskCompletionSource Call, string? Refusal)> _answered = new();
     private readonly byte[] _input;
+    private readonly KeptParts? _kept;
     private bool _hasLeft;
 
     private GameClient(
@@ -75,6 +76,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         _host.Participant = Participant;
         foreach (var part in game.Parts)
             Participant.Add(part);
+        _kept = options.PartsFolder is { } folder ? new KeptParts(folder) : null;
         _own = new OwnMotion(_motion, Participant);
         _views = new PlayerViews(_motion, Participant, _own);
         Participant.IceServersTold += _host.UseIce;
@@ -113,6 +115,9 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     /// <summary>Players to whom there is a direct link now.</summary>
     public int DirectLinkCount => _host.Links?.OpenCount ?? 0;
 
+    /// <summary>Why <see cref="GameClientOptions.PartsFolder"/> could not be written last; null: it could.</summary>
+    public string? PartsProblem => _kept?.Problem;
+
     private double NowMs => _startMs + _time.GetElapsedTime(_startStamp).TotalMilliseconds;
 
     /// <summary>Joins a world. When it ends, the player has a place, and all rows are here.</summary>
@@ -122,7 +127,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     /// <param name="time">Where time comes from; the system's by default.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="HttpRequestException">The server is not there, or refuses; the message says why.</exception>
-    /// <exception cref="IOException">The file of the key cannot be read or written.</exception>
+    /// <exception cref="IOException">The key's file or the parts' folder cannot be read or written.</exception>
     /// <exception cref="CryptographicException">It holds no key.</exception>
     public static async Task<GameClient> JoinAsync(
         Uri server,
@@ -145,6 +150,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
             // Last, since a place in a match is kept for some seconds only.
             var room = await login.RoomAsync(options, limit.Token);
             client = new GameClient(server, game, http, key, seed, room, options, time ?? TimeProvider.System);
+            client._kept?.Attach(client.Participant, (long)client.NowMs);
             await client._host.ConnectAsync((long)client.NowMs, limit.Token);
             await client.EnterAsync(limit.Token);
             return client;

@@ -25,6 +25,12 @@ public sealed record GameClientOptions
     public string? KeyFile { get; init; }
 
     /// <summary>
+    /// A folder for what the game's parts keep, such as the library and agents' memories; made where it is missing.
+    /// Default null: nothing is kept.
+    /// </summary>
+    public string? PartsFolder { get; init; }
+
+    /// <summary>
     /// Whether to link directly to players near by, over WebRTC. It needs OpenSSL 3; without it the server relays.
     /// Default true.
     /// </summary>

@@ -30,9 +30,10 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     private const int LengthBytes = 4;
 
     // After a session that was live the world may go on elsewhere, so the first pause is short.
-    private const int RetryFirstMs = 250;
+    private const int RetryFirstMs = 100;
     private const int RetryMaxMs = 2_000;
     private const int ConnectMsMax = 3_000;
+    private const int LoginMsMax = 5_000;
     private const int GoodbyeMsMax = 1_000;
 
     private readonly ConcurrentQueue<byte[]> _received = new();
@@ -53,6 +54,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     private long _retryAtMs;
     private int _retryMs = RetryMaxMs;
     private NextTruth? _next;
+    private SpareSocket? _spare;
     private string _path = room.Length == 0 ? "/ws" : $"/ws/{room}";
 
     public Participant Participant { get; set; } = null!;
@@ -107,6 +109,8 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
             Participant.Signed(signed.Request, signed.Signature, nowMs);
         while (_verified.TryDequeue(out var verified))
             Participant.Verified(verified.Request, verified.Valid, nowMs);
+        // Read first: truth's last word says where to go on, and must be handed over before the socket's end.
+        var isClosed = _closed;
         while (_received.TryDequeue(out var message))
         {
             _messagesIn++;
@@ -116,7 +120,8 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
 
         if (Connected && Participant.IsTruthSilent)
             _socket!.Abort();
-        if (_opened && _closed)
+        PrepareSpare(nowMs);
+        if (_opened && isClosed)
         {
             _opened = false;
             _retryMs = Participant.TruthLive ? RetryFirstMs : RetryMaxMs;
@@ -129,18 +134,22 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         Reconnect(nowMs);
     }
 
+    private void PrepareSpare(long nowMs)
+    {
+        var ahead = Participant.TakeTruthAhead();
+        if (ahead is null && _spare?.IsOld(nowMs) != true)
+            return;
+        _ = _spare?.CloseAsync();
+        _spare = ahead is null ? null : new SpareSocket(ahead, DialAsync(ahead), nowMs);
+    }
+
     private void Reconnect(long nowMs)
     {
         if (_opened || _retryAtMs == 0)
             return;
-        if (_reconnecting is null)
-        {
-            if (nowMs >= _retryAtMs)
-                _reconnecting = OpenAsync(_stop.Token);
-            return;
-        }
-
-        if (!_reconnecting.IsCompleted)
+        if (nowMs >= _retryAtMs)
+            _reconnecting ??= OpenAsync(_stop.Token);
+        if (_reconnecting is not { IsCompleted: true })
             return;
         if (_reconnecting.IsCompletedSuccessfully)
         {
@@ -161,14 +170,28 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         var next = _next;
         _next = null;
         var socketUri = next?.Ticket is null ? await login.FindAsync(_path, cancel) : login.Turn(next.Node, _path);
-        var ticket = next?.Ticket ?? await login.TicketAsync(key, cancel);
+        // The node may hang from now on. The first login has its caller's limit.
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(LoginMsMax);
+        var ticket = next?.Ticket ?? await login.TicketAsync(key, _socket is null ? cancel : limit.Token);
+        if (next?.Ticket is null || _spare?.To(next) is not { } spare)
+            return (await DialAsync(socketUri, cancel), ticket);
+        _spare = null;
+        return (await spare, ticket);
+    }
+
+    private async Task<ClientWebSocket> DialAsync(NextTruth next) =>
+        await DialAsync(login.SocketAt(next.Node, next.Path), _stop.Token);
+
+    private static async Task<ClientWebSocket> DialAsync(Uri socketUri, CancellationToken cancel)
+    {
         var socket = new ClientWebSocket();
         socket.Options.KeepAliveInterval = TimeSpan.Zero;
         // A server that hangs accepts connections all the same.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(ConnectMsMax);
         await socket.ConnectAsync(socketUri, limit.Token);
-        return (socket, ticket);
+        return socket;
     }
 
     private void Opened((ClientWebSocket Socket, string Ticket) opened, long nowMs)
@@ -256,6 +279,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     {
         links?.Dispose();
         await _stop.CancelAsync();
+        await (_spare?.CloseAsync() ?? Task.CompletedTask);
         await _receiving;
         await _sending;
         _socket?.Dispose();

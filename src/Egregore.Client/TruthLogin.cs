@@ -47,7 +47,7 @@ public sealed class TruthLogin(HttpClient http)
             _node = place.Node ?? node;
             // One that was down is not among them, and may be the only one that is up the next time.
             _nodes = [.. place.Nodes.Prepend(http.BaseAddress!).Concat(_nodes).Distinct().Take(NodesMax)];
-            return SocketAt(path);
+            return SocketAt(_node, path);
         }
     }
 
@@ -59,11 +59,14 @@ public sealed class TruthLogin(HttpClient http)
     {
         if (node.Length > 0)
             _node = new Uri(node);
-        return SocketAt(path);
+        return SocketAt(_node, path);
     }
 
-    private Uri SocketAt(string path) =>
-        new UriBuilder(_node) { Scheme = _node.Scheme == "https" ? "wss" : "ws", Path = path }.Uri;
+    /// <summary>As <see cref="Turn"/>, but without going there.</summary>
+    internal Uri SocketAt(string node, string path) => SocketAt(node.Length > 0 ? new Uri(node) : _node, path);
+
+    private static Uri SocketAt(Uri node, string path) =>
+        new UriBuilder(node) { Scheme = node.Scheme == "https" ? "wss" : "ws", Path = path }.Uri;
 
     /// <exception cref="HttpRequestException">The server is not there, or refused; the message says why.</exception>
     public async Task<string> TicketAsync(EcdsaP256 key, CancellationToken cancel)

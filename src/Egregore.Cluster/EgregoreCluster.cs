@@ -11,6 +11,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 using Orleans.Configuration;
+using Orleans.Dashboard;
 using Orleans.Hosting;
 using Orleans.Runtime.Hosting;
 using Orleans.Serialization;
@@ -43,12 +44,13 @@ public static class EgregoreCluster
     {
         cluster = cluster.For(options);
         Check(IPEndPoint.Parse(cluster.Endpoint));
-        var (data, kept) = await ClusterDatabase.OpenAsync(cluster, seed, cancellationToken);
+        var (data, kept, key) = await ClusterDatabase.OpenAsync(cluster, seed, cancellationToken);
         return await EgregoreServer.StartAsync(
             game,
             options with
             {
                 Seed = kept,
+                ClusterKey = key,
             },
             services => AddNode(services, cluster, data),
             cancellationToken
@@ -81,11 +83,16 @@ public static class EgregoreCluster
         services.AddSingleton(_ => data);
         services.AddSingleton<INodes, ClusterNodes>();
         services.AddSingleton<SharedRooms>();
+        services.AddSingleton<NewRooms>();
+        services.AddSingleton<SchemaCheck>();
         // What Orleans says of lost nodes is for its own developers, a page of stack for each call.
         services.AddLogging(log => log.AddFilter("Orleans", LogLevel.Critical).AddFilter("Polly", LogLevel.None));
-        services.AddSerializer(serializer => serializer.AddAssembly(typeof(IWorldGrain).Assembly));
+        services.AddSerializer(serializer =>
+            serializer.AddAssembly(typeof(IWorldGrain).Assembly).AddAssembly(typeof(DashboardOptions).Assembly)
+        );
         services.AddOrleans(silo => Configure(silo, options, data));
         services.AddSingleton<IFatalErrorHandler, DeadNode>();
+        services.AddHostedService<WarmUp>();
         services.AddHostedService<LobbyReporter>();
         services.AddHostedService<ConductSharer>();
         services.AddHostedService<RoomCleaner>();
@@ -111,6 +118,11 @@ public static class EgregoreCluster
             clustering.Invariant = "Npgsql";
             clustering.DataSource = data;
         });
-        silo.AddGrainDirectory(PlaceDirectory.Name, (_, _) => new PlaceDirectory(data));
+        // The log stays in the node's console.
+        silo.AddDashboard(dashboard => dashboard.HideTrace = true);
+        var directory = new PlaceDirectory(data);
+        silo.Services.AddSingleton(directory);
+        silo.AddGrainDirectory(PlaceDirectory.Name, (_, _) => directory);
+        silo.AddPlacementDirector<WorldPlacementStrategy>(_ => new WorldPlacement(directory));
     }
 }

@@ -16,12 +16,17 @@ public static class ContentGenerator
 
     /// <summary>Makes what a recipe asks for.</summary>
     /// <exception cref="NotSupportedException">The recipe's kind is unknown.</exception>
-    public static Creation Make(Recipe recipe)
+    public static Creation Make(Recipe recipe) => Generate(recipe, isOutline: false);
+
+    /// <summary>Enough of the same thing for its <see cref="ContentTags"/>, without long texts and tiles.</summary>
+    internal static Creation Outline(Recipe recipe) => Generate(recipe, isOutline: true);
+
+    private static Creation Generate(Recipe recipe, bool isOutline)
     {
         ArgumentNullException.ThrowIfNull(recipe);
         var wishes = new Wishes(recipe.Wanted);
         var themeName = recipe.Theme.Length > 0 ? recipe.Theme : wishes.First("theme") ?? "";
-        if (recipe.Kind == ThingType.Map)
+        if (recipe.Kind == ThingType.Map && !isOutline)
             return MapGenerator.Make(recipe with { Theme = themeName });
 
         var theme = Theme.Of(themeName);
@@ -30,6 +35,14 @@ public static class ContentGenerator
         {
             Thing = recipe.Kind switch
             {
+                ThingType.Map => Thing.Map(new Map()),
+                ThingType.Character when isOutline => Thing.Character(
+                    CharacterGenerator.Outline(With(CharacterWords.Lists), wishes)
+                ),
+                ThingType.Quest when isOutline => Thing.Quest(QuestGenerator.Outline(With(QuestWords.Lists), wishes)),
+                ThingType.Dialog when isOutline => Thing.Dialog(
+                    DialogGenerator.Outline(With(DialogWords.Lists), wishes)
+                ),
                 ThingType.Character => Thing.Character(
                     CharacterGenerator.Make(With(CharacterWords.Lists), wishes, level)
                 ),

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Content.Dialogs;
+using Egregore.Content.Language;
 
 namespace Egregore.Content;
 
@@ -51,11 +52,16 @@ public static class ContentTexts
         return texts.ToImmutable();
     }
 
-    /// <summary>Puts one name in place of another wherever that stands as a word of its own.</summary>
+    /// <summary>
+    /// Puts one name in place of another wherever that stands as a word of its own. If that makes a bad word, the text
+    /// stays as it was written.
+    /// </summary>
     internal static string Rename(string text, string from, string to)
     {
         ArgumentNullException.ThrowIfNull(text);
-        ArgumentException.ThrowIfNullOrEmpty(from);
+        if (from.Length == 0)
+            return text;
+        var written = text;
         for (var at = 0; (at = text.IndexOf(from, at, StringComparison.Ordinal)) >= 0; )
         {
             var end = at + from.Length;
@@ -65,7 +71,7 @@ public static class ContentTexts
             at += isWord ? to.Length : from.Length;
         }
 
-        return text;
+        return text == written || LanguageFilter.Default.Complain(text) is null ? text : written;
     }
 
     private static void AddQuest(ImmutableArray<ContentText>.Builder texts, Quest quest)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Egregore.Content.Characters;
 using Egregore.Content.Dialogs;
 using Egregore.Content.Items;
@@ -17,6 +18,9 @@ public static class ContentValidator
 {
     /// <summary>The longest creation.</summary>
     public const int SizeBytesMax = 16_384;
+
+    private const int MarksMax = 3;
+    private const string Punctuation = " .,;:!?'\"()-–—…‘’“”&%+¿¡„‚«»。、，！？：；「」『』・،؛؟।";
 
     private static readonly Creation _s_nothing = new() { Thing = Thing.Item(new Item { Stats = default(ItemStats) }) };
 
@@ -70,9 +74,10 @@ public static class ContentValidator
         {
             if (text.Length == 0 || text.Length > lengthMax)
                 return $"The text {field} has {text.Length} characters; it may have 1 to {lengthMax}.";
-            foreach (var letter in text)
+            for (var at = 0; at < text.Length; at++)
             {
-                if (!IsAllowed(letter))
+                var letter = text[at];
+                if (!IsAllowed(letter) && !IsMarkOnLetter(text, at))
                 {
                     return $"The text {field} has the character U+{(int)letter:X4}; letters, digits, spaces and "
                         + "punctuation are allowed.";
@@ -86,5 +91,26 @@ public static class ContentValidator
 
     // No control characters, no direction marks, no markup, no slashes.
     private static bool IsAllowed(char letter) =>
-        char.IsLetterOrDigit(letter) || " .,;:!?'\"()-–—…‘’“”&%+".Contains(letter, StringComparison.Ordinal);
+        char.IsLetterOrDigit(letter) || Punctuation.Contains(letter, StringComparison.Ordinal);
+
+    /// <summary>
+    /// Scripts such as Devanagari and Thai write vowels as marks. A few may follow a letter of the same block of 128
+    /// characters, so they can neither pile up nor split a Latin word for the language filter.
+    /// </summary>
+    private static bool IsMarkOnLetter(string text, int at)
+    {
+        for (var i = at; i > 0 && at - i < MarksMax && IsMark(text[i]) && text[i - 1] >> 7 == text[at] >> 7; i--)
+        {
+            if (char.IsLetter(text[i - 1]))
+                return true;
+        }
+        return false;
+    }
+
+    // From Hebrew to Myanmar.
+    private static bool IsMark(char letter) =>
+        letter is >= '\u0590' and <= '\u109F'
+        && CharUnicodeInfo.GetUnicodeCategory(letter)
+            is UnicodeCategory.NonSpacingMark
+                or UnicodeCategory.SpacingCombiningMark;
 }

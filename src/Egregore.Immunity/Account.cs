@@ -65,8 +65,39 @@ public static class Account
         if (error == AccusationError.None)
             return AccountVerdict.Proof;
 
+        return JudgeSteps(account.States, signed.End, rules, world, worldTimeMs, sent);
+    }
+
+    /// <summary>
+    /// The steps alone, without the hash chain, which costs more than they do. Enough for truth, whose connection
+    /// says who sent them. Never says <see cref="AccountVerdict.Proof"/>.
+    /// </summary>
+    /// <param name="states">Any content.</param>
+    /// <param name="end">The tick behind the last state.</param>
+    /// <param name="rules">The game's.</param>
+    /// <param name="world">The tables as this node knows them.</param>
+    /// <param name="worldTimeMs">World time now.</param>
+    /// <param name="sent">What came from the player; null: nothing came directly.</param>
+    public static AccountVerdict JudgeSteps(
+        ReadOnlySpan<byte> states,
+        uint end,
+        IReflexRules rules,
+        Database world,
+        long worldTimeMs,
+        ChainVerifier? sent
+    )
+    {
+        var count = states.Length / rules.StateSizeBytes;
+        if (
+            count is 0 or > StateChain.CheckpointStatesMax + 1
+            || count > end
+            || states.Length % rules.StateSizeBytes != 0
+        )
+        {
+            return AccountVerdict.Malformed;
+        }
         rules.BeginTick(worldTimeMs - (SignedPast.StatesMax * 1_000L / rules.TickRateHz));
-        var verdict = Follow(account.States, signed.End, rules, world, sent);
+        var verdict = Follow(states, end, rules, world, sent);
         rules.BeginTick(worldTimeMs);
         return verdict;
     }
@@ -87,7 +118,11 @@ public static class Account
             var state = states[..size];
             if (sent is not null && sent.TryGet(tick, out var other) && !other.SequenceEqual(state))
                 return AccountVerdict.OtherThanSent;
-            if (!previous.IsEmpty && rules.Check(previous, state, 1, world).Kind == VerdictKind.Reject)
+            var step = previous.IsEmpty ? Verdict.Accept : rules.Check(previous, state, 1, world);
+            // Blocks in doubt excuse no leap.
+            if (step.Kind == VerdictKind.Ignore)
+                step = rules.CheckAnywhere(previous, state, 1);
+            if (step.Kind == VerdictKind.Reject)
                 verdict = AccountVerdict.Forbidden;
             previous = state;
         }

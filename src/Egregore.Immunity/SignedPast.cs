@@ -6,13 +6,15 @@ namespace Egregore.Immunity;
 /// What a player sent lately, and its signatures over it. Whoever has doubts asks for it and is answered with an
 /// <see cref="Accusation"/>: the same bytes clear an honest player and convict a cheat.
 /// </summary>
-/// <remarks>Keeps the last eight checkpoints with their states. One thread.</remarks>
+/// <remarks>Keeps the last 64 checkpoints with their states, as far as <see cref="StatesMax"/> allows.
+/// One thread.</remarks>
 public sealed class SignedPast(PeerId self, ulong chain, int stateSizeBytes)
 {
     /// <summary>States that can still be asked for: no answer reaches further back.</summary>
-    public const int StatesMax = CheckpointsMax * StateChain.CheckpointStatesMax;
+    public const int StatesMax = 1_024;
 
-    private const int CheckpointsMax = 8;
+    /// <summary>Checkpoints that can still be asked for.</summary>
+    public const int CheckpointsMax = 64;
 
     private readonly StateChain _chain = new(self, chain);
     private readonly List<Entry> _entries = [];
@@ -50,8 +52,13 @@ public sealed class SignedPast(PeerId self, ulong chain, int stateSizeBytes)
         if (!_chain.TryCheckpoint(out checkpoint))
             return false;
         var states = _states.AsSpan(0, _count * stateSizeBytes);
-        if (_entries.Count == CheckpointsMax)
+        while (
+            _entries.Count == CheckpointsMax
+            || (_entries.Count > 0 && checkpoint.End - _entries[0].Checkpoint.First > StatesMax)
+        )
+        {
             _entries.RemoveAt(0);
+        }
         _entries.Add(new Entry(checkpoint, _link, states.ToArray()));
         states[^stateSizeBytes..].CopyTo(_states);
         _count = 1;
@@ -75,17 +82,23 @@ public sealed class SignedPast(PeerId self, ulong chain, int stateSizeBytes)
         foreach (var entry in _entries)
         {
             if (!entry.Table.IsEmpty && tick >= entry.Checkpoint.First && tick < entry.Checkpoint.End)
-            {
-                return new Accusation
-                {
-                    Checkpoint = entry.Table,
-                    Link = entry.Link,
-                    States = entry.States,
-                };
-            }
+                return entry.Account;
         }
 
         return null;
+    }
+
+    /// <summary>All signed states from a tick on, the oldest first.</summary>
+    public IReadOnlyList<Accusation> Since(uint tick)
+    {
+        List<Accusation> accounts = [];
+        foreach (var entry in _entries)
+        {
+            if (!entry.Table.IsEmpty && tick < entry.Checkpoint.End)
+                accounts.Add(entry.Account);
+        }
+
+        return accounts;
     }
 
     private static byte[] Bytes(ChainHash hash)
@@ -99,9 +112,13 @@ public sealed class SignedPast(PeerId self, ulong chain, int stateSizeBytes)
     {
         public ChainCheckpoint Checkpoint => checkpoint;
 
-        public byte[] Link => link;
-
-        public byte[] States => states;
+        public Accusation Account =>
+            new()
+            {
+                Checkpoint = Table,
+                Link = link,
+                States = states,
+            };
 
         public ReadOnlyMemory<byte> Table { get; set; }
     }

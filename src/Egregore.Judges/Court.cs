@@ -132,7 +132,8 @@ public sealed class Court(TrustBook trust, PenaltyBook penalties, CourtOptions o
     private void Close(PeerId accused, Offence offence, Round round, long nowMs)
     {
         _rounds.Remove((accused, offence));
-        var outcome = round.Votes.Outcome;
+        // Without jurors nothing is decided: the accuser may be all who could see the player.
+        var outcome = round.IsCalled ? round.Votes.Outcome : RoundOutcome.Open;
         if (!round.IsCalled && !round.Votes.IsSeconded)
             Charge(round.Votes.Voted(yes: true), options.LapsedHours, nowMs);
         else if (outcome is RoundOutcome.Yes or RoundOutcome.No)

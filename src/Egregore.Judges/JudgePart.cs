@@ -108,6 +108,7 @@ public sealed partial class JudgePart : GamePart
         if (nowMs - _lookedMs is >= 0 and < LookMs)
             return;
         _lookedMs = nowMs;
+        _trust.Vouched = Host.Trust;
         Attest(nowMs);
         _court.Tick(nowMs);
         if (Machine.HasServer && !_hadServer)

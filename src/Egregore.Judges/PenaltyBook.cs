@@ -56,6 +56,8 @@ public sealed record PenaltyOptions
 /// </summary>
 public sealed class PenaltyBook(PenaltyOptions options)
 {
+    private const long Pardoned = long.MinValue;
+
     private readonly Dictionary<PeerId, (Penalty Penalty, long SinceMs)> _penalties = [];
 
     /// <summary>What is known, in the order of the players' ids.</summary>
@@ -102,10 +104,7 @@ public sealed class PenaltyBook(PenaltyOptions options)
     public Penalty? Find(PeerId peer, long nowMs) =>
         _penalties.TryGetValue(peer, out var entry) && nowMs < entry.Penalty.UntilMs ? entry.Penalty : null;
 
-    /// <summary>
-    /// The player objects. True once for each penalty: then others vote than before, or truth looks, and the host calls
-    /// <see cref="Lift"/> if they find nothing.
-    /// </summary>
+    /// <summary>The player objects. True once for each penalty; the host decides what follows.</summary>
     public bool TryAppeal(PeerId peer, long nowMs)
     {
         if (Find(peer, nowMs) is not { IsAppealed: false } penalty)
@@ -117,11 +116,24 @@ public sealed class PenaltyBook(PenaltyOptions options)
     /// <summary>The penalty was a mistake: it ends, and is not remembered.</summary>
     public void Lift(PeerId peer) => _penalties.Remove(peer);
 
+    /// <summary>
+    /// As <see cref="Lift"/>, for a book that is merged with others: a record stays that ends every earlier penalty.
+    /// </summary>
+    public void Pardon(PeerId peer, long nowMs)
+    {
+        if (_penalties.TryGetValue(peer, out var entry))
+            _penalties[peer] = (entry.Penalty with { UntilMs = Pardoned }, Math.Max(nowMs, entry.SinceMs + 1));
+    }
+
     private long MemoryMs => options.CorrectionMinutes * 60_000L;
 
     private static bool Outranks(PenaltyRecord record, Penalty known, long knownSinceMs)
     {
         var penalty = record.Penalty;
+        if (penalty.UntilMs == Pardoned || known.UntilMs == Pardoned)
+            return record.SinceMs > knownSinceMs;
+        if (penalty == known with { IsAppealed = true })
+            return true;
         var isForSameTime = record.SinceMs < known.UntilMs && knownSinceMs < penalty.UntilMs;
         return isForSameTime && penalty.Step != known.Step
             ? penalty.Step > known.Step

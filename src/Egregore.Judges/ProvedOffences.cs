@@ -7,10 +7,11 @@ namespace Egregore.Judges;
 /// <param name="pauseTicks">Proofs nearer to each other are of the same offence, movement ticks.</param>
 internal sealed class ProvedOffences(uint pauseTicks)
 {
-    private const int ProofsMax = 64;
-
     private readonly List<(ulong Chain, uint End)> _proofs = [];
     private (ulong Chain, uint End) _settled;
+
+    // So many are four offences, a removal: nobody can fill the list with proofs of one of their own.
+    private long ProofsMax => (3L * Math.Max(1, pauseTicks)) + 1;
 
     /// <summary>Offences that count.</summary>
     public int Count { get; private set; }

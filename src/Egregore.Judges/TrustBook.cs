@@ -38,13 +38,36 @@ public sealed class TrustBook(TrustOptions options)
                 return new TrustRecord(entry.Key, right, wrong, atUs / 1_000);
             });
 
+    /// <summary>What truth last said, in a peer's book. It holds until the peer sees a player do wrong.</summary>
+    public TrustSnapshot? Vouched { get; set; }
+
+    /// <summary>The weightiest players, for truth to sign.</summary>
+    public TrustSnapshot Snapshot(long nowMs)
+    {
+        var listed = _entries
+            .Keys.Select(peer => (peer.High, Weight: WeightOf(peer, nowMs) / Math.Max(1, options.NewcomerWeight)))
+            .Where(player => player.Weight > 1)
+            .OrderByDescending(player => player.Weight)
+            .ThenBy(player => player.High)
+            .Take(TrustSnapshot.PlayersMax)
+            .OrderBy(player => player.High)
+            .ToArray();
+        return new TrustSnapshot
+        {
+            Time = nowMs,
+            Players = [.. listed.Select(player => player.High)],
+            Weights = [.. listed.Select(player => (ushort)Math.Min(player.Weight, ushort.MaxValue))],
+        };
+    }
+
     /// <summary>What a player's word weighs, millionths.</summary>
     public int WeightOf(PeerId peer, long nowMs)
     {
+        var vouched = Math.Min(WeightMax, options.NewcomerWeight * (Vouched?.WeightOf(peer) ?? 1));
         if (!_entries.TryGetValue(peer, out var entry))
-            return options.NewcomerWeight;
+            return vouched;
         entry.Trust.Age(nowMs * 1_000, _halfLifeUs);
-        return Weight(entry);
+        return entry.Trust.Evidence.Wrong > 0 ? Weight(entry) : Math.Max(vouched, Weight(entry));
     }
 
     /// <summary>The book's holder watched the player, who broke no rule.</summary>

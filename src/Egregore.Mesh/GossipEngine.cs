@@ -18,6 +18,7 @@ internal sealed partial class GossipEngine
     private readonly byte[] _hashed;
     private readonly GossipId[] _ids;
     private readonly int[] _pending;
+    private TokenBucket _urgentBytes;
     private int _pendingCount;
     private long _announceDueMs = long.MaxValue;
     private long _reannounceDueMs;
@@ -28,6 +29,7 @@ internal sealed partial class GossipEngine
         var options = context.Options;
         _cache = new GossipCache(options.SeenMax, options.StoreBytesMax, context.Random.Next());
         _wants = new WantTable(options.WantsMax, context.Random.Next());
+        _urgentBytes = new TokenBucket(options.UrgentBytesPerSecond, 8 * options.UrgentBytesPerSecond, nowMs);
         _ids = new GossipId[options.IdsPerMessageMax];
         _pending = new int[options.IdsPerMessageMax];
         _hashed = new byte[SigningDomain.Length + HashedHeadBytes + options.GossipBodyBytesMax];
@@ -175,13 +177,23 @@ internal sealed partial class GossipEngine
             return verdict == GossipVerdict.Reject ? ReceiveResult.Rejected : ReceiveResult.Ignored;
         }
 
-        Forward(id, envelope, known, nowMs);
+        Forward(id, envelope, known, HurriesToAll(message, nowMs), nowMs);
         _context.Stats.GossipDelivered++;
         Handler.Deliver(message, link, nowMs);
         return ReceiveResult.Accepted;
     }
 
-    private void Forward(GossipId id, in EnvelopeView envelope, uint known, long nowMs)
+    /// <summary>
+    /// The publisher's neighbours push urgent gossip to all their links. That saves most peers a hop, for about a
+    /// hundred more copies in the whole mesh. Where all are linked with all, there is no hop to save.
+    /// </summary>
+    private bool HurriesToAll(in GossipMessage message, long nowMs) =>
+        (message.Topic == (byte)Kind.StateSync || message.Topic == _context.Options.UrgentTopic)
+        && message.From == message.Origin
+        && _context.Members.Count > _context.Links.Count
+        && _urgentBytes.TryTake(message.Envelope.Length * _context.Links.Count, nowMs);
+
+    private void Forward(GossipId id, in EnvelopeView envelope, uint known, bool toAll, long nowMs)
     {
         // Encoded anew: what truth stamped on a relayed copy is not for the next link.
         var ttl = (byte)Math.Max(0, envelope.Header.Ttl - 1);
@@ -202,7 +214,9 @@ internal sealed partial class GossipEngine
         {
             foreach (var link in _context.Links.All)
             {
-                if (!link.PushTo || (entry.HeldBy & link.Bit) != 0 || link.Peer == id.Origin)
+                if ((entry.HeldBy & link.Bit) != 0 || link.Peer == id.Origin)
+                    continue;
+                if (!link.PushTo && !(toAll && link.Clock.HasSample))
                     continue;
                 _context.Send(link, forward, Reliability.Reliable);
                 entry.HeldBy |= link.Bit;

@@ -14,6 +14,7 @@ internal sealed class LinkChooser(MeshContext context)
     private readonly LongLinks _long = new(context);
 
     private int _nearestCount;
+    private long _nearDueMs;
 
     public int DialCount => _dials.Count;
 
@@ -37,6 +38,10 @@ internal sealed class LinkChooser(MeshContext context)
 
         _nearestCount = FindNearest(nowMs);
         var near = links.Count - links.LongCount + _dials.Count;
+        // A newcomer finds its neighbours without a pause.
+        var isSettled =
+            links.DirectCount > context.Options.NearLinksMax
+            && nowMs - links.All[0].OpenedMs >= context.Options.LinkAgeMinMs;
         for (var i = 0; i < _nearestCount; i++)
         {
             var member = _nearest[i];
@@ -46,8 +51,12 @@ internal sealed class LinkChooser(MeshContext context)
             // A relayed link has its place already and is only to be upgraded.
             if (member.Link is null && near >= context.Options.NearLinksWanted && !Replaces(member, nowMs))
                 continue;
-            if (TryDial(member, false, nowMs) && member.Link is null)
-                near++;
+            if (isSettled && member.Link is null && nowMs < _nearDueMs)
+                continue;
+            if (!TryDial(member, false, nowMs) || member.Link is not null)
+                continue;
+            near++;
+            _nearDueMs = nowMs + context.Options.NearDialMs;
         }
 
         if (links.Count + _dials.Count < context.Options.LinksMax && LongDials() == 0 && _long.IsDue(nowMs))

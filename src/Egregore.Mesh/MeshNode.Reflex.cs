@@ -78,7 +78,7 @@ public sealed partial class MeshNode
 
     /// <summary>
     /// The same to every link, encoded once. What may be lost is not worth truth's work: it goes over direct links
-    /// only.
+    /// only. A checkpoint skips direct links that do not get every state, where nobody could check it.
     /// </summary>
     public SendResult SendToAll(Kind kind, uint sequence, ReadOnlySpan<byte> payload, Reliability reliability)
     {
@@ -89,6 +89,8 @@ public sealed partial class MeshNode
         var length = EnvelopeCodec.Write(_context.Envelope, kind, sequence, payload);
         foreach (var link in _context.Links.All)
         {
+            if (kind == Kind.Checkpoint && link.Direct && link.ReflexIntervalMs != 0)
+                continue;
             if (link.Direct || reliability == Reliability.Reliable)
                 _context.Send(link, _context.Envelope.AsSpan(0, length), reliability);
         }

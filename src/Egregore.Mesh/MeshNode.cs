@@ -200,11 +200,19 @@ public sealed partial class MeshNode
         _router.Send(target, payload, signature);
 
     /// <summary>
-    /// A ContentShare to any peer that gossips, through neighbours, up to <see cref="MeshOptions.FarRouteTtl"/> hops.
-    /// Best effort, and only the last neighbour is certain, not the sender.
+    /// A ContentShare or an Account to any peer whose way is known, through neighbours, up to
+    /// <see cref="MeshOptions.FarRouteTtl"/> hops. Best effort, and only the last neighbour is certain, not the sender.
     /// </summary>
-    public SendResult SendAcross(PeerId target, ReadOnlySpan<byte> payload) =>
-        _router.Send(target, payload, default, Kind.ContentShare);
+    public SendResult SendAcross(PeerId target, ReadOnlySpan<byte> payload, Kind kind = Kind.ContentShare) =>
+        kind is Kind.ContentShare or Kind.Account ? _router.Send(target, payload, default, kind) : SendResult.Reserved;
+
+    /// <summary>A neighbour was the first to say where a peer is now: the way to that peer leads through it.</summary>
+    public void HeardOf(PeerId peer, PeerId neighbour, MeshPosition position)
+    {
+        _router.Learn(peer, neighbour);
+        if (_context.Members.Find(peer) is { Link: null } member)
+            member.Position = position;
+    }
 
     /// <summary>Say goodbye to all links and close them. The node can be used again when links open.</summary>
     public void Leave(long nowMs)

@@ -48,6 +48,12 @@ public sealed record MeshOptions
     /// <summary>A link younger than this is not replaced. Milliseconds, default 20,000.</summary>
     public int LinkAgeMinMs { get; init; } = 20_000;
 
+    /// <summary>
+    /// The pause between two dials for nearness of a node with more than <see cref="NearLinksMax"/> direct links.
+    /// Milliseconds, default 8,000.
+    /// </summary>
+    public int NearDialMs { get; init; } = 8_000;
+
     /// <summary>How often links are chosen anew. Milliseconds, default 1,000.</summary>
     public int MaintenanceMs { get; init; } = 1_000;
 
@@ -95,9 +101,21 @@ public sealed record MeshOptions
 
     /// <summary>
     /// Links from which a node lets itself be pushed to; all others announce. Bounds its pushed copies to this and the
-    /// publisher's own. Default 3.
+    /// publisher's own, unless the message is urgent. Default 3.
     /// </summary>
     public int EagerLinks { get; init; } = 3;
+
+    /// <summary>
+    /// The topic that a publisher's neighbours push to all their links, as they do with the shared state. Default 2:
+    /// games' parts.
+    /// </summary>
+    public byte UrgentTopic { get; init; } = 2;
+
+    /// <summary>
+    /// What a node spends on that at most, bytes a second; bursts of eight seconds' worth pass. Beyond it, such gossip
+    /// travels as all other. Default 16,384.
+    /// </summary>
+    public int UrgentBytesPerSecond { get; init; } = 16_384;
 
     /// <summary>
     /// Copies of one message's body that a node lets come to it: pushes that may come count, the rest it may ask for.

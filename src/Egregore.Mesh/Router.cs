@@ -19,7 +19,7 @@ internal sealed class Router(MeshContext context)
     private readonly Dictionary<PeerId, PeerId> _ways = [];
     private readonly Queue<PeerId> _waysFirst = new();
 
-    /// <summary>Gossip of a peer came over this link: there is a way back.</summary>
+    /// <summary>News of a peer came over this link: there is a way back.</summary>
     public void Learn(PeerId origin, PeerId link)
     {
         if (!_ways.ContainsKey(origin))
@@ -54,7 +54,7 @@ internal sealed class Router(MeshContext context)
             target: target,
             signature: signature
         );
-        return Forward(target, context.Envelope.AsSpan(0, length), from: null, mayGuess: true, kind == Kind.Signal)
+        return Forward(target, context.Envelope.AsSpan(0, length), from: null, mayGuess: true, kind)
             ? SendResult.Sent
             : SendResult.NoLink;
     }
@@ -87,7 +87,7 @@ internal sealed class Router(MeshContext context)
         if (!EnvelopeCodec.TryDecrementTtl(forward) || envelope.Header.Ttl <= 1)
             return ReceiveResult.Ignored;
         var mayGuess = ttlMax - envelope.Header.Ttl < context.Options.RouteTtl;
-        if (Forward(envelope.Target, forward, from, mayGuess, envelope.Header.Kind == Kind.Signal))
+        if (Forward(envelope.Target, forward, from, mayGuess, envelope.Header.Kind))
             context.Stats.Routed++;
         return ReceiveResult.Accepted;
     }
@@ -104,12 +104,12 @@ internal sealed class Router(MeshContext context)
     /// <param name="envelope">As it is sent.</param>
     /// <param name="from">Where it came from.</param>
     /// <param name="mayGuess">Whether it goes on where no way is known: only near its sender, or it spreads.</param>
-    /// <param name="isSignal">Whether it goes several ways.</param>
-    private bool Forward(PeerId target, ReadOnlySpan<byte> envelope, Link? from, bool mayGuess, bool isSignal)
+    /// <param name="kind">A signal goes several ways. An account is large, and goes known direct ways only.</param>
+    private bool Forward(PeerId target, ReadOnlySpan<byte> envelope, Link? from, bool mayGuess, Kind kind)
     {
         // A relayed link is truth's work: neighbours go before it.
         var straight = context.Links.Find(target);
-        if (straight is not null && (straight.Direct || context.Links.DirectCount == 0))
+        if (straight is not null && (straight.Direct || (context.Links.DirectCount == 0 && kind != Kind.Account)))
         {
             context.Send(straight, envelope, Reliability.Reliable);
             return true;
@@ -120,12 +120,12 @@ internal sealed class Router(MeshContext context)
         {
             context.Send(back, envelope, Reliability.Reliable);
             // Signals are small and few, and worth more than one try.
-            if (!isSignal)
+            if (kind != Kind.Signal)
                 return true;
             sent |= back.Bit;
         }
 
-        if (!mayGuess)
+        if (!mayGuess || kind == Kind.Account)
             return sent != 0;
         var member = context.Members.Find(target);
         if (

@@ -98,6 +98,12 @@ public sealed class Neighbour
             (_clearedChain, _clearedMs) = (chain, nowMs);
     }
 
+    /// <summary>Whether somebody passed on another place than it sent here for the same tick.</summary>
+    internal bool IsContradicted { get; set; }
+
+    /// <summary>Until when truth shows it, because those who pass it on contradict each other.</summary>
+    internal long DisputedUntilMs { get; set; }
+
     /// <summary>What its stream looks like; null while it does not come over a direct link.</summary>
     internal Watch? Watch { get; set; }
 

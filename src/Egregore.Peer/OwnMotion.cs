@@ -32,6 +32,7 @@ public sealed class OwnMotion(IMotion motion, Participant participant)
         else
             motion.Start(participant.Self, _now);
         _now.CopyTo(_before, 0);
+        participant.WasPut = true;
         HasBegun = true;
     }
 

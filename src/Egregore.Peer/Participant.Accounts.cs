@@ -12,13 +12,15 @@ public sealed partial class Participant
     private const int AskersMax = 16;
 
     private readonly Dictionary<uint, (SignedPast Past, ChainCheckpoint Checkpoint)> _checkpointsToSign = [];
-    private readonly Dictionary<uint, CheckpointToVerify> _checkpointsToVerify = [];
-    private readonly Dictionary<uint, AccountToVerify> _accountsToVerify = [];
+    private readonly Dictionary<uint, Action<bool>> _checkpointsToVerify = [];
     private readonly List<(PeerId Peer, uint Tick)> _askers = [];
     private ulong _chain;
     private SignedPast _past;
     private SignedPast? _pastBefore;
     private long _signedMs;
+
+    /// <summary>Whether the next state is no step from the last one, however near it is.</summary>
+    internal bool WasPut { get; set; }
 
     /// <summary>The player was put somewhere else. It still answers for what it did before.</summary>
     private void BeginChain()
@@ -45,6 +47,7 @@ public sealed partial class Participant
         var length = checkpoint.WriteTable(table, signature, PublicKey.Span);
         past.Sign(checkpoint, table.AsMemory(0, length));
         _mesh.SendToAll(Kind.Checkpoint, checkpoint.First, table.AsSpan(0, length), Reliability.Reliable);
+        TellWitnesses(past.Find(checkpoint.First));
     }
 
     /// <summary>Signs what is due, and answers those who asked as soon as it is signed.</summary>
@@ -104,8 +107,7 @@ public sealed partial class Participant
             || neighbour.Watch is not { } watch
             // Once for each question.
             || !watch.IsAsked
-            || AccusationView.TryRead(payload, out var account) != VerifyError.None
-            || _accountsToVerify.Count >= _options.CryptoPendingMax
+            || !TryReadAccount(payload, out var account)
         )
         {
             Stats.CheckpointsRefused++;
@@ -123,26 +125,37 @@ public sealed partial class Participant
             return;
         }
 
-        var request = NextRequest();
-        _accountsToVerify[request] = new AccountToVerify(neighbour, verdict, signed.Chain, payload.ToArray());
-        Span<byte> bytes = stackalloc byte[ChainCheckpoint.SigningBytes];
-        signed.WriteSigningBytes(bytes);
-        _host.Verify(request, checkpoint.PublicKey, checkpoint.Signature, bytes);
+        // Others were told something else. If they show truth what the player signed for them, that is a proof.
+        if (neighbour.IsContradicted && TruthLive)
+            SendToTruth(Kind.Checkpoint, account.Checkpoint);
+        neighbour.IsContradicted = false;
+        var evidence = payload.ToArray();
+        Verify(signed, checkpoint, isRight =>
+            Answered(neighbour, isRight ? verdict : AccountVerdict.Malformed, signed.Chain, evidence)
+        );
     }
 
-    private void AccountVerified(in AccountToVerify account, bool valid, long nowMs)
+    /// <summary>A proof goes on to truth as it is, at this player's expense: it may have no padding.</summary>
+    private static bool TryReadAccount(ReadOnlySpan<byte> payload, out AccusationView account) =>
+        AccusationView.TryRead(payload, out account) == VerifyError.None
+        && payload.Length - account.States.Length <= 2 * ChainCheckpoint.TableBytesMax;
+
+    private void Answered(Neighbour neighbour, AccountVerdict verdict, ulong chain, byte[] account)
     {
-        var verdict = valid ? account.Verdict : AccountVerdict.Malformed;
         if (verdict == AccountVerdict.Proof)
         {
             Stats.Accusations++;
-            Report(Kind.Accusation, account.Payload);
+            Report(Kind.Accusation, account);
         }
 
-        account.Neighbour.Answered(verdict == AccountVerdict.Innocent, account.Chain, nowMs);
-        Accuse(account.Neighbour, account.Neighbour.Watch?.Answer(verdict, nowMs));
+        neighbour.Answered(verdict == AccountVerdict.Innocent, chain, _output.NowMs);
+        Accuse(neighbour, neighbour.Watch?.Answer(verdict, _output.NowMs));
     }
 
+    /// <summary>
+    /// The link says who sent a checkpoint, so its signature matters only as evidence: it is verified where all the
+    /// states that it covers are here.
+    /// </summary>
     private void ReceiveCheckpoint(PeerId from, ReadOnlySpan<byte> payload)
     {
         if (
@@ -151,51 +164,44 @@ public sealed partial class Participant
             || !ChainCheckpoint.TryFrom(view, from, out var checkpoint)
             || view.PublicKey.Length != EcdsaP256.PublicKeyBytes
             || PeerId.FromPublicKey(view.PublicKey) != from
-            || _checkpointsToVerify.Count >= _options.CryptoPendingMax
         )
         {
             Stats.CheckpointsRefused++;
             return;
         }
 
+        var verdict = neighbour.Chain.Check(checkpoint);
+        if (verdict == CheckpointVerdict.Forged)
+            Checked(isRight: false);
+        else if (verdict == CheckpointVerdict.Verified)
+            Verify(checkpoint, view, Checked);
+
+        void Checked(bool isRight)
+        {
+            if (isRight)
+            {
+                neighbour.CheckpointsVerified++;
+                return;
+            }
+
+            neighbour.CheckpointsWrong++;
+            AskForAccount(neighbour, checkpoint.End - 1, _output.NowMs);
+        }
+    }
+
+    /// <summary>Has the host verify a checkpoint's signature, unless too many wait for that.</summary>
+    private void Verify(in ChainCheckpoint checkpoint, in CheckpointView signed, Action<bool> then)
+    {
+        if (_checkpointsToVerify.Count >= _options.CryptoPendingMax)
+        {
+            Stats.CheckpointsRefused++;
+            return;
+        }
+
         var request = NextRequest();
-        _checkpointsToVerify[request] = new CheckpointToVerify(neighbour, checkpoint);
+        _checkpointsToVerify[request] = then;
         Span<byte> bytes = stackalloc byte[ChainCheckpoint.SigningBytes];
         checkpoint.WriteSigningBytes(bytes);
-        _host.Verify(request, view.PublicKey, view.Signature, bytes);
-    }
-
-    private void CheckpointVerified(in CheckpointToVerify received, bool valid, long nowMs)
-    {
-        var neighbour = received.Neighbour;
-        var verdict = valid ? neighbour.Chain.Check(received.Checkpoint) : CheckpointVerdict.Forged;
-        if (verdict == CheckpointVerdict.Forged)
-        {
-            neighbour.CheckpointsWrong++;
-            AskForAccount(neighbour, received.Checkpoint.End - 1, nowMs);
-        }
-        else if (verdict == CheckpointVerdict.Verified)
-        {
-            neighbour.CheckpointsVerified++;
-        }
-    }
-
-    // No records here: what the compiler adds to one is half a kilobyte of each page that loads it.
-    private readonly struct CheckpointToVerify(Neighbour neighbour, ChainCheckpoint checkpoint)
-    {
-        public Neighbour Neighbour => neighbour;
-
-        public ChainCheckpoint Checkpoint => checkpoint;
-    }
-
-    private readonly struct AccountToVerify(Neighbour neighbour, AccountVerdict verdict, ulong chain, byte[] payload)
-    {
-        public Neighbour Neighbour => neighbour;
-
-        public AccountVerdict Verdict => verdict;
-
-        public ulong Chain => chain;
-
-        public byte[] Payload => payload;
+        _host.Verify(request, signed.PublicKey, signed.Signature, bytes);
     }
 }

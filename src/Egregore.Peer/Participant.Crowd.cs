@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Egregore.Immunity;
 using Egregore.Mesh;
 using Egregore.Wire;
 using Egregore.World;
@@ -16,12 +17,18 @@ public sealed partial class Participant
     private const int UnseenAgainMs = 5_000;
     private const int UnseenMax = 128;
     private const int UnseenFew = 3;
+    private const int DisputeMs = 30_000;
+
+    /// <summary>Digests round places by less than this, in 1/256 block.</summary>
+    private const int Rounding = 64;
 
     private readonly CrowdReader _digestReader;
     private readonly byte[] _digestLook;
     private readonly List<Neighbour> _passing = [];
     private readonly List<ushort> _unseen = [];
+    private uint _crowdId;
     private long _digestAtMs;
+    private long _comparedMs;
     private long _unseenAtMs;
     private int _unseenTold;
 
@@ -74,7 +81,7 @@ public sealed partial class Participant
         var here = Lying(new ReflexPosition(_mesh.Position.X, _mesh.Position.Y, _mesh.Position.Z));
         var length = CrowdFrameCodec.Write(
             frame,
-            0,
+            _crowdId,
             CrowdRecord.CellOf(here.X),
             CrowdRecord.CellOf(here.Z),
             records[..writer.Length]
@@ -90,7 +97,7 @@ public sealed partial class Participant
     /// Where others are, as a neighbour says. It may be mistaken or lie: whoever is heard itself is not taken from
     /// others, and nobody is judged by it.
     /// </summary>
-    private void ReceiveDigest(ReadOnlySpan<byte> payload, long nowMs)
+    private void ReceiveDigest(PeerId from, ReadOnlySpan<byte> payload, long nowMs)
     {
         if (CrowdFrameView.TryRead(payload, out var frame) != VerifyError.None)
         {
@@ -98,28 +105,80 @@ public sealed partial class Participant
             return;
         }
 
+        // Links reach over borders and outlive a failover, and the same handle is somebody else there.
+        if (frame.Tick != _crowdId)
+            return;
         _digestReader.Begin(frame.CellX, frame.CellZ);
         while (_digestReader.TryNext(frame.States, out var record))
         {
-            if (
-                !_handles.TryGetValue(record.Handle, out var peer)
-                || FindNeighbour(peer) is not { } neighbour
-                || nowMs - neighbour.HeardItselfMs < PeersYieldMs
-            )
+            if (!_handles.TryGetValue(record.Handle, out var peer) || FindNeighbour(peer) is not { } neighbour)
+                continue;
+            var place = Lying(new ReflexPosition(record.X, record.Y, record.Z));
+            var tick = BinaryPrimitives.ReadUInt32LittleEndian(record.Look);
+            if (nowMs - neighbour.HeardItselfMs < PeersYieldMs)
             {
+                Compare(neighbour, tick, place, nowMs);
                 continue;
             }
 
-            _crowd.Unpack(
-                Lying(new ReflexPosition(record.X, record.Y, record.Z)),
-                record.Look[TickBytes..],
-                _crowdState
-            );
-            TakeHearsay(neighbour, BinaryPrimitives.ReadUInt32LittleEndian(record.Look), nowMs);
+            _crowd.Unpack(place, record.Look[TickBytes..], _crowdState);
+            if (!IsDisputed(neighbour, tick, nowMs) && TryTakeHearsay(neighbour, tick, nowMs))
+                _mesh.HeardOf(peer, from, new MeshPosition(place.X, place.Y, place.Z));
         }
     }
 
-    private void TakeHearsay(Neighbour neighbour, uint tick, long nowMs)
+    /// <summary>
+    /// If a digest has another place than the player sent here, the relay lies, or the player tells two stories. The
+    /// player is asked to sign this one.
+    /// </summary>
+    private void Compare(Neighbour neighbour, uint tick, ReflexPosition place, long nowMs)
+    {
+        if (
+            nowMs - _comparedMs < AskAgainMs
+            // The player could not answer for so old a state, and would seem to withhold it.
+            || tick + (SignedPast.StatesMax / 8) < neighbour.Track.NewestTick
+            || !neighbour.Chain.TryGet(tick, out var sent)
+            || _rules.Position(sent).IsWithin(Rounding, place)
+        )
+        {
+            return;
+        }
+
+        _comparedMs = nowMs;
+        neighbour.IsContradicted = true;
+        AskForAccount(neighbour, tick, nowMs);
+    }
+
+    /// <summary>
+    /// Whether relays tell of places that nobody can have walked between. Nobody knows which relay lies, so none is
+    /// believed for a while, and truth shows the player.
+    /// </summary>
+    private bool IsDisputed(Neighbour neighbour, uint tick, long nowMs)
+    {
+        if (!TruthLive)
+            return false;
+        if (nowMs < neighbour.DisputedUntilMs)
+            return true;
+        var track = neighbour.Track;
+        if (neighbour.Path != NeighbourPath.Hearsay || track.IsEmpty || nowMs - track.NewestAtMs > FreshMs)
+            return false;
+        // A liar chooses the tick as well, so a gap counts for two seconds at most.
+        var isNewer = tick > track.NewestTick;
+        var ticks =
+            (int)Math.Min(isNewer ? tick - track.NewestTick : track.NewestTick - tick, RestartTicks)
+            + _rules.TickRateHz;
+        var verdict = isNewer
+            ? _rules.CheckAnywhere(track.Newest, _crowdState, ticks)
+            : _rules.CheckAnywhere(_crowdState, track.Newest, ticks);
+        if (verdict.Kind != VerdictKind.Reject)
+            return false;
+        neighbour.Doubted++;
+        neighbour.DisputedUntilMs = nowMs + DisputeMs;
+        neighbour.MeshAtMs = _unseenAtMs = 0;
+        return true;
+    }
+
+    private bool TryTakeHearsay(Neighbour neighbour, uint tick, long nowMs)
     {
         var track = neighbour.Track;
         if (neighbour.Path == NeighbourPath.Truth || tick < track.NewestTick - Math.Min(track.NewestTick, RestartTicks))
@@ -129,13 +188,13 @@ public sealed partial class Participant
             // Nobody is ahead of its own time by more than a second.
             var ticksMax = ((nowMs - track.NewestAtMs + FreshMs) * _rules.TickRateHz / 1_000) + 1;
             if (tick <= track.NewestTick || tick - track.NewestTick > ticksMax)
-                return;
+                return false;
         }
 
         if (IsFarOff(neighbour, _crowdState, nowMs))
         {
             neighbour.Doubted++;
-            return;
+            return false;
         }
 
         neighbour.Know(_crowdState, nowMs);
@@ -144,6 +203,7 @@ public sealed partial class Participant
         neighbour.Path = NeighbourPath.Hearsay;
         track.Add(tick, _crowdState, nowMs);
         Cache.States.Set(neighbour.Peer, _crowdState);
+        return true;
     }
 
     /// <summary>Truth shows those in sight of whom the mesh brings nothing, as long as it is asked to.</summary>

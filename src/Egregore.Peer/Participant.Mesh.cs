@@ -67,7 +67,7 @@ public sealed partial class Participant
                     envelope
                 );
             }
-            else
+            else if (owner._relayed.MaySend(envelope.Length, NowMs))
             {
                 owner.RelayEnvelope(peer, envelope);
             }
@@ -149,7 +149,7 @@ public sealed partial class Participant
                     owner.ReceiveForPart(from, payload, isDirect: true);
                     break;
                 case Kind.Digest:
-                    owner.ReceiveDigest(payload, NowMs);
+                    owner.ReceiveDigest(from, payload, NowMs);
                     break;
                 case Kind.Ping when owner.IsDirect(from):
                     owner.ReceivePing(from, payload, NowMs);
@@ -175,6 +175,8 @@ public sealed partial class Participant
                 owner.ReceiveRoutedSignal(sender, payload, view.Signature, NowMs);
             else if (kind == Kind.ContentShare)
                 owner.ReceiveRoutedForPart(sender, payload);
+            else if (kind == Kind.Account)
+                owner.Witness(sender, payload, NowMs);
             else
                 owner.Stats.UnexpectedKinds++;
         }

@@ -18,6 +18,7 @@ public sealed partial class Participant
     private readonly Dictionary<uint, Action<bool>> _partsToVerify = [];
     private readonly DeterministicRandom _partsRandom;
     private readonly Speakers _partSpeakers;
+    private TrustSnapshot? _trust;
 
     /// <summary>Raised when a part tells the game's page something.</summary>
     public event Action<GamePart, ReadOnlyMemory<byte>>? PartSaid;
@@ -34,6 +35,7 @@ public sealed partial class Participant
         var host = new PartHost(this, part);
         _parts.Add(host);
         part.Begin(host);
+        AskForTrust();
     }
 
     /// <summary>Asks a part, as the game's page does.</summary>
@@ -48,6 +50,13 @@ public sealed partial class Participant
     {
         _output.NowMs = nowMs;
         part.Restore(kept);
+    }
+
+    /// <summary>Only parts weigh players, so a game without them is sent no snapshot.</summary>
+    private void AskForTrust()
+    {
+        if (TruthLive && _parts.Count > 0)
+            SendToTruth(Kind.Trust, Encode(new TrustSnapshot { Time = _trust?.Time ?? 0 }));
     }
 
     /// <summary>Tells truth who breaks the rules, or the parts while there is no truth.</summary>
@@ -132,6 +141,8 @@ public sealed partial class Participant
             || (owner.FindNeighbour(player) is { } seen && owner._output.NowMs - seen.RejectedAtMs < ForgivenMs)
                 ? 0
                 : 1;
+
+        public TrustSnapshot? Trust => owner._trust;
 
         public int Random(int exclusiveMax) => owner._partsRandom.Next(exclusiveMax);
 

@@ -66,8 +66,9 @@ public sealed partial class Participant
 
         // What does not follow from the state before was truth's or the game's doing: the player was put somewhere. It
         // begins a new chain, so that nobody can take it for a step.
-        if (_reflexTick > 0 && _rules.CheckAnywhere(_signedState, state, 1).Kind == VerdictKind.Reject)
+        if (_reflexTick > 0 && (WasPut || _rules.CheckAnywhere(_signedState, state, 1).Kind == VerdictKind.Reject))
             BeginChain();
+        WasPut = false;
 
         state.CopyTo(_signedState);
         var tick = ++_reflexTick;
@@ -116,6 +117,8 @@ public sealed partial class Participant
         Authority == Authority.Server
         || _toldTruth is null
         || (tick <= _attendUntil && IsAttended(nowMs))
+        // A border may run between any two cells.
+        || (World.ZoneCells > 0 && Cell.Of(position, _rules.IsFlat) != Cell.Of(_toldTruth.Value, _rules.IsFlat))
         // Where truth asks nobody, others may build where somebody stood as soon as truth knows it.
         || (Authority == Authority.Mesh && _restTicks == RestTicks && position != _toldTruth)
         || (

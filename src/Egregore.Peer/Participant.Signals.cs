@@ -79,6 +79,8 @@ public sealed partial class Participant
         if (_attempts.TryGetValue(peer, out var attempt) && attempt.Connection == connection)
         {
             attempt.Open = true;
+            if (peer == _meets)
+                _meets = default;
             if (_mesh.LinkOpened(peer, LinkKind.Direct, nowMs))
             {
                 FindNeighbour(peer)?.LinkOpened();
@@ -131,7 +133,10 @@ public sealed partial class Participant
             return;
         }
 
-        var attempt = new Attempt(NextConnection(), offering: true, _output.NowMs) { ByTruth = !_mesh.HasCompany };
+        var attempt = new Attempt(NextConnection(), offering: true, _output.NowMs)
+        {
+            ByTruth = !_mesh.HasCompany && peer != _meets,
+        };
         _attempts[peer] = attempt;
         _host.Dial(peer, attempt.Connection);
     }
@@ -162,7 +167,7 @@ public sealed partial class Participant
     {
         foreach (var (peer, attempt) in _attempts)
         {
-            if (attempt.Open || nowMs - attempt.AtMs < _options.AttemptTimeoutMs)
+            if (attempt.Open || nowMs - attempt.AtMs < (peer == _meets ? MeetingMs : _options.AttemptTimeoutMs))
                 continue;
             Stats.AttemptsRefused++;
             HangUp(peer);
@@ -276,7 +281,8 @@ public sealed partial class Participant
     {
         if (TruthLive && byTruth)
         {
-            SendToTruth(Kind.Signal, Encode(signal), peer);
+            if (_relayed.MaySend(signal.Data.Length, nowMs))
+                SendToTruth(Kind.Signal, Encode(signal), peer);
             return;
         }
 
@@ -294,8 +300,12 @@ public sealed partial class Participant
         _host.Sign(request, SigningBytes(Self, peer, payload));
     }
 
-    private void SignalSigned(PendingSignal signal, ReadOnlySpan<byte> signature) =>
+    private void SignalSigned(PendingSignal signal, ReadOnlySpan<byte> signature)
+    {
+        if (signal.Peer == _meets && _attempts.TryGetValue(_meets, out var attempt))
+            Carry(attempt, signal.Payload, signature);
         _mesh.SendRouted(signal.Peer, signal.Payload, signature);
+    }
 
     private void ReceiveRoutedSignal(
         PeerId sender,
@@ -382,6 +392,9 @@ public sealed partial class Participant
 
         /// <summary>What this side has said of itself.</summary>
         public Signal? Description { get; set; }
+
+        /// <summary>Its signed signals, where people carry them.</summary>
+        public byte[] Carried { get; set; } = [];
     }
 
     private readonly struct PendingSignal(PeerId peer, byte[] payload, long atMs)

@@ -57,10 +57,14 @@ public sealed partial class Participant
     private long _listenedAtMs;
     private long _silenceMs;
     private bool _isPingOpen;
+
+    // Truth has dropped a message unread, which may have been an action.
+    private bool _hasDropped;
     private double _rttMs = -1;
 
     // The last message, if it was a refusal: truth says why before it closes.
     private Refusal? _lastWord;
+    private Refusal? _ahead;
 
     /// <summary>Where the session stands.</summary>
     public TruthState TruthState { get; private set; }
@@ -78,6 +82,16 @@ public sealed partial class Participant
     public NextTruth? TruthMoved =>
         TruthRefusal is { Code: RefusalCode.Moved } moved ? new NextTruth(moved.Text) : null;
 
+    /// <summary>
+    /// Where the session may go on soon, once for each time that truth announced it; else null. The host may open a
+    /// socket there, and say hello on it after <see cref="TruthMoved"/>.
+    /// </summary>
+    public NextTruth? TakeTruthAhead()
+    {
+        (var ahead, _ahead) = (_ahead, null);
+        return ahead is null ? null : new NextTruth(ahead.Text);
+    }
+
     /// <summary>The session's number; 0 before the first welcome.</summary>
     public ulong Session { get; private set; }
 
@@ -91,7 +105,8 @@ public sealed partial class Participant
     /// Truth has said nothing for <see cref="ParticipantOptions.TruthSilenceMs"/> although it was asked: the socket is
     /// open, but nobody serves it. The host closes it and connects anew.
     /// </summary>
-    public bool IsTruthSilent => TruthLive && _silenceMs >= _options.TruthSilenceMs;
+    public bool IsTruthSilent =>
+        TruthState is TruthState.Live or TruthState.Greeting && _silenceMs >= _options.TruthSilenceMs;
 
     /// <summary>Truth's clock minus the host's, milliseconds.</summary>
     public long TruthOffsetMs
@@ -169,9 +184,11 @@ public sealed partial class Participant
     {
         _output.NowMs = nowMs;
         TruthState = TruthState.Greeting;
-        _isPingOpen = false;
+        // A hello asks for an answer, as a ping does.
+        (_isPingOpen, _listenedAtMs) = (true, nowMs);
         _silenceMs = 0;
         _truthSequence = 0;
+        SaltWith(ticket);
         _rttMs = -1;
         SendToTruth(
             Kind.Hello,
@@ -210,6 +227,9 @@ public sealed partial class Participant
     {
         _output.NowMs = nowMs;
         _mesh.Leave(nowMs);
+        // The next session begins at the last place that truth was told.
+        if (TruthLive && _toldTruth is not null)
+            SendToTruth(Kind.Reflex, _reflexTick, _signedState);
         if (TruthLive)
             SendToTruth(Kind.PeerLeave, Encode(new PeerLeave { Peer = Self, Reason = "" }));
         Session = 0;
@@ -296,9 +316,17 @@ public sealed partial class Participant
             Kind.Attend => AttendView.TryRead(payload, out var wish) is var e && e == VerifyError.None
                 ? Attended(wish)
                 : e,
+            Kind.Witnesses => Witnesses.TryRead(payload, out var drawn) is var e && drawn is not null
+                ? Drawn(drawn)
+                : e,
+            Kind.AccountRequest => AccountRequestView.TryRead(payload, out var request) is var e
+            && e == VerifyError.None
+                ? Examined(request.Tick)
+                : e,
             Kind.Vote => VoteView.TryRead(payload, out var question) is var e && e == VerifyError.None
                 ? Asked(question)
                 : e,
+            Kind.Trust => TrustSnapshot.TryRead(payload, out _trust),
             Kind.PhotoTile => PhotoTile.TryRead(payload, out var tile) is var e && tile is not null
                 ? Told(PhotoTileCame, tile)
                 : e,
@@ -382,10 +410,13 @@ public sealed partial class Participant
         // Handles are of a connection; peers use the old ones until there are new ones.
         LoseSight(nowMs);
         _handles.Clear();
+        _crowdId = welcome.Crowd;
+        _witnesses = null;
         foreach (var neighbour in _order)
             neighbour.Handle = 0;
         foreach (var (kind, payload) in Cache.Connected(sameSession, welcome.Resumed))
             SendToTruth(kind, payload);
+        AskForTrust();
         IceServersTold?.Invoke(
             new IceServers
             {
@@ -437,9 +468,16 @@ public sealed partial class Participant
             return VerifyError.None;
         }
 
+        if (refusal is { Code: RefusalCode.Moved, Sequence: 1 })
+        {
+            _ahead = refusal;
+            return VerifyError.None;
+        }
+
         _lastWord = refusal;
         if (refusal.Code is RefusalCode.Stopping or RefusalCode.Moved)
             return VerifyError.None;
+        _hasDropped |= refusal is { Code: RefusalCode.RateLimited or RefusalCode.Overloaded, Target: null };
         if (refusal.Subscription != 0)
             Cache.SubscriptionRefused(refusal.Subscription);
         RefusedByTruth?.Invoke(refusal);
@@ -529,8 +567,17 @@ public sealed partial class Participant
             RttMs = WireRttMs,
         };
         SendToTruth(Kind.Ping, Encode(ping));
+        Attest();
+        _witnessed = 0;
         if (Authority != Authority.Server && nowMs - _reportAtMs >= _options.ReportMs)
             ReportLinks(nowMs);
+        if (_trust?.IsOld(nowMs + TruthOffsetMs) == true)
+            AskForTrust();
+        if (!_hasDropped)
+            return;
+        _hasDropped = false;
+        foreach (var action in Cache.Unanswered())
+            SendToTruth(Kind.Action, action);
     }
 
     private ushort WireRttMs => (ushort)Math.Clamp(Math.Ceiling(_rttMs), 0, ushort.MaxValue);

@@ -171,13 +171,9 @@ public sealed partial class Participant
         _output.NowMs = nowMs;
         if (_signalsToVerify.Remove(request, out var signal))
             SignalVerified(signal, valid, nowMs);
-        else if (_checkpointsToVerify.Remove(request, out var checkpoint))
-            CheckpointVerified(checkpoint, valid, nowMs);
-        else if (_accountsToVerify.Remove(request, out var account))
-            AccountVerified(account, valid, nowMs);
         else if (_gossipToVerify.Remove(request, out var gossip))
             _mesh.GossipVerified(gossip, valid, nowMs);
-        else if (_partsToVerify.Remove(request, out var then))
+        else if (_checkpointsToVerify.Remove(request, out var then) || _partsToVerify.Remove(request, out then))
             then(valid);
     }
 

@@ -45,6 +45,9 @@ public sealed record ParticipantOptions
     /// <summary>States that a signed checkpoint covers. Default 40 (2 s of 20 Hz): 4 bytes a state.</summary>
     public int CheckpointStates { get; init; } = 40;
 
+    /// <summary>Accounts that a witness checks between two pings; truth checks the rest. Default 48.</summary>
+    public int WitnessedMax { get; init; } = 48;
+
     /// <summary>Neighbours whose states are kept. Default 256.</summary>
     public int NeighboursMax { get; init; } = 256;
 
@@ -87,6 +90,12 @@ public sealed record ParticipantOptions
 
     /// <summary>The same over all peers, bytes a second. Default 192 KiB.</summary>
     public int RelayedBytesPerSecondMax { get; init; } = 192 * 1024;
+
+    /// <summary>
+    /// Bytes a second that we have truth relay to all peers together; a message counts as 340 at least, and bursts of
+    /// two seconds pass. More is dropped. Default 48 KiB: three quarters of what a server takes from one session.
+    /// </summary>
+    public int RelaySendBytesPerSecond { get; init; } = 48 * 1024;
 
     /// <summary>
     /// Peers whose relayed messages are counted one by one; those who spoke longest ago make room. Default 256.

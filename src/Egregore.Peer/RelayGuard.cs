@@ -8,9 +8,16 @@ namespace Egregore.Peer;
 /// </summary>
 internal sealed class RelayGuard(ParticipantOptions options)
 {
+    // With the default rate, that makes 144 messages a second.
+    private const int SentBytesMin = 340;
+
     private readonly Dictionary<PeerId, Sender> _senders = [];
     private TokenBucket _messages = Bucket(options.RelayedMessagesPerSecondMax, 0);
     private TokenBucket _bytes = Bucket(options.RelayedBytesPerSecondMax, 0);
+    private TokenBucket _sent = Bucket(options.RelaySendBytesPerSecond, 0);
+
+    /// <summary>Whether one more may go out. Peers could ask for so much that truth cuts whoever answers.</summary>
+    public bool MaySend(int bytes, long nowMs) => _sent.TryTake(Math.Max(bytes, SentBytesMin), nowMs);
 
     /// <summary>Whether a message is within its sender's rates, and all within theirs.</summary>
     public bool Admits(PeerId from, int bytes, long nowMs)

@@ -15,9 +15,6 @@ public sealed class RowsInSight
     // So far a player goes before the area follows; it is larger by as much.
     private const int SlackCells = 2;
 
-    // A cell is 16 units of 256 parts.
-    private const int CellShift = 12;
-
     private readonly Participant _participant;
     private readonly TableDefinition[] _tables;
     private Cell? _middle;
@@ -56,7 +53,7 @@ public sealed class RowsInSight
     /// <param name="radius">Cells around the player's own, 0 to 60,000.</param>
     public void Follow(ReflexPosition place, int radius = RadiusDefault)
     {
-        var here = new Cell(place.X >> CellShift, (_participant.World.Reflex!.IsFlat ? place.Y : place.Z) >> CellShift);
+        var here = Cell.Of(place, _participant.World.Reflex!.IsFlat);
         if (_middle is { } middle && ((radius == _radius && !IsFar(middle.DistanceTo(here))) || !AreHere))
             return;
         (_middle, _radius) = (here, radius);

@@ -46,10 +46,7 @@ public static class EgregoreServices
                 new WorldOptions { Seed = options.Seed, CacheBytesMax = options.GameCacheBytesMax }
             )
         );
-        services.TryAddSingleton(s =>
-            s.GetService<INodes>()?.OpenJournal(HostedWorlds.Main)
-            ?? WorldStorage.OpenStore(s.GetRequiredService<ServerOptions>())
-        );
+        services.TryAddSingleton(s => WorldStorage.OpenStore(s.GetRequiredService<ServerOptions>()));
         services.TryAddSingleton(s => new OriginPolicy(
             [.. options.AllowedOrigins],
             s.GetRequiredService<ILogger<OriginPolicy>>(),
@@ -67,6 +64,7 @@ public static class EgregoreServices
         services.TryAddSingleton<SessionTable>();
         services.TryAddSingleton(_ => new CommandQueue(options.CommandsMax));
         services.TryAddSingleton<Conduct>();
+        services.TryAddSingleton<TrustSigner>();
         services.TryAddSingleton<MessageRouter>();
         services.TryAddSingleton<SocketEndpoint>();
         services.TryAddSingleton<GameFiles>();
@@ -89,6 +87,10 @@ public static class EgregoreServices
             new Lazy<HostedWorlds>(s.GetRequiredService<HostedWorlds>),
             s.GetRequiredService<Tickets>(),
             s.GetService<INodes>()
+        ));
+        services.TryAddSingleton(s => new ZonedWorld(
+            s.GetRequiredService<ZonePost>(),
+            (s.GetRequiredService<IGame>() as Game)?.ZoneCellsMin ?? 0
         ));
         services.AddCors();
         services.ConfigureHttpJsonOptions(json =>
@@ -160,6 +162,7 @@ public static class EgregoreServices
         WorldApi.Map(api);
         WorkApi.Map(app, api);
         AccessApi.Map(api);
+        AppealApi.Map(api);
         RoomApi.Map(app, api);
         if (app.Services.GetRequiredService<IGame>() is Game)
             InspectApi.Map(app, api);

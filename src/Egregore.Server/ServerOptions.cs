@@ -4,6 +4,7 @@ using Egregore.Server.Photos;
 using Egregore.Server.Work;
 using Egregore.Wire;
 using Egregore.World.Crowds;
+using Egregore.World.Zones;
 using static Egregore.Server.OptionBounds;
 
 namespace Egregore.Server;
@@ -185,6 +186,15 @@ public sealed record ServerOptions
     /// </summary>
     public int BorderCells { get; init; } = 12;
 
+    /// <summary>When a zone sheds load, and when it recovers.</summary>
+    public LoadOptions ZoneLoad { get; init; } = new();
+
+    /// <summary>
+    /// The rows in and around a quarter that is split off or merged, bytes, 1,024 to 8,388,608; a quarter with more
+    /// stays where it is. Default 4 MiB.
+    /// </summary>
+    public int LandBytesMax { get; init; } = 4 * 1024 * 1024;
+
     /// <summary>
     /// A room in which nobody was for so many days is deleted with its rows, 1 to 36,500. Default 90.
     /// </summary>
@@ -234,6 +244,26 @@ public sealed record ServerOptions
 
     /// <summary>For how long a player is removed, minutes, 1 to 10,000. Default 60.</summary>
     public int RemovalMinutes { get; init; } = 60;
+
+    /// <summary>
+    /// How long a player keeps its witnesses in the mean, seconds, 16 to 3,600. Each term is half to one and a half
+    /// times as long. Default 20.
+    /// </summary>
+    public int WitnessSeconds { get; init; } = 20;
+
+    /// <summary>
+    /// How long truth waits for the attestations of a step before it asks the player, seconds, 1 to 15. Default 9.
+    /// </summary>
+    public int AttestationSeconds { get; init; } = 9;
+
+    /// <summary>
+    /// Mean time between two spot checks of a player, in which truth checks steps that witnesses have attested,
+    /// seconds, 1 to 86,400; 0: never. Default 300.
+    /// </summary>
+    public int SpotCheckSeconds { get; init; } = 300;
+
+    /// <summary>The private key that all nodes sign with; null: this server is alone, and has its own.</summary>
+    internal byte[]? ClusterKey { get; init; }
 
     /// <summary>
     /// Bytes that may wait to be sent to one session; a slower consumer is closed. 65,536 to 1,073,741,824. Default
@@ -341,6 +371,13 @@ public sealed record ServerOptions
             ?? Range(RoomsMax, 0, 1_000_000, nameof(RoomsMax))
             ?? Range(RoomSleepSeconds, 1, 86_400, nameof(RoomSleepSeconds))
             ?? Range(BorderCells, 1, 16, nameof(BorderCells))
+            ?? Range(LandBytesMax, 1_024, Zones.ZoneLand.BytesMax, nameof(LandBytesMax))
+            ?? Range(ZoneLoad.BusyPercent, 2, 100, "ZoneLoad.BusyPercent")
+            ?? Range(ZoneLoad.CalmPercent, 1, ZoneLoad.BusyPercent / 2, "ZoneLoad.CalmPercent")
+            ?? Range(ZoneLoad.BusyPlayers, 0, ushort.MaxValue, "ZoneLoad.BusyPlayers")
+            ?? Range(ZoneLoad.BusySeconds, 1, 3_600, "ZoneLoad.BusySeconds")
+            ?? Range(ZoneLoad.CalmSeconds, 1, 3_600, "ZoneLoad.CalmSeconds")
+            ?? Range(ZoneLoad.LagSecondsMax, 0, 3_600, "ZoneLoad.LagSecondsMax")
             ?? Range(RoomKeepDays, 1, 36_500, nameof(RoomKeepDays))
             ?? Range(HttpConnectionsMax, 16, ushort.MaxValue, nameof(HttpConnectionsMax))
             ?? Range(IdentityRequestsPerSecond, 1, 100_000, nameof(IdentityRequestsPerSecond))
@@ -351,6 +388,9 @@ public sealed record ServerOptions
             ?? Range(ActionsPerSecond, 1, 100_000, nameof(ActionsPerSecond))
             ?? Range(OffencesMax, 1, 1_000_000, nameof(OffencesMax))
             ?? Range(RemovalMinutes, 1, 10_000, nameof(RemovalMinutes))
+            ?? Range(WitnessSeconds, 16, 3_600, nameof(WitnessSeconds))
+            ?? Range(AttestationSeconds, 1, 15, nameof(AttestationSeconds))
+            ?? Range(SpotCheckSeconds, 0, 86_400, nameof(SpotCheckSeconds))
             ?? Range(SendQueueBytesMax, 65_536, 1_073_741_824, nameof(SendQueueBytesMax))
             ?? Range(CommandsMax, 64, 1_000_000, nameof(CommandsMax))
             ?? Range(ClockSkewMaxMs, 100, 3_600_000, nameof(ClockSkewMaxMs))

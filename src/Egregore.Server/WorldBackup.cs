@@ -1,3 +1,4 @@
+using Egregore.Server.Rooms;
 using Egregore.Storage.Sqlite;
 using Egregore.World.Journal;
 
@@ -16,7 +17,7 @@ public static class WorldBackup
     /// <param name="until">Leaves out what happened later. Default null: nothing.</param>
     /// <returns>Rooms whose journals do not reach back that far: they are as they were at the end.</returns>
     /// <exception cref="EgregoreEnvironmentException">There is no world, the new folder exists, the disk is full, or
-    /// the main world's journal does not reach back that far.</exception>
+    /// the journal of the main world or of one of its zones does not reach back that far.</exception>
     public static IReadOnlyList<string> Copy(string from, string to, DateTimeOffset? until = null)
     {
         if (!File.Exists(Path.Combine(from, "world.db")))
@@ -28,12 +29,21 @@ public static class WorldBackup
         {
             Clear(part);
             var rooms = new List<string>();
+            // Players and land move between zones: copies of different moments would lose or double them.
+            var ends = SqliteBackup.FindEnds(() => ZoneJournals(from));
             CopyFolder(from, part, until, rooms);
-            if (rooms.Remove(Path.GetFileName(part)))
+            if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(GameRooms.IsZone))
             {
                 throw new EgregoreEnvironmentException(
                     $"{from} does not reach back to {until:u}; take an earlier copy"
                 );
+            }
+
+            foreach (var journal in ZoneJournals(part))
+            {
+                var original = Path.Combine(from, Path.GetRelativePath(part, journal));
+                if (!SqliteBackup.Rewind(journal, ends.GetValueOrDefault(original, 1)))
+                    throw new EgregoreEnvironmentException($"{original} changed too much meanwhile; try again");
             }
 
             Directory.Move(part, to);
@@ -49,6 +59,16 @@ public static class WorldBackup
         }
     }
 
+    /// <summary>The journals of the main world, which may have many zones.</summary>
+    private static IEnumerable<string> ZoneJournals(string data)
+    {
+        var rooms = Path.Combine(data, "rooms");
+        var zones = Directory.Exists(rooms) ? Directory.EnumerateDirectories(rooms).Where(IsZone) : [];
+        return zones.Append(data).Select(folder => Path.Combine(folder, "world.db")).Where(File.Exists);
+    }
+
+    private static bool IsZone(string folder) => GameRooms.IsZone(Path.GetFileName(folder));
+
     private static void Clear(string folder)
     {
         if (Directory.Exists(folder))
@@ -61,7 +81,8 @@ public static class WorldBackup
             Directory.CreateDirectory(to);
         else
             Directory.CreateDirectory(to, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        foreach (var folder in Directory.EnumerateDirectories(from))
+        // Zones first, while their journals still reach back to the beginning of the copy.
+        foreach (var folder in Directory.EnumerateDirectories(from).OrderByDescending(IsZone))
             CopyFolder(folder, Path.Combine(to, Path.GetFileName(folder)), until, tooLate);
         foreach (var file in Directory.EnumerateFiles(from))
         {

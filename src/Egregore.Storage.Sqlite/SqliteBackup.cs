@@ -6,6 +6,8 @@ namespace Egregore.Storage.Sqlite;
 /// <summary>Copies databases while a server writes them, and takes journals back to an earlier time.</summary>
 public static class SqliteBackup
 {
+    private const int AttemptsMax = 10_000;
+
     /// <summary>Copies a database as it is now. The new file must not exist yet.</summary>
     /// <exception cref="JournalStoreException">The old one cannot be read, or the new one not be written.</exception>
     public static void Copy(string from, string to)
@@ -20,9 +22,58 @@ public static class SqliteBackup
     public static bool Rewind(string path, DateTimeOffset until)
     {
         using var database = new Database(path, readOnly: false);
-        var from = FirstGroupAfter(database, until.ToUnixTimeMilliseconds());
-        if (from is null)
-            return true;
+        return FirstGroupAfter(database, until.ToUnixTimeMilliseconds()) is not { } from || Rewind(database, from);
+    }
+
+    /// <summary>Removes a journal's groups from a number on; otherwise as the other one.</summary>
+    public static bool Rewind(string path, long fromGroup)
+    {
+        using var database = new Database(path, readOnly: false);
+        return NextGroup(database) <= fromGroup || Rewind(database, fromGroup);
+    }
+
+    /// <summary>
+    /// Where several journals end at one instant, while a server writes them. It reads their ends until they are the
+    /// same twice in a row (the double collect of Afek et al., 1993), so the server never waits.
+    /// </summary>
+    /// <param name="paths">Lists the journals; new ones may appear.</param>
+    /// <returns>The number of the next group, by path.</returns>
+    /// <exception cref="JournalStoreException">One cannot be read, or they never stood still.</exception>
+    public static IReadOnlyDictionary<string, long> FindEnds(Func<IEnumerable<string>> paths)
+    {
+        var open = new Dictionary<string, Database>(StringComparer.Ordinal);
+        try
+        {
+            Dictionary<string, long> ends = [];
+            for (var attempt = 0; attempt < AttemptsMax; attempt++)
+            {
+                var before = ends;
+                ends = open.ToDictionary(one => one.Key, one => NextGroup(one.Value));
+                if (!ends.SequenceEqual(before))
+                    continue;
+                foreach (var path in paths().Where(path => !open.ContainsKey(path)))
+                    open.Add(path, new Database(path, readOnly: true));
+                if (open.Count == ends.Count)
+                    return ends;
+            }
+
+            throw new JournalStoreException("the zones change too fast to be copied together; try again later");
+        }
+        finally
+        {
+            foreach (var database in open.Values)
+                database.Dispose();
+        }
+    }
+
+    // A journal that is just being made has no tables yet.
+    private static long NextGroup(Database database) =>
+        database.Scalar("SELECT 1 FROM sqlite_schema WHERE name = 'groups'") == 0
+            ? 1
+            : database.Scalar("SELECT max(number) FROM groups") + 1;
+
+    private static bool Rewind(Database database, long from)
+    {
         // A snapshot has everything before the group whose number it bears.
         if (!database.Query("SELECT 1 FROM snapshots WHERE number <= ?1", from).Any())
             return false;
@@ -35,9 +86,9 @@ public static class SqliteBackup
         return true;
     }
 
-    private static object? FirstGroupAfter(Database database, long timeMs)
+    private static long? FirstGroupAfter(Database database, long timeMs)
     {
-        object? first = null;
+        long? first = null;
         const string Times = "SELECT number, substr(bytes, ?1, 8) FROM groups ORDER BY number DESC";
         foreach (var row in database.Query(Times, JournalFormat.FirstTimeOffset + 1))
         {

@@ -62,6 +62,12 @@ internal static partial class Frame
     [JSExport]
     internal static bool Report(string id, string reason) => Tab.Report(id, reason);
 
+    [JSExport]
+    internal static byte[] MeetingCode() => Tab.MeetingCode();
+
+    [JSExport]
+    internal static bool Meet(byte[] code) => Tab.Meet(code);
+
     /// <summary>Says something to all players; false: too long or too much.</summary>
     [JSExport]
     internal static bool Say(string text) => Tab.Say(text);

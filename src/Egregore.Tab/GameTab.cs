@@ -127,6 +127,12 @@ internal sealed class GameTab
     public bool Report(string id, string reason) =>
         PeerId.TryParse(id, out var peer) && _participant.Report(peer, reason);
 
+    /// <summary>See <see cref="Participant.MeetingCode"/>.</summary>
+    public byte[] MeetingCode() => _participant.MeetingCode();
+
+    /// <summary>See <see cref="Participant.Meet"/>.</summary>
+    public bool Meet(byte[] code) => _participant.Meet(code, _nowMs);
+
     /// <summary>Says something to all players; the next frame tells the own page as well.</summary>
     public bool Say(string text)
     {

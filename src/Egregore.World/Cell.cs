@@ -3,6 +3,10 @@ namespace Egregore.World;
 /// <summary>A cell of the area-of-interest grid, in cells (a game chooses how many blocks one holds).</summary>
 public readonly record struct Cell(int X, int Z) : IComparable<Cell>
 {
+    /// <summary>The cell of 16 units that holds a position. A flat game has its plane in x and y.</summary>
+    public static Cell Of(ReflexPosition position, bool isFlat) =>
+        new(Crowds.CrowdRecord.CellOf(position.X), Crowds.CrowdRecord.CellOf(isFlat ? position.Y : position.Z));
+
     /// <summary>
     /// Distance in cells: the larger of the two axes, so that a radius is a square. Does not overflow.
     /// </summary>

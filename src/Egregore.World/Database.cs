@@ -32,6 +32,9 @@ public sealed class Database
     /// <summary>Told of each row that a reducer writes or replaces; throws where it may not.</summary>
     internal Action<Table, object>? Guard { get; set; }
 
+    /// <summary>The world time of the reducer that runs.</summary>
+    internal long ReducerTimeMs { get; set; }
+
     /// <summary>Makes empty tables as the definition says.</summary>
     public Database(WorldDefinition definition)
     {

@@ -19,4 +19,10 @@ public interface ITruthOutput
     /// A reducer threw something else than a rejection: a bug of the game. Its transaction left no trace.
     /// </summary>
     void ReducerFailed(string reducer, Exception exception);
+
+    /// <summary>What a reducer noted of a session's action, for the host's detectors.</summary>
+    /// <param name="session">Its number.</param>
+    /// <param name="hitAfterMs">Of <see cref="ReducerContext.NoteHit"/>, or null.</param>
+    /// <param name="couldKnow">Of <see cref="ReducerContext.NoteKnowledge"/>, or null.</param>
+    void Noted(ulong session, int? hitAfterMs, bool? couldKnow) { }
 }

@@ -180,6 +180,24 @@ public sealed class ReducerContext
     /// <summary>Takes back a scheduled call; false when it is not there (any more).</summary>
     public bool Cancel(ScheduledId id) => !IsPrediction && Db.Table(Db.Definition.Scheduled).Delete(id);
 
+    /// <summary>
+    /// Tells truth's detector of aim that the sender hit something. Many hits within 150 ms are a suspicion that the
+    /// operator reads, and never a penalty. The last call of an action counts, also if the action is rejected.
+    /// </summary>
+    /// <param name="visibleMs">For how long the sender could see the target.</param>
+    public void NoteHit(int visibleMs) => HitAfterMs = visibleMs;
+
+    /// <summary>
+    /// Tells truth's detector of clairvoyance that the sender acted on something that may be hidden. Twelve more
+    /// unknown things than known ones are a conviction. The last call of an action counts, also if it is rejected.
+    /// </summary>
+    /// <param name="couldKnow">False only where honest players get there less than once in five times.</param>
+    public void NoteKnowledge(bool couldKnow) => CouldKnow = couldKnow;
+
+    internal int? HitAfterMs { get; private set; }
+
+    internal bool? CouldKnow { get; private set; }
+
     /// <summary>Whether the reducer asked where anybody is.</summary>
     internal bool AskedForStates { get; private set; }
 
@@ -213,8 +231,9 @@ public sealed class ReducerContext
         _asked.ResetWrittenCount();
         _askedPeers.Clear();
         AskedForStates = false;
+        (HitAfterMs, CouldKnow) = (null, null);
         Sender = sender;
-        WorldTimeMs = worldTimeMs;
+        WorldTimeMs = Db.ReducerTimeMs = worldTimeMs;
         Transaction = transaction;
         IsPrediction = prediction;
         _seed = seed;

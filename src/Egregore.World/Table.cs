@@ -100,6 +100,12 @@ public abstract class Table
     /// </summary>
     internal abstract PeerId? OwnerOf(object row);
 
+    /// <summary>Whether rows go from zone to zone, with their cell or with their player.</summary>
+    internal abstract bool Travels { get; }
+
+    /// <summary>Reads a row without putting it; null: the bytes are no row.</summary>
+    internal abstract object? ReadRow(ReadOnlySpan<byte> row);
+
     /// <summary>The rows that go with a player.</summary>
     internal abstract IEnumerable<object> RowsOf(PeerId owner);
 
@@ -127,6 +133,7 @@ public sealed class Table<TRow, TKey> : Table
 {
     private readonly OrderedMap<TKey, TRow> _rows = new();
     private readonly TableIndex<TRow, TKey>[] _indexes;
+    private RecentDeletes<TKey>? _deletes;
     private readonly TableIndex<TRow, TKey, Cell>? _cells;
     private readonly Func<TRow, TKey> _key;
 
@@ -228,6 +235,9 @@ public sealed class Table<TRow, TKey> : Table
     public OrderedMap<TKey, TRow> InCell(Cell cell) =>
         (_cells ?? throw new InvalidOperationException($"Table {Typed.Name} has no cells.")).Rows(cell);
 
+    /// <summary>For the rules of movement: what reducers have deleted here since the first call.</summary>
+    public RecentDeletes<TKey> TrackDeletes() => _deletes ??= new RecentDeletes<TKey>();
+
     internal override void Undo(in RowChange change) =>
         SetRow(_key((TRow)(change.Before ?? change.After)!), (TRow?)change.After, (TRow?)change.Before);
 
@@ -302,6 +312,11 @@ public sealed class Table<TRow, TKey> : Table
     internal override PeerId? OwnerOf(object row) =>
         Owner is { } ownerOf && ownerOf((TRow)row) is { IsNone: false } owner ? owner : null;
 
+    internal override bool Travels => _cells is not null || Owner is not null;
+
+    internal override object? ReadRow(ReadOnlySpan<byte> row) =>
+        TRow.TryRead(row, out var value) == VerifyError.None ? value : null;
+
     internal override IEnumerable<object> RowsOf(PeerId owner)
     {
         if (Owner is null || owner.IsNone)
@@ -363,6 +378,10 @@ public sealed class Table<TRow, TKey> : Table
         {
             guard(this, before ?? after!);
             guard(this, after ?? before!);
+        }
+        if (after is null)
+        {
+            _deletes?.Add(key, Database.ReducerTimeMs);
         }
         SetRow(key, before, after);
         Database.Log(new RowChange(this, before, after));

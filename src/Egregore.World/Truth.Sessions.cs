@@ -39,7 +39,7 @@ public sealed partial class Truth
             }
             return new SessionOpening(RefusalCode.None, "", session, SameSession: true, resumed)
             {
-                CameMs = known.CameMs,
+                CameMs = known.CameMs + LagMs,
             };
         }
         if (_sessions.Count >= _options.SessionsMax)
@@ -51,7 +51,7 @@ public sealed partial class Truth
         var outcome = Execute(new Call(RecordKind.Connect, Definition.OnConnect, "") { Sender = peer, Session = id });
         if (outcome.Code != RefusalCode.None)
         {
-            return new SessionOpening(outcome.Code, outcome.Text, 0, false, false);
+            return new SessionOpening(outcome.Code, outcome.Text, 0, false, false) { Beyond = _beyond };
         }
         var feed = new SessionFeed(id, peer) { OpenedAt = outcome.Transaction, SentTransaction = DurableTransaction };
         var state = new SessionState(id, peer, feed) { HasFeed = true };
@@ -330,6 +330,9 @@ public readonly record struct SessionOpening(
     bool Resumed
 )
 {
-    /// <summary>When its player came from another zone, in milliseconds of world time; null: it began here.</summary>
+    /// <summary>When its player came from another zone, on the host's clock; null: it began here.</summary>
     public long? CameMs { get; init; }
+
+    /// <summary>The zone in which the game wanted to write for a player who joins; null: in no other.</summary>
+    public Zones.ZoneId? Beyond { get; init; }
 }

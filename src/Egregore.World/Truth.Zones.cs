@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Egregore.Wire;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
@@ -13,14 +14,23 @@ public sealed partial class Truth
     private const int ZoneCellsMin = 32;
 
     private readonly List<BorderWatch> _watches = [];
-    private Cell _zone;
-    private Cell? _beyond;
+    private ZoneMap? _map;
+    private ZoneId? _beyond;
+    private Action<PeerId, ScheduledId>? _executed;
+
+    // The cell that a reducer could not write lies in this zone's square. A zone with an old map may have sent the
+    // action here for it, so the action may be sent on once more.
+    private bool _isBeyondGivenAway;
+
+    /// <summary>Which zone has which land, as far as this one knows.</summary>
+    /// <exception cref="InvalidOperationException">Before <see cref="EnterZone"/>.</exception>
+    public ZoneMap Map => _map ?? throw new InvalidOperationException("This truth is of no zone.");
 
     /// <summary>
     /// Asked about a session whose action reaches into another zone, and that zone. True: its player goes there. Then
     /// the action is not answered here: it has left no trace, and is run there when the client sends it again.
     /// </summary>
-    public Func<ulong, Cell, bool>? Drawn { get; set; }
+    public Func<ulong, ZoneId, bool>? Drawn { get; set; }
 
     private Table<MovedPlayer, PeerId> Moved => Db.Table(Definition.Moved!);
 
@@ -28,10 +38,11 @@ public sealed partial class Truth
     /// Makes this truth that of one zone. Its reducers write what is in it and what its players have, nothing else.
     /// Call it once, before all others.
     /// </summary>
-    /// <param name="zone">Which one, as <see cref="ZoneMap"/> counts them.</param>
+    /// <param name="zone">Which one.</param>
+    /// <param name="splits">Whether land may move, so that scheduled calls need a place.</param>
     /// <param name="nowMs">Now.</param>
     /// <exception cref="InvalidOperationException">The game has no zones, or too small ones.</exception>
-    public void EnterZone(Cell zone, long nowMs)
+    public void EnterZone(ZoneId zone, bool splits, long nowMs)
     {
         if (Definition.Moved is null)
         {
@@ -43,7 +54,9 @@ public sealed partial class Truth
                 $"{Definition.Name} has zones of {Definition.ZoneCells} cells along one side; it takes {ZoneCellsMin}."
             );
         }
-        _zone = zone;
+        _map = new ZoneMap(Definition.ZoneCells, zone);
+        ReadDeeds();
+        _executed = splits ? PlaceCalls : null;
         Db.Guard = Guard;
         // Whoever was seen beyond a border may have gone meanwhile; their zones tell of them again.
         var guests = Moved.Rows.Where(moved => moved is { Zone.Length: > 0, Parcel.Length: 0 });
@@ -64,27 +77,37 @@ public sealed partial class Truth
             ? new Whereabouts(moved.Zone, moved.Number, moved.Parcel)
             : null;
 
+    /// <summary>The cell in which a body stands; null: the state is empty.</summary>
+    public Cell? CellOf(ReadOnlySpan<byte> state) =>
+        state.IsEmpty ? null : Cell.Of(Definition.Reflex!.Position(state), Definition.Reflex.IsFlat);
+
+    /// <summary>Whether a session came here for an action that its client has not sent again yet.</summary>
+    public bool AwaitsAction(ulong session) =>
+        _sessions.TryGetValue(session, out var state) && state.BroughtBy > state.Request;
+
     /// <summary>Players who have left, but whom the next zone may not have yet.</summary>
     public IEnumerable<PeerId> OnTheWay => Moved.Rows.Where(moved => moved.Parcel.Length > 0).Select(PeerOf);
 
     /// <summary>
-    /// Lets a session and its player's rows go to another zone. <see cref="WhereIs"/> gives the parcel with them, until
-    /// <see cref="Delivered"/>.
+    /// Lets a player go to another zone with its rows, and with its session if it has one. <see cref="WhereIs"/> gives
+    /// the parcel with them, until <see cref="Delivered"/>.
     /// </summary>
-    /// <param name="session">The session.</param>
+    /// <param name="player">The player.</param>
     /// <param name="zone">Where it goes.</param>
     /// <param name="nowMs">Now.</param>
     /// <returns>
     /// The transaction, which has to be durable before the parcel leaves; 0: it cannot go, because its rows are more
-    /// than <see cref="TruthOptions.ParcelBytesMax"/>, or there is no such session.
+    /// than <see cref="TruthOptions.ParcelBytesMax"/>, or it is not here.
     /// </returns>
-    public ulong Depart(ulong session, Cell zone, long nowMs)
+    public ulong Depart(PeerId player, ZoneId zone, long nowMs)
     {
         Advance(nowMs);
-        if (!_sessions.TryGetValue(session, out var state) || state.HasEnded)
+        if (Moved.Find(player) is { } moved ? moved.Zone.Length > 0 : Map.Here != default)
         {
             return 0;
         }
+        var state = _sessions.Values.FirstOrDefault(session => session.Peer == player && !session.HasEnded)
+            ?? new SessionState(0, player, new Feeds.SessionFeed(0, player));
         (Table Table, object Row)[] rows = [.. RowsOf(state.Peer)];
         var parcel = new PartWriter();
         parcel.UInt32(state.BroughtBy);
@@ -99,19 +122,19 @@ public sealed partial class Truth
             new Call(RecordKind.Departed, null, "")
             {
                 Sender = state.Peer,
-                Session = session,
+                Session = state.Id,
                 Write = () =>
                 {
-                    foreach ((var table, var row) in rows)
-                    {
-                        table.Drop(row);
-                    }
-                    Note(state.Peer, number, ZoneMap.NameOf(zone), parcel.Written);
+                    Drop(rows);
+                    Note(state.Peer, number, zone.ToString(), parcel.Written);
                 },
             }
         );
         state.Ending = state.HasEnded = true;
-        _open.Answers.Add(new PendingAnswer(state, RecordKind.Departed, 0, default));
+        if (state.Id != 0)
+        {
+            _open.Answers.Add(new PendingAnswer(state, RecordKind.Departed, 0, default));
+        }
         return outcome.Transaction;
     }
 
@@ -136,7 +159,9 @@ public sealed partial class Truth
         }
         if (Moved.Find(state.Peer) is { } known && known.Number >= number)
         {
-            return new ActionOutcome(RefusalCode.None, "", Transaction);
+            return known.Refused == number
+                ? Refused(RefusalCode.Rejected, "it was turned away before")
+                : new ActionOutcome(RefusalCode.None, "", Transaction);
         }
         if (_sessions.Count >= _options.SessionsMax || _sessions.ContainsKey(state.Id))
         {
@@ -149,7 +174,7 @@ public sealed partial class Truth
         var session = new PartWriter();
         state.Write(session);
         var outcome = Execute(
-            new Call(RecordKind.Arrived, null, "")
+            new Call(state.Id == 0 ? RecordKind.Border : RecordKind.Arrived, null, "")
             {
                 Sender = state.Peer,
                 Session = state.Id,
@@ -157,22 +182,38 @@ public sealed partial class Truth
                 Write = () =>
                 {
                     // What was seen of the player over the border.
-                    foreach ((var table, var row) in RowsOf(state.Peer).ToArray())
-                    {
-                        table.Drop(row);
-                    }
+                    Drop(RowsOf(state.Peer));
                     Unpack(rows.Span, state.Peer);
                     Note(state.Peer, number, "", default);
                 },
             }
         );
-        if (outcome.Code == RefusalCode.None)
+        if (outcome.Code == RefusalCode.None && state.Id != 0)
         {
             _sessions.Add(state.Id, state);
             _disconnected.Add(state);
             _open.Answers.Add(new PendingAnswer(state, RecordKind.Arrived, 0, default));
         }
         return outcome;
+    }
+
+    /// <summary>
+    /// Refuses a parcel for good. Its zone takes the player back, so a copy that is still on its way must not arrive.
+    /// </summary>
+    /// <returns>The transaction, which has to be durable before the source hears of it.</returns>
+    public ulong TurnAway(PeerId player, uint number, ZoneId from, long nowMs)
+    {
+        Advance(nowMs);
+        if ((Moved.Find(player)?.Number ?? 0) < number)
+        {
+            Execute(
+                new Call(RecordKind.Border, null, "")
+                {
+                    Write = () => Note(player, number, from.ToString(), default, isRefused: true),
+                }
+            );
+        }
+        return Transaction;
     }
 
     /// <summary>The other zone has the parcel of that number, and answers for the player from now on.</summary>
@@ -185,8 +226,11 @@ public sealed partial class Truth
         }
     }
 
-    /// <summary>Takes what a neighbouring zone tells, for reducers and players here to read.</summary>
-    public void Mirror(BorderNews news, Cell from, long nowMs)
+    /// <summary>
+    /// Takes what a neighbouring zone tells, for reducers and players here to read. News of land that the neighbour no
+    /// longer has is left out.
+    /// </summary>
+    public void Mirror(BorderNews news, ZoneId from, long nowMs)
     {
         Advance(nowMs);
         Execute(
@@ -194,10 +238,10 @@ public sealed partial class Truth
             {
                 Write = () =>
                 {
-                    Take(news.Rows, table => news.Cells.SelectMany(table.RowsIn));
+                    Take(news.Rows, from, table => news.Cells.SelectMany(table.RowsIn));
                     foreach (var player in news.Players.Where(IsNews))
                     {
-                        Take(player.Rows, table => table.RowsOf(player.Peer));
+                        Take(player.Rows, from, table => table.RowsOf(player.Peer));
                         NoteGuest(player, from);
                     }
                 },
@@ -208,9 +252,9 @@ public sealed partial class Truth
     /// <summary>Begins to collect what a neighbour has to know of this zone.</summary>
     /// <param name="neighbour">Which zone.</param>
     /// <param name="cells">How far its players see over the border.</param>
-    public BorderWatch Watch(Cell neighbour, int cells)
+    public BorderWatch Watch(ZoneId neighbour, int cells)
     {
-        var watch = new BorderWatch(this, _zone, neighbour, cells);
+        var watch = new BorderWatch(this, neighbour, cells);
         _watches.Add(watch);
         return watch;
     }
@@ -234,27 +278,29 @@ public sealed partial class Truth
     /// <summary>What is beyond a border has a truth of its own.</summary>
     private void Guard(Table table, object row)
     {
-        var home = _zone;
+        var home = Map.Here;
+        _isBeyondGivenAway = false;
         if (table.CellOf(row) is { } cell)
         {
-            home = new ZoneMap(Definition.ZoneCells).Of(cell);
+            home = Map.Of(cell);
+            _isBeyondGivenAway = Map.OutsideSquare(Map.Here, cell) == 0;
         }
         else if (
             table.OwnerOf(row) is { } owner
             && Moved.Find(owner) is { } moved
-            && ZoneMap.TryParse(moved.Zone, out var there)
+            && ZoneId.TryParse(moved.Zone, out var there)
         )
         {
             home = there;
         }
-        if (home != _zone)
+        if (home != Map.Here)
         {
             _beyond = home;
             throw new ReducerRejectedException("This reaches over a border inside the world. Go on a little.");
         }
     }
 
-    private void Note(PeerId player, uint number, string zone, ReadOnlyMemory<byte> parcel) =>
+    private void Note(PeerId player, uint number, string zone, ReadOnlyMemory<byte> parcel, bool isRefused = false) =>
         ((Table)Moved).Put(
             (object)
                 new MovedPlayer
@@ -264,11 +310,12 @@ public sealed partial class Truth
                     Number = number,
                     Zone = zone,
                     Parcel = parcel.ToArray(),
+                    Refused = isRefused ? number : Moved.Find(player)?.Refused ?? 0,
                 }
         );
 
     /// <summary>Notes where a player is who can be seen from here, so that reducers leave its rows alone.</summary>
-    private void NoteGuest(BorderPlayer player, Cell from)
+    private void NoteGuest(BorderPlayer player, ZoneId from)
     {
         var known = Moved.Find(player.Peer);
         if (!player.IsThere)
@@ -279,9 +326,9 @@ public sealed partial class Truth
                 ((Table)Moved).Drop(known);
             }
         }
-        else if (known is null || known.Number != player.Number || known.Zone != ZoneMap.NameOf(from))
+        else if (known is null || known.Number != player.Number || known.Zone != from.ToString())
         {
-            Note(player.Peer, player.Number, ZoneMap.NameOf(from), default);
+            Note(player.Peer, player.Number, from.ToString(), default);
         }
     }
 
@@ -290,10 +337,10 @@ public sealed partial class Truth
         Moved.Find(player.Peer) is { } known
             ? player.Number > known.Number || (player.Number == known.Number && known.Zone.Length > 0)
             // Who never crossed a border is at home in the main world.
-            : player.Number > 0 || _zone != default;
+            : player.Number > 0 || Map.Here != default;
 
     /// <summary>Takes rows over; what is here of the same kind, but not among them, goes.</summary>
-    private void Take(ReadOnlyMemory<byte> rows, Func<Table, IEnumerable<object>> whole)
+    private void Take(ReadOnlyMemory<byte> rows, ZoneId from, Func<Table, IEnumerable<object>> whole)
     {
         var named = new HashSet<object>(ReferenceEqualityComparer.Instance);
         var changes = new ChangeReader(rows.Span);
@@ -304,27 +351,33 @@ public sealed partial class Truth
             {
                 continue;
             }
+            var before = table.FindBytes(changes.Key);
             if (changes.IsDelete)
             {
-                table.TryDeleteBytes(changes.Key);
-                continue;
+                if (before is not null && ZoneOf(table, before) == from)
+                {
+                    table.Drop(before);
+                }
             }
-            if (table.FindBytes(changes.Key) is not { } before || !IsSame(table, before, changes.Row))
+            else if (before is not null && (ZoneOf(table, before) == Map.Here || IsSame(table, before, changes.Row)))
             {
-                table.TryPutBytes(changes.Row);
+                named.Add(before);
             }
-            if (table.FindBytes(changes.Key) is { } now)
+            else if (table.ReadRow(changes.Row) is { } row && ZoneOf(table, row) == from)
             {
-                named.Add(now);
+                table.Put(row);
+                named.Add(row);
             }
         }
         foreach (var table in Db.Tables)
         {
-            foreach (var row in whole(table).Where(row => !named.Contains(row)).ToArray())
+            foreach (var row in whole(table).Where(row => !named.Contains(row) && ZoneOf(table, row) == from).ToArray())
             {
                 table.Drop(row);
             }
         }
+
+        ZoneId ZoneOf(Table table, object row) => table.CellOf(row) is { } cell ? Map.Of(cell) : from;
     }
 
     private static bool IsSame(Table table, object row, ReadOnlySpan<byte> bytes)
@@ -338,16 +391,33 @@ public sealed partial class Truth
         var changes = new ChangeReader(rows);
         while (changes.MoveNext())
         {
-            if (Db.Find(changes.Table) is not { } table)
-            {
-                throw new ReducerRejectedException("another version of the game runs there");
-            }
-            if (table.FindBytes(changes.Key) is not null || !table.TryPutBytes(changes.Row))
+            var (table, row) = ReadWhole(changes.Table, changes.Row);
+            if (table.FindBytes(changes.Key) is not null)
             {
                 throw new ReducerRejectedException(
                     $"{table.Definition.Name}: what {player} brings along has a key that is taken there"
                 );
             }
+            table.Put(row);
         }
+    }
+
+    /// <summary>A row that moves here for good. What this version of the game cannot read would be lost.</summary>
+    private (Table Table, object Row) ReadWhole(uint tableId, ReadOnlySpan<byte> bytes) =>
+        Db.Find(tableId) is { } table
+        && table.ReadRow(bytes) is { } row
+        && !HasNewerField(bytes, table.Definition.Schema)
+            ? (table, row)
+            : throw new ReducerRejectedException("another version of the game runs there");
+
+    /// <summary>Whether the vtable of a verified FlatBuffer names a field behind those of the schema.</summary>
+    private static bool HasNewerField(ReadOnlySpan<byte> row, TableSchema schema)
+    {
+        const int headSlots = 2;
+        var table = BinaryPrimitives.ReadInt32LittleEndian(row);
+        var vtable = row[(table - BinaryPrimitives.ReadInt32LittleEndian(row[table..]))..];
+        var end = BinaryPrimitives.ReadUInt16LittleEndian(vtable);
+        var known = sizeof(ushort) * (headSlots + schema.Fields.Max(field => field.Id) + 1);
+        return known < end && vtable[known..end].ContainsAnyExcept((byte)0);
     }
 }

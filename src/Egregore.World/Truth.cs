@@ -82,8 +82,11 @@ public sealed partial class Truth
     /// <summary>The last transaction that is durable.</summary>
     public ulong DurableTransaction { get; private set; }
 
-    /// <summary>Milliseconds since the Unix epoch; the largest time handed in so far.</summary>
+    /// <summary>Milliseconds since the Unix epoch; the largest time handed in so far, less its lag.</summary>
     public long WorldTimeMs { get; private set; }
+
+    /// <summary>Taken off each time that is handed in, milliseconds. A host slows time down by raising it.</summary>
+    public long LagMs { get; set; }
 
     /// <summary>What happened so far.</summary>
     public TruthCounters Counters { get; } = new();
@@ -179,15 +182,40 @@ public sealed partial class Truth
         if (
             outcome.Code != RefusalCode.None
             && _beyond is { } zone
-            && state.BroughtBy != view.Request
+            && (state.BroughtBy != view.Request || _isBeyondGivenAway)
             && Drawn?.Invoke(session, zone) == true
         )
         {
             state.BroughtBy = view.Request;
             return;
         }
+        if (_context.HitAfterMs is not null || _context.CouldKnow is not null)
+        {
+            _output.Noted(session, _context.HitAfterMs, _context.CouldKnow);
+        }
         state.Request = view.Request;
         Settle(state, previous, new Answer(view.Request, outcome.Transaction, outcome.Code, outcome.Text, false));
+    }
+
+    /// <summary>
+    /// Answers an ActionRequest that the host does not let run. A request that ran before keeps its first answer.
+    /// </summary>
+    public void Decline(ulong session, uint request, RefusalCode code, string text)
+    {
+        if (!_sessions.TryGetValue(session, out var state) || state.HasEnded)
+        {
+            return;
+        }
+        if (request <= state.Request)
+        {
+            Repeat(state, request);
+            return;
+        }
+        Counters.Refused++;
+        // A second copy must not run after its sender was told no. The answer is not kept: a flood would push out
+        // those of actions that ran.
+        state.Request = request;
+        Answer(session, new Answer(request, 0, code, text, true));
     }
 
     private void Repeat(SessionState state, uint request)
@@ -195,7 +223,7 @@ public sealed partial class Truth
         Counters.Repeated++;
         if (!state.TryFind(request, out var known))
         {
-            Answer(state.Id, new Answer(request, 0, RefusalCode.Replayed, "this request was answered long ago", true));
+            Answer(state.Id, new Answer(request, 0, RefusalCode.Replayed, "too late; the outcome is not known", true));
         }
         else if (known.IsGiven)
         {
@@ -321,6 +349,10 @@ public sealed partial class Truth
         Db.Commit();
         Transaction = transaction;
         Counters.Executed++;
+        if (call.Kind != RecordKind.Border)
+        {
+            _executed?.Invoke(call.Sender, call.Scheduled);
+        }
         return new ActionOutcome(RefusalCode.None, "", transaction);
     }
 
@@ -330,7 +362,7 @@ public sealed partial class Truth
         return new ActionOutcome(code, text, 0);
     }
 
-    private void Advance(long nowMs) => WorldTimeMs = Math.Max(WorldTimeMs, nowMs);
+    private void Advance(long nowMs) => WorldTimeMs = Math.Max(WorldTimeMs, nowMs - LagMs);
 
     private void Answer(ulong session, in Answer answer)
     {

@@ -109,21 +109,26 @@ public sealed class WorldDefinition
         {
             return this;
         }
-        var moved = new TableDefinition<MovedPlayer, PeerId>(
-            "$moved",
-            AllTables.Length,
-            static player => new PeerId(player.High, player.Low),
-            KeyCodec.For<PeerId>()
-        )
-        {
-            IsSystem = true,
-        };
-        return new(Name, Version, AllTables.Add(moved), Reducers, Scheduled, Reflex, Options)
+        var tables = AllTables;
+        var moved = Add("$moved", (MovedPlayer player) => new PeerId(player.High, player.Low), KeyCodec.For<PeerId>());
+        Add("$deeds", (LandDeed deed) => deed.Quarter, KeyCodec.For<string>());
+        Add("$land", (LandPiece piece) => piece.Index, KeyCodec.For<long>());
+        Add("$call_places", (CallPlace call) => new ScheduledId(call.At, call.Id), Scheduled.Codec);
+        return new(Name, Version, tables, Reducers, Scheduled, Reflex, Options)
         {
             Queries = Queries,
             ZoneCells = ZoneCells,
             Moved = moved,
         };
+
+        TableDefinition<TRow, TKey> Add<TRow, TKey>(string name, Func<TRow, TKey> key, KeyCodec<TKey> codec)
+            where TRow : class, IFlatTable<TRow>
+            where TKey : notnull, IComparable<TKey>
+        {
+            var table = new TableDefinition<TRow, TKey>(name, tables.Length, key, codec) { IsSystem = true };
+            tables = tables.Add(table);
+            return table;
+        }
     }
 
     /// <summary>A reducer by name, or null.</summary>

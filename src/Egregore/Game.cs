@@ -32,6 +32,12 @@ public abstract class Game : IGame
     /// </summary>
     public virtual int ZoneCells => 0;
 
+    /// <summary>
+    /// Lets a busy zone split into quarters, and those again, down to so many cells along one side. Every table then
+    /// needs a cell or a player, and keys that are unique in the whole world. At least 4; default 0: zones never split.
+    /// </summary>
+    public virtual int ZoneCellsMin => 0;
+
     /// <summary>What the host says of the world; set before anything else here is asked for.</summary>
     protected WorldOptions Options { get; private set; } = new();
 

@@ -81,6 +81,9 @@ public interface IPartHost
     /// <summary>What a player's word weighs, as far as this machine knows; 0: nothing, since it breaks rules.</summary>
     int WeightOf(PeerId player);
 
+    /// <summary>Whom the server trusts, as it last told this machine; null: it has not since the start.</summary>
+    TrustSnapshot? Trust => null;
+
     /// <summary>A random number. Not for secrets.</summary>
     /// <param name="exclusiveMax">Above the largest one.</param>
     int Random(int exclusiveMax);

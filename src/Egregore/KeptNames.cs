@@ -12,7 +12,7 @@ internal static class KeptNames
     /// <summary>Whoever came longest ago makes room.</summary>
     public const int NamesMax = 1_000;
 
-    private const string TableName = "kept_names";
+    public const string TableName = "kept_names";
     private const string ReducerName = "keep_name";
 
     public static void Register(WorldBuilder world)

@@ -45,9 +45,10 @@ public sealed partial class CheatTests
             all
         );
 
-        Assert.Contains("your player did what the rules forbid (does not follow from its input)", mallory.Refusal);
+        // The last conviction is by a proof, or by truth's own eyes.
+        Assert.Matches(@"rules forbid \((does not follow from its input|too far for the time)\)", mallory.Refusal);
         Assert.Contains("in 60 minutes", mallory.Refusal);
-        Assert.True(ada.Participant.Stats.Accusations + bob.Participant.Stats.Accusations >= 3);
+        Assert.InRange(ada.Participant.Stats.Accusations + bob.Participant.Stats.Accusations, 3, long.MaxValue);
         Assert.True(ada.IsLive && bob.IsLive);
         var refused = await Assert.ThrowsAsync<HttpRequestException>(() =>
             GameClient.JoinAsync(server.Address, new CoinRush(), key)

@@ -9,7 +9,7 @@ internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOpti
     : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-client-").FullName;
-    private EgregoreServer _server = null!;
+    private EgregoreServer? _server;
 
     public Uri Address { get; private set; } = new("http://127.0.0.1:0");
 
@@ -46,7 +46,7 @@ internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOpti
         Address = _server.Address;
     }
 
-    public ValueTask StopAsync() => _server.DisposeAsync();
+    public ValueTask StopAsync() => _server?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     public Task<GameClient> JoinAsync(string name, GameClientOptions? options = null) =>
         GameClient.JoinAsync(Address, game(), (options ?? new GameClientOptions()) with { Name = name }, time);

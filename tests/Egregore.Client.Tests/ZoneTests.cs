@@ -1,3 +1,5 @@
+using System.Net.Http.Json;
+using Egregore.Server.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -116,27 +118,102 @@ public sealed partial class ZoneTests
         await GameServer.UntilAsync(() => again.Table<Frontier.Purse, PeerId>().Find(again.Self)?.Coins == 1, [again]);
     }
 
+    [Fact]
+    public async Task A_player_who_comes_straight_back_stays_in_sight_on_both_sides()
+    {
+        await using var server = await GameServer.StartAsync(
+            () => new Frontier(),
+            options => options with { Authority = Authority.Server }
+        );
+        await using var ada = await server.JoinAsync("Ada");
+        await using var bob = await server.JoinAsync("Bob");
+        await using var cay = await server.JoinAsync("Cay");
+        GameClient[] all = [ada, bob, cay];
+        await GameServer.UntilAsync(() => Walk(ada, 232) & Walk(bob, 280) & Walk(cay, 232), all);
+        foreach (var (client, id) in all.Zip([1, 2, 3]))
+            await ActAsync(client, Frontier.Calls.Plant(id, 0), all);
+        await GameServer.UntilAsync(() => Handles() is (> 0, > 0), all);
+
+        // A body that leaves the crowd, however briefly, comes back under another handle.
+        var before = Handles();
+        foreach (var x in (int[])[280, 232])
+        {
+            await WalkAsync(cay, x, all);
+            await ActAsync(cay, Frontier.Calls.Plant(x, 0), all);
+        }
+
+        await GameServer.UntilAsync(
+            () => Sees(ada, cay) && Sees(bob, cay) && HandleOf(cay, ada) > 0 && HandleOf(cay, bob) > 0,
+            all
+        );
+        Assert.Equal(before, Handles());
+
+        (int, int) Handles() => (HandleOf(ada, cay), HandleOf(bob, cay));
+
+        static int HandleOf(GameClient viewer, GameClient other) =>
+            viewer.Participant.FindNeighbour(other.Self)?.Handle ?? 0;
+    }
+
+    [Fact]
+    public async Task The_socket_to_the_next_zone_is_open_before_the_player_crosses()
+    {
+        await using var server = await GameServer.StartAsync(
+            () => new Frontier(),
+            options => options with { Authority = Authority.Server }
+        );
+        await using var ada = await server.JoinAsync("Ada");
+        await WalkAsync(ada, 280, [ada]);
+        await ActAsync(ada, Frontier.Calls.Plant(1, 0), [ada]);
+
+        // She strolls less than a cell inside the main world, which has her socket but not her session.
+        using var http = new HttpClient { BaseAddress = server.Address };
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (await http.GetFromJsonAsync<WorldStats>("api/stats", limit.Token) is not { Sessions: 0, Connections: 1 })
+        {
+            await WalkAsync(ada, 250, [ada]);
+            await WalkAsync(ada, 280, [ada]);
+        }
+    }
+
     private static int[] Flags(GameClient client) =>
         [.. client.Table<Frontier.Flag, int>().Rows.Select(flag => flag.Id)];
 
     private static bool Sees(GameClient one, GameClient other) =>
         one.Players.Any(player => player.Id == other.Self && Math.Abs(player.X - other.Players[0].X) < 2);
 
-    private static async Task WalkAsync(GameClient client, int x, GameClient[] all)
+    [Fact]
+    public async Task Whoever_says_goodbye_in_full_run_comes_back_at_that_very_place()
     {
-        await GameServer.UntilAsync(
-            () =>
-            {
-                var away = x - client.Players[0].X;
-                client.Move(
-                    Math.Abs(away) < 4 ? default
-                    : away > 0 ? Right
-                    : Left
-                );
-                return Math.Abs(away) < 4;
-            },
-            all
+        await using var server = await GameServer.StartAsync(
+            () => new SplitTests.Quarry(),
+            options => options with { Authority = Authority.Hybrid }
         );
+        var key = new GameClientOptions { KeyFile = server.FileOf("ada.key") };
+        var ada = await server.JoinAsync("Ada", key);
+        await using (ada)
+            await WalkAsync(ada, 38, [ada]);
+
+        await using var again = await server.JoinAsync("Ada", key);
+        await GameServer.UntilAsync(() => again.Participant.ReflexTick > 0, [again]);
+        Assert.Equal(PlaceOf(ada), PlaceOf(again));
+
+        static ReflexPosition PlaceOf(GameClient client) =>
+            client.Participant.World.Reflex!.Position(client.Participant.Cache.States.Find(client.Self));
+    }
+
+    private static Task WalkAsync(GameClient client, int x, GameClient[] all) =>
+        GameServer.UntilAsync(() => Walk(client, x), all);
+
+    /// <summary>True: the player is there.</summary>
+    private static bool Walk(GameClient client, int x)
+    {
+        var away = x - client.Players[0].X;
+        client.Move(
+            Math.Abs(away) < 4 ? default
+            : away > 0 ? Right
+            : Left
+        );
+        return Math.Abs(away) < 4;
     }
 
     private static async Task ActAsync(GameClient client, ReducerCall call, GameClient[] all)

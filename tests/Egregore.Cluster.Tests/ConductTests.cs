@@ -6,6 +6,7 @@ using Egregore.Judges;
 using Egregore.Server;
 using Egregore.Server.Sessions;
 using Egregore.Wire;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 
@@ -25,7 +26,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
     public async Task InitializeAsync()
     {
         var options = new ClusterOptions { Database = postgres.Database };
-        (_data, _) = await ClusterDatabase.OpenAsync(options, seed: null, CancellationToken.None);
+        (_data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, CancellationToken.None);
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
@@ -78,6 +79,38 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
         var other = NewNode();
         await ShareAsync(other);
         Assert.Equal(PenaltyStep.SoftCorrection, other.Conduct.PenaltyOf(new PeerId(3, 0), NowMs));
+    }
+
+    [Fact]
+    public async Task Nodes_sign_trust_with_one_key()
+    {
+        var keys = new List<string>();
+        for (var i = 0; i < 2; i++)
+        {
+            var folder = Directory.CreateTempSubdirectory("egregore-key-");
+            var options = new ServerOptions
+            {
+                Url = $"http://127.0.0.1:{Postgres.FreePort()}",
+                DataFolder = folder.FullName,
+                Log = false,
+                PagesFolder = "",
+                BrowserFolder = "",
+            };
+            var cluster = new ClusterOptions
+            {
+                Database = postgres.Database,
+                Endpoint = $"127.0.0.1:{Postgres.FreePort()}",
+            };
+            await using (var node = await EgregoreCluster.StartAsync(new Tally(), options, cluster))
+            {
+                var trust = node.Services.GetRequiredService<TrustSigner>().Current(NowMs);
+                keys.Add(Convert.ToHexString(trust.PublicKey.Span));
+            }
+
+            folder.Delete(recursive: true);
+        }
+
+        Assert.Equal(keys[0], keys[1]);
     }
 
     private static void Convict(Conduct conduct, PeerId player, long nowMs) =>

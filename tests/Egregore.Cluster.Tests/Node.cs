@@ -13,7 +13,7 @@ internal sealed class Node : IDisposable
     private Process _process = null!;
     private bool _isPaused;
 
-    private Node(string database, string game)
+    private Node(string database, string game, string[] more)
     {
         Address = new Uri($"http://127.0.0.1:{Postgres.FreePort()}");
         _arguments =
@@ -29,6 +29,7 @@ internal sealed class Node : IDisposable
             database,
             "--node-endpoint",
             $"127.0.0.1:{Postgres.FreePort()}",
+            .. more,
         ];
     }
 
@@ -53,9 +54,10 @@ internal sealed class Node : IDisposable
 
     /// <param name="database">The cluster's.</param>
     /// <param name="game">The game's library.</param>
-    public static async Task<Node> StartAsync(string database, string game)
+    /// <param name="more">For its command line.</param>
+    public static async Task<Node> StartAsync(string database, string game, params string[] more)
     {
-        var node = new Node(database, game);
+        var node = new Node(database, game, more);
         await node.StartAsync();
         return node;
     }
@@ -72,15 +74,15 @@ internal sealed class Node : IDisposable
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
             },
-            EnableRaisingEvents = true,
         };
         _process.OutputDataReceived += (_, line) => Read(line.Data);
         _process.ErrorDataReceived += (_, line) => Read(line.Data);
-        _process.Exited += (_, _) => listens.TrySetException(new InvalidOperationException("it ended: " + Log));
         _process.Start();
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        await listens.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        await Task.WhenAny(listens.Task, _process.WaitForExitAsync()).WaitAsync(TimeSpan.FromSeconds(60));
+        if (!listens.Task.IsCompleted)
+            throw new InvalidOperationException("it ended: " + Log);
 
         void Read(string? line)
         {

@@ -11,10 +11,10 @@ public sealed class OldRoomsTests(Postgres postgres) : IClassFixture<Postgres>
     public async Task A_room_that_nobody_visits_leaves_the_database_with_all_it_had()
     {
         var options = new ClusterOptions { Database = postgres.Database, NodeUrl = "http://node" };
-        var (data, _) = await ClusterDatabase.OpenAsync(options, seed: null, CancellationToken.None);
+        var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, CancellationToken.None);
         await using (data)
         {
-            string[] names = [HostedWorlds.Main, "busy", "m-over", "old", "young", "z-1-n2"];
+            string[] names = [HostedWorlds.Main, "busy", "m-over", "old", "young", "z-1-n2", "z-2-n4-1"];
             foreach (var name in names)
             {
                 using var store = new PgJournalStore(data, name, options);
@@ -26,9 +26,10 @@ public sealed class OldRoomsTests(Postgres postgres) : IClassFixture<Postgres>
             await RunAsync("UPDATE world SET taken = now() - interval '8 days' WHERE name <> 'young'");
             await RunAsync("UPDATE world SET taken = now() - interval '2 days' WHERE name = 'm-over'");
             await OldRooms.DeleteAsync(data, ["busy"], keepDays: 7, CancellationToken.None);
+            string[] kept = [HostedWorlds.Main, "busy", "young", "z-1-n2", "z-2-n4-1"];
             foreach (var table in (string[])["SELECT name FROM world", "SELECT world FROM journal_group"])
-                Assert.Equal([HostedWorlds.Main, "busy", "young", "z-1-n2"], await RunAsync($"{table} ORDER BY 1"));
-            Assert.Equal(4, (await RunAsync("SELECT world FROM snapshot_part")).Count);
+                Assert.Equal(kept, await RunAsync($"{table} ORDER BY 1"));
+            Assert.Equal(5, (await RunAsync("SELECT world FROM snapshot_part")).Count);
             using var again = new PgJournalStore(data, "old", options);
             Assert.Empty(again.Snapshots());
         }

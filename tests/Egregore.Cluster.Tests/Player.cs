@@ -6,41 +6,58 @@ namespace Egregore.Cluster.Tests;
 /// <summary>Calls a reducer all the time, one call after the other, and remembers which were acknowledged.</summary>
 internal sealed class Player(GameClient client, int number, int pauseMs)
 {
+    private readonly Random _tokens = new(number);
     private Task _call = Task.CompletedTask;
     private long _acknowledgedAt = Stopwatch.GetTimestamp();
-    private int _calls;
+    private long _calledAt;
+    private bool _hasStopped;
     private long _sentOnAt;
     private bool _goesRight;
 
     public GameClient Client => client;
 
-    /// <summary>Calls whose answer has come.</summary>
-    public List<long> Acknowledged { get; } = [];
+    /// <summary>The calls whose answer has come, as the world should have counted them.</summary>
+    public Tally.Mark Acknowledged { get; private set; } = new(number, 0, 0);
 
-    /// <summary>The longest time without an answer since <see cref="Forget"/>.</summary>
+    /// <summary>Its first session, which should be its last one.</summary>
+    public ulong Session { get; } = client.Participant.Session;
+
+    /// <summary>The longest time that a call or the lost session was waited for, since <see cref="Forget"/>.</summary>
     public TimeSpan Gap { get; private set; }
 
     /// <inheritdoc/>
     public override string ToString() =>
-        $"player {number} of '{client.Room}' ({(client.IsLive ? "live" : "away")}, {client.Refusal})";
+        $"{number} of '{client.Room}' ({client.Participant.TruthState}, {client.Participant.TruthRefusal?.Text})";
 
     /// <summary>How long the player had no session after each border, in milliseconds.</summary>
     public List<double> Crossings { get; } = [];
 
     public void Forget() => Gap = TimeSpan.Zero;
 
+    /// <summary>Makes no more calls; ends with the last answer.</summary>
+    public Task StopAsync()
+    {
+        _hasStopped = true;
+        return _call;
+    }
+
     public void Step()
     {
         client.Update();
         if (client.Room.Length == 0)
             Walk();
-        var since = Stopwatch.GetElapsedTime(_acknowledgedAt);
-        if (since > Gap)
-            Gap = since;
-        if (!_call.IsCompleted || since.TotalMilliseconds < pauseMs)
+        if (!_call.IsCompleted)
+        {
+            Gap = TimeSpan.FromTicks(Math.Max(Gap.Ticks, Stopwatch.GetElapsedTime(_calledAt).Ticks));
             return;
-        var call = ((long)number << 32) | (uint)++_calls;
-        _call = CallAsync(call);
+        }
+
+        Assert.Null(_call.Exception);
+        // Without a session it calls at once: its pause must not hide a part of the wait.
+        if (_hasStopped || (client.IsLive && Stopwatch.GetElapsedTime(_acknowledgedAt).TotalMilliseconds < pauseMs))
+            return;
+        _calledAt = Stopwatch.GetTimestamp();
+        _call = CallAsync(_tokens.NextInt64());
     }
 
     /// <summary>To and fro over the border inside the main world.</summary>
@@ -61,10 +78,10 @@ internal sealed class Player(GameClient client, int number, int pauseMs)
         }
     }
 
-    private async Task CallAsync(long call)
+    private async Task CallAsync(long token)
     {
-        await client.CallAsync(Tally.Calls.Count(call));
-        Acknowledged.Add(call);
+        await client.CallAsync(Tally.Calls.Count(number, token));
+        Acknowledged = new(number, Acknowledged.Calls + 1, Acknowledged.Tokens ^ token);
         _acknowledgedAt = Stopwatch.GetTimestamp();
     }
 }

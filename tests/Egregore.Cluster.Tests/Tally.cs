@@ -3,7 +3,7 @@ using Egregore.World;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>
-/// Counts how often each call of a player ran. Its world has two zones, with the border at x = 256, and each counts for
+/// Counts the calls of each player that ran. Its world has two zones, with the border at x = 256, and each counts for
 /// itself.
 /// </summary>
 public sealed partial class Tally : Game
@@ -20,10 +20,14 @@ public sealed partial class Tally : Game
             Height = 16,
         };
 
-    /// <summary>One call.</summary>
+    /// <summary>How many calls of a player ran, and the exclusive or of their tokens, which are random.</summary>
     [Table]
-    public partial record Mark([Key] long Call, int Times);
+    public partial record Mark([Key] int Player, int Calls, long Tokens);
 
     [Reducer]
-    private void Count(ReducerContext ctx, long call) => Marks.Put(new Mark(call, (Marks.Find(call)?.Times ?? 0) + 1));
+    private void Count(ReducerContext ctx, int player, long token)
+    {
+        var mark = Marks.Find(player) ?? new Mark(player, 0, 0);
+        Marks.Put(new Mark(player, mark.Calls + 1, mark.Tokens ^ token));
+    }
 }

@@ -13,9 +13,14 @@ internal sealed class Trial : IAsyncDisposable
 
     private readonly Postgres _postgres;
     private readonly ITestOutputHelper _output;
+    private int _lastWitness;
 
     private Trial(Postgres postgres, ITestOutputHelper output, Node[] nodes) =>
         (_postgres, _output, Nodes) = (postgres, output, nodes);
+
+    public static string Game => typeof(Tally).Assembly.Location;
+
+    public static string NextGame => typeof(NextVersion.Tally).Assembly.Location;
 
     public Node[] Nodes { get; }
 
@@ -26,17 +31,20 @@ internal sealed class Trial : IAsyncDisposable
     /// <param name="worlds">Rooms, and null for the main world.</param>
     /// <param name="playersPerWorld">Players in each.</param>
     /// <param name="pauseMs">Between an answer and a player's next action.</param>
+    /// <param name="upgraded">So many nodes begin with the game's next version.</param>
     public static async Task<Trial> StartAsync(
         Postgres postgres,
         ITestOutputHelper output,
         string?[] worlds,
         int playersPerWorld,
-        int pauseMs
+        int pauseMs,
+        int upgraded = 0
     )
     {
-        var game = typeof(Tally).Assembly.Location;
         var nodes = await Task.WhenAll(
-            Enumerable.Range(0, NodesCount).Select(_ => Node.StartAsync(postgres.Database, game))
+            Enumerable
+                .Range(0, NodesCount)
+                .Select(i => Node.StartAsync(postgres.Database, i < upgraded ? NextGame : Game))
         );
         var trial = new Trial(postgres, output, nodes);
         for (var i = 0; i < playersPerWorld; i++)
@@ -71,7 +79,7 @@ internal sealed class Trial : IAsyncDisposable
         {
             if (Stopwatch.GetElapsedTime(started).TotalSeconds > 40)
             {
-                var waiting = Players.Where(player => player.Gap.TotalSeconds > 9);
+                var waiting = Players.Where(player => player.Gap.TotalSeconds > 25);
                 var logs = Nodes.Select(node => $"{node.Address}:\n{node.Log}");
                 Assert.Fail($"players do not go on: {string.Join(", ", waiting)}\n{string.Join("\n", logs)}");
             }
@@ -88,17 +96,19 @@ internal sealed class Trial : IAsyncDisposable
         await task;
     }
 
-    /// <summary>Takes the node with the most worlds away: their players go on, and no other world moves.</summary>
+    /// <summary>
+    /// Takes a node away, by default the one with the most worlds: their players go on, and no other world moves.
+    /// </summary>
     /// <returns>The node, and how long a player waited at most.</returns>
-    public async Task<(Node Node, double Seconds)> LoseAsync(Action<Node> lose)
+    public async Task<(Node Node, double Seconds)> LoseAsync(Action<Node> lose, Node? chosen = null)
     {
         var before = await OwnersAsync();
-        var node = Nodes
-            .Where(node => !node.IsGone)
-            .MaxBy(node => before.Count(world => world.Value.Node == node.Url))!;
+        var node = chosen
+            ?? Nodes.Where(node => !node.IsGone).MaxBy(node => before.Count(world => world.Value.Node == node.Url))!;
         Players.ForEach(player => player.Forget());
         lose(node);
         await PlayUntilAsync(() => node.IsGone);
+        await PlayUntilAsync(TakenOverAsync(node));
         var seconds = await GoOnAsync();
         _output.WriteLine(
             $"{before.Count(world => world.Value.Node == node.Url)} worlds went on after {seconds:0.0} s"
@@ -112,15 +122,29 @@ internal sealed class Trial : IAsyncDisposable
                 Assert.Equal(owner, after[world]);
         }
 
+        // A node that has just joined takes some, too.
+        if (after.Count >= 30)
+            Assert.Equal(NodesCount - 1, after.Values.DistinctBy(owner => owner.Node).Count());
         return (node, seconds);
     }
 
+    /// <summary>One round: a node is lost, and started again as its supervisor would.</summary>
+    /// <returns>How long a player waited at most, seconds.</returns>
+    public async Task<double> ReplaceAsync(Action<Node> lose, Node? chosen = null)
+    {
+        var (node, seconds) = await LoseAsync(lose, chosen);
+        if (!node.HasEnded)
+            await ResumeAsync(node);
+        await PlayUntilAsync(node.StartAsync());
+        return seconds;
+    }
+
     /// <summary>Lets a node go on that hung: it learns that it was declared dead, and ends.</summary>
-    public async Task ResumeAsync(Node hung)
+    private async Task ResumeAsync(Node hung)
     {
         var before = await OwnersAsync();
         hung.Resume();
-        await Task.WhenAll(hung.EndAsync(), PlayAsync(TimeSpan.FromSeconds(2)));
+        await PlayUntilAsync(hung.EndAsync());
         Assert.Equal(before, await OwnersAsync());
     }
 
@@ -144,28 +168,39 @@ internal sealed class Trial : IAsyncDisposable
         return seconds;
     }
 
-    /// <summary>Whatever was acknowledged is in its world, once.</summary>
+    /// <summary>Whatever was acknowledged is in its world, once, and nobody has lost their session.</summary>
     public async Task CheckAsync()
     {
-        var node = Nodes.First(node => !node.IsGone);
+        await PlayUntilAsync(Task.WhenAll(Players.Select(player => player.StopAsync())));
+        Assert.All(Players, player => Assert.Equal(player.Session, player.Client.Participant.Session));
+        await CheckAsync(Nodes.First(node => !node.IsGone));
+    }
+
+    /// <summary>Whatever was acknowledged is in the worlds to which a node leads, once.</summary>
+    public async Task CheckAsync(Node node)
+    {
         foreach (var world in Players.GroupBy(player => player.Client.Room))
         {
             await using var witness = await JoinAsync(node, world.Key.Length == 0 ? null : world.Key);
-            var marks = await MarksAsync(witness, -1);
+            var marks = await MarksAsync(witness);
             if (world.Key.Length == 0)
                 marks = [.. marks, .. await MarksBeyondAsync(witness)];
-            var times = marks.ToLookup(mark => mark.Call, mark => mark.Times);
-            foreach (var call in world.SelectMany(player => player.Acknowledged))
-                Assert.Equal(1, times[call].Sum());
+            foreach (var expected in world.Select(player => player.Acknowledged))
+            {
+                var counted = marks.Where(mark => mark.Player == expected.Player).ToArray();
+                Assert.Equal(expected.Calls, counted.Sum(mark => mark.Calls));
+                Assert.Equal(expected.Tokens, counted.Aggregate(0L, (tokens, mark) => tokens ^ mark.Tokens));
+            }
         }
 
-        _output.WriteLine($"{Players.Sum(player => player.Acknowledged.Count)} acknowledged actions, each there once");
+        _output.WriteLine($"{Players.Sum(player => player.Acknowledged.Calls)} acknowledged actions, each there once");
     }
 
     /// <summary>What was counted on the other side of the border inside the main world.</summary>
-    private static async Task<Tally.Mark[]> MarksBeyondAsync(GameClient witness)
+    private async Task<Tally.Mark[]> MarksBeyondAsync(GameClient witness)
     {
-        var walker = new Player(witness, number: 0, int.MaxValue);
+        var walker = new Player(witness, number: 0, pauseMs: 0);
+        await walker.StopAsync();
         while (walker.Crossings.Count == 0)
         {
             walker.Step();
@@ -173,15 +208,16 @@ internal sealed class Trial : IAsyncDisposable
         }
 
         witness.Move(default(TopDownInput));
-        return await MarksAsync(witness, -2);
+        return await MarksAsync(witness);
     }
 
     /// <summary>All rows are here when one is that was just made.</summary>
-    private static async Task<Tally.Mark[]> MarksAsync(GameClient witness, long call)
+    private async Task<Tally.Mark[]> MarksAsync(GameClient witness)
     {
-        var counted = witness.CallAsync(Tally.Calls.Count(call));
-        var marks = witness.Table<Tally.Mark, long>();
-        while (!counted.IsCompleted || !marks.Contains(call))
+        var number = --_lastWitness;
+        var counted = witness.CallAsync(Tally.Calls.Count(number, 0));
+        var marks = witness.Table<Tally.Mark, int>();
+        while (!counted.IsCompleted || !marks.Contains(number))
         {
             witness.Update();
             await Task.Delay(5);
@@ -199,10 +235,17 @@ internal sealed class Trial : IAsyncDisposable
             await player.Client.DisposeAsync();
     }
 
+    /// <summary>Nobody waits for a lost zone while all walkers are in the other one.</summary>
+    private async Task TakenOverAsync(Node lost)
+    {
+        for (var i = 0; i < 80 && (await OwnersAsync()).Values.Any(owner => owner.Node == lost.Url); i++)
+            await Task.Delay(500);
+    }
+
     private async Task<double> GoOnAsync()
     {
-        var acknowledged = Players.ConvertAll(player => player.Acknowledged.Count);
-        await PlayUntilAsync(() => Players.Zip(acknowledged).All(one => one.First.Acknowledged.Count > one.Second + 2));
+        var acknowledged = Players.ConvertAll(player => player.Acknowledged.Calls);
+        await PlayUntilAsync(() => Players.Zip(acknowledged).All(one => one.First.Acknowledged.Calls > one.Second + 1));
         return Players.Max(player => player.Gap).TotalSeconds;
     }
 

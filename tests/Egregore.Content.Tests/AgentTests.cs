@@ -38,6 +38,23 @@ public sealed class AgentTests
     }
 
     [Fact]
+    public void An_agent_chooses_by_the_tags_that_the_finished_thing_has()
+    {
+        for (var seed = 0u; seed < 100; seed++)
+        {
+            var memories = new Memories();
+            var task = new AgentTask((ThingType)(1 + (seed % 5)), _s_player, seed)
+            {
+                Theme = seed % 2 == 0 ? "" : "sea",
+            };
+            var agent = new ContentAgent(task, memories, new TasteModel(), 0);
+            var made = agent.Make();
+            agent.Learn(5, 0);
+            Assert.Equal<string>(ContentTags.Of(made), memories.Recall(ContentTags.Of(made), 0, 1)[0].Tags);
+        }
+    }
+
+    [Fact]
     public void An_agent_makes_what_the_player_likes()
     {
         var taste = new TasteModel();

@@ -153,6 +153,39 @@ public sealed class ValidatorTests
         Assert.Null(Check(Creation(Talk("title: A\n---\nOsk: Hi.\n===\n"))));
     }
 
+    [Theory]
+    [InlineData("मैं हिंदी बोलती हूँ।", true)]
+    [InlineData("น้ำที่นี่", true)]
+    [InlineData("¿Qué? ¡Sí! „Ja“ «oui» 剣。", true)]
+    [InlineData("sh\u0941it", false)]
+    [InlineData("¡shit!", false)]
+    [InlineData("\u0E49", false)]
+    [InlineData("น\u0E49\u0E49\u0E49\u0E49", false)]
+    public void Other_languages_have_their_vowels_and_punctuation(string lore, bool isAllowed) =>
+        Assert.Equal(isAllowed, Check(Creation(Of(_s_sword with { Lore = lore }))) is null);
+
+    [Theory]
+    [InlineData(",x", "Bread", "Bread")]
+    [InlineData("Q", "Q1t", "Q1t")]
+    [InlineData("Q", "Bread for Q", "Bread for Sh")]
+    public void A_givers_name_breaks_no_valid_quest(string person, string name, string told)
+    {
+        var quest = Creation(Of(_s_quest with { People = [person], Name = name }));
+        Assert.Null(Check(quest));
+        Assert.Equal(told, PlainContent.Texts(quest.ToArray(), "Sh")[0]);
+    }
+
+    [Fact]
+    public void A_valid_thing_that_fits_no_message_is_called_too_large()
+    {
+        var town = new Sharing.Town();
+        var (ada, _) = (town.Add("Ada"), town.Add("Bob"));
+        var lines = string.Concat(Enumerable.Repeat(new string('剣', 267) + "\n", 20));
+        var dialog = Creation(Talk($"title: A\n---\n{lines}===\n"));
+        Assert.Null(Check(dialog));
+        Assert.Contains("bytes too large", ada.Part.Share(dialog.ToArray()));
+    }
+
     [Fact]
     public void A_creation_itself_has_bounds()
     {

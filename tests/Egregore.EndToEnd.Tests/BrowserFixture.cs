@@ -37,8 +37,8 @@ public sealed class BrowserFixture : IAsyncLifetime
     public async Task<Player> PlayAsync(string address, string name) => await VisitAsync($"{address}/?name={name}");
 
     /// <summary>Any page.</summary>
-    public async Task<Player> VisitAsync(string address, string script = "") =>
-        await Player.PlayAsync(await NewContextAsync(script), address);
+    public async Task<Player> VisitAsync(string address, string script = "", bool isPhone = false) =>
+        await Player.PlayAsync(await NewContextAsync(script, isPhone), address);
 
     /// <summary>As <see cref="OpenAsync"/>, on a phone.</summary>
     public async Task<Player> OpenOnPhoneAsync(string address, string name) =>

@@ -28,34 +28,32 @@ internal static class CoinRushPlayer
     }
 
     /// <summary>Walks for a moment; gives how fast, in units a second.</summary>
-    public static async Task<double> SpeedAsync(Player player)
-    {
-        var key = await player.EvaluateAsync<bool>($"(async () => (await {World}).me.x < 20)()")
-            ? "ArrowRight"
-            : "ArrowLeft";
-        await player.Page.Keyboard.DownAsync(key);
-        var speed = await player.EvaluateAsync<double>(
+    public static Task<double> SpeedAsync(Player player) =>
+        player.EvaluateAsync<double>(
             $$"""
             (async () => {
               const { me } = await {{World}};
               const now = () => new Promise((drawn) => requestAnimationFrame(() => drawn([me.x, performance.now()])));
-              const start = me.x;
-              let begin = await now();
-              while (begin[0] === start) begin = await now();
-              let end = await now();
-              while (end[1] - begin[1] < 600) {
-                const next = await now();
-                // A page that slept makes up for half a second at most: that says nothing of its speed.
-                if (next[1] - end[1] > 200) begin = next;
-                end = next;
+              for (let tries = 0; tries < 20; tries++) {
+                // The page presses the key itself: the wall is only a second away.
+                const [start, key] = [me.x, me.x < 20 ? 'ArrowRight' : 'ArrowLeft'];
+                dispatchEvent(new KeyboardEvent('keydown', { key }));
+                let [begin, end, hasSlept] = [null, await now(), false];
+                for (const last = end[1] + 2000; !hasSlept && end[1] < (begin ? begin[1] + 600 : last); ) {
+                  const next = await now();
+                  // A page that slept makes up for half a second at most: that says nothing of its speed.
+                  hasSlept = next[1] - end[1] > 200;
+                  end = next;
+                  if (end[0] !== start) begin ??= end;
+                }
+                dispatchEvent(new KeyboardEvent('keyup', { key }));
+                if (begin && !hasSlept) return (1000 * Math.abs(end[0] - begin[0])) / (end[1] - begin[1]);
+                await new Promise((stands) => setTimeout(stands, 300));
               }
-              return (1000 * Math.abs(end[0] - begin[0])) / (end[1] - begin[1]);
+              throw new Error('the page never walks without a pause');
             })()
             """
         );
-        await player.Page.Keyboard.UpAsync(key);
-        return speed;
-    }
 
     /// <summary>Walks to the nearest coin, one key at a time, until there is a score.</summary>
     public static async Task CollectAsync(Player player)

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
+using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -10,7 +11,8 @@ namespace Egregore.EndToEnd.Tests;
 /// docs/first-game.md, step by step, as somebody does it who has the packages and nothing else of this project.
 /// </summary>
 [Collection(nameof(Alone))]
-public sealed partial class FirstGameTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHelper output)
+    : IClassFixture<BrowserFixture>
 {
     private const long FirstVisitBytesMax = 1_650_000;
 
@@ -111,6 +113,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser) : IClassFixtu
         var loaded = await eve.EvaluateAsync<long>(
             "performance.getEntriesByType('resource').reduce((sum, file) => sum + file.transferSize, 0)"
         );
+        output.WriteLine($"a first visit loads {loaded} bytes");
         Assert.InRange(loaded, 1_000_000, FirstVisitBytesMax);
 
         using var kim = maker.StartDesktop(maker.Address);

@@ -1,11 +1,14 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Somebody's clock runs twice as fast, and everything that their page does with it.</summary>
 public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
+    private const string Incidents = "section:has(#incidents)";
+
     /// <summary>What speed hacks do to a program: the page and its rules are as they were.</summary>
     private const string SpeedHack = """
         const clock = performance.now.bind(performance);
@@ -24,11 +27,12 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     {
         using var server = await ServerProcess.StartAsync();
         using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
-        await using var ada = await browser.OpenAsync(server.Address, "Ada");
+        await using var ada = await browser.OpenAsync(server.Address, "Ada", drawn: Player.TakesPictures);
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
         await using var eve = await browser.OpenAsync(server.Address, "Eve");
         await using var finn = await browser.OpenAsync(server.Address, "Finn");
         await using var dora = await browser.OpenAsync(server.Address, "Dora", SpeedHack);
+        await using var host = await browser.VisitAsync(server.Address + "/dashboard");
         Player[] honest = [ada, bob, eve, finn];
         foreach (var player in honest)
             await player.UntilAsync("window.egregore.others().some(o => o.name === 'Dora' && o.direct)");
@@ -39,10 +43,18 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
             await player.UntilAsync("window.egregore.others().some(o => o.name === 'Dora' && !o.corrected)");
         Assert.Empty(await IncidentsAsync(http));
 
+        await ShowAsync(ada, "1-honest");
+
         await dora.EvaluateAsync<int>("(window.speed = 2)");
         await RunAsync(dora);
         foreach (var player in honest)
             await player.UntilAsync("window.egregore.others().some(o => o.name === 'Dora' && o.corrected)");
+        await ShowAsync(ada, "2-corrected-softly");
+        foreach (var step in (string[])["seen", "corrected", "penalty", "removed"])
+        {
+            await Assertions.Expect(host.Page.Locator($"#incidents .{step}").First).ToBeVisibleAsync();
+            await host.PictureAsync($"immunity-3-{step}", Incidents);
+        }
 
         var steps = await UntilAsync(http, "Removed");
         Assert.Equal("Seen", steps[0].Type);
@@ -73,6 +85,68 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         steps = await UntilAsync(http, "Reported");
         Assert.Contains(steps, step => step.Text.EndsWith("reports it: breaks the rules", StringComparison.Ordinal));
         await bob.UntilAsync("!window.egregore.serverGone()");
+
+        await AppealAsync(dora, host);
+        await dora.EnterAsync("Dora");
+    }
+
+    [Fact]
+    public async Task Without_a_server_the_pages_remove_a_speed_hack_by_their_votes()
+    {
+        using var server = await ServerProcess.StartAsync();
+        await using var ada = await browser.OpenAsync(server.Address, "Ada");
+        await using var bob = await browser.OpenAsync(server.Address, "Bob");
+        await using var eve = await browser.OpenAsync(server.Address, "Eve");
+        await using var dora = await browser.OpenAsync(server.Address, "Dora", SpeedHack);
+        Player[] honest = [ada, bob, eve];
+        foreach (var player in honest)
+        {
+            await player.UntilAsync("window.egregore.others().filter(o => o.direct).length === 3");
+            await player.UntilAsync($"(await {CoinRushPlayer.World}).parts.judges");
+        }
+
+        await server.KillAsync();
+        await dora.EvaluateAsync<int>("(window.speed = 2)");
+        foreach (var player in honest)
+        {
+            await player.UntilAsync("!window.egregore.others().some(o => o.name === 'Dora')");
+            Assert.Equal(2, await player.EvaluateAsync<int>("window.egregore.others().filter(o => o.direct).length"));
+        }
+    }
+
+    /// <summary>The removed player objects, the operator agrees, and she goes back to the game.</summary>
+    private static async Task AppealAsync(Player player, Player host)
+    {
+        const string Words = "My <b>clock</b> was broken.";
+        await player.PictureAsync("immunity-4-removed");
+        await player.Page.GetByRole(AriaRole.Button, new() { Name = "Appeal" }).ClickAsync();
+        await player.Page.GetByLabel("What happened?").FillAsync(Words);
+        await player.PictureAsync("immunity-5-appeal", "main");
+        await player.Page.GetByRole(AriaRole.Button, new() { Name = "Send the appeal" }).ClickAsync();
+        await Assertions.Expect(player.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("waits for the operator");
+
+        await host.Page.GetByRole(AriaRole.Button, new() { Name = "Show appeals" }).ClickAsync();
+        await Assertions.Expect(host.Page.Locator("#appeals blockquote")).ToHaveTextAsync(Words);
+        await host.PictureAsync("immunity-6-appeals", Incidents);
+        await host.Page.GetByRole(AriaRole.Button, new() { Name = "Lift the penalty" }).ClickAsync();
+        await Assertions.Expect(player.Page.GetByRole(AriaRole.Status)).ToContainTextAsync("You can play again");
+        await player.Page.GetByRole(AriaRole.Link, new() { Name = "Back to the game" }).ClickAsync();
+        await player.Page.WaitForLoadStateAsync();
+        Assert.Empty(host.Errors);
+    }
+
+    /// <summary>Turns to Dora, for a picture.</summary>
+    private static async Task ShowAsync(Player player, string step)
+    {
+        await player.EvaluateAsync<JsonElement?>(
+            """
+            {
+              const e = window.egregore, me = e.position(), dora = e.others().find((o) => o.name === 'Dora');
+              if (dora) e.look(Math.atan2(me.x - dora.x, me.z - dora.z), 0);
+            }
+            """
+        );
+        await player.PictureAsync($"immunity-{step}");
     }
 
     /// <summary>Turns to somebody and presses the key.</summary>
@@ -104,14 +178,23 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     {
         using var server = await ServerProcess.StartAsync();
         using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
-        using var bots = new BotsProcess(server.Address, "--count", "5", "--cheat", "teleport");
+        // They do not build: whoever runs into a block that truth then refuses gets an incident, too.
+        using var bots = new BotsProcess(server.Address, "--count", "5", "--cheat", "teleport", "--walk-only");
         var steps = await UntilAsync(http, "Removed");
         Assert.Contains(steps, step => step.Type == "Corrected");
         Assert.Equal("Bot 1", Assert.Single(await IncidentsAsync(http)).GetProperty("name").GetString());
     }
 
+    /// <summary>In circles, so that the others can read her name.</summary>
     private static async Task RunAsync(Player player) =>
-        await player.EvaluateAsync<JsonElement?>("window.egregore.press(['forward', 'run'], 60_000)");
+        await player.EvaluateAsync<JsonElement?>(
+            """
+            {
+              window.egregore.press(['forward', 'run'], 60_000);
+              window.turning ??= setInterval(() => window.egregore.look(performance.now() / 500, 0), 50);
+            }
+            """
+        );
 
     private static async Task<List<(string Type, string Text)>> UntilAsync(HttpClient http, string type)
     {

@@ -42,6 +42,33 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
         var node = $"/{left.Address.Authority}.*up.*1.*2$/m";
         await dashboard.UntilAsync($"{node}.test(document.querySelector('#nodes').innerText)");
         Assert.All([ada, bob, dashboard], player => Assert.Empty(player.Errors));
+
+        await dashboard.Page.GetByText("Orleans' dashboard").ClickAsync();
+        await dashboard.UntilAsync("/active silos\\s+1\\b/i.test(document.body.innerText)");
+        await dashboard.PictureAsync("orleans");
+        http.DefaultRequestHeaders.Add("Forwarded", "for=203.0.113.7");
+        using var stranger = await http.GetAsync(new Uri($"{left.Url}/orleans/DashboardCounters"));
+        Assert.Equal(System.Net.HttpStatusCode.Forbidden, stranger.StatusCode);
+    }
+
+    [Fact]
+    public async Task A_page_of_a_new_node_waits_until_its_world_has_the_new_rules_too()
+    {
+        using var postgres = new Postgres();
+        var game = ServerProcess.Game("CoinRush");
+        // Another build of the game, which finds the same pages.
+        var next = Path.Combine(Directory.CreateDirectory($"{game}.next").FullName, Path.GetFileName(game));
+        await File.WriteAllBytesAsync(next, [.. await File.ReadAllBytesAsync(game), 0]);
+        using var old = await Node.StartAsync(postgres.Database, game);
+        using var http = new HttpClient();
+        Assert.Equal(old.Url, (await http.GetFromJsonAsync<Place>($"{old.Url}/where"))!.Node);
+        using var upgraded = await Node.StartAsync(postgres.Database, next);
+
+        await using var ada = await browser.PlayAsync(upgraded.Url, "Ada");
+        await ada.UntilAsync($"performance.getEntriesByName('{old.Url}/_egregore/game.json').length >= 2");
+        old.Stop();
+        await ada.UntilAsync(CoinRushPlayer.IsLive);
+        Assert.Equal("navigate", await ada.EvaluateAsync<string>("performance.getEntriesByType('navigation')[0].type"));
     }
 
     private sealed record Place(string Node);

@@ -15,18 +15,34 @@ public sealed class OrchardTests(BrowserFixture browser) : IClassFixture<Browser
             (async () => {
               window.told = [];
               (await {{World}}).onStatus(({ text }) => window.told.push(text));
+              // Notes of each socket whether the one in use was still open when it was made.
+              const { send } = WebSocket.prototype;
+              WebSocket.prototype.send = function (bytes) {
+                window.used = this;
+                send.call(this, bytes);
+              };
+              window.WebSocket = class extends WebSocket {
+                constructor(url) {
+                  super(url);
+                  window.ahead = this.isAhead = window.used?.readyState === WebSocket.OPEN;
+                }
+              };
             })()
             """
         );
-        await WalkAsync(ada, 262);
+        await WalkAsync(ada, 275);
         await ada.Page.Keyboard.PressAsync(" ");
-        await WalkAsync(ada, 230);
+        // A step beyond the border the next zone wakes up, which may take longer than her way there.
+        await WalkAsync(ada, 255);
+        await ada.UntilAsync("window.ahead");
+        await WalkAsync(ada, 235);
         await ada.Page.Keyboard.PressAsync(" ");
         await ada.UntilAsync($"(async () => (await {World}).trees.size === 2)()");
         Assert.True(Directory.Exists(Path.Combine(server.DataPath, "rooms", "z-1-0")));
+        await ada.UntilAsync("window.used.isAhead");
         Assert.Equal("", await ada.EvaluateAsync<string>("window.told.join()"));
 
-        // Bob comes from the other side, and picks the apple beyond the border.
+        // Bob comes from the other side, and sees her and her tree beyond the border.
         await using var bob = await browser.PlayAsync(server.Address, "Bob");
         await WalkAsync(bob, 262);
         await bob.UntilAsync($"(async () => (await {World}).players.some((p) => p.name === 'Ada'))()");
@@ -38,8 +54,6 @@ public sealed class OrchardTests(BrowserFixture browser) : IClassFixture<Browser
     private static async Task WalkAsync(Player player, int x)
     {
         await player.UntilAsync(CoinRushPlayer.IsLive);
-        await player.Page.Keyboard.DownAsync("ArrowLeft");
-        await player.UntilAsync($"(async () => (await {World}).me.x < {x})()");
-        await player.Page.Keyboard.UpAsync("ArrowLeft");
+        await player.HoldAsync("ArrowLeft", $"(await {World}).me.x < {x}");
     }
 }

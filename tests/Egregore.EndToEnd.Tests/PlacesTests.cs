@@ -13,9 +13,10 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         () => {
           const e = window.egregore, wait = (ms) => new Promise((r) => setTimeout(r, ms));
           const until = async (is) => {
-            for (const end = performance.now() + 10000; !is(); await wait(10))
+            for (const end = performance.now() + 10000; !is(); await wait(10)) {
               if (performance.now() > end)
                 throw new Error(`never true: ${is} ${JSON.stringify([e.position(), e.target(), e.stats()])}`);
+            }
           };
           window.go = async (x, z) => {
             for (const end = performance.now() + 20000; performance.now() < end; await wait(40)) {
@@ -154,11 +155,10 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         await mouse.MoveAsync(240, 1150);
         var start = await runner.EvaluateAsync<double[]>("(p => [p.x, p.z])(window.egregore.position())");
         await keys.DownAsync("Shift");
-        await keys.DownAsync("w");
-        await runner.UntilAsync(
+        await runner.HoldAsync(
+            "w",
             $"(p => Math.hypot(p.x - {start[0]}, p.z - {start[1]}) > 25)(window.egregore.position())"
         );
-        await keys.UpAsync("w");
         await keys.UpAsync("Shift");
         // Whoever still slides looks at another block a moment later.
         const string Place = "JSON.stringify(window.egregore.position())";
@@ -186,8 +186,8 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         async Task ClickAsync(MouseButton button, int[] at, string isAir)
         {
             var changed = $"window.egregore.block({string.Join(", ", at)}) {isAir} 0";
-            await mouse.DownAsync(new MouseDownOptions { Button = button });
-            await mouse.UpAsync(new MouseUpOptions { Button = button });
+            // Both at once: a button that a busy machine holds for a quarter of a second acts twice.
+            await Task.WhenAll(mouse.DownAsync(new() { Button = button }), mouse.UpAsync(new() { Button = button }));
             await runner.UntilAsync(changed);
             await runner.UntilAsync("window.egregore.stats().pendingActions === 0");
             await StepsAsync(runner);

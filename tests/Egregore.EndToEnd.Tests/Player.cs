@@ -21,6 +21,10 @@ public sealed class Player : IAsyncDisposable
         Page = page;
     }
 
+    public static bool TakesPictures => PictureFolder is not null;
+
+    private static string? PictureFolder => Environment.GetEnvironmentVariable("EGREGORE_PICTURES");
+
     public IPage Page { get; }
 
     /// <summary>What the page's console called an error, and exceptions nobody caught.</summary>
@@ -96,6 +100,31 @@ public sealed class Player : IAsyncDisposable
         }
     }
 
+    /// <summary>
+    /// Holds a key until a JavaScript expression is true. The page lets go of it itself: from here that comes late on a
+    /// busy machine, and the player would walk too far.
+    /// </summary>
+    public async Task HoldAsync(string key, string until)
+    {
+        await Page.EvaluateAsync(
+            $$"""
+            () => {
+              window.isHeld = true;
+              const hold = async ({ key, code }) => {
+                do await new Promise((wait) => setTimeout(wait, 5));
+                while (!({{until}}));
+                dispatchEvent(new KeyboardEvent('keyup', { key, code }));
+                window.isHeld = false;
+              };
+              addEventListener('keydown', hold, { once: true });
+            }
+            """
+        );
+        await Page.Keyboard.DownAsync(key);
+        await UntilAsync("!window.isHeld");
+        await Page.Keyboard.UpAsync(key);
+    }
+
     private async Task<bool> IsTrueAsync(string expression)
     {
         try
@@ -123,6 +152,18 @@ public sealed class Player : IAsyncDisposable
         await protocol.SendAsync("Debugger.pause");
         await stopped.Task.WaitAsync(TimeSpan.FromMilliseconds(WaitMs));
         return new Thaw(protocol);
+    }
+
+    /// <summary>Keeps a picture of the page, or of a part of it, where <c>EGREGORE_PICTURES</c> says.</summary>
+    public async Task PictureAsync(string name, string? selector = null)
+    {
+        if (PictureFolder is null)
+            return;
+        var path = Path.Combine(PictureFolder, name + ".png");
+        if (selector is null)
+            await Page.ScreenshotAsync(new() { Path = path });
+        else
+            await Page.Locator(selector).ScreenshotAsync(new() { Path = path });
     }
 
     public Task<T> EvaluateAsync<T>(string expression) => Page.EvaluateAsync<T>($"() => {expression}");

@@ -1,3 +1,6 @@
+using Egregore.Content;
+using Egregore.Content.Sharing;
+using Egregore.Wire;
 using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
@@ -5,12 +8,18 @@ namespace Egregore.EndToEnd.Tests;
 /// <summary>Players make things in the workshop, judge them and spread them, also while no server is there.</summary>
 public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
+    private const string Self = "async () => (await (await import('/egregore.js')).join()).self";
+    private const string OwnStars = "#library .stars [aria-pressed=true]";
     private const string First = "document.querySelector('#library li h3')?.textContent";
 
     [Fact]
     public async Task Players_make_share_rate_and_decide_without_a_server_and_who_comes_later_gets_it_from_them()
     {
         using var server = await ServerProcess.StartAsync();
+        // Somebody who has been here before, and whose browser has kept the page.
+        await using var late = await OpenAsync(server);
+        await late.UntilAsync("caches.match('/studio')");
+        await late.Page.GotoAsync("about:blank");
         await using var ada = await OpenAsync(server);
         await using var bob = await OpenAsync(server);
         await using var eve = await OpenAsync(server);
@@ -25,8 +34,13 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             await bob.Page.Locator("#library li").First.GetByLabel("4 stars").ClickAsync();
         }
 
-        await eve.Page.Locator("#library li").First.GetByLabel("1 star", new() { Exact = true }).ClickAsync();
-        await ada.UntilAsync("/2.5 of 5 stars by 2/.test(document.querySelector('#library li .state').textContent)");
+        // Eve's finger is on a star while Bob changes his mind. Her click counts all the same.
+        await eve.Page.Locator("#library li").First.GetByLabel("1 star", new() { Exact = true }).HoverAsync();
+        await eve.Page.Mouse.DownAsync();
+        await bob.Page.Locator("#library li").First.GetByLabel("5 stars").ClickAsync();
+        await ada.UntilAsync("/5.0 of 5 stars by 1/.test(document.querySelector('#library li .state').textContent)");
+        await eve.Page.Mouse.UpAsync();
+        await ada.UntilAsync("/3.0 of 5 stars by 2/.test(document.querySelector('#library li .state').textContent)");
 
         // After five ratings, Bob hears what he may like.
         await ShareAsync(ada, "Character", bob, eve);
@@ -35,13 +49,16 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Assertions.Expect(bob.Page.Locator("#library .state")).ToContainTextAsync("You may like it.");
         await bob.Page.Locator("#order").SelectOptionAsync("Newest first");
 
+        await TakesHisTasteAlongAsync(bob, ada);
+
         // Eve minds the last thing. Neither she nor Ada, who made it, decides.
         var last = eve.Page.Locator("#library li").First;
-        await last.GetByText("Object").ClickAsync();
-        await last.GetByLabel("What is wrong with it?").FillAsync("It is a copy of mine.");
+        await last.GetByRole(AriaRole.Button, new() { Name = "Object" }).ClickAsync();
+        const string Markup = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+        await last.GetByLabel("What is wrong with it?").FillAsync(Markup);
         await last.GetByText("Ask the others").ClickAsync();
         var asked = bob.Page.Locator("#asks li");
-        await Assertions.Expect(asked.Locator(".state")).ToHaveTextAsync("A player says: “It is a copy of mine.”");
+        await Assertions.Expect(asked.Locator(".state")).ToHaveTextAsync($"A player says: “{Markup}”");
         await asked.GetByText("Take it out").ClickAsync();
         foreach (var player in (Player[])[ada, bob, eve])
             await player.UntilAsync("document.querySelectorAll('#library li').length === 5");
@@ -59,10 +76,12 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await ada.Page.EvaluateAsync($"async () => {{ window.world = await {World}; }}");
         await ada.UntilAsync("window.world.shared.get('theme')?.[0] === 'sea'");
 
-        // The server that comes back knows nothing of it.
-        await server.RestartAsync();
-        await using var late = await OpenAsync(server);
+        // The server is still gone. Eve lets the late one in, who then finds the others.
+        await late.Page.GotoAsync(server.Address + "/studio");
+        await MeetAsync(late, eve);
+        await late.UntilAsync("window.workshop.direct() === 3");
         await late.UntilAsync("document.querySelectorAll('#library li').length === 5");
+        await ShareAsync(late, "Item", bob, eve);
         foreach (var player in (Player[])[ada, bob, eve, late])
             Assert.Empty(player.Errors);
     }
@@ -73,7 +92,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         using var server = await ServerProcess.StartAsync();
         await using var ada = await OpenAsync(server);
         // There is no room on Bob's disk. He reads that, and goes on.
-        await using var bob = await browser.VisitAsync("about:blank");
+        await using var bob = await browser.VisitAsync("about:blank", isPhone: true);
         var disk = await bob.Page.Context.NewCDPSessionAsync(bob.Page);
         await disk.SendAsync(
             "Storage.overrideQuotaForOrigin",
@@ -87,11 +106,13 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         var draft = ada.Page.Locator("#drafts li").First;
 
         // Markup is text, and no name.
-        await draft.GetByText("Rename").ClickAsync();
+        await draft.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
         await draft.GetByLabel("Name").FillAsync("<img src=x onerror=alert(1)>");
-        await draft.GetByText("Done").ClickAsync();
+        await draft.GetByRole(AriaRole.Button, new() { Name = "Done" }).ClickAsync();
         await Assertions.Expect(draft.Locator(".state")).ToContainTextAsync("name");
         await draft.GetByLabel("Name").PressAsync("Escape");
+        await EditsOnASmallScreenAsync(ada, bob);
+        await SendsWhatIsTooStrongAsync(bob);
 
         // Sixty clicks as quickly as the page takes them, since three seconds are worth one thing.
         await ada.Page.EvaluateAsync(
@@ -107,8 +128,9 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Assertions.Expect(draft.Locator(".state")).ToHaveTextAsync("You share too much at once. Wait a little.");
 
         // A damaged library is lost alone.
-        const string Self = "async () => (await (await import('/egregore.js')).join()).self";
         var self = await ada.Page.EvaluateAsync<string>(Self);
+        // From another page: the workshop could write a healthy one over it.
+        await ada.Page.GotoAsync(server.Address + "/icon.svg");
         await ada.Page.EvaluateAsync(
             """
             () => new Promise((resolve) => {
@@ -120,7 +142,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             })
             """
         );
-        await ada.Page.ReloadAsync();
+        await ada.Page.GotoAsync(server.Address + "/studio");
         await Assertions
             .Expect(ada.Page.Locator("#notice"))
             .ToContainTextAsync("The library that this browser kept is");
@@ -128,6 +150,163 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         Assert.Equal(self, await ada.Page.EvaluateAsync<string>(Self));
         Assert.Empty(ada.Errors);
         Assert.Empty(bob.Errors);
+    }
+
+    [Fact]
+    public async Task Two_tabs_keep_their_own_stars_and_whoever_comes_back_is_the_first_player_again()
+    {
+        using var server = await ServerProcess.StartAsync();
+        await using var first = await OpenAsync(server);
+        var context = first.Page.Context;
+        var second = await Player.PlayAsync(context, first.Page.Url);
+        foreach (var tab in (Player[])[first, second])
+            await tab.UntilAsync("window.workshop?.direct() === 1");
+        await Assertions.Expect(second.Page.Locator("#notice")).ToContainTextAsync("another player than the first tab");
+        var self = await first.Page.EvaluateAsync<string>(Self);
+        await ShareAsync(first, "Item", second);
+        foreach (var (tab, stars) in new[] { (first, 5), (second, 2) })
+        {
+            await tab.Page.Locator("#library li").GetByLabel($"{stars} stars").ClickAsync();
+            await Assertions.Expect(tab.Page.Locator(OwnStars)).ToHaveCountAsync(stars);
+        }
+
+        // The second one forgets its taste, after the first one has kept its own: that is every five seconds.
+        var taste = await TasteAsync(first);
+        await Task.Delay(8_000);
+        await second.Page.Locator("#taste summary").ClickAsync();
+        await second.Page.GetByText("Forget it", new() { Exact = true }).ClickAsync();
+        await first.Page.CloseAsync();
+        await second.UntilAsync("!(await navigator.locks.query()).held.some((lock) => lock.name.endsWith('tab:1'))");
+
+        var again = await Player.PlayAsync(context, second.Page.Url);
+        await Assertions.Expect(again.Page.Locator(OwnStars)).ToHaveCountAsync(5);
+        Assert.Equal(self, await again.Page.EvaluateAsync<string>(Self));
+        Assert.Equal(taste, await TasteAsync(again));
+    }
+
+    /// <summary>The file with the player's taste.</summary>
+    private static async Task<byte[]> TasteAsync(Player player)
+    {
+        await player.Page.Locator("#taste summary").ClickAsync();
+        var saved = await player.Page.RunAndWaitForDownloadAsync(() =>
+            player.Page.GetByText("Save to a file").ClickAsync()
+        );
+        return await File.ReadAllBytesAsync(await saved.PathAsync());
+    }
+
+    private static async Task MeetAsync(Player guest, Player host)
+    {
+        foreach (var player in (Player[])[guest, host])
+            await player.Page.GetByText("Join a friend without the server").ClickAsync();
+        await PasteAsync(guest, "Hello!");
+        Assert.True(await guest.EvaluateAsync<bool>("document.querySelector('#meet input').validity.customError"));
+        foreach (
+            var (from, to, hint) in new[]
+            {
+                (host, guest, "linked with 2"),
+                (guest, host, "Send it"),
+                (host, guest, "Send it"),
+            }
+        )
+        {
+            await Assertions.Expect(from.Page.Locator("#meet [role=status]")).ToContainTextAsync(hint);
+            // A person reads that, and takes a moment to copy the code.
+            await Task.Delay(2_000);
+            await from.PictureAsync("studio-meet");
+            var code = await from.Page.GetByLabel("Your code").InputValueAsync();
+            await PasteAsync(to, code);
+        }
+
+        static async Task PasteAsync(Player player, string code)
+        {
+            await player.Page.GetByLabel("Your friend's code").FillAsync(code);
+            await player.Page.Keyboard.PressAsync("Enter");
+        }
+    }
+
+    private static async Task TakesHisTasteAlongAsync(Player player, Player otherDevice)
+    {
+        await otherDevice.Page.Locator("#taste summary").ClickAsync();
+        await AddAsync(new byte[3 << 20]);
+        await Assertions.Expect(otherDevice.Page.Locator("#taste-text")).ToContainTextAsync("too large");
+        await AddAsync(await TasteAsync(player));
+        await Assertions.Expect(otherDevice.Page.Locator("#taste-text")).Not.ToContainTextAsync("too large");
+        await otherDevice.Page.Locator("#order").SelectOptionAsync("Best first");
+        await Assertions.Expect(otherDevice.Page.Locator("#library")).ToContainTextAsync("You may like it.");
+        await otherDevice.Page.GetByText("Forget it", new() { Exact = true }).ClickAsync();
+        await otherDevice.Page.Locator("#order").SelectOptionAsync("Newest first");
+        await Assertions.Expect(otherDevice.Page.Locator("#library")).Not.ToContainTextAsync("You may like it.");
+
+        async Task AddAsync(byte[] bytes)
+        {
+            var page = otherDevice.Page;
+            var chooser = await page.RunAndWaitForFileChooserAsync(() =>
+                page.GetByText("Add from a file").ClickAsync()
+            );
+            await chooser.SetFilesAsync(
+                new FilePayload
+                {
+                    Name = "taste.bin",
+                    MimeType = "",
+                    Buffer = bytes,
+                }
+            );
+        }
+    }
+
+    /// <summary>By keys alone, from the first draft's first button on. The other player finds it by a word.</summary>
+    private static async Task EditsOnASmallScreenAsync(Player maker, Player other)
+    {
+        var (page, draft) = (maker.Page, maker.Page.Locator("#drafts li").First);
+        await page.SetViewportSizeAsync(360, 740);
+        await PressAsync("Tab", "Enter");
+        await TellAsync("She is full of 5h1t.");
+        await Assertions.Expect(draft.Locator(".state")).ToContainTextAsync("English");
+        Assert.True(await maker.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+        await maker.PictureAsync("studio-edit");
+        await TellAsync("She reads \u202Ebackwards.");
+        await Assertions.Expect(draft.Locator(".state")).Not.ToContainTextAsync("English");
+        await Assertions.Expect(draft.Locator(".state")).ToContainTextAsync("backstory");
+        await TellAsync("She breeds axolotls.");
+        await PressAsync("Enter");
+        await other.Page.GetByRole(AriaRole.Searchbox).FillAsync("axolotl");
+        await Assertions.Expect(other.Page.Locator("#library .story")).ToHaveTextAsync("She breeds axolotls.");
+        await other.Page.Locator("#library").GetByLabel("4 stars").TapAsync();
+        await Assertions.Expect(other.Page.Locator("#library .state")).ToContainTextAsync("4.0 of 5 stars");
+        await other.Page.GetByRole(AriaRole.Searchbox).FillAsync("okapi");
+        await Assertions.Expect(other.Page.Locator("#library li")).ToHaveCountAsync(0);
+
+        async Task TellAsync(string story)
+        {
+            await PressAsync("Tab", "Control+a");
+            await page.Keyboard.InsertTextAsync(story);
+            await PressAsync("Shift+Tab", "Enter");
+        }
+
+        async Task PressAsync(params string[] keys)
+        {
+            foreach (var key in keys)
+                await page.Keyboard.PressAsync(key);
+        }
+    }
+
+    /// <summary>No button makes such a thing: a script in the page sends it, ten times.</summary>
+    private static async Task SendsWhatIsTooStrongAsync(Player player)
+    {
+        var made = ContentGenerator.Make(new Recipe(ThingType.Item, 1) { Wanted = ["item:sword"] });
+        var sword = made with { Thing = Thing.Item((Item)made.Thing.Value! with { Stats = new(9_000, 0, 0, 0) }) };
+        var question = new Question { Request = Request.Share(new Share { Creation = sword.ToArray() }) }.ToArray();
+        var answers = await player.Page.EvaluateAsync<string[]>(
+            """
+            async (bytes) => {
+              const { content } = (await (await import('/egregore.js')).join()).parts;
+              return Array.from({ length: 10 }, () => new TextDecoder().decode(content.ask(new Uint8Array(bytes))));
+            }
+            """,
+            Array.ConvertAll(question, unit => (int)unit)
+        );
+        Assert.Contains("9000", answers[0], StringComparison.Ordinal);
+        Assert.Contains("Wait a little.", answers[^1], StringComparison.Ordinal);
     }
 
     private static async Task MakesAsync(Player player)
@@ -167,7 +346,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         // The game's rule counts for all, and the same one as her own hides it from her as well.
         await Assertions.Expect(drafts).ToHaveCountAsync(4);
         await RenameAsync();
-        await drafts.First.GetByText("Share").ClickAsync();
+        await drafts.First.GetByRole(AriaRole.Button, new() { Name = "Share" }).ClickAsync();
         await Assertions.Expect(drafts.First.Locator(".state")).ToContainTextAsync("more than 40 letters");
         await AddAsync("Add a rule", "short-names.wasm");
         await Assertions.Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
@@ -204,9 +383,9 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
 
         async Task RenameAsync()
         {
-            await drafts.First.GetByText("Rename").ClickAsync();
+            await drafts.First.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
             await drafts.First.GetByLabel("Name").FillAsync(string.Join(' ', Enumerable.Repeat("Ada", 11)));
-            await drafts.First.GetByText("Done").ClickAsync();
+            await drafts.First.GetByRole(AriaRole.Button, new() { Name = "Done" }).ClickAsync();
         }
     }
 
@@ -216,7 +395,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await maker.Page.GetByText("Make four").ClickAsync();
         var draft = maker.Page.Locator("#drafts li").First;
         var name = await draft.Locator("h3").TextContentAsync();
-        await draft.GetByText("Share").ClickAsync();
+        await draft.GetByRole(AriaRole.Button, new() { Name = "Share" }).ClickAsync();
         foreach (var other in others)
             await other.UntilAsync($"{First} === {System.Text.Json.JsonSerializer.Serialize(name)}");
     }

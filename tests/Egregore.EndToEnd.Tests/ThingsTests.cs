@@ -26,13 +26,16 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Task.WhenAll(ada.Page.Keyboard.PressAsync("t"), bob.Page.Keyboard.PressAsync("t"));
         foreach (var player in (Player[])[ada, bob])
             await Assertions.Expect(player.Page.Locator("#near")).ToBeHiddenAsync();
+        // Both pages predict that they have it, until truth has answered.
+        for (var i = 0; i < 300 && await ada.EvaluateAsync<bool>(HasBag) == await bob.EvaluateAsync<bool>(HasBag); i++)
+            await Task.Delay(100);
         var (first, second) = await ada.EvaluateAsync<bool>(HasBag) ? (ada, bob) : (bob, ada);
         Assert.True(await first.EvaluateAsync<bool>(HasBag));
         Assert.False(await second.EvaluateAsync<bool>(HasBag));
 
         await first.Page.Keyboard.PressAsync("b");
         await first.Page.Keyboard.PressAsync("1");
-        await first.Page.GetByText("Drop it").ClickAsync();
+        await first.Page.GetByRole(AriaRole.Button, new() { Name = "Drop it" }).ClickAsync();
         await IsNearAsync(second, "Take");
         await second.Page.Keyboard.PressAsync("t");
         await second.UntilAsync(HasBag);
@@ -50,13 +53,13 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
         // The first step of a quest is to hear what it is about.
         await IsNearAsync(bob, "Talk to");
         await bob.Page.Keyboard.PressAsync("t");
-        await talk.GetByText("Quest: ").ClickAsync();
-        await talk.GetByText("I will do it").ClickAsync();
+        await talk.GetByRole(AriaRole.Button, new() { Name = "Quest: " }).ClickAsync();
+        await talk.GetByRole(AriaRole.Button, new() { Name = "I will do it" }).ClickAsync();
         var step = bob.Page.Locator("#errand p").First;
         var text = await step.TextContentAsync();
         await Assertions.Expect(bob.Page.Locator("#near")).Not.ToContainTextAsync("Talk to");
         await bob.Page.Keyboard.PressAsync("t");
-        await talk.GetByText("Done").ClickAsync();
+        await talk.GetByRole(AriaRole.Button, new() { Name = "Done" }).ClickAsync();
         await Assertions.Expect(step).Not.ToHaveTextAsync(text!);
         Assert.Empty(ada.Errors);
         Assert.Empty(bob.Errors);
@@ -68,11 +71,10 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
     /// <summary>Walks to the middle of the world along one axis.</summary>
     private static async Task WalkAsync(Player player, string axis, string ahead, string back)
     {
-        var from = await player.EvaluateAsync<double>($"window.egregore.position().{axis}");
-        var key = from < 0 ? ahead : back;
-        await player.Page.Keyboard.DownAsync(key);
-        await player.UntilAsync($"window.egregore.position().{axis} * {Math.Sign(from)} < 1");
-        await player.Page.Keyboard.UpAsync(key);
+        var place = $"window.egregore.position().{axis}";
+        // A page that has paused makes several steps at once, and may have to go back.
+        for (var i = 0; i < 10 && await player.EvaluateAsync<double>(place) is (< -1 or > 1) and var from; i++)
+            await player.HoldAsync(from < 0 ? ahead : back, $"{place} * {Math.Sign(from)} < 1");
     }
 
     /// <summary>To the workshop and back, in the same tab: the player stands where they stood.</summary>

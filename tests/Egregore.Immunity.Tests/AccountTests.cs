@@ -25,16 +25,16 @@ public sealed class AccountTests
     [Fact]
     public void An_honest_player_is_cleared_for_every_tick_that_it_still_has()
     {
-        for (var i = 0; i < 20; i++)
+        for (var i = 0; i < 12 + SignedPast.CheckpointsMax; i++)
         {
             Walk(10);
             Sign();
         }
 
         Assert.Null(_past.Find(120));
-        for (uint tick = 121; tick <= 200; tick++)
+        for (uint tick = 121; tick <= _tick; tick++)
             Assert.Equal(AccountVerdict.Innocent, Ask(tick));
-        Assert.Null(_past.Find(201));
+        Assert.Null(_past.Find(_tick + 1));
     }
 
     [Theory]

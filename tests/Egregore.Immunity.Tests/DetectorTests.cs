@@ -52,6 +52,14 @@ public sealed class DetectorTests
     }
 
     [Fact]
+    public void A_receiver_that_pauses_as_the_link_opens_accuses_nobody()
+    {
+        for (uint tick = 1; tick < 400; tick++)
+            Receive(tick, Math.Max(tick * TickMs, 5_000), heartbeatMs: 40);
+        Assert.Empty(_accused);
+    }
+
+    [Fact]
     public void States_that_are_held_back_while_heartbeats_come_in_time_are_noticed()
     {
         for (uint tick = 1; tick < 1_000; tick++)

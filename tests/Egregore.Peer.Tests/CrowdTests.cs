@@ -19,18 +19,7 @@ public sealed class CrowdTests
         _network.Apart = (_ada, _eve);
         VirtualHost[] all = [_ada, _bob, _eve];
         _network.Welcome(all);
-        foreach (var host in all)
-        {
-            var others = all.Where(other => other != host)
-                .Select(other => new Wire.Neighbour
-                {
-                    Peer = other.Participant.Self,
-                    Name = other.Participant.Name,
-                    Handle = (ushort)(1 + Array.IndexOf(all, other)),
-                });
-            VirtualNetwork.Tell(host, Kind.Neighbours, new Neighbours { Peers = [.. others] }.ToArray());
-        }
-
+        VirtualNetwork.ShowAll(all);
         _walker = new Walker(_network, _ada);
         _network.Run(500);
         _network.TruthGoes();
@@ -46,6 +35,29 @@ public sealed class CrowdTests
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
         Assert.InRange(Math.Abs(newest.X - _walker.State.X), 0, 4 * MoveState.BlockUnits);
         Assert.Equal(0, seen.Rejected + seen.Doubted);
+    }
+
+    [Fact]
+    public void A_neighbour_in_another_zone_moves_nobody_who_has_the_same_handle_here()
+    {
+        var other = new PeerId(7, 7);
+        _eve.Participant.TruthOpened("ticket", _eve.NowMs);
+        var welcome = new Welcome
+        {
+            Authority = Authority.Hybrid,
+            Time = (ulong)_eve.NowMs,
+            Crowd = 2,
+        };
+        VirtualNetwork.Tell(_eve, Kind.Welcome, welcome.ToArray());
+        VirtualNetwork.Tell(
+            _eve,
+            Kind.Neighbours,
+            new Neighbours { Peers = [new() { Peer = other, Handle = 1 }] }.ToArray()
+        );
+        _network.Run(3_000, _walker.Step);
+        var seen = _eve.Participant.FindNeighbour(other)!;
+        Assert.NotEqual(NeighbourPath.Hearsay, seen.Path);
+        Assert.Equal(0, seen.Doubted);
     }
 
     [Fact]

@@ -211,6 +211,36 @@ public sealed class ParticipantTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Peers_cannot_have_a_player_answer_more_than_truth_takes(bool areStrangers)
+    {
+        var network = new VirtualNetwork();
+        var (ada, eve) = (network.Add("Ada"), network.Add("Eve"));
+        network.Apart = (ada, eve);
+        network.Welcome(ada, eve);
+        VirtualNetwork.Introduce(ada, eve);
+        network.Run(2_000);
+        ada.Participant.Say("Hello", network.NowMs);
+        network.Run(1_000);
+        Gossip.TryRead(ada.Relayed.FindLast(sent => sent.Kind == Kind.Gossip).Payload, out var said);
+        var id = new GossipId(said!.Origin, said.Id);
+        // Eve asks for it again and again; each stranger is told that there is no room.
+        var want = new GossipIds { Ids = [.. Enumerable.Repeat(id, areStrangers ? 0 : 64)] }.ToArray();
+        var envelope = new byte[EnvelopeCodec.SizeMax(want.Length)];
+        ada.Relayed.Clear();
+        for (var i = 1u; i <= 1_000; i++)
+        {
+            var from = areStrangers ? new PeerId(i, 9) : eve.Participant.Self;
+            var length = EnvelopeCodec.Write(envelope, Kind.GossipWant, i, want, sender: from);
+            ada.Participant.ReceiveTruth(envelope.AsSpan(0, length), network.NowMs);
+        }
+
+        // A server takes 400 at once.
+        Assert.InRange(ada.Relayed.Count, 200, 300);
+    }
+
     [Fact]
     public void Patches_that_do_not_fit_make_it_ask_once_for_whole_rows()
     {
@@ -430,6 +460,7 @@ public sealed class ParticipantTests
         var walker = new Walker(network, ada);
         network.Run(500, walker.Step);
         ada.Participant.Leave(network.NowMs);
+        Assert.Equal(ada.Participant.ReflexTick, ada.StatesTold[^1].Tick);
         ada.Participant.TruthClosed(network.NowMs);
         network.Run(50);
         Assert.Empty(bob.Participant.Neighbours);

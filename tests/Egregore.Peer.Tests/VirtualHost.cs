@@ -20,8 +20,14 @@ internal sealed class VirtualNetwork
     /// <summary>Whether truth forwards signals.</summary>
     public bool TruthUp { get; private set; } = true;
 
+    /// <summary>As among players with company, who keep no relays.</summary>
+    public bool RelaysSignalsOnly { get; init; }
+
     /// <summary>What truth passed on from one to another.</summary>
     public List<Kind> Relayed { get; } = [];
+
+    /// <summary>Cells along one side of a zone; 0: the world is whole.</summary>
+    public int ZoneCells { get; init; }
 
     /// <summary>Offers among it.</summary>
     public int RelayedOffers { get; set; }
@@ -47,6 +53,22 @@ internal sealed class VirtualNetwork
             // Nothing was built, and everybody knows it: bodies can be judged.
             host.Participant.Cache.Subscribed(new Subscribe { Id = Blocks, TableName = "blocks" });
             Tell(host, Kind.Delta, new Delta { Initial = Blocks }.ToArray());
+        }
+    }
+
+    /// <summary>Truth has all of them in each other's sight; their handles count from 1.</summary>
+    public static void ShowAll(params VirtualHost[] all)
+    {
+        foreach (var host in all)
+        {
+            var others = all.Where(other => other != host)
+                .Select(other => new Wire.Neighbour
+                {
+                    Peer = other.Participant.Self,
+                    Name = other.Participant.Name,
+                    Handle = (ushort)(1 + Array.IndexOf(all, other)),
+                });
+            Tell(host, Kind.Neighbours, new Neighbours { Peers = [.. others] }.ToArray());
         }
     }
 
@@ -194,7 +216,7 @@ internal sealed class VirtualHost : IParticipantHost
         _network = network;
         _clockAheadMs = clockAheadMs;
         Game = new VoxelArenaGame();
-        var world = WorldDefinition.Of(Game);
+        var world = WorldDefinition.Of(new Zoned(Game, network.ZoneCells));
         Participant = new Participant(
             _key.PublicKey,
             name,
@@ -235,6 +257,12 @@ internal sealed class VirtualHost : IParticipantHost
     /// <summary>Movement that truth was told: the last tick, and one or more states.</summary>
     public List<(uint Tick, byte[] States)> StatesTold { get; } = [];
 
+    /// <summary>Everything that was sent to truth itself.</summary>
+    public List<(Kind Kind, byte[] Payload)> Told { get; } = [];
+
+    /// <summary>What truth was to pass on.</summary>
+    public List<(Kind Kind, byte[] Payload)> Relayed { get; } = [];
+
     /// <summary>What was asked of truth.</summary>
     public List<Subscribe> Subscribes { get; } = [];
 
@@ -250,6 +278,7 @@ internal sealed class VirtualHost : IParticipantHost
             Subscribes.Add(subscribe!);
         }
 
+        (asked.HasTarget ? Relayed : Told).Add((asked.Header.Kind, asked.Payload.ToArray()));
         if (asked.Header.Kind == Kind.Unseen && Unseen.TryRead(asked.Payload, out var unseen) == VerifyError.None)
             AskedFor.Add([.. unseen!.Handles]);
         if (asked.Header.Kind == Kind.Accusation)
@@ -270,6 +299,7 @@ internal sealed class VirtualHost : IParticipantHost
             || EnvelopeCodec.TryRead(message, out var view) != VerifyError.None
             || !view.HasTarget
             || !_network.Has(view.Target)
+            || (_network.RelaysSignalsOnly && view.Header.Kind != Kind.Signal)
         )
         {
             return;

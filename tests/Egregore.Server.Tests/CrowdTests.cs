@@ -129,6 +129,29 @@ public sealed class CrowdTests
     }
 
     [Fact]
+    public async Task A_correction_that_reaches_a_distant_player_late_does_not_cause_the_next_one()
+    {
+        await using var server = await TestServer.StartAsync();
+        await using var ada = await TestClient.JoinAsync(server);
+        // Her second step is too long. She hears of it after the fifth, and goes on from 0. Then she tries that again.
+        int[] places = [0, 300, 400, 650, 900, 200, 450, 700, 200];
+        List<uint> refused = [];
+        for (var tick = 1u; tick <= places.Length; tick++)
+        {
+            server.Time.Advance(TimeSpan.FromMilliseconds(100));
+            await ada.SendAsync(Kind.Reflex, LineGame.State(places[tick - 1], 0), sequence: tick);
+            await ada.ActAsync(tick, "none", []);
+            while (await ada.ReceiveAsync() is { Kind: not Kind.ActionResult } message)
+            {
+                if (message.Kind == Kind.Refusal)
+                    refused.Add(message.As<Refusal>().Sequence);
+            }
+        }
+
+        Assert.Equal([2u, 9u], refused);
+    }
+
+    [Fact]
     public async Task Movement_ticks_that_run_faster_than_time_are_refused()
     {
         await using var server = await TestServer.StartAsync();
@@ -154,7 +177,7 @@ public sealed class CrowdTests
         uint first = 0,
             last = 0;
         long bytes = 0;
-        while (last - first < 80)
+        while (first == 0 || last - first < 80)
         {
             var received = await measured.ReceiveAsync();
             Assert.NotNull(received);

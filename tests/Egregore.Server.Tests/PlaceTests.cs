@@ -66,7 +66,8 @@ public sealed class PlaceTests
     [Fact]
     public async Task Whoever_rules_ask_for_tells_truth_more_often_where_it_is()
     {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Hybrid });
+        // Under hybrid, truth's lot could ask Bob for each step first.
+        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Mesh });
         await using var ada = await TestClient.JoinAsync(server);
         await using var bob = await TestClient.JoinAsync(server);
         await bob.SendAsync(Kind.Reflex, LineGame.State(Block, 0), sequence: 1);

@@ -18,6 +18,8 @@ public sealed class ReportTests
     public async Task Reports_cost_the_player_nothing_and_a_flood_of_them_costs_its_sender()
     {
         await using var server = await StartAsync();
+        // Reports are counted by the hours of the clock.
+        server.Time.Advance(TimeSpan.FromMinutes(60 - server.Time.GetUtcNow().Minute));
         await using var ada = await JoinAsync(server, "Ada");
         await using var eve = await JoinAsync(server, "Eve");
         await server.WaitAsync(report => report.Stats.StatesAccepted == 2);
@@ -26,7 +28,9 @@ public sealed class ReportTests
         {
             server.Time.Advance(TimeSpan.FromSeconds(1));
             await ReportAsync(eve, ada, "flies");
-            await eve.PingAsync((uint)i + 2);
+            // Waiting for a pong would swallow the refusal.
+            if (i < ReportsPerHour)
+                await eve.PingAsync((uint)i + 2);
         }
 
         var refusal = (await eve.ReceiveAsync(Kind.Refusal)).As<Refusal>();
@@ -73,6 +77,27 @@ public sealed class ReportTests
         Assert.Equal(isInnocent, penalty is null);
         foreach (var juror in jurors)
             await juror.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Each_report_gets_jurors_of_its_own_unless_truth_watches_the_player_for_a_penalty()
+    {
+        await using var server = await StartAsync();
+        var players = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => JoinAsync(server, $"Player {i}")));
+        Praise(server, players);
+        var conduct = server.Server.Services.GetRequiredService<Conduct>();
+        var all = server.Server.Services.GetRequiredService<SessionTable>().All.ToArray();
+        for (var minute = 0; minute < 3; minute++)
+        {
+            var nowMs = NowMs(server) + (minute * 60_000);
+            Assert.Equal(18, conduct.Report(all[0], all[1], "flies", all.Select(one => one.Peer), nowMs)?.Count);
+            Assert.Null(conduct.PenaltyOf(all[1].Peer, nowMs));
+        }
+
+        conduct.Convict(all[2], Immunity.Offence.Reported, NowMs(server));
+        Assert.Equal([], conduct.Report(all[0], all[2], "flies", all.Select(one => one.Peer), NowMs(server)));
+        foreach (var player in players)
+            await player.DisposeAsync();
     }
 
     private static Task<TestServer> StartAsync() =>

@@ -1,5 +1,8 @@
+using System.Net;
+using System.Net.Http.Json;
 using Egregore.Immunity;
 using Egregore.Judges;
+using Egregore.Server.Api;
 using Egregore.Server.Sessions;
 using Egregore.Server.Telemetry;
 using Egregore.Server.Tests.Support;
@@ -53,6 +56,100 @@ public sealed class VoteTests
         report = await server.WaitAsync(report => report.Stats.StatesAccepted >= 30);
         Assert.Equal(2, Assert.Single(report.Incidents).Steps.Count);
         Assert.Equal(4, report.Stats.Sessions);
+    }
+
+    [Fact]
+    public async Task The_only_one_who_sees_a_player_convicts_nobody_however_long_it_goes_on()
+    {
+        await using var server = await TestServer.StartAsync();
+        await using var ada = await JoinAsync(server, 0);
+        await using var eve = await JoinAsync(server, 5);
+        await server.WaitAsync(report => report.Stats.StatesAccepted == 2);
+        for (var round = 1u; round <= 5; round++)
+        {
+            await eve.SendAsync(Kind.Vote, new Vote { Peer = ada.Key.Id });
+            await eve.ActAsync(round, "none", []);
+            await eve.ReceiveAsync(Kind.ActionResult);
+            server.Time.Advance(TimeSpan.FromSeconds(11));
+            await ada.PingAsync(round + 1);
+        }
+
+        var conduct = server.Server.Services.GetRequiredService<Conduct>();
+        Assert.Equal(5, conduct.Incidents.Sum(incident => incident.Steps.Count));
+        Assert.Null(conduct.PenaltyOf(ada.Key.Id, server.Time.GetUtcNow().ToUnixTimeMilliseconds()));
+    }
+
+    [Fact]
+    public async Task Praise_for_invented_players_is_not_kept()
+    {
+        await using var server = await TestServer.StartAsync();
+        await using var eve = await TestClient.JoinAsync(server);
+        var conduct = server.Server.Services.GetRequiredService<Conduct>();
+        var before = conduct.Export();
+        await eve.SendAsync(Kind.MeshReport, new MeshReport { Links = [new(new PeerId(1, 2), 0, 0, LinkType.Direct)] });
+        await eve.PingAsync(1);
+        Assert.Equal(before, conduct.Export());
+    }
+
+    [Theory]
+    [InlineData("hit", 400, null, false)]
+    [InlineData("hit", 40, "truth suspects aim beyond human ability", false)]
+    [InlineData("dig", 1, null, false)]
+    [InlineData("dig", 0, "truth sees it (acting on what it cannot see)", true)]
+    public async Task Reducers_feed_the_detectors_and_aim_stays_a_suspicion(
+        string reducer,
+        uint noted,
+        string? incident,
+        bool isPenalised
+    )
+    {
+        await using var server = await TestServer.StartAsync();
+        await using var ada = await JoinAsync(server, 0);
+        for (var request = 1u; request <= 20; request++)
+        {
+            // Everybody is lucky once in five times.
+            await ada.ActAsync(request, reducer, new SetMark { Id = request % 5 == 0 ? 0 : noted }.ToArray());
+            await ada.ReceiveAsync(Kind.ActionResult);
+        }
+
+        var conduct = server.Server.Services.GetRequiredService<Conduct>();
+        Assert.Equal(incident, conduct.Incidents.SingleOrDefault()?.Steps[0].Text);
+        Assert.Equal(
+            isPenalised,
+            conduct.PenaltyOf(ada.Key.Id, server.Time.GetUtcNow().ToUnixTimeMilliseconds()) is not null
+        );
+    }
+
+    [Fact]
+    public async Task Truth_signs_whom_it_trusts_and_sends_each_snapshot_once()
+    {
+        await using var server = await TestServer.StartAsync();
+        await using var ada = await JoinAsync(server, 0);
+        await using var veteran = await JoinAsync(server, 5);
+        var (old, nowMs) = (veteran.Key.Id, server.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        for (var minutesAgo = 600; minutesAgo > 0; minutesAgo--)
+            server.Server.Services.GetRequiredService<Conduct>().Saw(old, nowMs - (minutesAgo * 60_000));
+        for (var i = 0; i < 10; i++)
+            await ada.SendAsync(Kind.Trust, new TrustSnapshot());
+        List<Received> received = [];
+        await ada.PingAsync(2, received.Add);
+
+        var snapshot = Assert
+            .Single(received.Where(one => one.Kind == Kind.Trust).GroupBy(one => one.As<TrustSnapshot>().Time).First())
+            .As<TrustSnapshot>();
+        Assert.True(EcdsaP256.Verify(snapshot.PublicKey.Span, snapshot.SigningBytes(), snapshot.Signature.Span));
+        Assert.InRange(snapshot.WeightOf(old), 2_800, 2_900);
+        Assert.Equal(1, snapshot.WeightOf(ada.Key.Id));
+
+        // A peer's own book begins with it.
+        var book = new TrustBook(new TrustOptions()) { Vouched = snapshot };
+        Assert.InRange(book.WeightOf(old, nowMs), 560_000, 580_000);
+        book.Lose(old, 1, nowMs);
+        Assert.Equal(0, book.WeightOf(old, nowMs));
+
+        Convict(server, old, times: 1);
+        var next = server.Server.Services.GetRequiredService<TrustSigner>().Current(snapshot.Time + 600_000);
+        Assert.Equal(1, next.WeightOf(old));
     }
 
     [Fact]
@@ -158,6 +255,86 @@ public sealed class VoteTests
         Assert.Null(here.Server.Services.GetRequiredService<Conduct>().Import(conduct.TakeNews(all: false)!));
         here.Time.Advance(TimeSpan.FromSeconds(3));
         Assert.Equal(RefusalCode.Removed, (await bob.ReceiveUntilClosedAsync()).Code);
+    }
+
+    [Fact]
+    public async Task A_line_that_was_seconds_behind_for_long_and_catches_up_is_no_fast_clock()
+    {
+        await using var server = await TestServer.StartAsync(options => options with { ActionsPerSecond = 100 });
+        await using var ada = await JoinAsync(server, 0);
+        for (var tick = 2u; tick < 700; tick++)
+        {
+            // Three seconds build up, stay for twenty, and drain.
+            server.Time.Advance(
+                TimeSpan.FromMilliseconds(
+                    tick < 62 ? 100
+                    : tick is >= 500 and < 620 ? 25
+                    : 50
+                )
+            );
+            await ada.SendAsync(Kind.Reflex, LineGame.State(0, 0), sequence: tick);
+            // Truth takes the state before it answers.
+            await ada.ActAsync(tick, "none", []);
+            await ada.ReceiveAsync(Kind.ActionResult);
+        }
+
+        Assert.Empty(server.Server.Services.GetRequiredService<Conduct>().Incidents);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_player_appeals_once_and_only_the_operator_decides_also_after_a_restart(bool isGranted)
+    {
+        using var folder = new TestFolder();
+        using var key = new TestKey();
+        await using var player = new TestClient(key);
+        await using (var before = await StartAsync(folder.Path))
+        {
+            await using var bob = await JoinAsync(before, 5, key, "Bob");
+            Assert.Equal(HttpStatusCode.Conflict, await AppealAsync(before, "Nothing has happened yet."));
+            Convict(before, key.Id, times: 4);
+            Assert.Equal(HttpStatusCode.Unauthorized, await AppealAsync(before, "For somebody else.", "forged"));
+            Assert.Equal(HttpStatusCode.BadRequest, await AppealAsync(before, new string('x', 501)));
+            Assert.Equal(HttpStatusCode.OK, await AppealAsync(before, "It was my cat."));
+            Assert.DoesNotContain("my cat", await before.Http.GetStringAsync("api/incidents"), Ordinal);
+        }
+
+        await using var server = await StartAsync(folder.Path);
+        Assert.Equal(HttpStatusCode.Conflict, await AppealAsync(server, "It really was."));
+        var appeal = Assert.Single((await server.Http.GetFromJsonAsync<AppealInfo[]>("api/appeals"))!);
+        Assert.Equal(("Bob", "It was my cat."), (appeal.Name, appeal.Text));
+        var conduct = server.Server.Services.GetRequiredService<Conduct>();
+        var stale = conduct.Export();
+
+        using var stranger = new HttpClient { BaseAddress = server.Http.BaseAddress };
+        stranger.DefaultRequestHeaders.Add("Forwarded", "for=203.0.113.7");
+        Assert.Equal(HttpStatusCode.Forbidden, await DecideAsync(stranger));
+        Assert.Equal(HttpStatusCode.NoContent, await DecideAsync(server.Http));
+        Assert.Equal(HttpStatusCode.NotFound, await DecideAsync(server.Http));
+
+        // Nodes come to the same end, in whatever order they hear of it.
+        var other = new Conduct(new ServerOptions());
+        Assert.Null(other.Import(stale) ?? other.Import(conduct.Export()) ?? conduct.Import(stale));
+        var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        foreach (var node in (Conduct[])[conduct, other])
+        {
+            Assert.Equal(isGranted, node.TextFor(key.Id, nowMs) is null);
+            Assert.Equal(isGranted ? AppealState.Granted : AppealState.Refused, node.Describe(key.Id, nowMs).Appeal);
+        }
+
+        async Task<HttpStatusCode> AppealAsync(TestServer at, string text, string? ticket = null)
+        {
+            var request = new PenaltyRequest(ticket ?? await player.TicketAsync(at), text);
+            using var response = await at.Http.PostAsJsonAsync("api/penalty", request);
+            return response.StatusCode;
+        }
+
+        async Task<HttpStatusCode> DecideAsync(HttpClient http)
+        {
+            using var response = await http.PostAsJsonAsync($"api/appeals/{key.Id}", new AppealDecision(isGranted));
+            return response.StatusCode;
+        }
     }
 
     [Fact]

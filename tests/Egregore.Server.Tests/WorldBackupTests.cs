@@ -34,6 +34,10 @@ public sealed class WorldBackupTests
 
         Forget(Path.Combine(copy, "rooms", "blue", "world.db"));
         Assert.Equal(["blue"], WorldBackup.Copy(copy, data + "1", between));
+        var zone = Path.Combine(copy, "rooms", "z-1-0");
+        Directory.Move(Path.Combine(copy, "rooms", "blue"), zone);
+        Assert.Throws<EgregoreEnvironmentException>(() => WorldBackup.Copy(copy, data + "2", between));
+        Directory.Delete(zone, recursive: true);
         Forget(Path.Combine(copy, "world.db"));
         error = Assert.Throws<EgregoreEnvironmentException>(() => WorldBackup.Copy(copy, data + "2", between));
         Assert.Contains("take an earlier copy", error.Message, StringComparison.Ordinal);
@@ -47,6 +51,38 @@ public sealed class WorldBackupTests
             await using var room = await TestClient.JoinAsync(server, path: "/ws/blue");
             return $"{string.Join(", ", await world.MarksAsync())}; {string.Join(", ", await room.MarksAsync())}";
         }
+    }
+
+    [Fact]
+    public async Task The_zones_of_a_running_world_are_copied_as_they_were_at_one_instant()
+    {
+        using var folder = new TestFolder();
+        using SqliteJournalStore main = Open("data"),
+            zone = Open("data/rooms/z-1-0");
+        main.CompleteSnapshot(1, 1, 1);
+        zone.CompleteSnapshot(1, 1, 1);
+        var copying = Task.Run(() =>
+        {
+            for (var i = 0; i < 20; i++)
+                WorldBackup.Copy(Path.Combine(folder.Path, "data"), Path.Combine(folder.Path, $"{i}"));
+        });
+        // One player after the other leaves the main world, and arrives in the zone.
+        for (ulong group = 1; !copying.IsCompleted; group++)
+        {
+            main.Append(group, [1]);
+            zone.Append(group, [1]);
+            Thread.Sleep(1);
+        }
+
+        await copying;
+        for (var i = 0; i < 20; i++)
+        {
+            using SqliteJournalStore left = Open($"{i}"),
+                arrived = Open($"{i}/rooms/z-1-0");
+            Assert.InRange(left.ReadGroups(1).Count() - arrived.ReadGroups(1).Count(), 0, 1);
+        }
+
+        SqliteJournalStore Open(string world) => new(Path.Combine(folder.Path, world, "world.db"));
     }
 
     /// <summary>As after many changes, when the older snapshots are gone.</summary>

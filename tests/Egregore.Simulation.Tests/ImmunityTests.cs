@@ -27,6 +27,43 @@ public sealed class ImmunityTests
     }
 
     [Fact]
+    public void A_cheat_among_friends_is_proved_by_its_witnesses_within_three_seconds()
+    {
+        var settings = new ImmunitySettings
+        {
+            Peers = 24,
+            Seconds = 30,
+            Cheats = 0.5,
+            Colluders = 0,
+            Surrounded = 1,
+            Truth = 0,
+        };
+        static CheatFigures[] Proved(ImmunityReport report) =>
+            [.. report.Kinds.Where(kind => kind.Cheat is "Speed" or "Dash" or "Teleport")];
+
+        var proved = Proved(Run(settings, runs: 1));
+        Assert.Equal([1, 1, 1], proved.Select(kind => kind.Caught));
+        Assert.All(proved, kind => Assert.InRange(kind.P50Ms, 20, 3_000));
+        Assert.Equal([0, 0, 0], Proved(Run(settings with { Witnesses = 0 }, runs: 1)).Select(kind => kind.Caught));
+    }
+
+    [Fact]
+    public void Truth_catches_teleports_by_its_places_if_no_witness_tells()
+    {
+        var settings = new ImmunitySettings
+        {
+            Peers = 24,
+            Seconds = 40,
+            Cheats = 0.5,
+            Colluders = 0,
+            Surrounded = 1,
+            Witnesses = 0,
+        };
+        var teleport = Run(settings, runs: 1).Kinds.Single(kind => kind.Cheat == "Teleport");
+        Assert.Equal(1, teleport.Caught);
+    }
+
+    [Fact]
     public void The_worst_links_make_nobody_a_cheat()
     {
         var settings = new ImmunitySettings

@@ -127,9 +127,8 @@ public sealed class TruthHostTests
         (var host, var inbox) = Inbox.Start(truth, store, new TruthHostOptions { TickRateHz = 100 });
         using var running = host;
         inbox.RestTicks = 60_000;
-        // The tick after this one rests.
-        await inbox.InvokeAsync((_, _) => 0);
-        await inbox.NextTickAsync();
+        // It rests after the next tick, which could be over before this thread has asked for it.
+        await await inbox.InvokeAsync((_, _) => inbox.NextTickAsync());
         var rested = inbox.NextTickAsync();
         await Task.Delay(100);
         Assert.False(rested.IsCompleted);

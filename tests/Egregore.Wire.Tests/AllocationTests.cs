@@ -105,7 +105,10 @@ public sealed class AllocationTests
         Assert.NotEqual(VerifyError.None, EnvelopeCodec.TryRead(buffer.AsSpan(0, 56), out _));
     }
 
-    private static long Allocated(Func<ulong> work)
+    /// <summary>What the work allocates is in each try; what the runtime does once on this thread is not.</summary>
+    private static long Allocated(Func<ulong> work) => Math.Min(AllocatedOnce(work), AllocatedOnce(work));
+
+    private static long AllocatedOnce(Func<ulong> work)
     {
         ulong sum = 0;
         for (var i = 0; i < 100; i++)

@@ -5,10 +5,12 @@ using Egregore.World.Zones;
 namespace Egregore.World.Tests;
 
 /// <summary>Players wander between zones whose messages get lost, journals refuse and hosts crash.</summary>
-public sealed class ZoneTests
+public sealed partial class ZoneTests
 {
     private const int SideCells = 32;
     private const int Sight = 8;
+    private const int PolishMsMax = 20_000;
+    private const int LandBytesMax = 4 * 1024 * 1024;
 
     [Theory]
     [InlineData(0, 0, 0, 0, 0)]
@@ -17,13 +19,13 @@ public sealed class ZoneTests
     [InlineData(int.MaxValue, int.MinValue, 67_108_864, -67_108_864, 2_147_483_632)]
     public void Each_cell_is_in_one_zone(int x, int z, int zoneX, int zoneZ, long outside)
     {
-        var map = new ZoneMap(SideCells);
+        var map = new ZoneMap(SideCells, default);
         var zone = map.Of(new Cell(x, z));
 
-        Assert.Equal(new Cell(zoneX, zoneZ), zone);
+        Assert.Equal(new ZoneId(zoneX, zoneZ), zone);
         Assert.Equal(0, map.Outside(zone, new Cell(x, z)));
         Assert.Equal(outside, map.Outside(default, new Cell(x, z)));
-        Assert.True(ZoneMap.TryParse(ZoneMap.NameOf(zone), out var named));
+        Assert.True(ZoneId.TryParse(zone.ToString(), out var named));
         Assert.Equal(zone, named);
     }
 
@@ -34,28 +36,33 @@ public sealed class ZoneTests
     [InlineData("z--1-1")]
     [InlineData("z-n0-1")]
     [InlineData("p-1-1")]
+    [InlineData("z-1-1-0")]
+    [InlineData("z-1-1-9")]
+    [InlineData("z-1-1-n1")]
+    [InlineData("z-1-1-1-1")]
     [InlineData("z-1-99999999999")]
-    public void Other_names_are_of_no_zone(string name) => Assert.False(ZoneMap.TryParse(name, out _));
+    public void Other_names_are_of_no_zone(string name) => Assert.False(ZoneId.TryParse(name, out _));
 
     [Fact]
     public void The_strip_at_a_border_is_what_a_neighbour_sees()
     {
-        var map = new ZoneMap(SideCells);
-        var strip = map.Strip(new Cell(1, 0), default, Sight).ToArray();
+        var map = new ZoneMap(SideCells, new ZoneId(1, 0));
+        var strip = map.Strip(default, Sight).ToArray();
 
         Assert.Equal(SideCells * Sight, strip.Length);
-        Assert.All(strip, cell => Assert.Equal(new Cell(1, 0), map.Of(cell)));
+        Assert.All(strip, cell => Assert.Equal(new ZoneId(1, 0), map.Of(cell)));
         Assert.All(strip, cell => Assert.InRange(map.Outside(default, cell), 1, Sight));
-        Assert.Equal(Sight * Sight, map.Strip(new Cell(1, 1), default, Sight).Count());
+        Assert.Equal(Sight * Sight, map.Strip(new ZoneId(0, 1), Sight).Count());
     }
 
     [Theory]
-    [InlineData(20)]
-    public void Nothing_is_lost_and_nothing_doubled(int seeds)
+    [InlineData(20, false)]
+    [InlineData(10, true)]
+    public void Nothing_is_lost_and_nothing_doubled(int seeds, bool splits)
     {
         for (ulong seed = 1; seed <= (ulong)seeds; seed++)
         {
-            var land = new Land(seed);
+            var land = new Land(seed, splits);
             for (var step = 0; step < 2_000; step++)
                 land.Step();
             land.Settle();
@@ -63,7 +70,7 @@ public sealed class ZoneTests
         }
     }
 
-    /// <summary>Coins lie in three zones in a row; whoever takes one has it.</summary>
+    /// <summary>Coins lie in three zones in a row; whoever takes one has it. Each is polished once, later.</summary>
     private sealed class CoinGame : IGame
     {
         public string Name => "coins";
@@ -84,7 +91,15 @@ public sealed class ZoneTests
                 if (purse is not { Coins: > 0 })
                     throw ctx.Reject("nothing to drop");
                 ctx.Table(Purses).Put(purse with { Coins = purse.Coins - 1 });
-                ctx.Table(Coins).Insert(new Block { Key = args.Key, X = args.X });
+                Lay(
+                    ctx,
+                    new Block
+                    {
+                        Key = args.Key,
+                        X = args.X,
+                        Z = args.Z,
+                    }
+                );
             });
             world.Reducer<TakeBlock>("take", (ctx, args) =>
             {
@@ -101,32 +116,46 @@ public sealed class ZoneTests
                         }
                     );
             });
-            world.Reducer<Block>("mint", (ctx, coin) => ctx.Table(Coins).Insert(coin)).Internal();
+            world.Reducer<Block>("mint", Lay).Internal();
+            world.Reducer<TakeBlock>("polish", (ctx, args) =>
+            {
+                if (ctx.Table(Coins).Find(args.Key) is { } coin)
+                    ctx.Table(Coins).Put(coin with { Kind = (byte)(coin.Kind + 1) });
+            });
             world.Zones(SideCells);
+        }
+
+        private void Lay(ReducerContext ctx, Block coin)
+        {
+            ctx.Table(Coins).Insert(coin);
+            ctx.Schedule("polish", new TakeBlock { Key = coin.Key }, ctx.WorldTimeMs + ctx.Random.Next(PolishMsMax));
         }
     }
 
-    /// <summary>Three zones, their hosts, the players' programs, and all that can go wrong between them.</summary>
+    /// <summary>Three zones and their quarters, their hosts, the players, and all that can go wrong.</summary>
     private sealed class Land
     {
         private const int Players = 4;
         private const int Coins = 30;
+        private const int Squares = 3;
 
         private readonly DeterministicRandom _random;
         private readonly CoinGame _game = new();
         private readonly WorldDefinition _definition;
-        private readonly Zone[] _zones = new Zone[3];
+        private readonly List<Zone> _zones = [];
+        private readonly List<LandParcel> _sent = [];
+        private readonly bool _splits;
         private readonly Client[] _clients;
         private long _now = 1_000_000;
+        private int _turnedAway;
 
-        public Land(ulong seed)
+        public Land(ulong seed, bool splits)
         {
+            _splits = splits;
             _random = new DeterministicRandom(seed);
             _definition = WorldDefinition.Of(_game);
-            for (var i = 0; i < _zones.Length; i++)
-                _zones[i] = new Zone { At = new Cell(i, 0) };
-            foreach (var zone in _zones)
-                Start(zone);
+            for (var i = 0; i < Squares; i++)
+                Find(new ZoneId(i, 0));
             _clients = [.. Enumerable.Range(1, Players).Select(id => new Client { Peer = new PeerId(1, (ulong)id) })];
             foreach (var client in _clients)
                 client.Zone = _zones[0];
@@ -135,7 +164,10 @@ public sealed class ZoneTests
         public void Step()
         {
             _now += 10;
-            var zone = _zones[_random.Next(_zones.Length)];
+            var zone = _zones[_random.Next(_zones.Count)];
+            zone.Truth.Tick(_now);
+            if (_splits)
+                MoveLand(zone);
             switch (_random.Next(100))
             {
                 case < 35:
@@ -165,13 +197,15 @@ public sealed class ZoneTests
         /// <summary>All goes well for a while.</summary>
         public void Settle()
         {
-            for (var i = 0; i < 200; i++)
+            for (var i = 0; i < 40; i++)
             {
-                _now += 10;
-                foreach (var zone in _zones)
+                _now += 1_000;
+                foreach (var zone in _zones.ToArray())
                 {
                     Persist(zone, fails: false);
+                    SendLand(zone, loses: false);
                     Deliver(zone, loses: false);
+                    zone.Truth.Tick(_now);
                     Tell(zone, loses: false);
                 }
                 foreach (var client in _clients)
@@ -193,28 +227,82 @@ public sealed class ZoneTests
             foreach (var zone in _zones)
             {
                 coins += Own(zone).Length;
-                // What lies beyond the borders is seen as it is there.
-                foreach (var next in _zones.Where(next => Math.Abs(next.At.X - zone.At.X) == 1))
-                {
-                    long[] there =
-                    [
-                        .. Own(next)
-                            .Where(coin => zone.Map.Outside(zone.At, new Cell(coin.X, coin.Z)) <= Sight)
-                            .Select(coin => coin.Key),
-                    ];
-                    long[] seen =
-                    [
-                        .. zone
-                            .Truth.Db.Table(_game.Coins)
-                            .Rows.Where(coin => zone.Map.Of(new Cell(coin.X, coin.Z)) == next.At)
-                            .Select(coin => coin.Key),
-                    ];
-                    Assert.Equal(there, seen);
-                }
+                Assert.All(Own(zone), coin => Assert.Equal(1, coin.Kind));
+                Assert.False(zone.Truth.IsLandOnTheWay);
+                // What lies beyond the borders is seen as it is there, and nothing else is kept.
+                zone.Truth.ForgetFarRows(Sight, _now);
+                var there = _zones
+                    .SelectMany(Own)
+                    .Where(coin => zone.Map.Outside(zone.At, new Cell(coin.X, coin.Z)) <= Sight);
+                Assert.Equal(there.OrderBy(coin => coin.Key), zone.Truth.Db.Table(_game.Coins).Rows);
                 Assert.True(JournalReplay.Run(_definition, zone.Store).IsEqual);
             }
-            Assert.Equal(Coins * _zones.Length, coins);
+            Assert.Equal(Coins * Squares, coins);
+            Assert.All(Middles, cell => Assert.Single(_zones, zone => zone.Map.Of(cell) == zone.At));
+            Assert.Equal(_splits, _sent.Any(parcel => parcel.Deed.Number > 2));
             Assert.True(_clients.Sum(client => client.Crossings) > 0);
+            Assert.True(_turnedAway > 0);
+        }
+
+        /// <summary>One cell of each smallest square.</summary>
+        private static IEnumerable<Cell> Middles =>
+            Enumerable.Range(0, Squares * 16).Select(i => new Cell((i / 4 * 8) - 12, (i % 4 * 8) - 12));
+
+        private Cell AnyCell() =>
+            new(_random.Next(Squares * SideCells) - (SideCells / 2), _random.Next(SideCells) - (SideCells / 2));
+
+        private Zone Find(ZoneId at)
+        {
+            if (_zones.Find(known => known.At == at) is not { } zone)
+            {
+                _zones.Add(zone = new Zone { At = at });
+                Start(zone);
+            }
+            return zone;
+        }
+
+        private Zone Find(string name) =>
+            Find(ZoneId.TryParse(name, out var at) ? at : throw new FormatException(name));
+
+        private void MoveLand(Zone zone)
+        {
+            switch (_random.Next(20))
+            {
+                // Few quarters, so that each changes hands often. They meet at the border of the first two squares.
+                case < 2 when zone.At is { Depth: < 2, X: < 2 }:
+                    var quarter = zone.At.Quarter(zone.At == default ? 1 + (2 * _random.Next(2)) : zone.At.Depth);
+                    zone.Truth.GiveLand(quarter, Sight, LandBytesMax, _now);
+                    break;
+                case 2:
+                    zone.Truth.GiveLand(zone.At, Sight, LandBytesMax, _now);
+                    break;
+                // A parcel that was believed lost comes after all.
+                case 3 when _sent.Count > 0:
+                    var late = _sent[_random.Next(_sent.Count)];
+                    Assert.True(Find(late.Deed.Holder).Truth.TakeLand(late, _now));
+                    break;
+                case 4:
+                    zone.Truth.ForgetFarRows(Sight, _now);
+                    break;
+                case < 12:
+                    SendLand(zone, loses: true);
+                    break;
+                default:
+                    break;
+            }
+        }
+
+        private void SendLand(Zone zone, bool loses)
+        {
+            foreach (var parcel in zone.Truth.LandParcels.ToArray())
+            {
+                _sent.Add(parcel);
+                if (loses && _random.Next(3) == 0)
+                    continue;
+                var next = Find(parcel.Deed.Holder);
+                Assert.True(next.Truth.TakeLand(parcel, _now));
+                zone.Truth.Hear(next.Truth.Deeds, _now);
+            }
         }
 
         private Block[] Own(Zone zone) =>
@@ -230,10 +318,10 @@ public sealed class ZoneTests
             var isNew = zone.Store.Complete.Count == 0;
             var options = new TruthOptions { RandomSeed = _random.NextUInt64() };
             zone.Truth = WorldRecovery.Open(_definition, zone.Store, zone.Output, options).Truth;
-            zone.Truth.EnterZone(zone.At, _now);
-            zone.Truth.Drawn = (session, next) =>
+            zone.Truth.EnterZone(zone.At, _splits, _now);
+            zone.Truth.Drawn = (_, next) =>
             {
-                zone.Drawn.Add((session, next));
+                zone.Drawn.Add(next);
                 return true;
             };
             zone.Watches.Clear();
@@ -244,12 +332,17 @@ public sealed class ZoneTests
                 if (client.Zone == zone)
                     client.IsLive = false;
             }
-            if (!isNew)
+            if (!isNew || zone.At.Depth > 0)
                 return;
             for (var i = 0; i < Coins; i++)
             {
                 var x = (zone.At.X * SideCells) - (SideCells / 2) + _random.Next(SideCells);
-                var coin = new Block { Key = (zone.At.X * 1_000) + i + 1, X = x };
+                var coin = new Block
+                {
+                    Key = (zone.At.X * 1_000) + i + 1,
+                    X = x,
+                    Z = AnyCell().Z,
+                };
                 Assert.Equal(RefusalCode.None, zone.Truth.Run("mint", coin, default, _now).Code);
             }
             Persist(zone, fails: false);
@@ -299,13 +392,14 @@ public sealed class ZoneTests
                             Arguments = new PutBlock
                             {
                                 Key = (long)(_random.NextUInt64() >> 1),
-                                X = _random.Next(3 * SideCells) - (SideCells / 2),
+                                X = AnyCell().X,
+                                Z = AnyCell().Z,
                             }.ToArray(),
                         };
             }
             client.Zone.Truth.Submit(client.Session, client.Waiting.ToArray(), _now);
-            foreach ((var session, var next) in client.Zone.Drawn.ToArray())
-                client.Zone.Truth.Depart(session, next, _now);
+            foreach (var next in client.Zone.Drawn.ToArray())
+                client.Zone.Truth.Depart(client.Peer, next, _now);
             client.Zone.Drawn.Clear();
             Read(client);
         }
@@ -346,9 +440,7 @@ public sealed class ZoneTests
                 return false;
             if (place is null ? client.Zone.At != default : place.Value.Zone.Length > 0)
             {
-                client.Zone = place is null
-                    ? _zones[0]
-                    : _zones.Single(zone => ZoneMap.NameOf(zone.At) == place.Value.Zone);
+                client.Zone = place is null ? _zones[0] : Find(place.Value.Zone);
                 client.Crossings++;
                 return false;
             }
@@ -370,9 +462,9 @@ public sealed class ZoneTests
         {
             if (!client.IsLive)
                 return;
-            var to = Math.Clamp(client.Zone.At.X + (_random.Next(2) == 0 ? 1 : -1), 0, 2);
-            if (to != client.Zone.At.X)
-                client.Zone.Truth.Depart(client.Session, new Cell(to, 0), _now);
+            var to = client.Zone.Map.Of(AnyCell());
+            if (to != client.Zone.At)
+                client.Zone.Truth.Depart(client.Peer, to, _now);
         }
 
         /// <summary>Brings durable parcels to the next zone; some get lost, and some answers.</summary>
@@ -384,8 +476,19 @@ public sealed class ZoneTests
                 // What is not durable may still be undone.
                 if (zone.Truth.DurableTransaction < zone.Truth.Transaction || (loses && _random.Next(3) == 0))
                     continue;
-                var next = _zones.Single(other => ZoneMap.NameOf(other.At) == place.Zone);
+                var next = Find(place.Zone);
+                // The zone is full for a moment, and then another copy of the parcel comes.
+                if (loses && _random.Next(5) == 0)
+                    next.Truth.TurnAway(player, place.Number, zone.At, _now);
                 var outcome = next.Truth.Arrive(place.Parcel, place.Number, _now);
+                if (outcome.Code == RefusalCode.Rejected)
+                {
+                    Persist(next, fails: false);
+                    if (!loses || _random.Next(2) == 0)
+                        Assert.Equal(RefusalCode.None, zone.Truth.Arrive(place.Parcel, place.Number + 1, _now).Code);
+                    _turnedAway++;
+                    continue;
+                }
                 Assert.Equal(RefusalCode.None, outcome.Code);
                 Persist(next, loses && _random.Next(10) == 0);
                 Persist(next, fails: false);
@@ -395,31 +498,47 @@ public sealed class ZoneTests
             }
         }
 
-        /// <summary>Tells both neighbours what they can see.</summary>
-        private void Tell(Zone zone, bool loses = true)
+        /// <summary>A zone asks the neighbours on its own map what it can see of them.</summary>
+        private void Tell(Zone next, bool loses = true)
         {
-            foreach (var next in _zones.Where(next => Math.Abs(next.At.X - zone.At.X) == 1))
+            if (next.AskedVersion != next.Map.Version)
+                next.Asked.Clear();
+            next.AskedVersion = next.Map.Version;
+            var near = Middles
+                .Where(cell => next.Map.Of(cell) == next.At)
+                .SelectMany(cell => next.Map.Near(cell, Sight))
+                .Where(at => at.Depth > 0 || at is { X: >= 0 and < Squares, Z: 0 });
+            foreach (var zone in near.Distinct().Select(Find).ToArray())
             {
+                zone.Truth.Hear(next.Truth.Deeds, _now);
                 if (!zone.Watches.TryGetValue(next, out var watch))
                     zone.Watches.Add(next, watch = zone.Truth.Watch(next.At, Sight));
                 // Whoever begins has to be told all.
                 if (next.Asked.Add(zone))
                     watch.Restart();
+                // News is under way until the next time, while land may change hands.
+                if (next.Coming.Remove(zone, out var earlier))
+                    next.Truth.Mirror(earlier, zone.At, _now);
+                next.Truth.Hear(zone.Truth.Deeds, _now);
                 PeerId[] players = [.. _clients.Select(client => client.Peer).Where(peer => IsHome(zone, peer))];
                 if (watch.Take(players) is not { } news)
                     continue;
                 if (loses && _random.Next(4) == 0)
                     watch.Restart();
                 else
-                    next.Truth.Mirror(news, zone.At, _now);
+                    next.Coming.Add(zone, news);
             }
         }
 
         public sealed class Zone
         {
-            public required Cell At { get; init; }
+            public required ZoneId At { get; init; }
 
-            public ZoneMap Map { get; } = new(SideCells);
+            public ZoneMap Map => Truth.Map;
+
+            public long AskedVersion { get; set; }
+
+            public Dictionary<Zone, BorderNews> Coming { get; } = [];
 
             public MemoryStore Store { get; } = new();
 
@@ -431,7 +550,7 @@ public sealed class ZoneTests
 
             public HashSet<Zone> Asked { get; } = [];
 
-            public List<(ulong Session, Cell Next)> Drawn { get; } = [];
+            public List<ZoneId> Drawn { get; } = [];
         }
 
         private sealed class Client

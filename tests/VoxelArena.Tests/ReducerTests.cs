@@ -187,6 +187,21 @@ public sealed class ReducerTests : ITruthOutput
         Assert.Equal(21 * 256, Rules.Position(state).Y);
     }
 
+    [Fact]
+    public void Whoever_stood_on_a_block_that_was_dug_since_has_not_flown()
+    {
+        var at = new BlockAt(1, 21, 1);
+        var onTop = MoveState.AtBlock(1, 22, 1) with { Flags = MoveFlags.Grounded };
+        Assert.Equal("", Place(at));
+        Assert.Equal(VerdictKind.Accept, Check(onTop, onTop, 1));
+        Assert.Equal("", Dig(at));
+
+        Rules.BeginTick(_now + 10);
+        Assert.Equal(VerdictKind.Ignore, Check(onTop, onTop, 1));
+        Rules.BeginTick(_now + 5000);
+        Assert.Equal(VerdictKind.Reject, Check(onTop, onTop, 1));
+    }
+
     void ITruthOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 
     void ITruthOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail($"{reducer}: {exception}");

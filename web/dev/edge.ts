@@ -2,7 +2,7 @@ import { cryptoPublicKey, cryptoSign, cryptoStart, cryptoVerify } from '../src/e
 import { fromBase64 } from '../src/edge/bytes';
 import { readRecords } from '../src/edge/queue';
 import { RtcEvent, RtcLinks } from '../src/edge/rtc';
-import { storeLoad, storeRemove, storeSave, storeTake } from '../src/edge/store';
+import { storeLoad, storeSave, storeTake } from '../src/edge/store';
 
 /** What test/browser.test.ts asks of the edge modules that only a browser can answer. */
 const checks = {
@@ -26,8 +26,7 @@ const checks = {
     const length = await storeLoad('a');
     const bytes = [...storeTake('a')];
     const again = storeTake('a').length;
-    await storeRemove('a');
-    return { saved, length, bytes, again, gone: await storeLoad('a') };
+    return { saved, length, bytes, again, absent: await storeLoad('b') };
   },
 
   /** Two ends in one page, their signals carried by hand. */

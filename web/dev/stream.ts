@@ -36,6 +36,9 @@ export function reportAt(second: number): WorldReport {
   }));
   const places = peers.map((_, i) => ({ x: Math.sin(second / 9 + i) * 60, z: Math.cos(second / 11 + i) * 60 }));
   return {
+    zones: [
+      { name: 'z-0-0', parent: '', sideCells: 32, splitOff: 1, players: 9, loadPercent: 52, step: 'Split', lagMs: 0 },
+    ],
     incidents: [
       {
         id: 1,
@@ -70,6 +73,7 @@ export function reportAt(second: number): WorldReport {
       ticksSkipped: 2,
       tickMsMean: wave(9, 0.3, 0.6),
       tickMsMax: wave(7, 1, 3.4),
+      tickLateMsMax: wave(5, 0.5, 1.5),
       sessions: count,
       connections: count - 1,
       bodies: count,

@@ -78,7 +78,7 @@ describe('the edge in a browser', () => {
       length: 3,
       bytes: [1, 2, 3],
       again: 0,
-      gone: -1,
+      absent: -1,
     });
     await page.context().close();
   });

@@ -26,7 +26,13 @@ const report = (timeMs: number, change: Partial<WorldReport['stats']> = {}): Wor
 
 /** Names of the parameters of each record in the server's source, as JSON has them. */
 function serverRecords(): Map<string, string[]> {
-  const source = ['Telemetry/WorldReport.cs', 'Telemetry/IncidentInfo.cs', 'Work/WorkReport.cs', 'Work/WorkRefusal.cs']
+  const source = [
+    'Telemetry/WorldReport.cs',
+    'Telemetry/IncidentInfo.cs',
+    'Telemetry/ZoneInfo.cs',
+    'Work/WorkReport.cs',
+    'Work/WorkRefusal.cs',
+  ]
     .map((file) => readFileSync(new URL(`../../src/Egregore.Server/${file}`, import.meta.url), 'utf8'))
     .join('')
     .replaceAll(/\/\/\/.*\n/g, '');
@@ -44,10 +50,13 @@ function serverRecords(): Map<string, string[]> {
 
 describe('parseReport', () => {
   it('has the fields of the server, all of them and no others', () => {
-    const { world, stats, sessions, mesh, work, incidents, ...rest } = parseReport(JSON.stringify(reportAt(30)))!;
+    const { world, stats, sessions, mesh, work, incidents, zones, ...rest } = parseReport(
+      JSON.stringify(reportAt(30)),
+    )!;
     const records = serverRecords();
     const here = {
-      WorldReport: { world, stats, sessions, mesh, work, incidents, ...rest },
+      WorldReport: { world, stats, sessions, mesh, work, incidents, zones, ...rest },
+      ZoneInfo: zones[0]!,
       IncidentInfo: incidents[0]!,
       IncidentStep: incidents[0]!.steps[0]!,
       WorldInfo: world,
@@ -85,7 +94,7 @@ describe('parseReport', () => {
       ['', null, 2],
     ]);
     expect(read.mesh).toEqual({ nodes: [], links: [] });
-    expect(Object.keys(read)).toEqual(['world', 'stats', 'sessions', 'mesh', 'work', 'incidents']);
+    expect(Object.keys(read)).toEqual(['world', 'stats', 'sessions', 'mesh', 'work', 'incidents', 'zones']);
     for (const text of ['', 'null', '[]', '{"stats":{"timeMs":"now"}}', '{']) expect(parseReport(text)).toBeNull();
   });
 });

@@ -28,7 +28,7 @@ public sealed class ClusterArea : IBenchArea
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("what nodes with a PostgreSQL carry, and how soon a lost world goes on", "postgresql, Linux", Seconds: 280);
+        new("what nodes with a PostgreSQL carry, and how soon a lost world goes on", "postgresql, Linux", Seconds: 325);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -40,7 +40,7 @@ public sealed class ClusterArea : IBenchArea
             throw new BenchException("PostgreSQL was not found; get it: apt-get install postgresql");
         using var postgres = new Postgres();
         var options = new ClusterOptions { Database = postgres.Database, NodeUrl = "http://bench" };
-        var (data, _) = await ClusterDatabase.OpenAsync(options, seed: null, cancellation).ConfigureAwait(false);
+        var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, cancellation).ConfigureAwait(false);
         await using (data.ConfigureAwait(false))
         {
             var ours = await CommitAsync(world => new PgJournalStore(data, world, options)).ConfigureAwait(false);
@@ -70,20 +70,8 @@ public sealed class ClusterArea : IBenchArea
             Figure.Of(failovers),
             $"from the kill of one of {NodeGroup.Count} nodes until its world runs on another one"
         );
-        var crossings = await CrossAsync(cancellation).ConfigureAwait(false);
-        foreach (
-            var (name, part) in ((string, double)[])
-                [("cluster.crossing_p50_ms", 0.5), ("cluster.crossing_p99_ms", 0.99)]
-        )
-        {
-            yield return Measure.Alone(
-                name,
-                "ms",
-                Percentile(crossings, part),
-                $"longest wait for an answer of a player who walks into another zone; {crossings.Length} times"
-            );
-        }
-
+        foreach (var crossing in await CrossAsync(cancellation).ConfigureAwait(false))
+            yield return crossing;
         await foreach (var load in ClusterLoads.RunAsync(context, cancellation).ConfigureAwait(false))
             yield return load;
     }
@@ -163,12 +151,38 @@ public sealed class ClusterArea : IBenchArea
         }
     }
 
-    private static async Task<double[]> CrossAsync(CancellationToken cancellation)
+    private static async Task<Measure[]> CrossAsync(CancellationToken cancellation)
     {
         using var postgres = new Postgres();
         var nodes = await NodeGroup.StartAsync(postgres.Database, cancellation).ConfigureAwait(false);
         await using (nodes.ConfigureAwait(false))
-            return await Crossings.MeasureAsync(nodes.Urls, cancellation).ConfigureAwait(false);
+        {
+            var (crossing, staying, again) = await Crossings
+                .MeasureAsync(nodes.Urls, cancellation)
+                .ConfigureAwait(false);
+            return
+            [
+                Wait("cluster.crossing_p50_ms", crossing, 0.5),
+                Wait("cluster.crossing_p99_ms", crossing, 0.99),
+                Measure.LessIsBetter(
+                    "cluster.crossing_jitter_ms",
+                    "ms",
+                    Percentile(again.TicksLate, 0.5),
+                    "nobody crosses",
+                    Percentile(staying.TicksLate, 0.5),
+                    "how late the latest tick of a second begins, in the median second"
+                ),
+            ];
+        }
+
+        static Measure Wait(string name, Crossings.Walk walk, double part) =>
+            Measure.Alone(
+                name,
+                "ms",
+                Percentile(walk.Waits, part),
+                $"longest wait for an answer of a player who walks into another zone; {walk.Waits.Length} times; "
+                    + $"the same percentile of the players' own frames: {Percentile(walk.Frames, part):0} ms"
+            );
     }
 
     private sealed record Place(string Node);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Http.Json;
 using Egregore.Client;
 
 namespace Egregore.Bench.Nodes;
@@ -13,11 +14,19 @@ internal static class Crossings
     private const int WarmSeconds = 10;
     private const int FrameMs = 5;
 
+    // Until all players are back on their own side.
+    private const int SettleSeconds = 3;
+
+    private static readonly (int From, int To) Across = (-60, 60);
+
     /// <summary>
-    /// For each border that a player crossed: the longest time without an answer, in milliseconds; sorted. Those of the
-    /// first seconds do not count.
+    /// The players cross all the time, then each walks on its own side of the border, then they cross again. Only the
+    /// last two have ticks that can be compared: during the first, the compiler still takes a part of the cores.
     /// </summary>
-    public static async Task<double[]> MeasureAsync(IReadOnlyList<string> nodes, CancellationToken cancellation)
+    public static async Task<(Walk Crossing, Walk Staying, Walk Again)> MeasureAsync(
+        IReadOnlyList<string> nodes,
+        CancellationToken cancellation
+    )
     {
         var walkers = new List<Walker>();
         try
@@ -36,20 +45,14 @@ internal static class Crossings
                 walkers.ForEach(walker => walker.Step());
             }
 
-            var isWarm = false;
-            for (var clock = Stopwatch.StartNew(); clock.Elapsed.TotalSeconds < WarmSeconds + Seconds; )
-            {
-                if (!isWarm && clock.Elapsed.TotalSeconds >= WarmSeconds)
-                {
-                    walkers.ForEach(walker => walker.Waits.Clear());
-                    isWarm = true;
-                }
-
-                walkers.ForEach(walker => walker.Step());
-                await Task.Delay(FrameMs, cancellation).ConfigureAwait(false);
-            }
-
-            return [.. walkers.SelectMany(walker => walker.Waits).Order()];
+            await WalkAsync(walkers, nodes[0], WarmSeconds, cancellation).ConfigureAwait(false);
+            var crossing = await WalkAsync(walkers, nodes[0], Seconds, cancellation).ConfigureAwait(false);
+            for (var i = 0; i < Players; i++)
+                walkers[i].Way = i % 2 == 0 ? (-90, -30) : (30, 90);
+            await WalkAsync(walkers, nodes[0], SettleSeconds, cancellation).ConfigureAwait(false);
+            var staying = await WalkAsync(walkers, nodes[0], Seconds, cancellation).ConfigureAwait(false);
+            walkers.ForEach(walker => walker.Way = Across);
+            return (crossing, staying, await WalkAsync(walkers, nodes[0], Seconds, cancellation).ConfigureAwait(false));
         }
         finally
         {
@@ -57,6 +60,53 @@ internal static class Crossings
                 await walker.Client.DisposeAsync().ConfigureAwait(false);
         }
     }
+
+    private static async Task<Walk> WalkAsync(
+        List<Walker> walkers,
+        string node,
+        int seconds,
+        CancellationToken cancellation
+    )
+    {
+        walkers.ForEach(walker => walker.Waits.Clear());
+        var frames = new List<double>();
+        var late = ReadLatenessAsync(node, seconds, cancellation);
+        while (!late.IsCompleted)
+        {
+            var started = Stopwatch.GetTimestamp();
+            walkers.ForEach(walker => walker.Step());
+            await Task.Delay(FrameMs, cancellation).ConfigureAwait(false);
+            frames.Add(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
+        }
+
+        return new Walk(
+            [.. walkers.SelectMany(walker => walker.Waits).Order()],
+            [.. frames.Order()],
+            await late.ConfigureAwait(false)
+        );
+    }
+
+    private static async Task<double[]> ReadLatenessAsync(string node, int seconds, CancellationToken cancellation)
+    {
+        using var http = new HttpClient();
+        var late = new List<double>();
+        while (late.Count < seconds)
+        {
+            await Task.Delay(1_000, cancellation).ConfigureAwait(false);
+            var stats = await http.GetFromJsonAsync<Stats>($"{node}/api/stats", cancellation).ConfigureAwait(false);
+            late.Add(stats!.TickLateMsMax);
+        }
+
+        return [.. late.Order()];
+    }
+
+    /// <summary>Times in milliseconds, sorted.</summary>
+    /// <param name="Waits">For each border that a player crossed: the longest time without an answer.</param>
+    /// <param name="Frames">Of the players, who share one thread. A crossing takes several.</param>
+    /// <param name="TicksLate">For each second: the longest time by which a tick of the main world began late.</param>
+    public sealed record Walk(double[] Waits, double[] Frames, double[] TicksLate);
+
+    private sealed record Stats(double TickLateMsMax);
 
     private sealed class Walker(GameClient client)
     {
@@ -70,12 +120,15 @@ internal static class Crossings
 
         public List<double> Waits { get; } = [];
 
+        /// <summary>Where it turns, in units from the border.</summary>
+        public (int From, int To) Way { get; set; } = Across;
+
         public void Step()
         {
             client.Update();
             var away = client.Me.X - Valley.Border;
-            if (Math.Abs(away) > 60)
-                _goesRight = away < 0;
+            if (away < Way.From || away > Way.To)
+                _goesRight = away < Way.From;
             client.Move(new TopDownInput(_goesRight ? sbyte.MaxValue : sbyte.MinValue, 0));
             _crosses |= _wasLive && !client.IsLive;
             _wasLive = client.IsLive;

@@ -8,6 +8,7 @@ namespace Egregore.Simulation.Immunity;
 public sealed partial class ImmunityRun
 {
     private const int TickUs = 50_000;
+    private const int LongLinks = 3;
 
     private void Populate()
     {
@@ -53,8 +54,10 @@ public sealed partial class ImmunityRun
             Watch(player, _players[(player.Index + _players.Length - i) % _players.Length]);
         }
 
-        foreach (var witness in Draw(player, _settings.Witnesses))
-            Watch(player, witness);
+        foreach (var far in Draw(player, LongLinks))
+            Watch(player, far);
+        if (HasTruth)
+            DrawWitnesses(player);
         Judge(player);
         In(_random.Next(TickUs), () => Step(player));
         if (player.Cheat != Cheat.None)
@@ -62,7 +65,15 @@ public sealed partial class ImmunityRun
     }
 
     private void Watch(VirtualPlayer player, VirtualPlayer? who, bool isJuror = false) =>
-        player.Viewers.Add(new Viewer(who, player, NowMs) { IsJuror = isJuror });
+        player.Viewers.Add(
+            new Viewer(who, player, NowMs)
+            {
+                IsJuror = isJuror,
+                HearsOtherStory =
+                    who is { IsColluder: false }
+                    && player.Viewers.Count(viewer => viewer.Who is { IsColluder: false }) % 2 == 1,
+            }
+        );
 
     private void Step(VirtualPlayer player)
     {
@@ -72,6 +83,9 @@ public sealed partial class ImmunityRun
         var before = player.State;
         player.Step(ref _random);
         NoteOffence(player, before);
+        TellWitnesses(player);
+        TellPlace(player);
+        var isSurrounded = _settings.Surrounded != 0 && player.IsCheating;
 
         // Held back for four fifths of each second, and then sent at once.
         var phase = player.Tick % 20;
@@ -86,7 +100,7 @@ public sealed partial class ImmunityRun
         {
             var viewer = player.Viewers[i];
             // Those who work together say what they like, whatever they see.
-            if (viewer.Who is { IsColluder: true } or { IsGone: true })
+            if (viewer.Who is { IsColluder: true } or { IsGone: true } || (isSurrounded && viewer.Who is not null))
                 continue;
             if (phase == 0)
                 Meet(player, viewer);
@@ -162,9 +176,8 @@ public sealed partial class ImmunityRun
         {
             if (!other.Sent.TryGet(tick, out var state) || state.SequenceEqual(sent))
                 return;
-            other.IsContradicted = viewer.IsContradicted = true;
+            other.IsContradicted = true;
             Ask(player, other, tick);
-            SendReliably(other.Who, viewer.Who, () => Ask(player, viewer, tick));
         });
     }
 

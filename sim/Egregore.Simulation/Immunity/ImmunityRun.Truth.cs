@@ -63,29 +63,12 @@ public sealed partial class ImmunityRun
     }
 
     /// <summary>One accuser is enough for truth to look: it gets the player's movement for a while.</summary>
-    private void Look(VirtualPlayer player, Offence offence, uint tick)
+    private void Look(VirtualPlayer player)
     {
-        if (offence == Offence.Movement)
-            Examine(player, tick);
         if (player.Viewers.Exists(viewer => viewer.Who is null))
             return;
         Watch(player, null);
         In(LookUs, () => player.Viewers.RemoveAll(viewer => viewer.Who is null));
-    }
-
-    /// <summary>Truth asks the player itself, and judges what it signed.</summary>
-    private void Examine(VirtualPlayer player, uint tick) => SendReliably(null, player, () =>
-        {
-            if (!player.IsGone && player.Account(tick, null) is { } account)
-                SendReliably(player, null, () => Examined(player, account));
-        });
-
-    private void Examined(VirtualPlayer player, byte[] account)
-    {
-        if (Judge(player, null, account) is not (AccountVerdict.Forbidden or AccountVerdict.Proof))
-            return;
-        player.IsAccused = true;
-        Convict(player, Offence.Movement, "signed what the rules forbid");
     }
 
     private void Convict(VirtualPlayer player, Offence offence, string reason)
@@ -117,8 +100,7 @@ public sealed partial class ImmunityRun
         }
         else if (viewer.Who is { } accuser)
         {
-            var tick = viewer.NewestTick + 1;
-            SendReliably(accuser, null, () => Accuse(accuser.Peer, player, sure, tick));
+            SendReliably(accuser, null, () => Accuse(accuser.Peer, player, sure));
         }
         else if (sure != Offence.Aim)
         {
@@ -130,7 +112,7 @@ public sealed partial class ImmunityRun
     private static void Notice(VirtualPlayer accuser, VirtualPlayer player, Offence offence) =>
         accuser.Machine!.Part.Notice(Kind.Vote, new Vote { Peer = player.Peer, Offence = (byte)offence }.ToArray());
 
-    private void Accuse(PeerId accuser, VirtualPlayer player, Offence offence, uint tick = 0)
+    private void Accuse(PeerId accuser, VirtualPlayer player, Offence offence)
     {
         if (player.IsGone)
             return;
@@ -140,7 +122,7 @@ public sealed partial class ImmunityRun
             .Concat(_sybils.Select(sybil => sybil.Peer));
         var step = _court.Accuse(accuser, player.Peer, offence, couldSee, NowMs);
         if (step != CourtStep.Refused && offence != Offence.Aim && _settings.Truth != 0)
-            Look(player, offence, tick);
+            Look(player);
         React(step, player, offence);
     }
 

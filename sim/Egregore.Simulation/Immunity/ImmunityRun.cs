@@ -30,6 +30,7 @@ public sealed partial class ImmunityRun
     private readonly List<VirtualPlayer> _gone = [];
     private readonly ImmunityResult _result = new();
     private SimulationRandom _random;
+    private SimulationRandom _spotChecks;
     private ulong _keys;
     private long _order;
     private long _nowUs = StartUs;
@@ -38,6 +39,7 @@ public sealed partial class ImmunityRun
     {
         _settings = settings;
         _random = new SimulationRandom(settings.Seed);
+        _spotChecks = new SimulationRandom(~settings.Seed);
         // Each pair has a way of 20 to 40 ms; jitter comes on top.
         _links = new SimulationSettings
         {

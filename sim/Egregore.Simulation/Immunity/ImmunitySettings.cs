@@ -38,8 +38,11 @@ public sealed record ImmunitySettings
     /// <summary>Direct links of each player to those around it, an even number. Default 10.</summary>
     public int Links { get; init; } = 10;
 
-    /// <summary>Witnesses of each player, drawn by truth. Default 3.</summary>
-    public int Witnesses { get; init; } = 3;
+    /// <summary>Witnesses of each player, drawn by truth. Default 2.</summary>
+    public int Witnesses { get; init; } = 2;
+
+    /// <summary>1: all direct links of a cheat lead to friends, so that only witnesses see it. Default 0.</summary>
+    public int Surrounded { get; init; }
 
     /// <summary>Whether truth looks for itself when somebody is accused; 0: votes alone decide. Default 1.</summary>
     public int Truth { get; init; } = 1;
@@ -87,6 +90,7 @@ public sealed record ImmunitySettings
         new("churn", s => s.Churn, (s, v) => s with { Churn = v }),
         new("links", s => s.Links, (s, v) => s with { Links = (int)v }),
         new("witnesses", s => s.Witnesses, (s, v) => s with { Witnesses = (int)v }),
+        new("surrounded", s => s.Surrounded, (s, v) => s with { Surrounded = (int)v }),
         new("truth", s => s.Truth, (s, v) => s with { Truth = (int)v }),
         new("server", s => s.Server, (s, v) => s with { Server = (int)v })
     );

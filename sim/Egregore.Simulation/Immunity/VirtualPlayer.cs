@@ -25,6 +25,9 @@ internal sealed class Viewer(VirtualPlayer? who, VirtualPlayer player, long nowM
     /// <summary>Another watcher was sent something else.</summary>
     public bool IsContradicted { get; set; }
 
+    /// <summary>A player with two stories tells the second one to every other honest neighbour.</summary>
+    public bool HearsOtherStory { get; init; }
+
     /// <summary>Drawn for one round.</summary>
     public bool IsJuror { get; init; }
 }
@@ -98,10 +101,18 @@ internal sealed class VirtualPlayer
 
     public List<Viewer> Viewers { get; } = [];
 
+    public List<VirtualPlayer> Witnesses { get; set; } = [];
+
+    /// <summary>The first ticks of what it has signed, and not sent to its witnesses yet.</summary>
+    public Queue<uint> NewAccounts { get; } = [];
+
     /// <summary>The state for most, and the one for every second neighbour.</summary>
     public byte[] State { get; private set; } = [];
 
     public byte[] OtherState { get; private set; } = [];
+
+    /// <summary>The last place that truth was told.</summary>
+    public byte[]? Told { get; set; }
 
     public bool IsTwofold => IsCheating && Cheat == Cheat.Equivocate;
 
@@ -132,7 +143,7 @@ internal sealed class VirtualPlayer
         return past.Find(tick)?.ToArray();
     }
 
-    private static bool IsOther(Viewer? viewer) => viewer?.Who is { } who && (who.Index & 1) == 1;
+    private static bool IsOther(Viewer? viewer) => viewer is { HearsOtherStory: true };
 
     private byte[] Append(SignedPast past, in MoveState body)
     {
@@ -146,8 +157,11 @@ internal sealed class VirtualPlayer
 
     private void Checkpoint(SignedPast past)
     {
-        if (past.TryCheckpoint(out var checkpoint))
-            past.Sign(checkpoint, _key.Sign(checkpoint));
+        if (!past.TryCheckpoint(out var checkpoint))
+            return;
+        past.Sign(checkpoint, _key.Sign(checkpoint));
+        if (past == _past)
+            NewAccounts.Enqueue(checkpoint.First);
     }
 
     private MoveState Bend(in MoveState before, MoveState next)

@@ -18,6 +18,10 @@ public static partial class Socket
     [JSImport("socketOpen", Edge.Module)]
     public static partial int Open(string url);
 
+    /// <summary>Opens a connection that <see cref="Open"/> will probably ask for soon.</summary>
+    [JSImport("socketPrepare", Edge.Module)]
+    public static partial void Prepare(string url);
+
     /// <summary>False when the socket is not open or too much waits.</summary>
     [JSImport("socketSend", Edge.Module)]
     public static partial bool Send([JSMarshalAs<JSType.MemoryView>] Span<byte> message);

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices.JavaScript;
 
 namespace Egregore.Browser.Interop;
 
-/// <summary>web/src/edge/store.ts: what the browser keeps for this page's origin.</summary>
+/// <summary>web/src/edge/store.ts: what the browser keeps for this tab's player.</summary>
 public static partial class Store
 {
     /// <summary>Looks for a value; gives its length, -1 if there is none. Then <see cref="Take"/> gives it.</summary>

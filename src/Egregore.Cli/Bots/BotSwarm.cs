@@ -66,6 +66,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     private readonly HttpClient _http;
     private readonly RtcHost? _rtc;
     private readonly RtcCertificate? _certificate;
+    private readonly List<RtcHost> _ports = [];
     private readonly List<BotPlayer> _bots = [];
     private readonly Dictionary<PeerId, BotPlayer> _all = [];
     private readonly List<Onlooker> _onlookers = [];
@@ -119,6 +120,8 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     {
         foreach (var bot in _bots)
             await bot.DisposeAsync();
+        foreach (var port in _ports)
+            port.Dispose();
         _rtc?.Dispose();
         _http.Dispose();
     }
@@ -148,9 +151,17 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             name,
             seed,
             key,
-            new NativeHost(room, login, key, _rtc is null ? null : new DirectLinks(_rtc, _certificate!)),
+            new NativeHost(room, login, key, OpenLinks()),
             NowMs
         );
+    }
+
+    private DirectLinks? OpenLinks()
+    {
+        if (_rtc is null)
+            return null;
+        _ports.Add(_rtc.OpenPort());
+        return new DirectLinks(_ports[^1], _certificate!);
     }
 
     private void Pump()

@@ -83,6 +83,12 @@ internal sealed class ReplayCommand : Command
             throw new EgregoreEnvironmentException($"{path}: {e.Message}", e);
         }
 
+        if (Equivocation.Verify(evidence) is { One: var one, Other: var other })
+        {
+            Console.WriteLine($"{one.Peer} signed two accounts of tick {Math.Max(one.First, other.First)}.");
+            return ExitCodes.Success;
+        }
+
         if (MovementProof.Verify(evidence, rules) is not { } proof)
         {
             Console.WriteLine($"{path} proves nothing by the rules of {game.Name} {game.Version}");

@@ -6,6 +6,7 @@ using Egregore.Server.Work;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Crowds;
+using Egregore.World.Zones;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.AI;
 using Microsoft.Extensions.DependencyInjection;
@@ -82,6 +83,14 @@ internal sealed class ServeCommand : Command
     private readonly Option<int> _perAddress = new("--per-address")
     {
         Description = "Most sessions from one address [default: as many as are still free, so half of an empty world]",
+    };
+    private readonly Option<int> _zonePlayers = new("--zone-players")
+    {
+        Description = "A zone with so many players is busy, and sheds load [default: only its thread's time counts]",
+    };
+    private readonly Option<int?> _zoneSeconds = new("--zone-seconds")
+    {
+        Description = "Seconds from one step of a zone to the next [default: 3 while it is busy, 10 while it is calm]",
     };
     private readonly Option<string[]> _proxy = new("--proxy")
     {
@@ -162,6 +171,8 @@ internal sealed class ServeCommand : Command
                     _proxy,
                     _sessions,
                     _perAddress,
+                    _zonePlayers,
+                    _zoneSeconds,
                     _fullRate,
                     _apiKeys,
                     _noHelpers,
@@ -188,6 +199,7 @@ internal sealed class ServeCommand : Command
         if (result.GetValue(_cluster) is not null && result.GetValue(_prose) is not null)
             throw new EgregoreEnvironmentException("--prose does not work with --cluster yet");
         var turnUser = (result.GetValue(_turnUser) ?? "").Split(':', 2);
+        var load = new LoadOptions { BusyPlayers = result.GetValue(_zonePlayers) };
         var options = new ServerOptions
         {
             Url = result.GetValue(_url)!,
@@ -205,6 +217,13 @@ internal sealed class ServeCommand : Command
             AllowedOrigins = result.GetValue(_origin) ?? [],
             SessionsMax = result.GetValue(_sessions),
             ConnectionsPerAddressMax = result.GetValue(_perAddress),
+            ZoneLoad = result.GetValue(_zoneSeconds) is { } seconds
+                ? load with
+                {
+                    BusySeconds = seconds,
+                    CalmSeconds = seconds,
+                }
+                : load,
             Proxies = result.GetValue(_proxy) ?? [],
             LanPort = result.GetValue(_lan) ? LanPort(result.GetValue(_url)!) : null,
             Crowd = result.GetValue(_fullRate) ? CrowdOptions.FullRate : new CrowdOptions(),

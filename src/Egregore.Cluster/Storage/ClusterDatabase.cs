@@ -1,5 +1,6 @@
 using System.Globalization;
 using Egregore.Server;
+using Egregore.Wire;
 using Npgsql;
 
 namespace Egregore.Cluster.Storage;
@@ -8,7 +9,7 @@ namespace Egregore.Cluster.Storage;
 internal static class ClusterDatabase
 {
     /// <summary>What this version of the program makes and knows: <c>schema-N.sql</c> leads from N - 1 to N.</summary>
-    private const int SchemaVersion = 2;
+    private const int SchemaVersion = 4;
 
     /// <summary>Nodes that start at once make the tables one after the other.</summary>
     private const long SchemaLock = 0x4547_5245_474f_5245;
@@ -22,9 +23,9 @@ internal static class ClusterDatabase
     /// <param name="options">Where it is.</param>
     /// <param name="seed">The seed of the worlds; null: that of the database, or 1.</param>
     /// <param name="cancel">Gives up.</param>
-    /// <returns>The connections, and the seed that holds for all nodes.</returns>
+    /// <returns>The connections, and the seed and the private key that hold for all nodes.</returns>
     /// <exception cref="EgregoreEnvironmentException">It cannot be used; the message says why.</exception>
-    public static async Task<(NpgsqlDataSource Data, ulong Seed)> OpenAsync(
+    public static async Task<(NpgsqlDataSource Data, ulong Seed, byte[] Key)> OpenAsync(
         ClusterOptions options,
         ulong? seed,
         CancellationToken cancel
@@ -34,7 +35,7 @@ internal static class ClusterDatabase
         try
         {
             await using var connection = await data.OpenConnectionAsync(cancel);
-            return (data, await PrepareAsync(connection, seed, cancel));
+            return (data, await PrepareAsync(connection, seed, cancel), await KeyAsync(connection, cancel));
         }
         catch (Exception e)
         {
@@ -43,6 +44,19 @@ internal static class ClusterDatabase
                 throw new EgregoreEnvironmentException($"the cluster's database: {Reason(database)}", e);
             throw;
         }
+    }
+
+    /// <summary>A statement with the values of <c>$1</c>, <c>$2</c> and so on.</summary>
+    public static NpgsqlCommand CreateCommand(
+        this NpgsqlDataSource data,
+        string sql,
+        params ReadOnlySpan<object> values
+    )
+    {
+        var command = data.CreateCommand(sql);
+        foreach (var value in values)
+            command.Parameters.Add(new NpgsqlParameter { Value = value });
+        return command;
     }
 
     private static NpgsqlConnectionStringBuilder Settings(ClusterOptions options)
@@ -123,6 +137,17 @@ internal static class ClusterDatabase
             await using var command = new NpgsqlCommand(sql, connection);
             await command.ExecuteNonQueryAsync(cancel);
         }
+    }
+
+    private static async Task<byte[]> KeyAsync(NpgsqlConnection connection, CancellationToken cancel)
+    {
+        using var offered = EcdsaP256.Create();
+        await using var command = new NpgsqlCommand(
+            "UPDATE egregore SET key = coalesce(key, $1) RETURNING key",
+            connection
+        );
+        command.Parameters.Add(new NpgsqlParameter { Value = offered.ExportPrivateKey() });
+        return (byte[])(await command.ExecuteScalarAsync(cancel))!;
     }
 
     private static async Task<string> ScriptAsync(int version, CancellationToken cancel)

@@ -6,25 +6,35 @@ namespace Egregore.Cluster.Storage;
 /// <summary>Takes rooms out of the database in which nobody was for a long time.</summary>
 internal static class OldRooms
 {
-    /// <summary>A match's room is over when it is empty: after a day at most it is gone.</summary>
+    /// <summary>A match's room is over when it is empty: after a day it is gone, as one never opened is.</summary>
     private const int MatchKeepDays = 1;
 
     private const int MoveKeepDays = 30;
     private const int RoomsAtOnce = 100;
 
-    // Whoever opens such a room meanwhile waits, and finds it new. Zones (ZoneMap) are parts of the main world.
-    private const string Delete = """
+    // Whoever opens such a room meanwhile waits, and finds it new. Zones (ZoneId) are parts of the main world.
+    private const string Old = """
         WITH old AS (
           SELECT name FROM world
-          WHERE name <> $1 AND name !~ '^z-n?[0-9]+-n?[0-9]+$'
+          WHERE name <> $1 AND name !~ '^z-n?[0-9]+-n?[0-9]+(-[1-8])?$'
             AND greatest(taken, visited) < now() - make_interval(days =>
-            CASE WHEN name LIKE 'm-%' THEN least($2, $3) ELSE $2 END)
+            CASE WHEN name LIKE 'm-%' OR epoch = 0 THEN least($2, $3) ELSE $2 END)
           LIMIT $4 FOR UPDATE SKIP LOCKED),
+        """;
+
+    private const string Delete = """
         groups AS (DELETE FROM journal_group USING old WHERE world = name),
         snapshots AS (DELETE FROM snapshot USING old WHERE world = name),
         parts AS (DELETE FROM snapshot_part USING old WHERE world = name)
         DELETE FROM world USING old WHERE world.name = old.name
         """;
+
+    /// <summary>Deletes one room, however new it is.</summary>
+    public static async Task DeleteAsync(NpgsqlDataSource data, string room, CancellationToken cancel)
+    {
+        await using var command = data.CreateCommand("WITH old AS (SELECT $1 AS name), " + Delete, room);
+        await command.ExecuteNonQueryAsync(cancel);
+    }
 
     /// <summary>Deletes them.</summary>
     /// <param name="data">The database.</param>
@@ -42,16 +52,14 @@ internal static class OldRooms
         foreach (var name in visited)
             await RunAsync("UPDATE world SET visited = now() WHERE name = $1", name);
         await RunAsync("DELETE FROM move WHERE at < now() - make_interval(days => $1)", MoveKeepDays);
-        while (await RunAsync(Delete, HostedWorlds.Main, keepDays, MatchKeepDays, RoomsAtOnce) == RoomsAtOnce)
+        while (await RunAsync(Old + Delete, HostedWorlds.Main, keepDays, MatchKeepDays, RoomsAtOnce) == RoomsAtOnce)
         {
             // There may be more.
         }
 
         async Task<int> RunAsync(string sql, params object[] values)
         {
-            await using var command = data.CreateCommand(sql);
-            foreach (var value in values)
-                command.Parameters.Add(new NpgsqlParameter { Value = value });
+            await using var command = data.CreateCommand(sql, values);
             return await command.ExecuteNonQueryAsync(cancel);
         }
     }

@@ -29,8 +29,8 @@ internal sealed class PgJournalStore : IJournalStore
     /// <summary>Takes a world over, or makes an empty one.</summary>
     /// <exception cref="JournalStoreException">The database does not answer.</exception>
     public PgJournalStore(NpgsqlDataSource data, string world, ClusterOptions options)
+        : this(data, world, options, epoch: 0)
     {
-        (_data, _world, _options) = (data, world, options);
         _epoch = Try(() =>
             Take(
                 "INSERT INTO world AS w (name, epoch, owner, node) VALUES ($1, 1, $2, $3) ON CONFLICT (name) "
@@ -40,11 +40,18 @@ internal sealed class PgJournalStore : IJournalStore
         )!.Value;
     }
 
+    private PgJournalStore(NpgsqlDataSource data, string world, ClusterOptions options, long epoch) =>
+        (_data, _world, _options, _epoch) = (data, world, options, epoch);
+
+    /// <summary>Reads a world that stays its owner's. All writes are refused.</summary>
+    public static PgJournalStore OpenToRead(NpgsqlDataSource data, string world, ClusterOptions options) =>
+        new(data, world, options, epoch: -1);
+
     /// <inheritdoc/>
     public long SizeBytes =>
         Try(() =>
         {
-            using var command = Command(
+            using var command = _data.CreateCommand(
                 "SELECT (SELECT coalesce(sum(octet_length(bytes)), 0) FROM journal_group WHERE world = $1) "
                     + "+ (SELECT coalesce(sum(octet_length(bytes)), 0) FROM snapshot_part WHERE world = $1)",
                 _world
@@ -126,19 +133,11 @@ internal sealed class PgJournalStore : IJournalStore
     /// <inheritdoc/>
     public void Dispose() { }
 
-    private NpgsqlCommand Command(string sql, params ReadOnlySpan<object> values)
-    {
-        var command = _data.CreateCommand(sql);
-        foreach (var value in values)
-            command.Parameters.Add(new NpgsqlParameter { Value = value });
-        return command;
-    }
-
     /// <summary>One statement that ends in <see cref="Owned"/>.</summary>
     private void Write(string sql, params object[] values) =>
         Try(() =>
         {
-            using var command = Command(sql, [_world, _epoch, .. values]);
+            using var command = _data.CreateCommand(sql, [_world, _epoch, .. values]);
             return command.ExecuteNonQuery() == 1 ? true : throw Taken();
         });
 
@@ -172,7 +171,7 @@ internal sealed class PgJournalStore : IJournalStore
     /// <summary>Rows one after the other, so that a large journal need not fit into memory.</summary>
     private IEnumerable<T> Read<T>(string sql, Func<NpgsqlDataReader, T> read, object value)
     {
-        using var command = Command(sql, _world, value);
+        using var command = _data.CreateCommand(sql, _world, value);
         using var reader = Try(() => command.ExecuteReader());
         while (Translated(reader.Read))
             yield return read(reader);
@@ -229,7 +228,7 @@ internal sealed class PgJournalStore : IJournalStore
         var taking = command.ExecuteScalarAsync();
         if (Task.WaitAny([taking], _options.TakeoverWaitMs) < 0)
         {
-            using var end = Command(
+            using var end = _data.CreateCommand(
                 "SELECT pg_terminate_backend(pid) FROM unnest(pg_blocking_pids($1)) AS pid",
                 connection.ProcessID
             );

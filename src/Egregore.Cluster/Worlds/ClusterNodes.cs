@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Egregore.Cluster.Storage;
 using Egregore.Server;
@@ -5,7 +6,10 @@ using Egregore.Server.Nodes;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
 using Egregore.World.Journal;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
 using Npgsql;
+using Orleans.Dashboard;
 
 namespace Egregore.Cluster.Worlds;
 
@@ -14,10 +18,15 @@ internal sealed class ClusterNodes(
     IGrainFactory grains,
     IClusterMembershipService membership,
     NpgsqlDataSource data,
+    NewRooms rooms,
+    ServerOptions server,
     ClusterOptions options
 ) : INodes
 {
     private const int RetryMs = 100;
+
+    // One for each world that a request waits for, and for FindMs at most.
+    private readonly ConcurrentDictionary<string, Lazy<Task<Uri>>> _searches = new(StringComparer.Ordinal);
 
     public string Here => options.NodeUrl;
 
@@ -38,8 +47,9 @@ internal sealed class ClusterNodes(
 
     private ILobbyGrain Lobby => grains.GetGrain<ILobbyGrain>(0);
 
-    public async Task<Uri> FindAsync(string world, CancellationToken cancel) =>
-        new(await AskAsync(() => grains.GetGrain<IWorldGrain>(world).WhereAsync(), cancel));
+    // All players of a lost world ask at once, when the nodes have the most to do: they share one search.
+    public Task<Uri> FindAsync(string world, CancellationToken cancel) =>
+        _searches.GetOrAdd(world, name => new(() => SearchAsync(name))).Value.WaitAsync(cancel);
 
     // Once: whoever sent it knows what to do when nobody answers.
     public Task<byte[]> TellAsync(string world, byte[] message) =>
@@ -48,7 +58,7 @@ internal sealed class ClusterNodes(
     public async Task<IReadOnlyList<(string Room, int Players)>> RoomsAsync(CancellationToken cancel) =>
         [
             .. (await AskAsync(() => Lobby.WorldsAsync(), cancel)).Where(room =>
-                room.World != HostedWorlds.Main && !GameRooms.IsPrivate(room.World)
+                room.World != HostedWorlds.Main && !GameRooms.IsPrivate(room.World) && !GameRooms.IsZone(room.World)
             ),
         ];
 
@@ -64,14 +74,27 @@ internal sealed class ClusterNodes(
     public Task<string> MatchAsync(int playersMax, CancellationToken cancel) =>
         AskAsync(() => Lobby.MatchAsync(playersMax), cancel);
 
-    public async Task<bool> HasJournalAsync(string world, CancellationToken cancel)
-    {
-        await using var command = data.CreateCommand("SELECT 1 FROM world WHERE name = $1");
-        command.Parameters.Add(new NpgsqlParameter { Value = world });
-        return await command.ExecuteScalarAsync(cancel) is not null;
-    }
+    public Task<bool> HasJournalAsync(string world, CancellationToken cancel) => rooms.ExistsAsync(world, cancel);
+
+    public Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel) =>
+        AskAsync(() => rooms.TryMakeAsync(room, address, server.RoomsMax * Math.Max(1, All.Count)), cancel);
+
+    public IEndpointConventionBuilder MapDashboard(IEndpointRouteBuilder app, string path) =>
+        app.MapOrleansDashboard(path);
 
     public IJournalStore OpenJournal(string world) => new PgJournalStore(data, world, options);
+
+    private async Task<Uri> SearchAsync(string world)
+    {
+        try
+        {
+            return new Uri(await AskAsync(grains.GetGrain<IWorldGrain>(world).WhereAsync, CancellationToken.None));
+        }
+        finally
+        {
+            _searches.TryRemove(world, out _);
+        }
+    }
 
     /// <summary>
     /// Asks until somebody answers: what was asked of a node that has just died is answered by nobody, and the next

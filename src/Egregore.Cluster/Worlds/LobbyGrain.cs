@@ -45,6 +45,7 @@ internal sealed class LobbyGrain(TimeProvider time) : Grain, ILobbyGrain
             room.Told(players, NowMs);
         }
 
+        Forget();
         return Task.FromResult(isKnown);
     }
 

@@ -65,6 +65,17 @@ internal sealed class PlaceDirectory(NpgsqlDataSource data) : IGrainDirectory
         await command.ExecuteNonQueryAsync();
     }
 
+    /// <summary>How many worlds each node has.</summary>
+    public async Task<Dictionary<SiloAddress, int>> CountAsync()
+    {
+        await using var command = Command("SELECT silo, count(*)::int FROM place GROUP BY silo");
+        await using var reader = await command.ExecuteReaderAsync();
+        var worlds = new Dictionary<SiloAddress, int>();
+        while (await reader.ReadAsync())
+            worlds[SiloAddress.FromParsableString(reader.GetString(0))] = reader.GetInt32(1);
+        return worlds;
+    }
+
     private NpgsqlCommand Command(string sql, params ReadOnlySpan<object> values)
     {
         var command = data.CreateCommand(sql);

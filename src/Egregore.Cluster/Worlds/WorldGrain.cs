@@ -1,4 +1,6 @@
 using Egregore.Server.Nodes;
+using Egregore.World;
+using Microsoft.Extensions.Logging;
 using Orleans.GrainDirectory;
 using Orleans.Placement;
 using Orleans.Runtime.Placement;
@@ -10,55 +12,86 @@ namespace Egregore.Cluster.Worlds;
 /// players' sockets lead to it directly.
 /// </summary>
 [GrainDirectory(PlaceDirectory.Name)]
-[ActivationCountBasedPlacement]
+[PlacedAsWorld]
 [Immovable]
-internal sealed class WorldGrain(
+internal sealed partial class WorldGrain(
     HostedWorlds worlds,
     IClusterMembershipService membership,
     ILocalSiloDetails here,
-    ClusterOptions options
-) : Grain, IWorldGrain
+    PlaceDirectory directory,
+    ClusterOptions options,
+    ILogger<WorldGrain> log
+) : Grain, IWorldGrain, IGrainMigrationParticipant
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(5);
 
+    // A newer version of the game has had the world, and one of its nodes has to go on with it.
+    private bool _isRefused;
+
+    // Nodes that have passed it on since it last ran. One that stops still seems active, and would hold it for 30 s.
+    private SiloAddress[] _passedBy = [];
+
     private string World => this.GetPrimaryKeyString();
 
-    // Opening a journal takes its time, and the scheduler's threads are for short work.
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        await Task.Run(() => worlds.Start(World), cancellationToken);
+        try
+        {
+            await BlockAsync(() => worlds.Start(World), cancellationToken);
+            _passedBy = [];
+        }
+        catch (SchemaRefusedException e)
+        {
+            _isRefused = true;
+            LogRefused(log, World, e.Message);
+        }
+
         this.RegisterGrainTimer(LookAsync, new GrainTimerCreationOptions(LookEvery, LookEvery) { KeepAlive = true });
     }
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
-        Task.Run(() => worlds.Stop(World), cancellationToken);
+        BlockAsync(() => worlds.Stop(World), cancellationToken);
 
-    public Task<string> WhereAsync()
+    public void OnDehydrate(IDehydrationContext dehydrationContext) =>
+        dehydrationContext.TryAddValue<SiloAddress[]>(nameof(_passedBy), [.. _passedBy, here.SiloAddress]);
+
+    public void OnRehydrate(IRehydrationContext rehydrationContext) =>
+        _passedBy = rehydrationContext.TryGetValue(nameof(_passedBy), out SiloAddress[]? nodes) ? nodes! : [];
+
+    public async Task<string> WhereAsync()
     {
         if (worlds.IsRunning(World))
-            return Task.FromResult(options.NodeUrl);
-        Leave();
+            return options.NodeUrl;
+        await LeaveAsync();
         throw new InvalidOperationException("the world no longer runs here");
     }
 
-    public Task<byte[]> TellAsync(byte[] message) => worlds.TellAsync(World, message);
+    public async Task<byte[]> TellAsync(byte[] message)
+    {
+        // A zone that has just fallen asleep wakes up for the sender's next attempt.
+        if (!worlds.IsRunning(World))
+            await LeaveAsync();
+        return await worlds.TellAsync(World, message);
+    }
+
+    /// <summary>
+    /// A journal waits for the database. Twenty of them at once would hold all threads of the pool, which also has to
+    /// answer probes and players.
+    /// </summary>
+    private static Task BlockAsync(Action work, CancellationToken cancel) =>
+        Task.Factory.StartNew(work, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>A room without players falls asleep, and its next node may be another one.</summary>
-    private Task LookAsync()
-    {
-        if (!worlds.IsRunning(World))
-            Leave();
-        return Task.CompletedTask;
-    }
+    private Task LookAsync() => worlds.IsRunning(World) ? Task.CompletedTask : LeaveAsync();
 
     /// <summary>
     /// Asleep, or another node's now: whoever asks again finds its next place. Started again here, it would be taken
     /// from a node that may have it already. A node that stops says where it goes on: the others do not know yet that
     /// they would be sent back.
     /// </summary>
-    private void Leave()
+    private async Task LeaveAsync()
     {
-        if (!worlds.IsStopping || NextNode() is not { } next)
+        if (!(worlds.IsStopping || _isRefused) || await NextNodeAsync() is not { } next)
         {
             DeactivateOnIdle();
             return;
@@ -69,15 +102,20 @@ internal sealed class WorldGrain(
     }
 
     /// <summary>Another node for each world, so that they spread.</summary>
-    private SiloAddress? NextNode()
+    private async Task<SiloAddress?> NextNodeAsync()
     {
         var others = membership
             .CurrentSnapshot.Members.Values.Where(member =>
                 member.Status == SiloStatus.Active && !member.SiloAddress.Equals(here.SiloAddress)
             )
             .Select(member => member.SiloAddress)
-            .Order()
+            .Except(_passedBy)
             .ToArray();
-        return others.Length == 0 ? null : others[this.GetGrainId().GetUniformHashCode() % (uint)others.Length];
+        return others.Length == 0
+            ? null
+            : WorldPlacement.Choose(this.GetGrainId(), others, await directory.CountAsync());
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "world {World} is left to another node: {Why}")]
+    private static partial void LogRefused(ILogger log, string world, string why);
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Egregore.Content.Sharing;
 using Egregore.Content.Taste;
 using Egregore.Wire;
 
@@ -19,12 +18,12 @@ public sealed record AgentTask(ThingType Kind, PeerId AskedBy, ulong Seed)
 }
 
 /// <summary>
-/// Makes one thing for one player, and is gone. It begins with the few memories that matter for its task, tries several
-/// things, keeps the one that the player will probably like most, and writes down how it was liked.
+/// Makes one thing for one player, and is gone. It begins with the few memories that matter for its task, outlines
+/// several things, makes the one that the player will probably like most, and writes down how it was liked.
 /// </summary>
 public sealed class ContentAgent
 {
-    /// <summary>Things that it tries.</summary>
+    /// <summary>Things that it outlines.</summary>
     public const int Candidates = 8;
 
     /// <summary>Memories that it begins with.</summary>
@@ -66,24 +65,22 @@ public sealed class ContentAgent
                 .Concat(Recalled.Where(memory => memory.Stars > 3).SelectMany(memory => memory.Tags))
                 .Distinct(),
         ];
-        Creation? best = null;
+        Recipe? best = null;
         for (var i = 0; i < Candidates; i++)
         {
             // The first has all that is wished for, the last nothing: so players also see what they do not know yet.
-            var made = ContentGenerator.Make(
-                new Recipe(_task.Kind, (_task.Seed * Candidates) + (ulong)i)
-                {
-                    Theme = _task.Theme,
-                    Level = _task.Level,
-                    Wanted = [.. wishes.Skip(wishes.Length * i / (Candidates - 1))],
-                }
-            );
-            var tags = ContentTags.Of(made);
-            var stars = _taste.Predict(_task.AskedBy, ContentId.Of(made.ToArray()), tags) + Remembered(tags);
+            var recipe = new Recipe(_task.Kind, (_task.Seed * Candidates) + (ulong)i)
+            {
+                Theme = _task.Theme,
+                Level = _task.Level,
+                Wanted = [.. wishes.Skip(wishes.Length * i / (Candidates - 1))],
+            };
+            var tags = ContentTags.Of(ContentGenerator.Outline(recipe));
+            var stars = _taste.Predict(_task.AskedBy, creation: default, tags) + Remembered(tags);
             if (best is null || stars > _expected)
-                (best, _madeTags, _expected) = (made, tags, stars);
+                (best, _madeTags, _expected) = (recipe, tags, stars);
         }
-        return best!;
+        return ContentGenerator.Make(best!);
     }
 
     /// <summary>Writes down how the thing was liked, for the agents to come.</summary>

@@ -79,7 +79,7 @@ public sealed class Memories(int capacity = Memories.DefaultCapacity)
     /// <summary>All memories as bytes, for <see cref="Import"/>.</summary>
     public byte[] Export() => new MemoryBook { Memories = [.. _all] }.ToArray();
 
-    /// <summary>Adds the memories of a book. Takes any bytes, and never throws.</summary>
+    /// <summary>Adds the memories of a book that are not here yet. Takes any bytes, and never throws.</summary>
     /// <returns>Null if all went well, else one sentence; then nothing was added.</returns>
     public string? Import(ReadOnlySpan<byte> book)
     {
@@ -92,10 +92,16 @@ public sealed class Memories(int capacity = Memories.DefaultCapacity)
             return $"The book has {read.Memories.Length} memories; it may have {capacity}.";
         if (!read.Memories.All(IsWellFormed))
             return "A memory has no stars, no importance, or too long tags.";
-        foreach (var memory in read.Memories)
+        var known = _all.Select(KeyOf).ToHashSet();
+        foreach (var memory in read.Memories.Where(memory => known.Count == 0 || !known.Contains(KeyOf(memory))))
             Add(memory);
         return null;
     }
+
+    /// <summary>Forgets everything.</summary>
+    public void Clear() => _all.Clear();
+
+    private static string KeyOf(Memory memory) => $"{memory.Stars} {memory.Importance} {string.Join(' ', memory.Tags)}";
 
     private static bool IsWellFormed(Memory memory) =>
         memory.Stars is >= 1 and <= 5

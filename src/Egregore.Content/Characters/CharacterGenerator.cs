@@ -19,24 +19,31 @@ internal static class CharacterGenerator
         (3, 4),
     ];
 
+    /// <summary>The first draws of <see cref="Make"/>.</summary>
+    public static Character Outline(Teller teller, Wishes wishes) =>
+        new()
+        {
+            Class = (CharacterClass)wishes.FirstOrAny("class", Names.Classes, teller),
+            Traits = Traits(teller, wishes),
+            Attributes = default,
+        };
+
     public static Character Make(Teller teller, Wishes wishes, int level)
     {
-        var kind = wishes.First("class", Names.Classes) ?? teller.Random.Next(Names.Classes.Length);
-        var traits = Traits(teller, wishes);
+        var outline = Outline(teller, wishes);
+        var kind = (int)outline.Class;
         var name = Introduce(teller);
-        return new Character
+        return outline with
         {
             Name = name,
-            Class = (CharacterClass)kind,
             Attributes = Spend(teller, level, _s_strengths[kind]),
-            Traits = traits,
             Backstory = string.Join(
                 ' ',
                 [
                     teller.Tell("origin"),
                     teller.Tell(Names.Classes[kind]),
                     teller.Tell("turn"),
-                    .. traits.Select(trait => teller.Tell(Names.Traits[(int)trait])),
+                    .. outline.Traits.Select(trait => teller.Tell(Names.Traits[(int)trait])),
                     teller.Tell("aim"),
                 ]
             ),

@@ -12,9 +12,13 @@ internal static class DialogGenerator
     private const string Asked = "$asked";
     private const string Agreed = "$agreed";
 
+    /// <summary>The first draw of <see cref="Make"/>.</summary>
+    public static Dialog Outline(Teller teller, Wishes wishes) =>
+        new() { Topic = (DialogTopic)wishes.FirstOrAny("topic", Names.Topics, teller) };
+
     public static Dialog Make(Teller teller, Wishes wishes)
     {
-        var topic = wishes.First("topic", Names.Topics) ?? teller.Random.Next(Names.Topics.Length);
+        var topic = (int)Outline(teller, wishes).Topic;
         teller["speaker"] = teller["first"];
         var subject = Names.Topics[topic];
         var asked = Ask(teller, subject + " ask");

@@ -16,11 +16,19 @@ internal static class QuestGenerator
     private const byte There = 0;
     private const byte OnTheWay = 1;
 
+    /// <summary>The first draws of <see cref="Make"/>.</summary>
+    public static Quest Outline(Teller teller, Wishes wishes) =>
+        new()
+        {
+            Goal = (QuestGoal)wishes.FirstOrAny("goal", Names.Goals, teller),
+            Difficulty = (Difficulty)wishes.FirstOrAny("difficulty", Names.Difficulties, teller),
+            Reward = default,
+        };
+
     public static Quest Make(Teller teller, Wishes wishes, int level)
     {
-        var goal = wishes.First("goal", Names.Goals) ?? teller.Random.Next(Names.Goals.Length);
-        var difficulty = wishes.First("difficulty", Names.Difficulties)
-            ?? teller.Random.Next(Names.Difficulties.Length);
+        var outline = Outline(teller, wishes);
+        var (goal, difficulty) = ((int)outline.Goal, (int)outline.Difficulty);
         var name = Names.Goals[goal];
         var people = Cast(teller);
         var hasMain = (QuestGoal)goal is not (QuestGoal.Rescue or QuestGoal.Hunt);
@@ -47,12 +55,10 @@ internal static class QuestGenerator
             people.Add(teller["lost"]);
         Fork(teller, draft, name, gift, giftItem);
         Finish(teller, draft, (QuestGoal)goal, name);
-        return new Quest
+        return outline with
         {
             Name = Names.Title(teller.Tell(name + " name")),
             Summary = summary,
-            Goal = (QuestGoal)goal,
-            Difficulty = (Difficulty)difficulty,
             People = [.. people],
             Places = isOnTheWay ? [teller["place"], teller["place3"]] : [teller["place"]],
             Items = [.. hasMain ? [teller["main"]] : ImmutableArray<string>.Empty, .. gift?[..1] ?? []],

@@ -12,7 +12,7 @@ namespace Egregore.Content.Sharing;
 /// Near means within a distance, as in Kademlia's exclusive or, and not the nearest few: somebody who makes keys near a
 /// thing becomes one more to ask, but takes nobody's place.
 /// </remarks>
-internal sealed class Archive(ContentOptions options)
+internal sealed class Archive(ContentOptions options, Func<Entry, Backing> backingOf)
 {
     /// <summary>Players who keep each key, on average.</summary>
     public const int Keepers = 12;
@@ -23,11 +23,11 @@ internal sealed class Archive(ContentOptions options)
     private const int LeadsMax = 4_096;
 
     private readonly Dictionary<ContentId, Entry> _things = [];
-    private readonly Dictionary<ContentId, Lead> _leads = [];
+    private readonly Latest<ContentId, Lead> _leads = new(LeadsMax);
 
     public IReadOnlyCollection<Entry> Things => _things.Values;
 
-    public IReadOnlyCollection<Lead> Leads => _leads.Values;
+    public IEnumerable<Lead> Leads => _leads.Values;
 
     public Entry? Find(ContentId creation) => _things.GetValueOrDefault(creation);
 
@@ -61,18 +61,16 @@ internal sealed class Archive(ContentOptions options)
 
     public void Add(Entry entry, PeerId self)
     {
-        if (!_things.TryAdd(entry.Id, entry))
-            return;
+        if (Find(entry.Id) is not { } kept || kept.Verdicts.Count < entry.Verdicts.Count)
+            _things[entry.Id] = entry;
         while (_things.Count > options.KeptMax || _things.Values.Sum(one => (long)one.SizeBytes) > options.KeptBytesMax)
-            _things.Remove(_things.Keys.MaxBy(id => id.A ^ self.High));
+            _things.Remove(_things.Values.MinBy(one => (backingOf(one), ~(one.Id.A ^ self.High)))!.Id);
     }
 
     public void Add(Lead lead)
     {
         if (lead.Creation.Length != ContentId.SizeBytes || lead.Words.Length > WordsMax)
             return;
-        if (_leads.Count >= LeadsMax)
-            _leads.Remove(_leads.Keys.First());
-        _leads[ContentId.Read(lead.Creation.Span)] = lead;
+        _leads.Set(ContentId.Read(lead.Creation.Span), lead);
     }
 }

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
+using Egregore.Content.Language;
 
 namespace Egregore.Content.Sharing;
 
 /// <summary>Bounds of what players share, with units and defaults.</summary>
 public sealed record ContentOptions
 {
-    /// <summary>Things that a player's machine keeps. Default 2,000; the least liked go first.</summary>
+    /// <summary>Things that a player's machine keeps. Default 2,000.</summary>
     public int ThingsMax { get; init; } = 2_000;
 
     /// <summary>Bytes of them, with what proves that they were let in. Default 8 MiB.</summary>
@@ -26,7 +27,7 @@ public sealed record ContentOptions
     /// </summary>
     public ImmutableArray<ThingType> Kinds { get; init; } = [];
 
-    /// <summary>Proposals that are voted on at one time. Default 64.</summary>
+    /// <summary>Things that are voted on at one time, and as many objections. Default 64.</summary>
     public int RoundsMax { get; init; } = 64;
 
     /// <summary>How long a vote may take. Default 10,000 ms.</summary>
@@ -53,4 +54,10 @@ public sealed record ContentOptions
     /// Metered kernels that judge things, after the engine's own rules. They count in votes. Default none.
     /// </summary>
     public ImmutableArray<ReadOnlyMemory<byte>> Validators { get; init; } = [];
+
+    /// <summary>
+    /// Words that the game refuses in things, besides those of <see cref="LanguageFilter.Default"/>. They count in
+    /// votes, so all players need the same ones. Default none.
+    /// </summary>
+    public LanguageFilter? Language { get; init; }
 }

@@ -24,7 +24,7 @@ public sealed partial class ContentPart
         if (string.IsNullOrWhiteSpace(objection))
             return "Say in a few words why.";
         if (!IsDecent(objection))
-            return LanguageFilter.Default.Check(objection) ?? $"Say it in {ReasonLengthMax} characters.";
+            return LanguageFilter.Default.Check(objection) ?? $"Say it in {ReasonLengthMax} plain characters.";
         if (entry.Verdicts.Count > Entry.AppealsMax)
             return "Players have decided on it twice. That is final.";
         if (entry.IsOut && entry.Maker != Host.Self)
@@ -46,8 +46,8 @@ public sealed partial class ContentPart
             return "Nobody else is here to judge it.";
         if (!MayPropose(Host.Self))
             return "You ask too much at once. Wait a little.";
-        if (!Host.Publish(Pack(Word.Proposal(proposal))))
-            return "It could not be sent. Try again.";
+        if (Publish(proposal) is { } wrong)
+            return wrong;
         Open(proposal);
         return null;
     }
@@ -72,8 +72,11 @@ public sealed partial class ContentPart
     private bool IsAsked(Entry entry) =>
         AppealOf(entry) is { } round && IsElector(round, Host.Self) && !round.Answered.Contains(Host.Self);
 
-    private static bool IsDecent(string objection) =>
-        objection.Length <= ReasonLengthMax && LanguageFilter.Default.Check(objection) is null;
+    /// <summary>Whether a stranger's reason may be shown: short, polite, and it turns no text around.</summary>
+    internal static bool IsDecent(string reason) =>
+        reason.Length <= ReasonLengthMax
+        && !reason.Any(letter => letter is < ' ' or (>= '\u202A' and <= '\u202E') or (>= '\u2066' and <= '\u2069'))
+        && LanguageFilter.Default.Check(reason) is null;
 
     /// <summary>
     /// Whether a proposal asks what comes next: nothing is let in twice, and nothing comes back that was not taken out.
@@ -81,7 +84,8 @@ public sealed partial class ContentPart
     /// </summary>
     private bool IsNext(Proposal proposal)
     {
-        var entry = _library.Find(ContentId.Of(proposal.Creation.Span));
+        var id = ContentId.Of(proposal.Creation.Span);
+        var entry = proposal.Appeal == 0 ? _library.Find(id) : FindHeld(id);
         return proposal.Appeal <= Entry.AppealsMax
             && proposal.Appeal == (entry?.Verdicts.Count ?? 0)
             && (entry is not { IsOut: true } || entry.Maker == proposal.Author);
@@ -91,25 +95,27 @@ public sealed partial class ContentPart
     private ImmutableArray<Elector> DrawFor(Proposal proposal)
     {
         var id = ContentId.Of(proposal.Creation.Span);
-        var maker = _library.Find(id)?.Maker ?? proposal.Author;
-        return Draw(
-            id with
-            {
-                A = id.A + proposal.Appeal,
-            },
-            [
-                .. PlayersFor(KindsOf(proposal.Creation.Span))
-                    .Append(Host.Self)
-                    .Where(player => player != proposal.Author && player != maker),
-            ]
-        );
+        var maker = proposal.Appeal > 0 && FindHeld(id) is { } entry ? entry.Maker : proposal.Author;
+        List<PeerId> players =
+        [
+            .. PlayersFor(KindsOf(proposal.Creation.Span))
+                .Append(Host.Self)
+                .Where(player => player != proposal.Author && player != maker),
+        ];
+        // Doubts count among machines only: others can make a weighty player seem absent.
+        return proposal.Appeal == 0
+            ? Draw(id, players)
+            : Electorate.Draw(id with { A = id.A + proposal.Appeal }, players, TrustedWeightOf);
     }
 
     private void Follow(Verdict verdict)
     {
-        if (!IsNext(verdict.Round.Proposal) || _library.Find(verdict.Round.CreationId) is not { } entry)
+        if (!IsNext(verdict.Round.Proposal) || FindHeld(verdict.Round.CreationId) is not { } entry)
             return;
         _library.Add(entry, verdict);
+        // It has grown, and the archive has a bound, too.
+        if (_archive.Find(entry.Id) is not null)
+            _archive.Add(entry, Host.Self);
         if (entry.IsOut)
             Learn(entry.Id, VotedOutStars);
         _isChanged = true;

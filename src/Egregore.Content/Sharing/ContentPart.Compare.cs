@@ -17,7 +17,8 @@ public sealed partial class ContentPart
     // Links open one after the other, and the first one may be a liar's.
     private const int LinksOpenMs = 10_000;
 
-    private readonly Queue<Certificate> _toCheck = new();
+    private readonly Queue<(ulong Source, Certificate Certificate)> _toCheck = new();
+    private readonly HashSet<PeerId> _mayAnswer = [];
     private readonly Dictionary<PeerId, long> _answeredMs = [];
     private readonly Dictionary<PeerId, long> _servedMs = [];
     private readonly Dictionary<PeerId, long> _listedMs = [];
@@ -45,17 +46,30 @@ public sealed partial class ContentPart
         if (linked.Count == 0)
             return;
         var player = linked[_next++ % linked.Count];
-        if ((byte)(KindsOf(player) & _kinds) is > 0 and var both)
-            Host.Send(player, Pack(Word.Summary(About(both))));
+        var both = (byte)(KindsOf(player) & _kinds);
+        if (both == 0)
+            return;
+        if (_mayAnswer.Count >= AuthorsMax)
+            _mayAnswer.Clear();
+        _mayAnswer.Add(player);
+        Host.Send(player, Pack(Word.Summary(About(both))));
     }
 
     /// <summary>Everybody who is linked is asked before it slows down.</summary>
     private int Pause => 1 << Math.Clamp(_vain - Host.Linked.Count, 0, PausesMax);
 
-    private Summary About(byte kinds) => new() { Digest = _library.DigestOf(kinds), Kinds = Kinds.Write(kinds) };
+    private Summary About(byte kinds) =>
+        new()
+        {
+            Digest = _library.DigestOf(kinds),
+            Kinds = Kinds.Write(kinds),
+            TrustTime = _trust.Time,
+            Abstains = !CanJudge,
+        };
 
     private bool Receive(PeerId from, Summary summary)
     {
+        OfferTrust(from, summary.TrustTime);
         var kinds = Kinds.Read(summary.Kinds);
         if (summary.Digest == _library.DigestOf(kinds))
             return true;
@@ -67,10 +81,10 @@ public sealed partial class ContentPart
             return true;
         }
 
+        if (!_mayAnswer.Remove(from) || summary.Stars.Length != summary.Creations.Length)
+            return false;
         _vain++;
         _pauseMs = 1_000L * SummaryBytesEach * summary.Creations.Length / SummaryBytesPerSecond;
-        if (summary.Stars.Length != summary.Creations.Length)
-            return false;
         var theirs = new Dictionary<ulong, uint>();
         for (var i = 0; i < summary.Creations.Length; i++)
             theirs[summary.Creations[i]] = summary.Stars[i];
@@ -157,20 +171,25 @@ public sealed partial class ContentPart
 
     private static uint StarsOf(ulong key, Entry entry) => key == entry.KeyOf(0) ? entry.StarsDigest : 0;
 
-    private bool Receive(Certificate certificate)
+    /// <summary>Each source, a linked player or a search, has room for one answer in the queue.</summary>
+    private bool Enqueue(ulong source, Certificate certificate)
     {
-        if (_toCheck.Count >= ToCheckMax)
+        if (_toCheck.Count >= ToCheckMax || _toCheck.Count(one => one.Source == source) >= CertificatesAtOnce)
             return false;
-        _toCheck.Enqueue(certificate);
+        _toCheck.Enqueue((source, certificate));
         return true;
     }
 
     /// <summary>One certificate at a time: each costs up to 24 signatures.</summary>
     private void Check()
     {
-        if (_isChecking || !_toCheck.TryDequeue(out var certificate))
+        if (_isChecking || !_toCheck.TryDequeue(out var next))
             return;
-        if (Read(certificate) is not { } round || !IsBelievable(round.Proposal))
+        var certificate = next.Certificate;
+        if (Read(certificate) is not { } round || !IsWellFormed(round.Proposal))
+            return;
+        // Spare bytes would take room in every library.
+        if (!certificate.Proposal.Span.SequenceEqual(round.Proposal.ToArray()))
             return;
         var ballots = certificate
             .Ballots.Where(ballot =>
@@ -178,6 +197,9 @@ public sealed partial class ContentPart
             )
             .Take(Electorate.Max)
             .ToImmutableArray();
+        // Before any signature is verified, and again with those that are right.
+        if (!IsBelievable(round.Proposal, ballots))
+            return;
         var left = ballots.Length;
         _isChecking = left > 0;
         foreach (var ballot in ballots)
@@ -189,19 +211,28 @@ public sealed partial class ContentPart
                 if (--left > 0)
                     return;
                 _isChecking = false;
-                if (round.IsAccepted)
-                    Accept(round, round.Certify());
+                // A certificate may overtake the ballots of a vote that is open here.
+                var isHearsay = !_rounds.Values.Any(open => open.CreationId == round.CreationId);
+                if (round.IsAccepted && IsBelievable(round.Proposal, round.Certify().Ballots))
+                    Accept(round, round.Certify(), isHearsay);
             });
         }
     }
 
     /// <summary>
     /// What is let in has to pass everybody's rules, whoever voted. Whether something is taken out is for those alone
-    /// who were drawn: a certificate of strangers, who may all be one player, says nothing here. When those who decided
-    /// have left, two thirds of the linked players have to say the same.
+    /// who were drawn: a certificate of strangers, who may all be one player, says nothing here. Its voters need a
+    /// third of the own draw. If they have left, two thirds of the linked players' weight have to say the same.
     /// </summary>
-    private bool IsBelievable(Proposal proposal) =>
-        proposal.Appeal == 0 || Electorate.IsFair(proposal.Electors, DrawFor(proposal)) || IsVouchedFor(proposal);
+    private bool IsBelievable(Proposal proposal, ImmutableArray<Ballot> ballots)
+    {
+        if (proposal.Appeal == 0 || IsVouchedFor(proposal))
+            return true;
+        var own = DrawFor(proposal);
+        var voters = ballots.Select(ballot => PeerId.FromPublicKey(ballot.PublicKey.Span)).ToHashSet();
+        var backing = own.Where(elector => voters.Contains(elector.Member)).Sum(elector => elector.Weight);
+        return Electorate.IsFair(proposal.Electors, own) && 3 * backing >= own.Sum(elector => elector.Weight);
+    }
 
     private bool IsVouchedFor(Proposal proposal)
     {
@@ -210,7 +241,7 @@ public sealed partial class ContentPart
         var linked = Host.Linked.Where(player => _known.ContainsKey(player) && Host.WeightOf(player) > 0).ToArray();
         return linked.Length > 0
             && Host.NowMs - _beganMs >= LinksOpenMs
-            && 3 * linked.Count(entry.Vouchers.Contains) >= 2 * linked.Length;
+            && 3 * linked.Where(entry.Vouchers.Contains).Sum(TrustedWeightOf) >= 2 * linked.Sum(TrustedWeightOf);
     }
 
     /// <summary>Notes who holds decisions that are not known here.</summary>

@@ -26,17 +26,19 @@ public sealed partial class ContentPart
 
     /// <summary>
     /// Those who are in doubt are left out, unless that leaves less than half of an electorate: on a busy evening,
-    /// everybody may be slow.
+    /// everybody may be slow. Machines that cannot judge are never drawn.
     /// </summary>
     private ImmutableArray<Elector> Draw(ContentId creation, List<PeerId> players)
     {
+        players = [.. players.Where(player => !Abstains(player))];
         var trusted = Electorate.Draw(creation, players, WeightOf);
         return 2 * trusted.Length >= Math.Min(players.Count, Electorate.Max)
             ? trusted
-            : Electorate.Draw(creation, players, Host.WeightOf);
+            : Electorate.Draw(creation, players, TrustedWeightOf);
     }
 
-    private int WeightOf(PeerId player) => _doubted.GetValueOrDefault(player) > Host.NowMs ? 0 : Host.WeightOf(player);
+    private int WeightOf(PeerId player) =>
+        _doubted.GetValueOrDefault(player) > Host.NowMs ? 0 : TrustedWeightOf(player);
 
     private void Doubt(PeerId player, int ms)
     {
@@ -49,7 +51,8 @@ public sealed partial class ContentPart
     private void Hear(Round round, PeerId voter, bool yes)
     {
         round.Answered.Add(voter);
-        if (!round.IsAppeal && yes != round.Wrong is null)
+        // A no may come from a rule of the game that this machine cannot run.
+        if (!round.IsAppeal && (yes || CanJudge) && yes != round.Wrong is null)
             Doubt(voter, LiedMs);
     }
 

@@ -15,6 +15,15 @@ public sealed partial class ContentPart
     {
         if (ContentValidator.Check(bytes, out creation) is { } wrong)
             return wrong;
+        if (_options.Language is { } language)
+        {
+            foreach (var (field, text, _) in ContentTexts.Of(creation))
+            {
+                if (language.Complain(text) is { } complaint)
+                    return $"The text {field} {complaint}";
+            }
+        }
+
         if (!Host.RunsKernels)
             return null;
         foreach (var validator in _options.Validators)

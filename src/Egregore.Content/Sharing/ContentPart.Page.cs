@@ -8,11 +8,14 @@ public sealed partial class ContentPart
 {
     private const int MakeMax = 12;
     private const int BrowseMax = 100;
+    private const int QuestionBytesMax = 1 << 20;
 
     /// <inheritdoc/>
     public override byte[] Ask(ReadOnlySpan<byte> question)
     {
-        if (Question.TryRead(question, out var asked) != VerifyError.None)
+        if (question.Length > QuestionBytesMax)
+            return new Answer { Text = $"That is too large: it may have {QuestionBytesMax >> 20} MiB." }.ToArray();
+        if (Question.TryRead(question, VerifyLimits.OfSize(QuestionBytesMax), out var asked) != VerifyError.None)
             return new Answer { Text = "This page is of another version." }.ToArray();
         var answer = asked!.Request.Value switch
         {
@@ -56,13 +59,20 @@ public sealed partial class ContentPart
         // By the name that it has: the page wants to show it.
         if (rename.Name.Length == 0)
             return new Answer { Listed = [Describe(creation)] };
+        var story = rename.Story.Length > 0 ? rename.Story : null;
         var renamed = creation with
         {
             Thing = creation.Thing.Value switch
             {
-                Character character => Thing.Character(character with { Name = rename.Name }),
-                Item item => Thing.Item(item with { Name = rename.Name }),
-                Quest quest => Thing.Quest(quest with { Name = rename.Name }),
+                Character character => Thing.Character(
+                    character with
+                    {
+                        Name = rename.Name,
+                        Backstory = story ?? character.Backstory,
+                    }
+                ),
+                Item item => Thing.Item(item with { Name = rename.Name, Lore = story ?? item.Lore }),
+                Quest quest => Thing.Quest(quest with { Name = rename.Name, Summary = story ?? quest.Summary }),
                 Dialog dialog => Thing.Dialog(dialog with { Name = rename.Name }),
                 _ => creation.Thing,
             },
@@ -105,7 +115,11 @@ public sealed partial class ContentPart
             .Any(read => read.Text.Contains(text, StringComparison.OrdinalIgnoreCase));
 
     private void Tell(Round round) =>
-        Tell(_library.Find(round.CreationId) is { } entry ? Describe(entry) : Describe(round));
+        Tell(
+            (round.IsAppeal ? FindHeld(round.CreationId) : _library.Find(round.CreationId)) is { } entry
+                ? Describe(entry)
+                : Describe(round)
+        );
 
     private void Tell(Entry entry) => Tell(Describe(entry));
 

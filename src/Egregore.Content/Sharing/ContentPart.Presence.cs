@@ -15,6 +15,9 @@ public sealed partial class ContentPart
     private const int ListMax = 1_800;
     private const int ListsMax = 4;
 
+    // Beside the kinds in a list of players.
+    private const byte AbstainsBit = 0x80;
+
     private readonly Dictionary<PeerId, Presence> _known = [];
     private readonly Dictionary<PeerId, PeerId> _toldBy = [];
     private readonly HashSet<PeerId> _askedWho = [];
@@ -24,9 +27,10 @@ public sealed partial class ContentPart
     private long _metMs;
 
     /// <summary>
-    /// When a player was last heard, whether the mesh knew them since, how much they keep, and which kinds.
+    /// When a player was last heard, whether the mesh knew them since, how much they keep, which kinds, and
+    /// whether their machine cannot judge.
     /// </summary>
-    private readonly record struct Presence(long HeardMs, bool IsMember, int Breadth, byte Kinds);
+    private readonly record struct Presence(long HeardMs, bool IsMember, int Breadth, byte Kinds, bool Abstains);
 
     /// <summary>
     /// How often each one greets: in a large world less often, so that nobody hears more than a few greetings a second.
@@ -57,18 +61,27 @@ public sealed partial class ContentPart
     private static byte KindsOf(ReadOnlySpan<byte> creation) =>
         Creation.TryRead(creation, out var read) == VerifyError.None ? Kinds.Of(read!.Thing.Type) : Kinds.All;
 
-    private void Heard(PeerId player, Summary? greeting = null, byte? listed = null)
+    private void Heard(PeerId player, object? word = null, byte? listed = null)
     {
         if (player == Host.Self)
             return;
         if (_known.Count >= KnownMax && !_known.ContainsKey(player))
             _known.Remove(_known.MinBy(one => one.Value.HeardMs).Key);
+        var greeting = word as Summary;
         var isGreeting = greeting is { Breadth: > 0 };
         var breadth = isGreeting ? Math.Min((int)greeting!.Breadth, BreadthMax) : BreadthOf(player);
-        var kinds = isGreeting ? Kinds.Read(greeting!.Kinds) : listed ?? KindsOf(player);
-        _known[player] = new Presence(Host.NowMs, false, breadth, kinds);
+        var kinds = isGreeting ? Kinds.Read(greeting!.Kinds) : Kinds.Read(listed ?? KindsOf(player));
+        var abstains = word switch
+        {
+            Summary summary => summary.Abstains,
+            Who who => who.Abstains,
+            _ => listed is { } bits ? (bits & AbstainsBit) != 0 : Abstains(player),
+        };
+        _known[player] = new Presence(Host.NowMs, false, breadth, kinds, abstains);
         _toldBy.Remove(player);
     }
+
+    private bool Abstains(PeerId player) => player == Host.Self ? !CanJudge : _known.GetValueOrDefault(player).Abstains;
 
     private int BreadthOf(PeerId player) => _known.TryGetValue(player, out var presence) ? presence.Breadth : 1;
 
@@ -103,7 +116,7 @@ public sealed partial class ContentPart
         foreach (var player in _toldWho.Count < ListsMax ? linked : [])
         {
             if (_askedWho.Count < KnownMax && _askedWho.Add(player))
-                Host.Send(player, Pack(Word.Who(new Who())));
+                Host.Send(player, Pack(Word.Who(new Who { Abstains = !CanJudge })));
         }
 
         if (nowMs - _greetedMs < GreetEveryMs)
@@ -114,6 +127,7 @@ public sealed partial class ContentPart
             Digest = _library.Digest,
             Breadth = Breadth,
             Kinds = Kinds.Write(_kinds),
+            Abstains = !CanJudge,
         };
         Host.Publish(Pack(Word.Summary(greeting)));
     }
@@ -129,7 +143,10 @@ public sealed partial class ContentPart
             {
                 Players = [.. players.Select(player => (Member)player)],
                 IsAnswer = true,
-                Kinds = players.Select(player => Kinds.Write(KindsOf(player))).ToArray(),
+                Kinds = players
+                    .Select(player => (byte)(Kinds.Write(KindsOf(player)) | (Abstains(player) ? AbstainsBit : 0)))
+                    .ToArray(),
+                Abstains = !CanJudge,
             };
             return Host.Send(from, Pack(Word.Who(answer)));
         }
@@ -144,7 +161,7 @@ public sealed partial class ContentPart
             if (_known.ContainsKey(player))
                 continue;
             if (_toldBy.TryGetValue(player, out var other) && other != from)
-                Heard(player, listed: Kinds.Read(hasKinds ? who.Kinds.Span[i] : (byte)0));
+                Heard(player, listed: hasKinds ? who.Kinds.Span[i] : (byte)0);
             else if (_toldBy.Count < KnownMax)
                 _toldBy[player] = from;
         }

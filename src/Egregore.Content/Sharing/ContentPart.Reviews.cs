@@ -36,6 +36,7 @@ public sealed partial class ContentPart
             entry.Own = review with { Signature = signature };
             Keep(entry, Host.Self, entry.Own);
             Host.Publish(Pack(Word.Review(entry.Own)));
+            KeepAtOnce();
         });
         return true;
     }

@@ -57,7 +57,7 @@ public sealed partial class ContentPart
         {
             Want(creation);
             kept.IsSought = true;
-            if (_library.TryAdd(kept))
+            if (_library.TryAdd(kept) && !kept.IsOut)
             {
                 Tell(kept);
                 Accepted?.Invoke(kept.Round.Creation);
@@ -79,6 +79,9 @@ public sealed partial class ContentPart
         // Any of the words will do: those who keep it know the others of each thing.
         Begin(default, keys, keys[Host.Random(keys.Length)]);
     }
+
+    /// <summary>A thing in the library, or one that is kept for others.</summary>
+    private Entry? FindHeld(ContentId creation) => _library.Find(creation) ?? _archive.Find(creation);
 
     private void Begin(ContentId creation, ImmutableArray<ulong> words, ulong key)
     {
@@ -197,7 +200,7 @@ public sealed partial class ContentPart
         else if (!seek.Creation.IsEmpty)
         {
             var id = ContentId.Read(seek.Creation.Span);
-            if ((_archive.Find(id) ?? _library.Find(id)) is { } entry)
+            if (FindHeld(id) is { } entry)
                 found = found with { Certificates = Fit([entry]) };
         }
         else
@@ -265,7 +268,7 @@ public sealed partial class ContentPart
         }
 
         foreach (var certificate in found.Certificates)
-            Receive(certificate);
+            Enqueue(found.Number, certificate);
     }
 
     private void Follow(Search? search, IEnumerable<Lead> leads)

@@ -15,6 +15,13 @@ public sealed partial class ContentPart
     private bool _isChanged;
     private long _keptMs;
 
+    /// <summary>For the player's own changes: the page may be closed next.</summary>
+    private void KeepAtOnce()
+    {
+        (_isChanged, _keptMs) = (true, 0);
+        Keep();
+    }
+
     /// <summary>Keeps the library now and then, if it has changed.</summary>
     private void Keep()
     {
@@ -36,11 +43,14 @@ public sealed partial class ContentPart
                                     {
                                         Certificate = verdict.Certificate.ToArray(),
                                         Reviews = i == 0 ? ReviewsOf(entry) : [],
+                                        IsHearsay = entry.IsHearsay,
                                     }
                             )
                         ),
                 ],
                 Memories = _memories.Export(),
+                Profile = _taste.Export(Host.Self),
+                Trust = _trust.ToArray(),
             }.ToArray()
         );
     }
@@ -65,7 +75,25 @@ public sealed partial class ContentPart
             return;
         }
 
-        foreach (var thing in shelf!.Things)
+        RestoreTrust(shelf!.Trust.Span);
+        _library.Load(() => RestoreThings(shelf));
+
+        // The profile knows better than the reviews what was erased, or brought from another device.
+        if (!shelf.Profile.IsEmpty)
+        {
+            ForgetRatings();
+            AddProfile(shelf.Profile.Span);
+        }
+
+        // Damaged ones are as good as none.
+        if (!shelf.Memories.IsEmpty)
+            _memories.Import(shelf.Memories.Span);
+        _isChanged = false;
+    }
+
+    private void RestoreThings(Shelf shelf)
+    {
+        foreach (var thing in shelf.Things)
         {
             if (
                 Certificate.TryRead(thing.Certificate.Span, out var certificate) != VerifyError.None
@@ -79,7 +107,7 @@ public sealed partial class ContentPart
                 round.TryVote(PeerId.FromPublicKey(ballot.PublicKey.Span), ballot);
             if (!round.IsAccepted)
                 continue;
-            Accept(round, certificate);
+            Accept(round, certificate, thing.IsHearsay);
             if (_library.Find(round.CreationId) is not { } entry)
                 continue;
             foreach (var review in thing.Reviews.Where(IsWellFormed))
@@ -93,10 +121,5 @@ public sealed partial class ContentPart
 
             Tell(entry);
         }
-
-        // Damaged ones are as good as none.
-        if (!shelf.Memories.IsEmpty)
-            _memories.Import(shelf.Memories.Span);
-        _isChanged = false;
     }
 }

@@ -14,7 +14,7 @@ public sealed partial class ContentPart
 
     private readonly TasteModel _taste = new();
     private readonly Memories _memories = new();
-    private readonly Dictionary<ContentId, ContentAgent> _agents = [];
+    private readonly Latest<ContentId, ContentAgent> _agents = new(AgentsMax);
     private readonly Dictionary<PeerId, long> _knownSinceMs = [];
     private long _trustedAtMs;
     private int _ownReviews;
@@ -29,9 +29,7 @@ public sealed partial class ContentPart
         };
         var agent = new ContentAgent(task, _memories, _taste, Host.NowMs);
         var creation = agent.Make();
-        if (_agents.Count >= AgentsMax)
-            _agents.Remove(_agents.Keys.First());
-        _agents[ContentId.Of(creation.ToArray())] = agent;
+        _agents.Set(ContentId.Of(creation.ToArray()), agent);
         return creation;
     }
 
@@ -42,7 +40,7 @@ public sealed partial class ContentPart
 
     private void Learn(ContentId creation, int stars)
     {
-        if (_agents.GetValueOrDefault(creation) is { } agent)
+        if (_agents.TryGetValue(creation, out var agent))
             agent.Learn(stars, Host.NowMs);
     }
 
@@ -87,16 +85,43 @@ public sealed partial class ContentPart
 
     private Answer Answer(MyTaste taste)
     {
-        string? wrong = null;
         if (taste.Erase)
-            _taste.Erase(Host.Self);
-        else if (!taste.Add.IsEmpty)
-            wrong = _taste.Import(Host.Self, 1, taste.Add.Span);
+        {
+            ForgetRatings();
+            _memories.Clear();
+            _agents.Clear();
+        }
+
+        var wrong = taste.Add.IsEmpty ? null : AddProfile(taste.Add.Span);
+        if (taste.Erase || !taste.Add.IsEmpty)
+            KeepAtOnce();
+
         return new Answer
         {
             Text = wrong ?? "",
-            Profile = _taste.Export(Host.Self),
+            Profile = (ReadProfile(_taste.Export(Host.Self)) with { Memories = _memories.Export() }).ToArray(),
             Wishes = _taste.Wishes(Host.Self),
         };
     }
+
+    private void ForgetRatings()
+    {
+        _taste.Erase(Host.Self);
+        _ownReviews = 0;
+    }
+
+    /// <summary>Adds the ratings and memories of any bytes; gives null, or one sentence.</summary>
+    private string? AddProfile(ReadOnlySpan<byte> bytes)
+    {
+        if (_taste.Import(Host.Self, 1, bytes) is { } wrong)
+            return wrong;
+        var profile = ReadProfile(bytes);
+        _ownReviews = Math.Max(_ownReviews, profile.Ratings.Length);
+        return profile.Memories.IsEmpty ? null : _memories.Import(profile.Memories.Span);
+    }
+
+    private static Profile ReadProfile(ReadOnlySpan<byte> bytes) =>
+        Profile.TryRead(bytes, VerifyLimits.OfSize(TasteModel.ProfileBytesMax), out var profile) == VerifyError.None
+            ? profile!
+            : new Profile();
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
@@ -16,6 +17,9 @@ public sealed partial class ContentPart : GamePart
     private const int AuthorsMax = 1_024;
     private const int MinuteSeconds = 60;
 
+    // What IPartHost.Publish is sure to take.
+    private const int PublishBytesMax = 16_000;
+
     // What a vote is worth to the agent that made the thing.
     private const int VotedInStars = 4;
     private const int VotedOutStars = 1;
@@ -25,15 +29,15 @@ public sealed partial class ContentPart : GamePart
     private readonly Library _library;
     private readonly Dictionary<ContentId, Round> _rounds = [];
     private readonly List<(ContentId Proposal, PeerId Voter, Ballot Ballot, long AtMs)> _early = [];
-    private readonly Dictionary<PeerId, TokenBucket> _authors = [];
+    private readonly Latest<PeerId, TokenBucket> _authors = new(AuthorsMax);
 
     /// <param name="options">Bounds; null: the defaults.</param>
     public ContentPart(ContentOptions? options = null)
     {
         _options = options ?? new ContentOptions();
         _kinds = Kinds.Of(_options.Kinds);
-        _library = new Library(_options, KeepForOthers);
-        _archive = new Archive(_options);
+        _library = new Library(_options, entry => entry.WorthBy(_trust), KeepForOthers);
+        _archive = new Archive(_options, entry => entry.WorthBy(_trust).Backing);
     }
 
     /// <inheritdoc/>
@@ -85,8 +89,8 @@ public sealed partial class ContentPart : GamePart
             Time = Host.NowMs,
             Electors = electors,
         };
-        if (!Host.Publish(Pack(Word.Proposal(proposal))))
-            return "It could not be sent. Try again.";
+        if (Publish(proposal) is { } wrong)
+            return wrong;
         if (Open(proposal) is { } round)
         {
             round.TellsAbsence = true;
@@ -96,12 +100,25 @@ public sealed partial class ContentPart : GamePart
         return null;
     }
 
+    /// <summary>Sends a proposal of this player to all; gives null, or one sentence that says why not.</summary>
+    private string? Publish(Proposal proposal)
+    {
+        if (!HasRoom(proposal, out _))
+            return "Too many votes are open. Try again later.";
+        var message = Pack(Word.Proposal(proposal));
+        if (Host.Publish(message))
+            return null;
+        return message.Length > PublishBytesMax
+            ? $"It is {message.Length - PublishBytesMax} bytes too large to send to the others."
+            : "It could not be sent. Try again.";
+    }
+
     /// <inheritdoc/>
     public override bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect)
     {
         if (Letter.TryRead(message, out var letter) != VerifyError.None)
             return false;
-        Heard(from, letter!.Word.Value as Summary);
+        Heard(from, letter!.Word.Value);
         return letter.Word.Value switch
         {
             Proposal proposal when !isDirect => Receive(from, proposal),
@@ -109,10 +126,11 @@ public sealed partial class ContentPart : GamePart
             Review review when !isDirect => Receive(from, review),
             Summary summary when isDirect => Receive(from, summary),
             Summary => true,
-            Certificate certificate when isDirect => Receive(certificate),
+            Certificate certificate when isDirect => Enqueue(from.High, certificate),
             Reviews reviews when isDirect => Receive(reviews),
             Want want when isDirect => Receive(from, want),
             Who who when isDirect => Receive(from, who),
+            NewerTrust newer when isDirect => Receive(from, newer),
             _ => false,
         };
     }
@@ -120,6 +138,7 @@ public sealed partial class ContentPart : GamePart
     /// <inheritdoc/>
     public override void Tick()
     {
+        TakeTrustFromTruth();
         Greet();
         Compare();
         Check();
@@ -140,9 +159,8 @@ public sealed partial class ContentPart : GamePart
     {
         if (
             from != proposal.Author
-            || Math.Abs(Host.NowMs - proposal.Time) > TimeMsMax
-            || !Electorate.IsWellFormed(proposal.Electors)
-            || !IsDecent(proposal.Objection)
+            || proposal.Time < Host.NowMs - TimeMsMax
+            || !IsWellFormed(proposal)
             || !MayPropose(from)
         )
         {
@@ -156,12 +174,32 @@ public sealed partial class ContentPart : GamePart
         // Whoever names others than those who should be asked has nobody's ear. It is passed on, since not everybody
         // knows the same players.
         var own = DrawFor(proposal);
-        if (!Electorate.IsFair(proposal.Electors, own) || Open(proposal) is not { } round)
+        if (!IsFair(proposal, own) || Open(proposal) is not { } round)
             return true;
         round.TellsAbsence = !IsHasty(from) && Electorate.IsFair(proposal.Electors, own, percent: 75);
         Judge(round);
         return true;
     }
+
+    /// <summary>Nobody can date a proposal ahead, so that it stays the newest, or pad it with an objection.</summary>
+    private bool IsWellFormed(Proposal proposal) =>
+        proposal.Time <= Host.NowMs + TimeMsMax
+        && Electorate.IsWellFormed(proposal.Electors)
+        && (proposal.Appeal == 0 ? proposal.Objection.Length == 0 : IsDecent(proposal.Objection));
+
+    /// <summary>
+    /// People's decisions need three quarters of the own draw: the rest, which the author may have invented, then can
+    /// neither block one nor win it for a third of the weight. What all machines check anyway needs less, so that one
+    /// weighty player whom only the author misses keeps nothing out.
+    /// </summary>
+    private bool IsFair(Proposal proposal, ImmutableArray<Elector> own) =>
+        proposal.Appeal > 0
+            ? Electorate.IsFair(proposal.Electors, own, percent: 75)
+            : Electorate.IsFair(proposal.Electors, own)
+                || (
+                    Electorate.IsFairByHeads(proposal.Electors, own)
+                    && proposal.Electors.All(elector => elector.Weight <= _trust.WeightOf(elector.Member))
+                );
 
     /// <summary>A round for a proposal; null: it is decided, voted on, or there are too many.</summary>
     private Round? Open(Proposal proposal)
@@ -171,13 +209,15 @@ public sealed partial class ContentPart : GamePart
         if (
             !IsNext(proposal)
             || IsSettled(round)
-            || _rounds.Values.Count(other => other.IsAppeal == round.IsAppeal) >= _options.RoundsMax
+            || !HasRoom(proposal, out var displaced)
             || !_rounds.TryAdd(round.Id, round)
         )
         {
             return null;
         }
 
+        if (displaced is not null)
+            Drop(displaced);
         if (!round.IsAppeal && _asked.Count < AskedMax)
             _asked[round.Id] = round;
 
@@ -281,7 +321,7 @@ public sealed partial class ContentPart : GamePart
             return;
         if (round.IsAccepted)
         {
-            Accept(round, round.Certify());
+            Accept(round, round.Certify(), isHearsay: false);
             return;
         }
 
@@ -295,7 +335,7 @@ public sealed partial class ContentPart : GamePart
         AskAgain();
     }
 
-    private void Accept(Round round, Certificate certificate)
+    private void Accept(Round round, Certificate certificate, bool isHearsay)
     {
         // It is let in by what the others say, but nobody has to keep what breaks the rules.
         if (round.Wrong is not null)
@@ -307,7 +347,7 @@ public sealed partial class ContentPart : GamePart
             return;
         }
 
-        var entry = new Entry(verdict);
+        var entry = new Entry(verdict) { IsHearsay = isHearsay };
         if ((entry.Kinds & _kinds) == 0 && entry.Maker != Host.Self && !_sought.Contains(entry.Id))
             return;
         entry.IsSought = _sought.Contains(entry.Id);
@@ -328,14 +368,9 @@ public sealed partial class ContentPart : GamePart
     {
         var nowMs = Host.NowMs;
         if (!_authors.TryGetValue(author, out var bucket))
-        {
-            if (_authors.Count >= AuthorsMax)
-                _authors.Remove(_authors.Keys.First());
             bucket = new TokenBucket(1, MinuteSeconds, nowMs);
-        }
-
         var may = bucket.TryTake(Cost, nowMs);
-        _authors[author] = bucket;
+        _authors.Set(author, bucket);
         return may;
     }
 
@@ -349,7 +384,7 @@ public sealed partial class ContentPart : GamePart
         if (!_authors.TryGetValue(author, out var bucket))
             return;
         bucket.Charge(3 * Cost);
-        _authors[author] = bucket;
+        _authors.Set(author, bucket);
     }
 
     private int Cost => MinuteSeconds / Math.Clamp(_options.ProposalsPerMinute, 1, MinuteSeconds);

@@ -14,6 +14,10 @@ internal static class Electorate
     public const int Max = 24;
 
     /// <summary>The electors of a creation, by rising id.</summary>
+    /// <remarks>
+    /// Priority sampling (Duffield, Lund and Thorup, 2007): weight raises the chance to be drawn, and only the weight
+    /// beyond a sure seat gives more votes. So any group has about its share, however it spreads its weight over keys.
+    /// </remarks>
     /// <param name="creation">What they judge.</param>
     /// <param name="players">All who are known, without the author.</param>
     /// <param name="weightOf">What each one's word weighs; 0: nothing.</param>
@@ -21,17 +25,35 @@ internal static class Electorate
         ContentId creation,
         IEnumerable<PeerId> players,
         Func<PeerId, int> weightOf
-    ) =>
+    )
+    {
+        var drawn = players
+            .Select(player => (Player: player, Weight: weightOf(player)))
+            .Where(one => one.Weight > 0)
+            .OrderBy(Place)
+            .ThenBy(one => one.Player)
+            .Take(Max + 1)
+            .ToArray();
+        // The place of the first one who is left out, in 1 / 2^32.
+        var threshold = drawn.Length > Max ? Place(drawn[Max]) >> 32 : 1UL << 32;
+        return
         [
-            .. players
-                .Select(player => (Player: player, Weight: weightOf(player)))
-                .Where(one => one.Weight > 0)
-                .OrderBy(one => Lot(creation, one.Player))
-                .ThenBy(one => one.Player)
+            .. drawn
                 .Take(Max)
                 .OrderBy(one => one.Player)
-                .Select(one => new Elector((Member)one.Player, (uint)one.Weight)),
+                .Select(one => new Elector(
+                    (Member)one.Player,
+                    Math.Max(1, (uint)((threshold * (uint)one.Weight) >> 32))
+                )),
         ];
+
+        ulong Place((PeerId Player, int Weight) one) => Lot(creation, one.Player) / (uint)one.Weight;
+    }
+
+    /// <summary>As <see cref="IsFair"/>, if all weighed the same.</summary>
+    public static bool IsFairByHeads(ImmutableArray<Elector> claimed, ImmutableArray<Elector> own) =>
+        2 * claimed.Count(elector => own.Any(other => other.Member == elector.Member))
+        >= Math.Max(claimed.Length, own.Length);
 
     /// <summary>
     /// Whether a proposal's electors are about those whom this player would have drawn. Not everybody knows the same

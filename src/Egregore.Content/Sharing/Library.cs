@@ -9,6 +9,19 @@ internal sealed record Verdict(Round Round, Certificate Certificate)
     public int SizeBytes { get; } = Certificate.ToArray().Length;
 }
 
+/// <summary>How sure a machine is that a thing passed a real vote. Anybody can certify things with new keys.</summary>
+internal enum Backing
+{
+    /// <summary>Only keys without trust have signed its certificate.</summary>
+    Strangers,
+
+    /// <summary>Truth trusts one of its voters.</summary>
+    Trusted,
+
+    /// <summary>This machine saw the vote, or its player likes the thing.</summary>
+    FirstHand,
+}
+
 /// <summary>A thing that players have let in, and perhaps taken out again.</summary>
 internal sealed class Entry(Verdict letIn)
 {
@@ -21,8 +34,10 @@ internal sealed class Entry(Verdict letIn)
     public const int ReviewsMax = 50;
 
     private const int ReviewBytes = 256;
+    private const int NeutralStars = 3;
 
     private readonly Dictionary<PeerId, Review> _reviews = [];
+    private (TrustSnapshot? By, Backing Backing, double Stars) _weighed;
 
     public ContentId Id => letIn.Round.CreationId;
 
@@ -47,6 +62,9 @@ internal sealed class Entry(Verdict letIn)
     /// <summary>Peers that say of themselves that they hold the decision after the last one here.</summary>
     public HashSet<PeerId> Vouchers { get; } = [];
 
+    /// <summary>It came with a certificate alone: this machine did not see the vote.</summary>
+    public bool IsHearsay { get; init; }
+
     /// <summary>The player looked for it: it stays for a while.</summary>
     public bool IsSought { get; set; }
 
@@ -63,6 +81,38 @@ internal sealed class Entry(Verdict letIn)
 
     public int SizeBytes => Verdicts.Sum(verdict => verdict.SizeBytes) + (ReviewBytes * _reviews.Count);
 
+    /// <summary>
+    /// Decides what a full library keeps. The player's own stars count alone; others count by the trust that their
+    /// players have earned, so those of new keys count for nothing.
+    /// </summary>
+    public (Backing Backing, double Stars) WorthBy(TrustSnapshot trust)
+    {
+        if (!ReferenceEquals(_weighed.By, trust))
+            _weighed = (trust, BackingBy(trust), StarsBy(trust));
+        return (
+            Own.Stars > NeutralStars ? Backing.FirstHand : _weighed.Backing,
+            Own.Stars > 0 ? Own.Stars : _weighed.Stars
+        );
+    }
+
+    private Backing BackingBy(TrustSnapshot trust) =>
+        !IsHearsay ? Backing.FirstHand
+        : Round.Backers.Any(voter => trust.WeightOf(voter) > 1) ? Backing.Trusted
+        : Backing.Strangers;
+
+    private double StarsBy(TrustSnapshot trust)
+    {
+        var (stars, weight) = (NeutralStars, 1);
+        foreach (var (player, review) in _reviews)
+        {
+            var earned = trust.WeightOf(player) - 1;
+            stars += earned * review.Stars;
+            weight += earned;
+        }
+
+        return (double)stars / weight;
+    }
+
     /// <summary>Whether a review would change anything.</summary>
     public bool Lacks(PeerId player, Review review) =>
         _reviews.TryGetValue(player, out var known)
@@ -78,6 +128,7 @@ internal sealed class Entry(Verdict letIn)
         if (_reviews.Count >= ReviewsMax)
             Remove(_reviews.Keys.MaxBy(LotOf));
         _reviews.Add(player, review);
+        _weighed = default;
         StarsDigest ^= DigestOf(player, review);
     }
 
@@ -95,11 +146,12 @@ internal sealed class Entry(Verdict letIn)
 
 /// <summary>
 /// The things that players have let in, and what was decided about them since. It only grows: whoever has a certificate
-/// has proof, so libraries become equal whatever comes first. Beyond its bounds, what others like least is forgotten.
+/// has proof, so libraries become equal whatever comes first. Beyond its bounds, it forgets what is worth least.
 /// </summary>
 /// <param name="options">Bounds.</param>
+/// <param name="worthOf">See <see cref="Entry.WorthBy"/>.</param>
 /// <param name="forgotten">Called for what is forgotten to make room.</param>
-internal sealed class Library(ContentOptions options, Action<Entry> forgotten)
+internal sealed class Library(ContentOptions options, Func<Entry, (Backing, double)> worthOf, Action<Entry> forgotten)
 {
     private const int ForgottenMax = 16_384;
 
@@ -109,6 +161,7 @@ internal sealed class Library(ContentOptions options, Action<Entry> forgotten)
     private readonly ulong[] _stars = new ulong[Kinds.Count];
     private readonly ulong[] _verdicts = new ulong[Kinds.Count];
     private long _bytes;
+    private bool _isLoading;
 
     public IEnumerable<Entry> Entries => _entries.Values;
 
@@ -167,20 +220,36 @@ internal sealed class Library(ContentOptions options, Action<Entry> forgotten)
         return true;
     }
 
+    /// <summary>Makes room only after <paramref name="add"/>, when all stars and decisions are known.</summary>
+    public void Load(Action add)
+    {
+        _isLoading = true;
+        try
+        {
+            add();
+        }
+        finally
+        {
+            _isLoading = false;
+        }
+
+        Trim();
+    }
+
     private void Trim()
     {
+        if (_isLoading)
+            return;
         while (_entries.Count > options.ThingsMax || _bytes > options.BytesMax)
         {
-            Forget(
-                _entries.Values.MinBy(one => (one.IsSought, one.Mean == 0 ? 3 : one.Mean, one.Round.Proposal.Time))!
-            );
+            Forget(_entries.Values.MinBy(one => (one.IsSought, worthOf(one), one.Round.Proposal.Time))!);
         }
     }
 
     private void Forget(Entry entry)
     {
-        _entries.Remove(entry.Id);
         Count(entry, -1);
+        _entries.Remove(entry.Id);
         if (_forgotten.Add(entry.Id.A))
             _forgottenFirst.Enqueue(entry.Id.A);
         if (_forgotten.Count > ForgottenMax)
@@ -191,6 +260,9 @@ internal sealed class Library(ContentOptions options, Action<Entry> forgotten)
     /// <summary>Adds an entry to the sums, or takes it away before it changes.</summary>
     private void Count(Entry entry, int sign)
     {
+        // A forgotten entry can still get a review or a decision.
+        if (Find(entry.Id) != entry)
+            return;
         _bytes += sign * entry.SizeBytes;
         var kind = System.Numerics.BitOperations.TrailingZeroCount(entry.Kinds);
         for (var i = 0; i < entry.Verdicts.Count; i++)

@@ -27,6 +27,9 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Creat
 
     public long BeginsMs => beginsMs;
 
+    /// <summary>Electors whose yes is verified.</summary>
+    public List<PeerId> Backers { get; } = [];
+
     /// <summary>Electors who have said something, right or wrong.</summary>
     public HashSet<PeerId> Answered { get; } = [];
 
@@ -60,7 +63,7 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Creat
             var times = new SortedDictionary<string, int>(StringComparer.Ordinal);
             foreach (var ballot in _ballots.Where(ballot => !ballot.Yes))
                 times[ballot.Reason] = times.GetValueOrDefault(ballot.Reason) + 1;
-            return [.. times.Keys.OrderByDescending(reason => times[reason]).Take(4)];
+            return [.. times.Keys.Where(ContentPart.IsDecent).OrderByDescending(reason => times[reason]).Take(4)];
         }
     }
 
@@ -70,13 +73,20 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Creat
         if (!Votes.TryVote(voter, ballot.Yes))
             return false;
         _ballots.Add(ballot);
-        if (!ballot.Yes)
+        if (ballot.Yes)
+            Backers.Add(voter);
+        else
             NoWeight += proposal.Electors.First(elector => elector.Member == voter).Weight;
         return true;
     }
 
-    /// <summary>What proves to everybody that the thing was let in.</summary>
-    public Certificate Certify() => new() { Proposal = bytes, Ballots = [.. _ballots.Where(ballot => ballot.Yes)] };
+    /// <summary>Proves that the thing was let in. Reasons are not signed, so they are left out.</summary>
+    public Certificate Certify() =>
+        new()
+        {
+            Proposal = bytes,
+            Ballots = [.. _ballots.Where(ballot => ballot.Yes).Select(ballot => ballot with { Reason = "" })],
+        };
 
     public static void WriteSigningBytes(ReadOnlySpan<byte> proposal, bool yes, Span<byte> bytes)
     {

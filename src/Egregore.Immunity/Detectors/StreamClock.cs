@@ -30,6 +30,7 @@ public sealed class StreamClock(double tickMs)
     private double _blockBefore = double.MaxValue;
     private double _hasteMs = HasteMsMax;
     private long _lastMs;
+    private long _learnedMs;
     private int _states;
     private int _late;
     private bool _recovered;
@@ -46,7 +47,10 @@ public sealed class StreamClock(double tickMs)
         var offsetMs = nowMs - (tick * tickMs);
         var earliestMs = Math.Min(_block, _blockBefore);
         var pace = Look.Nothing;
-        if (_states >= StatesToLearn && offsetMs < earliestMs)
+        // A receiver that paused as the link opened reads many states at once: they take no time, and teach nothing.
+        if (_states == 0)
+            _learnedMs = nowMs + (long)(StatesToLearn * tickMs / 2);
+        if (_states >= StatesToLearn && nowMs >= _learnedMs && offsetMs < earliestMs)
         {
             var fastestMs = earliestMs - ((nowMs - _lastMs) * HasteMax);
             var haste = fastestMs - offsetMs;

@@ -35,6 +35,9 @@ internal static class WorldApi
             .MapGet("/stats", (WorldStatistics statistics) => TypedResults.Ok(statistics.Latest.Stats))
             .WithSummary("Ticks, journal, messages and bytes a second");
         world
+            .MapGet("/zones", (WorldStatistics statistics) => TypedResults.Ok(statistics.Latest.Zones))
+            .WithSummary("Zones that are awake, their load and what they have given up, at most 200");
+        world
             .MapGet("/incidents", (Conduct conduct) => TypedResults.Ok(conduct.Incidents))
             .WithSummary("Players who are said to have broken the rules, the newest first");
         world

@@ -17,6 +17,9 @@ internal enum CommandType : byte
     /// <summary>A message of <see cref="Command.Kind"/> for truth.</summary>
     Message,
 
+    /// <summary>An action beyond the session's rate: its sender waits for an answer all the same.</summary>
+    Excess,
+
     /// <summary>The session's player is out for breaking the rules.</summary>
     Removal,
 }

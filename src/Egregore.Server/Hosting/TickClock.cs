@@ -26,6 +26,9 @@ internal sealed class TickClock(int rateHz)
     /// <summary>Ticks skipped since start; not those in which the loop rested.</summary>
     public long Skipped { get; private set; }
 
+    /// <summary>How long after its time the last tick began, milliseconds; rest does not count.</summary>
+    public double LateMs { get; private set; }
+
     public bool IsDue => Stopwatch.GetTimestamp() >= _due;
 
     /// <summary>
@@ -44,6 +47,7 @@ internal sealed class TickClock(int rateHz)
     /// <summary>Begins the tick that is due.</summary>
     public long Next()
     {
+        LateMs = Math.Max(0, Stopwatch.GetElapsedTime(_due + (Rest * _period)).TotalMilliseconds);
         var late = (Stopwatch.GetTimestamp() - _due) / _period;
         Skipped += Math.Max(0, late - Rest);
         Rest = 0;

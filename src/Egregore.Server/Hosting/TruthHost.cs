@@ -81,6 +81,12 @@ public sealed class TruthHost : IDisposable
     /// <summary>Ticks skipped since start; not those in which there was nothing to do.</summary>
     public long SkippedTicks => _clock.Skipped;
 
+    /// <summary>As <see cref="TickClock.LateMs"/>.</summary>
+    internal double TickLateMs => _clock.LateMs;
+
+    /// <summary>As <see cref="TurnThread.Seat.TakeLoadPercent"/>. Truth's thread only.</summary>
+    internal int TakeLoadPercent() => _seat.TakeLoadPercent();
+
     /// <summary>Begins.</summary>
     public void Start()
     {

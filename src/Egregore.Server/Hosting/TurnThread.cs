@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Egregore.Server.Hosting;
 
 /// <summary>
@@ -11,6 +13,7 @@ internal sealed class TurnThread : IDisposable
     private volatile Seat[] _seats = [];
     private bool _woken;
     private bool _stop;
+    private TimeSpan _worked;
 
     /// <param name="name">Names the thread.</param>
     public TurnThread(string name)
@@ -86,6 +89,9 @@ internal sealed class TurnThread : IDisposable
         private readonly Lock _turn = new();
         private volatile bool _woken;
         private bool _left;
+        private TimeSpan _worked;
+        private TimeSpan _threadWorkedBefore = thread._worked;
+        private long _measuredAt = Stopwatch.GetTimestamp();
 
         /// <summary>Whether the caller runs on the thread.</summary>
         public bool IsCurrent => Thread.CurrentThread == thread._thread;
@@ -112,6 +118,18 @@ internal sealed class TurnThread : IDisposable
             thread.Remove(this);
         }
 
+        /// <summary>
+        /// The part of the time since the last call in which the thread worked, percent; less for a seat that took less
+        /// than an even share, since it is not the cause. In a turn only.
+        /// </summary>
+        public int TakeLoadPercent()
+        {
+            var worked = Math.Min((thread._worked - _threadWorkedBefore).Ticks, _worked.Ticks * thread.Count);
+            var elapsed = Math.Max(1, Stopwatch.GetElapsedTime(_measuredAt).Ticks);
+            (_worked, _threadWorkedBefore, _measuredAt) = (default, thread._worked, Stopwatch.GetTimestamp());
+            return (int)Math.Min(100, 100 * worked / elapsed);
+        }
+
         internal int WaitMs() => _woken ? 0 : waitMs();
 
         internal void TakeTurn()
@@ -120,11 +138,15 @@ internal sealed class TurnThread : IDisposable
                 return;
             // Before the turn: what is handed over from now on asks for another one.
             _woken = false;
+            var started = Stopwatch.GetTimestamp();
             lock (_turn)
             {
                 if (!_left)
                     turn();
             }
+            var worked = Stopwatch.GetElapsedTime(started);
+            _worked += worked;
+            thread._worked += worked;
         }
     }
 }

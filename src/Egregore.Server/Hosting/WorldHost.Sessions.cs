@@ -16,7 +16,7 @@ internal sealed partial class WorldHost
             return;
         var now = NowMs;
         var hello = greeting.Hello;
-        if (Zone is not null && !IsHere(connection, greeting.Peer))
+        if (Zone is not null && !IsHere(connection, greeting))
             return;
         var old = _sessions.Find(greeting.Peer);
         if (old is null && !HasPlace(connection, now))
@@ -38,7 +38,10 @@ internal sealed partial class WorldHost
         {
             if (old is not null && _truth.PeerOf(old.Id) is null)
                 End(old);
-            Refuse(connection, opening.Code, opening.Text, SessionConnection.ClosePolicy);
+            if (opening.Beyond is { } zone && Zone!.TrySendOn(greeting.Peer, zone))
+                _onTheWay.Enqueue((connection, greeting));
+            else
+                Refuse(connection, opening.Code, opening.Text, SessionConnection.ClosePolicy);
             return;
         }
 
@@ -70,11 +73,11 @@ internal sealed partial class WorldHost
         _unflushed.Add(session);
     }
 
-    /// <summary>Whether a player is to come in here; else the client is told where.</summary>
-    private bool IsHere(SessionConnection connection, PeerId peer)
+    /// <summary>Whether a player is to come in here; else the client is told where, once it has arrived.</summary>
+    private bool IsHere(SessionConnection connection, Greeting greeting)
     {
-        if (!Zone!.TryFind(peer, out var path))
-            Refuse(connection, RefusalCode.Overloaded, "on the way", SessionConnection.CloseTryAgainLater);
+        if (!Zone!.TryFind(greeting.Peer, out var path))
+            _onTheWay.Enqueue((connection, greeting));
         else if (path is not null)
             Refuse(connection, RefusalCode.Moved, path, SessionConnection.CloseGoingAway);
         else
@@ -140,6 +143,7 @@ internal sealed partial class WorldHost
                 Resumed = resumed,
                 IceServers = [.. _options.IceServers],
                 State = session.LastState,
+                Crowd = _crowd?.Id ?? 0,
                 TurnUsername = turn.Username,
                 TurnPassword = turn.Password,
             }.ToArray()
@@ -187,8 +191,13 @@ internal sealed partial class WorldHost
     }
 
     /// <summary>The owner says goodbye: nobody will resume it.</summary>
-    private void Leave(Session session, long nowMs) =>
+    private void Leave(Session session, long nowMs)
+    {
+        // Its last place came with the goodbye.
+        _crowd?.BeginTick(nowMs);
+        _crowd?.TakeStates(session, _truth.Db, nowMs);
         EndNow(session, RefusalCode.None, "goodbye", SessionConnection.CloseNormal, nowMs);
+    }
 
     private void EndNow(Session session, RefusalCode code, string text, ushort closeCode, long nowMs)
     {

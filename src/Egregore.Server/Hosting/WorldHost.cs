@@ -37,6 +37,9 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
     private readonly PhysicsHost? _physics;
     private readonly PhotoHost? _photos;
     private readonly List<Session> _unflushed = [];
+
+    // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
+    private readonly Queue<(SessionConnection Connection, Greeting Greeting)> _onTheWay = [];
     private long _tick;
     private long _tickBefore;
 
@@ -50,7 +53,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         PhysicsHost? physics,
         PhotoHost? photos,
         WorkReporter? work,
-        ZonePost? zones,
+        ZonedWorld? zones,
         HostThreads? threads,
         TimeProvider time,
         ILogger log
@@ -85,7 +88,10 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
             _photos.Woken = _host.Wake;
         if (zones is not null && Definition.ZoneCells > 0 && _crowd is not null)
         {
-            var zone = ZoneMap.TryParse(options.World, out var named) ? named : default;
+            // Physics runs in the main world only, so its land stays whole.
+            if (physics is not null)
+                zones = zones with { SideCellsMin = 0 };
+            var zone = ZoneId.TryParse(options.World, out var named) ? named : default;
             Zone = new ZoneHost(_truth, zone, _crowd, sessions, zones, options, _host.Wake, SendOn, log, NowMs);
         }
 
@@ -107,6 +113,8 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
     /// <summary>Whether that has happened.</summary>
     public bool HasFaulted { get; private set; }
 
+    private LoadStep Step => Zone?.Load.Ladder.Step ?? LoadStep.Normal;
+
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public void Start() => _host.Start();
@@ -122,6 +130,8 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
     public void Take(long nowMs)
     {
         Zone?.Take(nowMs);
+        for (var left = _onTheWay.Count; left > 0 && _onTheWay.TryDequeue(out var hello); left--)
+            Open(hello.Connection, hello.Greeting);
         while (_commands.TryTake(out var command))
         {
             try
@@ -137,6 +147,12 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
                     case CommandType.Message
                         when command.Session is { IsOpen: true } session && session.Connection == command.Connection:
                         Run(session, command, nowMs);
+                        break;
+                    case CommandType.Excess
+                        when command.Session?.Connection == command.Connection
+                            && !command.Session.IsMoving
+                            && ActionRequestView.TryRead(command.Payload, out var action) == VerifyError.None:
+                        _truth.Decline(command.Session.Id, action.Request, RefusalCode.RateLimited, "too many actions");
                         break;
                     case CommandType.Removal when command.Session is { IsOpen: true } session:
                         Remove(session, Encoding.UTF8.GetString(command.Payload), nowMs);
@@ -159,7 +175,8 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         switch (command.Kind)
         {
             // Not answered: the client says it again where it goes on.
-            case Kind.Action when session.IsMoving:
+            case Kind.Subscribe when session.IsMoving:
+            case Kind.Action when Zone?.Leaves(session) == true:
                 break;
             case Kind.Action:
                 if (Statistics is not null)
@@ -171,11 +188,17 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
                 Leave(session, nowMs);
                 break;
             case Kind.PhotoRequest when _photos is not null:
-                _photos.Request(session, command.Payload, _truth.Db, nowMs);
+                _photos.Request(session, command.Payload, _truth.Db, isBusy: Step >= LoadStep.NoExtras, nowMs);
                 break;
             case Kind.PhotoRequest:
                 if (PhotoRequestView.TryRead(command.Payload, out var request) == VerifyError.None && !request.Cancel)
                     PhotoHost.Refuse(session, request.Photo, "this server has no pictures traced");
+                break;
+            case Kind.Attestation:
+                _crowd?.Witnesses?.TakeAttestation(session, command.Payload, nowMs);
+                break;
+            case Kind.Account:
+                _crowd?.Witnesses?.TakeAccount(session, command.Payload, _truth.Db, nowMs);
                 break;
             case Kind.Vote:
                 _crowd?.TakeVote(session, command.Payload, nowMs);
@@ -216,8 +239,10 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         _physics?.Tick(_truth, nowMs);
         _photos?.Tick(nowMs);
         Zone?.Tick(nowMs);
-        _truth.Flush();
-        if (_crowd is not null && IsTurn(_crowd.FramePeriod))
+        var updateTicks = Step >= LoadStep.FewerUpdates ? 2 : 1;
+        if (IsTurn(updateTicks))
+            _truth.Flush();
+        if (_crowd is not null && IsTurn(updateTicks * _crowd.FramePeriod))
             _crowd.Broadcast(tick, nowMs);
         while (_crowd?.TakeRemoved() is { IsOpen: true } removed)
             Remove(removed, _conduct.TextFor(removed.Peer, nowMs) ?? "", nowMs);
@@ -239,8 +264,10 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         var elapsed = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
         ServerMeter.TickMs.Record(elapsed);
         Statistics?.TickDone(elapsed);
-        if (IsTurn(_options.TickRateHz))
-            Refresh();
+        if (!IsTurn(_options.TickRateHz))
+            return;
+        Zone?.Measure(_host.TakeLoadPercent(), nowMs);
+        Refresh();
     }
 
     /// <summary>Whether what happens once in so many ticks is to happen in this one. Some are skipped.</summary>
@@ -261,6 +288,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
                 || _physics is { IsResting: false }
                 || _photos is { Count: > 0 }
                 || Zone is { IsBusy: true }
+                || Step >= LoadStep.FewerUpdates
             )
             {
                 return 0;
@@ -310,7 +338,8 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         Faulted?.Invoke(exception);
     }
 
-    private void Refresh() => Statistics?.Refresh(_truth, _sessions, _crowd, _physics, _commands.Count, NowMs);
+    private void Refresh() =>
+        Statistics?.Refresh(_truth, _sessions, _crowd, _physics, Zone?.Load.Zones ?? [], _commands.Count, NowMs);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "journal: {Failure}; actions of this group were refused")]
     private static partial void LogJournal(ILogger log, string failure);
@@ -332,6 +361,12 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
                 return;
             if (host._unflushed.Count < host._options.SessionsMax)
                 host._unflushed.Add(found);
+        }
+
+        public void Noted(ulong session, int? hitAfterMs, bool? couldKnow)
+        {
+            if (host._sessions.Find(session) is { } found)
+                host._crowd?.Noted(found, hitAfterMs, couldKnow, host.NowMs);
         }
 
         public void ReducerFailed(string reducer, Exception exception) => LogReducer(host._log, reducer, exception);

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Egregore.Server.Nodes;
 using Egregore.Server.Photos;
 using Egregore.Server.Sessions;
 using Egregore.Server.Sockets;
@@ -23,7 +24,9 @@ internal static partial class WorldStorage
     {
         var options = services.GetRequiredService<ServerOptions>();
         var definition = services.GetRequiredService<WorldDefinition>();
-        var store = services.GetRequiredService<IJournalStore>();
+        // A node takes the journal anew at each attempt: another one may have had it since the last.
+        var store = services.GetService<INodes>()?.OpenJournal(HostedWorlds.Main)
+            ?? services.GetRequiredService<IJournalStore>();
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
         var world = new WorldHost(
             options,
@@ -40,7 +43,7 @@ internal static partial class WorldStorage
                 services.GetRequiredService<WorkHost>()
             ),
             new WorkReporter(services.GetRequiredService<WorkHost>(), options.Helpers),
-            services.GetRequiredService<ZonePost>(),
+            services.GetRequiredService<ZonedWorld>(),
             threads: null,
             services.GetRequiredService<TimeProvider>(),
             log
@@ -57,7 +60,7 @@ internal static partial class WorldStorage
         SessionTable sessions,
         CommandQueue commands,
         Conduct conduct,
-        ZonePost? zones,
+        ZonedWorld? zones,
         HostThreads threads,
         TimeProvider time,
         ILoggerFactory logs

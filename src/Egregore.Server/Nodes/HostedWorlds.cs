@@ -33,11 +33,11 @@ internal sealed class HostedWorlds(
     public bool IsRunning(string world) =>
         !IsStopping && (world == Main ? main.World is not null : rooms.FindWorld(world) is not null);
 
-    /// <summary>Gives a zone that runs here a message of another one.</summary>
+    /// <summary>Gives a zone that runs here a message of another one, and keeps it awake.</summary>
     /// <returns>As <see cref="INodes.TellAsync"/>.</returns>
     /// <exception cref="InvalidOperationException">It does not run here.</exception>
     public Task<byte[]> TellAsync(string world, byte[] message) =>
-        (world == Main ? main.World : rooms.FindWorld(world))?.Zone?.TellAsync(message)
+        (world == Main ? main.World : rooms.Visit(world))?.Zone?.TellAsync(message)
         ?? throw new InvalidOperationException($"zone {world} does not run here");
 
     /// <summary>Players of each world in which somebody is.</summary>

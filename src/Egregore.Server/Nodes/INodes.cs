@@ -41,8 +41,15 @@ internal interface INodes
     /// <summary>Nodes, worlds and moves, for the operator.</summary>
     Task<NodesReport> LookAsync(CancellationToken cancel);
 
-    /// <summary>Whether a world of that name was ever opened.</summary>
+    /// <summary>Maps the pages of what runs the cluster below a path.</summary>
+    IEndpointConventionBuilder MapDashboard(IEndpointRouteBuilder app, string path);
+
+    /// <summary>Whether a world of that name was ever made.</summary>
     Task<bool> HasJournalAsync(string world, CancellationToken cancel);
+
+    /// <summary>Makes a room where there is none of that name.</summary>
+    /// <returns>False: there are too many rooms, or that address has made its share of them.</returns>
+    Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel);
 
     /// <summary>Opens a world's journal. Nobody else can write to it from now on.</summary>
     /// <exception cref="JournalStoreException">It cannot be opened.</exception>

@@ -35,6 +35,11 @@ internal static class NodeApi
                 .WithSummary("Nodes, the worlds that run on them, and worlds that moved; for the operator")
                 .ProducesProblem(StatusCodes.Status403Forbidden);
             report.Need(ApiRoles.Auditor, orAtTheServer: true);
+            nodes
+                .MapDashboard(app, "/orleans")
+                .WithMetadata(new RateLimited(RateOf.Api))
+                .ExcludeFromDescription()
+                .Need(ApiRoles.Host, orAtTheServer: true);
         }
     }
 
@@ -79,7 +84,8 @@ internal static class NodeApi
         try
         {
             var rooms = context.RequestServices.GetRequiredService<SharedRooms>();
-            if (room is not null && await rooms.CheckAsync(room, cancel) is var no and not RoomRefusal.None)
+            var address = RateLimits.AddressOf(context);
+            if (room is not null && await rooms.CheckAsync(room, address, cancel) is var no and not RoomRefusal.None)
                 return RoomApi.Refuse(no);
             var node = await nodes.FindAsync(room ?? HostedWorlds.Main, cancel);
             return TypedResults.Ok(new WorldPlace(node, nodes.All));

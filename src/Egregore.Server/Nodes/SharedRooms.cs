@@ -6,22 +6,28 @@ namespace Egregore.Server.Nodes;
 internal sealed class SharedRooms(INodes nodes, GameRooms here)
 {
     /// <summary>The name of the room that somebody asks for, or why there is none.</summary>
-    public async Task<(RoomRefusal Refusal, string Room)> AskAsync(RoomRequest request, CancellationToken cancel)
+    public async Task<(RoomRefusal Refusal, string Room)> AskAsync(
+        RoomRequest request,
+        string address,
+        CancellationToken cancel
+    )
     {
         if (here.PlayersMax == 0)
             return (RoomRefusal.NotOffered, "");
         if (!request.Match && !request.Private)
-            return (await CheckAsync(request.Room ?? "", cancel), request.Room ?? "");
+            return (await CheckAsync(request.Room ?? "", address, cancel), request.Room ?? "");
         var room = request.Match ? await nodes.MatchAsync(here.PlayersMax, cancel) : GameRooms.NewPrivateName();
-        // From now on there is such a room: nobody can make one by its code.
-        await nodes.FindAsync(room, cancel);
-        return (RoomRefusal.None, room);
+        return (await MakeAsync(room, address, cancel), room);
     }
 
-    /// <summary>Whether somebody may enter a room of that name, which need not run yet.</summary>
-    public async Task<RoomRefusal> CheckAsync(string room, CancellationToken cancel) =>
+    /// <summary>Whether somebody may enter a room of that name. A public one is made where it is missing.</summary>
+    public async Task<RoomRefusal> CheckAsync(string room, string address, CancellationToken cancel) =>
         here.PlayersMax == 0 ? RoomRefusal.NotOffered
         : !GameRooms.IsName(room) ? RoomRefusal.BadName
-        : GameRooms.IsMadeByServer(room) && !await nodes.HasJournalAsync(room, cancel) ? RoomRefusal.Unknown
-        : RoomRefusal.None;
+        : !GameRooms.IsMadeByServer(room) ? await MakeAsync(room, address, cancel)
+        : await nodes.HasJournalAsync(room, cancel) ? RoomRefusal.None
+        : RoomRefusal.Unknown;
+
+    private async Task<RoomRefusal> MakeAsync(string room, string address, CancellationToken cancel) =>
+        await nodes.TryMakeRoomAsync(room, address, cancel) ? RoomRefusal.None : RoomRefusal.TooMany;
 }

@@ -50,7 +50,7 @@ internal sealed partial class PageFiles : IDisposable
         var path = context.Request.Path.Value ?? "/";
         if (!HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method))
             return false;
-        if (path is "/" or "/dashboard" or "/inspect" or "/lend" or "/studio")
+        if (path is "/" or "/appeal" or "/dashboard" or "/inspect" or "/lend" or "/studio")
         {
             await ServePageAsync(context, path == "/" ? "/index.html" : path + ".html");
             return true;

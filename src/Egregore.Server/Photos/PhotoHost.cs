@@ -65,8 +65,8 @@ internal sealed class PhotoHost : ISettlements
             ? new PhotoHost(options.Photos, photos.Photos, definition.Reflex, work)
             : null;
 
-    /// <summary>A player asks for a picture, or takes it back.</summary>
-    public void Request(Session session, ReadOnlySpan<byte> payload, Database world, long nowMs)
+    /// <summary>A player asks for a picture, or takes it back. A busy world begins none.</summary>
+    public void Request(Session session, ReadOnlySpan<byte> payload, Database world, bool isBusy, long nowMs)
     {
         if (PhotoRequest.TryRead(payload, out var request) != VerifyError.None || request!.Photo == 0)
             return;
@@ -77,7 +77,7 @@ internal sealed class PhotoHost : ISettlements
             return;
         }
 
-        if (Problem(session, request, nowMs) is { } problem)
+        if ((isBusy ? "the world is too busy for pictures" : Problem(session, request, nowMs)) is { } problem)
         {
             Refuse(session, request.Photo, problem);
             return;

@@ -88,6 +88,16 @@ internal sealed class GameRoom(string name, string address, RoomWaker waker, lon
         }
     }
 
+    /// <summary>Its world if it runs, which then stays awake for a while.</summary>
+    public WorldHost? Visit(long nowMs)
+    {
+        lock (_gate)
+        {
+            _emptySinceMs = nowMs;
+            return World;
+        }
+    }
+
     /// <summary>Promises a place to somebody who will enter soon; false: it has none left.</summary>
     public bool TryPromise(int playersMax, long nowMs)
     {

@@ -126,6 +126,15 @@ internal sealed partial class GameRooms(
         room.Wake(NowMs);
     }
 
+    /// <summary>The world of a room that runs, which stays awake as if somebody had just left it; else null.</summary>
+    public WorldHost? Visit(string name)
+    {
+        GameRoom? room;
+        lock (_gate)
+            room = _rooms.GetValueOrDefault(name);
+        return room?.Visit(NowMs);
+    }
+
     /// <summary>Ends it on this node; another may run it from now on.</summary>
     public void Stop(string name)
     {
@@ -328,7 +337,7 @@ internal sealed partial class GameRooms(
     }
 
     /// <summary>Whether it is no room, but a part of the server's own world.</summary>
-    public static bool IsZone(string name) => ZoneMap.TryParse(name, out _);
+    public static bool IsZone(string name) => ZoneId.TryParse(name, out _);
 
     public static bool IsPrivate(string name) => name.StartsWith(PrivatePrefix, StringComparison.Ordinal);
 

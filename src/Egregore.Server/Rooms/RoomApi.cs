@@ -94,13 +94,13 @@ internal static class RoomApi
         CancellationToken cancel
     )
     {
+        var address = RateLimits.AddressOf(context);
         if (context.RequestServices.GetService<SharedRooms>() is { } shared)
         {
-            var (no, name) = await shared.AskAsync(request, cancel);
+            var (no, name) = await shared.AskAsync(request, address, cancel);
             return no == RoomRefusal.None ? TypedResults.Ok(new RoomInfo(name, 0, rooms.PlayersMax)) : Refuse(no);
         }
 
-        var address = RateLimits.AddressOf(context);
         var refusal =
             request.Match ? rooms.Match(address, out var room)
             : request.Private ? rooms.Invite(address, out room)

@@ -15,10 +15,11 @@ internal sealed class RoomWaker(
     IGame game,
     ServerOptions options,
     MessageRouter main,
+    TrustSigner trust,
     Tickets tickets,
     TimeProvider time,
     ILoggerFactory logs,
-    ZonePost zones,
+    ZonedWorld zones,
     INodes? nodes = null
 ) : IDisposable
 {
@@ -75,7 +76,7 @@ internal sealed class RoomWaker(
                 host,
                 store,
                 sessions,
-                new MessageRouter(own, definition, sessions, commands, main.Conduct, tickets, time)
+                new MessageRouter(own, definition, sessions, commands, main.Conduct, trust, tickets, time)
                 {
                     Places = main.Places,
                     Guests = host.Zone?.Guests,

@@ -25,7 +25,7 @@ internal enum PlaceResult : byte
 /// <param name="perAddressMax">A fixed bound for each address instead; 0: none.</param>
 internal sealed class AddressPlaces(int max, int perAddressMax)
 {
-    private const int AlwaysGranted = 4;
+    public const int AlwaysGranted = 4;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _byAddress = new(StringComparer.Ordinal);

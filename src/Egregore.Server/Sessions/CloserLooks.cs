@@ -1,12 +1,11 @@
-using System.Security.Cryptography;
 using Egregore.Wire;
 
 namespace Egregore.Server.Sessions;
 
 /// <summary>
 /// Where peers exchange movement, each tells truth only now and then where it is. Truth asks for more, for some
-/// seconds: of newcomers, of whom somebody cannot see otherwise, of whom witnesses hear nothing, and of somebody drawn
-/// by lot, so that nobody knows when truth looks.
+/// seconds: of newcomers, of whom somebody cannot see otherwise, of whom neighbours hear nothing, and of somebody
+/// drawn by lot, so that nobody knows when truth looks.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class CloserLooks(ServerOptions options, SessionTable sessions)
@@ -18,15 +17,10 @@ internal sealed class CloserLooks(ServerOptions options, SessionTable sessions)
     /// </summary>
     public const int GlanceMs = 6_000;
 
-    private const int LookIntervals = 6;
-    private const int WitnessesFew = 3;
-
     // Whom nobody accuses may send half a second at once.
     private const int StatesTogether = 10;
 
     private readonly int _every = Math.Max(1, options.TickRateHz / options.HybridCrowdRateHz);
-    private readonly Dictionary<PeerId, int> _witnesses = [];
-    private readonly HashSet<PeerId> _silent = [];
     private long _drawnMs;
     private long _watchingUntilMs;
 
@@ -44,8 +38,7 @@ internal sealed class CloserLooks(ServerOptions options, SessionTable sessions)
     }
 
     /// <summary>
-    /// Draws somebody whose every step is checked. So is everybody who has a direct link and sends no movement by it,
-    /// and one in six of those whose movement fewer than three others hear.
+    /// Draws somebody whose every step is checked. So is everybody who has a direct link and sends no movement by it.
     /// </summary>
     public void Draw(long nowMs)
     {
@@ -55,39 +48,19 @@ internal sealed class CloserLooks(ServerOptions options, SessionTable sessions)
         var moving = sessions.All.Where(session => session.LastState.Length > 0).ToArray();
         if (moving.Length == 0)
             return;
-        LookAtEach(moving[RandomNumberGenerator.GetInt32(moving.Length)], StatesTogether, nowMs);
-        HearWitnesses();
+        LookAtEach(moving[Lot.Next(moving.Length)], nowMs);
         foreach (var session in moving)
         {
-            if (
-                _silent.Contains(session.Peer)
-                || (
-                    _witnesses.GetValueOrDefault(session.Peer) < WitnessesFew
-                    && RandomNumberGenerator.GetInt32(LookIntervals) == 0
-                )
-            )
+            foreach (var link in session.Links)
             {
-                LookAtEach(session, StatesTogether, nowMs);
+                if (link.Type == LinkType.Silent && sessions.Find(link.Peer) is { LastState.Length: > 0 } silent)
+                    LookAtEach(silent, nowMs);
             }
         }
     }
 
-    /// <summary>What a player says of its own links is evidence for the others only.</summary>
-    private void HearWitnesses()
-    {
-        _witnesses.Clear();
-        _silent.Clear();
-        foreach (var session in sessions.All)
-        {
-            foreach (var link in session.Links)
-            {
-                if (link.Type == LinkType.Silent)
-                    _silent.Add(link.Peer);
-                else if (link.Type == LinkType.Direct && link.Peer != session.Peer)
-                    _witnesses[link.Peer] = _witnesses.GetValueOrDefault(link.Peer) + 1;
-            }
-        }
-    }
+    /// <summary>Asks for each step, half a second at a time.</summary>
+    public void LookAtEach(Session session, long nowMs) => LookAtEach(session, StatesTogether, nowMs);
 
     private void LookAtEach(Session session, int together, long nowMs)
     {

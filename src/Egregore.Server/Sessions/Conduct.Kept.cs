@@ -1,10 +1,11 @@
 using Egregore.Immunity;
 using Egregore.Judges;
+using Egregore.Server.Api;
 using Egregore.Wire;
 
 namespace Egregore.Server.Sessions;
 
-// What outlives the server: penalties, what was proved, and trust. Incidents do not.
+// What outlives the server: penalties, appeals, what was proved, and trust. Incidents do not.
 internal sealed partial class Conduct
 {
     private const string Form = "egregore-conduct-1";
@@ -35,6 +36,7 @@ internal sealed partial class Conduct
         Write(writer, _penalties.Records.Where(one => isAsked(one.Peer)), one => one.Peer, Write);
         Write(writer, _trust.Records.Where(one => isAsked(one.Peer)), one => one.Peer, Write);
         Write(writer, _proved.Where(one => isAsked(one.Key)).OrderBy(one => one.Key), one => one.Key, Write);
+        Write(writer, _appeals.Where(one => isAsked(one.Key)).OrderBy(one => one.Key), one => one.Key, Write);
         writer.Flush();
         return bytes.ToArray();
     }
@@ -57,6 +59,9 @@ internal sealed partial class Conduct
                     _trust.Merge(new(peer, reader.ReadDouble(), reader.ReadDouble(), reader.ReadInt64()))
                 );
                 Read(reader, peer => TryNote(peer, reader.ReadUInt64(), reader.ReadUInt32(), reader.ReadInt64()));
+                // Earlier versions kept no appeals.
+                if (reader.BaseStream.Position < kept.Length)
+                    Read(reader, peer => Merge(peer, ReadAppeal(reader)));
             }
 
             return null;
@@ -98,6 +103,17 @@ internal sealed partial class Conduct
         writer.Write(proved.Value.End);
         writer.Write(proved.Value.AtMs);
     }
+
+    private static void Write(BinaryWriter writer, KeyValuePair<PeerId, Appeal> appeal)
+    {
+        writer.Write(appeal.Value.Name);
+        writer.Write(appeal.Value.Text);
+        writer.Write(appeal.Value.AtMs);
+        writer.Write((byte)appeal.Value.State);
+    }
+
+    private static Appeal ReadAppeal(BinaryReader reader) =>
+        new(reader.ReadString(), reader.ReadString(), reader.ReadInt64(), (AppealState)reader.ReadByte());
 
     private static void Write<T>(
         BinaryWriter writer,

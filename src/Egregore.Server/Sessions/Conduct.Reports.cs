@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Server.Telemetry;
@@ -28,6 +27,10 @@ internal sealed partial class Conduct
     {
         lock (_lock)
         {
+            // Truth sees each step of such a player. A gang around it must not vote it up the steps to a removal.
+            if (_penalties.Find(accused.Peer, nowMs) is not null)
+                return [];
+            _court.Tick(nowMs);
             var weight = Percent(_trust.WeightOf(reporter.Peer, nowMs) / 1e6);
             var isOpen = _court.Find(accused.Peer, Offence.Reported) is not null;
             var step = _court.Accuse(reporter.Peer, accused.Peer, Offence.Reported, [reporter.Peer], nowMs);
@@ -80,13 +83,24 @@ internal sealed partial class Conduct
         }
     }
 
-    /// <summary>Draws jurors by lot; twice the weight is twice the chance.</summary>
+    /// <summary>Draws witnesses by weight. A player whose word weighs nothing is not drawn.</summary>
+    public Session[] DrawWitnesses(List<Session> candidates, int count, long nowMs)
+    {
+        lock (_lock)
+        {
+            var drawn = candidates.ToArray();
+            var places = Array.ConvertAll(drawn, one => PlaceInDraw(one.Peer, nowMs));
+            Array.Sort(places, drawn);
+            return drawn[..Math.Min(count, Array.FindLastIndex(places, double.IsFinite) + 1)];
+        }
+    }
+
     private IEnumerable<PeerId> Draw(IEnumerable<PeerId> peers, long nowMs) =>
-        peers
-            .Select(peer => (Peer: peer, Weight: Math.Max(1, _trust.WeightOf(peer, nowMs))))
-            .OrderBy(one => -Math.Log((RandomNumberGenerator.GetInt32(1_000_000) + 1) / 1_000_001.0) / one.Weight)
-            .Take(JurorsMax)
-            .Select(one => one.Peer);
+        peers.OrderBy(peer => PlaceInDraw(peer, nowMs)).Take(JurorsMax);
+
+    /// <summary>The lowest are drawn; twice the weight is twice the chance (Efraimidis and Spirakis, 2006).</summary>
+    private double PlaceInDraw(PeerId peer, long nowMs) =>
+        -Math.Log((Lot.Next(1_000_000) + 1) / 1_000_001.0) / _trust.WeightOf(peer, nowMs);
 
     private static IncidentType TypeOf(Penalty penalty) =>
         penalty.Step == PenaltyStep.Removal ? IncidentType.Removed : IncidentType.Penalty;

@@ -14,6 +14,7 @@ internal sealed partial class Conduct
 {
     private const int PlayersMax = 10_000;
     private const int IncidentsMax = 50;
+    private const int ShownMax = 16;
 
     private readonly Lock _lock = new();
     private static readonly TrustOptions Trust = new();
@@ -28,7 +29,8 @@ internal sealed partial class Conduct
     public Conduct(ServerOptions options)
     {
         _penalties = new PenaltyBook(new PenaltyOptions { RemovalMinutes = options.RemovalMinutes });
-        _court = new Court(_trust, _penalties, CourtBounds);
+        // Machines accuse by themselves, and a cheat can show its steps to one of them alone: that costs it nothing.
+        _court = new Court(_trust, _penalties, CourtBounds with { LapsedHours = 0 });
     }
 
     /// <summary>The newest incidents, the last one first.</summary>
@@ -58,20 +60,50 @@ internal sealed partial class Conduct
     /// <returns>What the player has to bear; null: nothing new.</returns>
     public Penalty? Prove(MovementProof proof, ReadOnlySpan<byte> accusation, string? name, long nowMs)
     {
-        var signed = proof.Checkpoint;
+        lock (_lock)
+            return Prove(proof.Checkpoint, Offence.Movement, proof.Reason, accusation.ToArray(), name, nowMs);
+    }
+
+    /// <summary>
+    /// A neighbour shows what a player signed for it, because others were told something else. The host has checked the
+    /// signature. Two such checkpoints that overlap convict the player.
+    /// </summary>
+    public void Compare(Session player, ChainCheckpoint signed, byte[] bytes, long nowMs)
+    {
         lock (_lock)
         {
-            if (!TryNote(signed.Peer, signed.Chain, signed.End, nowMs))
-                return null;
-            _version++;
-            // Anybody can make keys and prove what they did: that need not fill the other nodes.
-            if (name is not null)
-                Tell(signed.Peer, isUrgent: true);
-            var incident = IncidentOf(signed.Peer, name ?? "", nowMs);
-            incident.Evidence = accusation.ToArray();
-            incident.Add(IncidentType.Proved, $"a neighbour's proof, signed by the player: {proof.Reason}", nowMs);
-            return Convict(incident, Offence.Movement, proof.Reason, nowMs);
+            var shown = player.Contradicted ??= [];
+            if (shown.Find(other => Equivocation.Find(signed, other.Signed) is not null).Bytes is { } otherBytes)
+            {
+                var evidence = new Accusation { Checkpoint = bytes, OtherCheckpoint = otherBytes }.ToArray();
+                Prove(signed, Offence.Equivocation, TextOf(Offence.Equivocation), evidence, player.Name, nowMs);
+                shown.Clear();
+            }
+            else if (!shown.Exists(other => other.Signed == signed))
+            {
+                if (shown.Count == ShownMax)
+                    shown.RemoveAt(0);
+                shown.Add((signed, bytes));
+            }
         }
+    }
+
+    /// <summary>Truth asked a player for its steps, and found fault with them.</summary>
+    public void Examined(Session player, Offence offence, long nowMs)
+    {
+        lock (_lock)
+        {
+            IncidentOf(player.Peer, player.Name, nowMs)
+                .Add(IncidentType.Examined, $"truth has asked for its steps, and finds {TextOf(offence)}", nowMs);
+        }
+    }
+
+    /// <summary>Truth suspects what it cannot prove. The operator reads it, and the player bears nothing.</summary>
+    public void Suspect(Session player, Offence offence, long nowMs)
+    {
+        var text = $"truth suspects {TextOf(offence)}";
+        lock (_lock)
+            IncidentOf(player.Peer, player.Name, nowMs).Add(IncidentType.Seen, text, nowMs);
     }
 
     /// <summary>A neighbour saw somebody break the rules.</summary>
@@ -112,7 +144,7 @@ internal sealed partial class Conduct
     }
 
     /// <summary>Truth has seen it itself, often enough to be sure.</summary>
-    public Penalty Convict(Session player, Offence offence, long nowMs)
+    public Penalty Convict(Session player, Offence offence, long nowMs, string? rule = null)
     {
         lock (_lock)
         {
@@ -120,7 +152,7 @@ internal sealed partial class Conduct
             var incident = IncidentOf(player.Peer, player.Name, nowMs);
             if (!incident.Has(IncidentType.Seen))
                 incident.Add(IncidentType.Seen, $"truth sees it ({TextOf(offence)})", nowMs);
-            return Convict(incident, offence, TextOf(offence), nowMs);
+            return Convict(incident, offence, rule ?? TextOf(offence), nowMs);
         }
     }
 
@@ -144,6 +176,13 @@ internal sealed partial class Conduct
         }
     }
 
+    /// <summary>See <see cref="TrustBook.Snapshot"/>.</summary>
+    public TrustSnapshot Snapshot(long nowMs)
+    {
+        lock (_lock)
+            return _trust.Snapshot(nowMs);
+    }
+
     /// <summary>What a player has to bear now; null: nothing.</summary>
     public PenaltyStep? PenaltyOf(PeerId player, long nowMs)
     {
@@ -158,11 +197,32 @@ internal sealed partial class Conduct
         {
             if (_penalties.Find(player, nowMs) is not { Step: PenaltyStep.Removal } penalty)
                 return null;
-            var minutes = (penalty.UntilMs - nowMs + 59_999) / 60_000;
+            var minutes = MinutesOf(penalty, nowMs);
             return $"You were removed, because your player did what the rules forbid ({penalty.Reason}). You can come "
-                + $"back in {minutes} {(minutes == 1 ? "minute" : "minutes")}. If you changed nothing, load the game "
-                + "again: yours may be an old version.";
+                + $"back in {minutes} {(minutes == 1 ? "minute" : "minutes")}. If this is a mistake, tell the "
+                + "operator: open /appeal in this tab.";
         }
+    }
+
+    private Penalty? Prove(
+        in ChainCheckpoint signed,
+        Offence offence,
+        string reason,
+        byte[] evidence,
+        string? name,
+        long nowMs
+    )
+    {
+        if (!TryNote(signed.Peer, signed.Chain, signed.End, nowMs))
+            return null;
+        _version++;
+        // Anybody can make keys and prove what they did: that need not fill the other nodes.
+        if (name is not null)
+            Tell(signed.Peer, isUrgent: true);
+        var incident = IncidentOf(signed.Peer, name ?? "", nowMs);
+        incident.Evidence = evidence;
+        incident.Add(IncidentType.Proved, $"a proof, signed by the player: {reason}", nowMs);
+        return Convict(incident, offence, reason, nowMs);
     }
 
     private bool TryNote(PeerId player, ulong chain, uint end, long nowMs)
@@ -206,6 +266,8 @@ internal sealed partial class Conduct
 
     private Incident? Latest(PeerId peer, long nowMs) =>
         _incidents.FindLast(incident => incident.Peer == peer && incident.IsOpen(nowMs));
+
+    private static int MinutesOf(Penalty penalty, long nowMs) => (int)((penalty.UntilMs - nowMs + 59_999) / 60_000);
 
     private static string Percent(double share) =>
         (100 * share).ToString(share is > 0 and < 0.01 ? "0.##" : "0", CultureInfo.InvariantCulture) + " %";

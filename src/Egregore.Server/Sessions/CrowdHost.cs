@@ -62,6 +62,8 @@ internal sealed class CrowdHost
         _looks = new CloserLooks(options, sessions);
         places.Asked = Look;
         _overseer = new Overseer(options, conduct, _looks);
+        if (options.Authority == Authority.Hybrid)
+            Witnesses = new WitnessHost(rules, options, sessions, conduct, _overseer, DrawInSight);
         FramePeriod =
             options.Authority == Authority.Server ? 1 : Math.Max(1, options.TickRateHz / options.HybridCrowdRateHz);
         var rate = Math.Max(1, options.TickRateHz / FramePeriod);
@@ -81,6 +83,12 @@ internal sealed class CrowdHost
         _state = new byte[rules.StateSizeBytes];
         _look = new byte[_states.LookBytes];
     }
+
+    /// <summary>Tells its handles from those of other zones and of earlier starts.</summary>
+    public uint Id { get; } = (uint)Lot.Next(int.MaxValue);
+
+    /// <summary>Null: the world has none.</summary>
+    public WitnessHost? Witnesses { get; }
 
     /// <summary>Whether somebody is sent crowd frames.</summary>
     public bool IsAsked { get; private set; }
@@ -102,14 +110,15 @@ internal sealed class CrowdHost
 
     /// <summary>Gives a connected session its place; it is seen once it has sent a state.</summary>
     /// <param name="session">The player's.</param>
-    /// <param name="guest">As which the player was seen from another zone until now.</param>
-    public void Join(Session session, Session? guest = null)
+    /// <param name="before">As which the player was seen until it crossed a border; its body is taken over.</param>
+    public void Join(Session session, Session? before = null)
     {
-        var handle = guest?.Handle ?? 0;
+        var handle = before?.Handle ?? 0;
         if (session.Handle != 0 || (handle == 0 && !_crowd.TryJoin(out handle)))
             return;
-        if (guest is not null)
-            guest.Handle = 0;
+        if (before is not null)
+            before.Handle = 0;
+        _crowd.ClearView(handle);
         session.Handle = handle;
         session.LookedAroundMs = 0;
         session.ChargedBytes = session.Connection?.Outbox.BytesQueued ?? 0;
@@ -185,6 +194,8 @@ internal sealed class CrowdHost
 
         session.WasAway = true;
         session.Watch = null;
+        session.Witnessed = null;
+        session.Lead = default;
         if (session.LastState.Length > 0)
             return;
         session.AcceptedMs = knownMs;
@@ -277,13 +288,25 @@ internal sealed class CrowdHost
     /// <summary>Somebody who has to leave; null: nobody has.</summary>
     public Session? TakeRemoved() => _overseer.TakeRemoved();
 
-    private bool Sees(Session one, Session other) =>
+    /// <summary>See <see cref="Overseer.Noted"/>.</summary>
+    public void Noted(Session session, int? hitAfterMs, bool? couldKnow, long nowMs) =>
+        _overseer.Noted(session, hitAfterMs, couldKnow, nowMs);
+
+    /// <summary>Not at the edge of sight: such a witness is soon gone, and knows too few blocks.</summary>
+    private Session? DrawInSight(Session player) =>
+        player.Handle != 0
+        && _crowd.AttendedCount(player.Handle) is > 0 and var count
+        && _byHandle[_crowd.Attended(player.Handle, Lot.Next(count))] is { } other
+        && IsWithin(_options.Crowd.SightBlocks * 3 / 4, player, other)
+            ? other
+            : null;
+
+    private bool Sees(Session one, Session other) => IsWithin(_options.Crowd.SightBlocks, one, other);
+
+    private bool IsWithin(int blocks, Session one, Session other) =>
         TryPosition(one, out var x, out var y, out var z)
         && TryPosition(other, out var otherX, out var otherY, out var otherZ)
-        && new ReflexPosition(x, y, z).IsWithin(
-            _options.Crowd.SightBlocks * 256,
-            new ReflexPosition(otherX, otherY, otherZ)
-        );
+        && new ReflexPosition(x, y, z).IsWithin(blocks * 256, new ReflexPosition(otherX, otherY, otherZ));
 
     /// <summary>Judges the state in the buffer; true: it is where the session is now.</summary>
     private bool Take(Session session, uint tick, Database db, long nowMs)
@@ -316,6 +339,8 @@ internal sealed class CrowdHost
 
         // What the rules cannot judge is believed: they know why, and it is not the player's fault.
         var verdict = _rules.Check(session.LastState, _state, ticks, db);
+        if (verdict.Kind == VerdictKind.Reject && session.Corrections?.TryFollow(_state, _rules, db, nowMs) == true)
+            verdict = Verdict.Accept;
         _overseer.Saw(session, tick, verdict, nowMs);
         if (verdict.Kind == VerdictKind.Reject)
         {
@@ -488,6 +513,7 @@ internal sealed class CrowdHost
         session.MovedSinceKept = true;
         Accepted++;
         Place(session);
+        Witnesses?.Told(session, nowMs);
         // Newcomers are watched.
         if (session.LookedAtUntilMs == 0)
             _looks.Look(session, nowMs);
@@ -517,6 +543,9 @@ internal sealed class CrowdHost
         if (nowMs - session.CorrectedMs < CorrectionIntervalMs)
             return;
         session.CorrectedMs = nowMs;
+        // Only these count as faults, so nobody can earn jumps back without end.
+        if (code == RefusalCode.Rejected)
+            (session.Corrections ??= new SentCorrections()).Add(session.LastState, nowMs);
         _overseer.Corrected(session, code, reason, nowMs);
         session.Send(
             Kind.Refusal,

@@ -16,6 +16,8 @@ internal sealed class Incident(int id, PeerId peer, string name)
 
     public PeerId Peer => peer;
 
+    public string Name => name;
+
     /// <summary>An <see cref="Accusation"/> that proves it.</summary>
     public byte[]? Evidence { get; set; }
 

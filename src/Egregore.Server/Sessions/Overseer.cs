@@ -21,6 +21,11 @@ internal sealed class Overseer(ServerOptions options, Conduct conduct, CloserLoo
     private const int FaultMs = 900;
     private const int FaultForgivenMs = 10_000;
     private const int CreditMs = 60_000;
+    private const int SuspectMs = 60_000;
+    private const int StrikesMax = 3;
+    private const int LapsesMax = 5;
+
+    public const int StrikesForgivenMs = 600_000;
 
     private readonly Queue<Session> _removed = [];
     private long _lookedMs;
@@ -69,7 +74,67 @@ internal sealed class Overseer(ServerOptions options, Conduct conduct, CloserLoo
                 _removed.Enqueue(session);
             else if (penalty is not null)
                 looks.LookClosely(session, nowMs);
+            else if (nowMs < session.SuspectUntilMs)
+                looks.LookAtEach(session, nowMs);
         }
+    }
+
+    /// <summary>
+    /// Neither witnesses nor the player have shown how it came here. A bad line does that, too, so nothing is held
+    /// against the player; truth sees each step for a minute. But a line that brings places brings steps as well: a
+    /// player who shows none again and again, although asked for each, withholds them.
+    /// </summary>
+    public void Unaccounted(Session session, long nowMs)
+    {
+        session.Lapses = nowMs < session.SuspectUntilMs ? session.Lapses + 1 : 1;
+        if (session.Lapses >= LapsesMax)
+            Convict(session, Offence.Withholding, nowMs);
+        Suspect(session, nowMs);
+    }
+
+    private void Suspect(Session session, long nowMs, int forMs = SuspectMs)
+    {
+        session.SuspectUntilMs = Math.Max(session.SuspectUntilMs, nowMs + forMs);
+        looks.LookAtEach(session, nowMs);
+    }
+
+    /// <summary>
+    /// The player's own account is wrong. An honest player may have stood on a block that truth then refused, so only a
+    /// proof convicts at once, and else the third time.
+    /// </summary>
+    public void Faulted(
+        Session session,
+        AccountVerdict verdict,
+        ReadOnlySpan<byte> account,
+        IReflexRules rules,
+        long nowMs
+    )
+    {
+        Suspect(session, nowMs);
+        // A proof that was counted before is no answer.
+        if (
+            MovementProof.Verify(account, rules) is { } proof
+            && proof.Checkpoint.Peer == session.Peer
+            && conduct.Prove(proof, account, session.Name, nowMs) is not null
+        )
+        {
+            return;
+        }
+
+        // The next answer may hold the same steps again.
+        if (nowMs - session.StrikeMs < SuspectMs)
+            return;
+        var offence = verdict == AccountVerdict.Forbidden ? Offence.Movement : Offence.Withholding;
+        conduct.Examined(session, offence, nowMs);
+        session.Strikes = nowMs - session.StrikeMs > StrikesForgivenMs ? 1 : session.Strikes + 1;
+        session.StrikeMs = nowMs;
+        // Steps that truth sees are corrected instead, so an honest player hardly gets the last strike.
+        if (session.Strikes == StrikesMax - 1)
+            Suspect(session, nowMs, StrikesForgivenMs);
+        if (session.Strikes < StrikesMax)
+            return;
+        session.Strikes = 0;
+        Convict(session, offence, nowMs);
     }
 
     /// <summary>
@@ -87,12 +152,13 @@ internal sealed class Overseer(ServerOptions options, Conduct conduct, CloserLoo
         if (session.Faults <= FaultsMax)
             return;
         session.Faults = 0;
-        Convict(session, Offence.Movement, nowMs);
+        Convict(session, Offence.Movement, nowMs, reason);
     }
 
     /// <summary>Truth judged a state.</summary>
     public void Saw(Session session, uint tick, in Verdict verdict, long nowMs)
     {
+        session.Lead.Add(tick, options.TickRateHz, nowMs);
         if (options.Authority != Authority.Server && nowMs > session.WatchedUntilMs)
         {
             session.Watch = null;
@@ -106,9 +172,9 @@ internal sealed class Overseer(ServerOptions options, Conduct conduct, CloserLoo
             session.DoubtedMs = nowMs;
         // Late states may be the line's fault: it has no heartbeats to tell.
         var offence = session.Watch.State(tick, isNews ? verdict : Verdict.Ignore, nowMs);
-        if (offence is Offence.Movement or Offence.Pace)
+        if (offence == Offence.Movement || (offence == Offence.Pace && session.Lead.IsAhead))
         {
-            Convict(session, offence.Value, nowMs);
+            Convict(session, offence.Value, nowMs, offence == Offence.Movement ? verdict.Reason : null);
         }
         else if (nowMs - session.CreditedMs >= CreditMs && verdict.Kind == VerdictKind.Accept)
         {
@@ -117,9 +183,19 @@ internal sealed class Overseer(ServerOptions options, Conduct conduct, CloserLoo
         }
     }
 
-    private void Convict(Session session, Offence offence, long nowMs)
+    /// <summary>The game's reducer tells how quickly a player hit, or whether it could know what it acted on.</summary>
+    public void Noted(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
     {
-        if (conduct.Convict(session, offence, nowMs).Step == PenaltyStep.Removal)
+        var watch = session.ActionWatch ??= new Watch(options.TickRateHz, options.ActionsPerSecond, nowMs);
+        if (hitAfterMs is { } visibleMs && watch.Hit(visibleMs, nowMs) is { } suspected)
+            conduct.Suspect(session, suspected, nowMs);
+        if (watch.Act(couldKnow, nowMs) is { } offence)
+            Convict(session, offence, nowMs);
+    }
+
+    private void Convict(Session session, Offence offence, long nowMs, string? rule = null)
+    {
+        if (conduct.Convict(session, offence, nowMs, rule).Step == PenaltyStep.Removal)
             _removed.Enqueue(session);
     }
 }

@@ -53,6 +53,12 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
         set => Volatile.Write(ref _ping, value);
     }
 
+    /// <summary>What it signed for neighbours who contradict each other. Under the lock of Conduct.</summary>
+    public List<(ChainCheckpoint Signed, byte[] Bytes)>? Contradicted { get; set; }
+
+    /// <summary>When it last showed truth such a checkpoint of somebody else.</summary>
+    public long ShowedMs { get; set; }
+
     // ---- the world's loop ----
 
     /// <summary>The address that opened it; for limits only, never shown.</summary>
@@ -66,6 +72,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
 
     /// <summary>Whether the world knows the session (it was welcomed).</summary>
     public bool IsOpen { get; set; }
+
+    /// <summary>When its client was last told of a zone ahead, and where the player stood then.</summary>
+    public (long AtMs, World.ReflexPosition Position) Announced { get; set; }
 
     /// <summary>Whether the player goes to another zone: what it asks for is done there.</summary>
     public bool IsMoving { get; set; }
@@ -104,6 +113,26 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
     /// <summary>What its steps look like; null: truth does not see each of them.</summary>
     public Watch? Watch { get; set; }
 
+    /// <summary>The detectors that the game's reducers feed; null: none has.</summary>
+    public Watch? ActionWatch { get; set; }
+
+    /// <summary>Who checks its steps while truth does not; null: nobody yet.</summary>
+    public Witnessed? Witnessed { get; set; }
+
+    /// <summary>Until when truth wants each step, because the player could not account for earlier ones.</summary>
+    public long SuspectUntilMs { get; set; }
+
+    /// <summary>How often it could not account for its steps since it became a suspect.</summary>
+    public int Lapses { get; set; }
+
+    /// <summary>Answers with forbidden steps that are not forgiven yet, and when the last one came.</summary>
+    public int Strikes { get; set; }
+
+    public long StrikeMs { get; set; }
+
+    /// <summary>How far its ticks are ahead of truth's clock, or behind it.</summary>
+    public TickLead Lead;
+
     /// <summary>When one of its steps was last held against it.</summary>
     public long DoubtedMs { get; set; }
 
@@ -117,6 +146,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
 
     /// <summary>When the last soft correction was sent.</summary>
     public long CorrectedMs { get; set; }
+
+    /// <summary>Where it was put back to; null: it never was.</summary>
+    public SentCorrections? Corrections { get; set; }
 
     /// <summary>Bytes of the outbox that the crowd's budget has been charged with.</summary>
     public long ChargedBytes { get; set; }

@@ -21,6 +21,7 @@ internal sealed class MessageRouter(
     SessionTable sessions,
     CommandQueue commands,
     Conduct conduct,
+    TrustSigner trust,
     Tickets tickets,
     TimeProvider time
 ) : ISocketHost
@@ -39,6 +40,8 @@ internal sealed class MessageRouter(
     private const int ReasonBytesMax = 200;
 
     private const int ComingInMs = 10_000;
+
+    private const int CompareIntervalMs = 250;
 
     private const int RefusalIntervalMs = 100;
 
@@ -136,11 +139,12 @@ internal sealed class MessageRouter(
             case Kind.Ping:
                 Answer(connection, session, header, envelope.Payload, waits: inBatch && connection.BringsPlace);
                 break;
+            case Kind.Action when connection.Actions.TryTake(1, connection.LastReceivedMs):
+                Queue(connection, session, header, envelope.Payload);
+                break;
             case Kind.Action:
-                if (!connection.Actions.TryTake(1, connection.LastReceivedMs))
-                    Refuse(connection, RefusalCode.RateLimited, header.Sequence, "too many actions");
-                else
-                    Queue(connection, session, header, envelope.Payload);
+                Refuse(connection, RefusalCode.RateLimited, header.Sequence, "too many actions");
+                Queue(connection, session, header, envelope.Payload, wakes: false, CommandType.Excess);
                 break;
             case Kind.PhotoRequest:
                 if (PhotoRequestView.TryRead(envelope.Payload, out _) is var problem and not VerifyError.None)
@@ -202,8 +206,20 @@ internal sealed class MessageRouter(
                 else
                     Refuse(connection, RefusalCode.RateLimited, header.Sequence, "too many votes");
                 break;
+            case Kind.Trust:
+                SendTrust(connection, header, envelope.Payload);
+                break;
             case Kind.Checkpoint:
-                // Truth checks every state it is sent; checkpoints are for peers that see only some of them.
+                Compare(connection, session, envelope.Payload);
+                break;
+            case Kind.Attestation when AttestationView.TryRead(envelope.Payload, out _) != VerifyError.None:
+                Refuse(connection, RefusalCode.Malformed, header.Sequence, "not an attestation");
+                break;
+            case Kind.Account when AccusationView.TryRead(envelope.Payload, out _) != VerifyError.None:
+                Refuse(connection, RefusalCode.Malformed, header.Sequence, "not an account");
+                break;
+            case Kind.Attestation or Kind.Account:
+                Queue(connection, session, header, envelope.Payload, wakes: false);
                 break;
             default:
                 Refuse(
@@ -313,7 +329,7 @@ internal sealed class MessageRouter(
         }
 
         var other = sessions.Find(target);
-        if (other is null && Guests?.TryRelay(session.Peer, target, envelope) == true)
+        if (other?.Connection is null && Guests?.TryRelay(session.Peer, target, envelope) == true)
             return;
         var result =
             other is null || other == session
@@ -402,10 +418,11 @@ internal sealed class MessageRouter(
         Session session,
         in Header header,
         ReadOnlySpan<byte> payload,
-        bool wakes = true
+        bool wakes = true,
+        CommandType type = CommandType.Message
     )
     {
-        var command = Command.Message(connection, session, header.Kind, payload);
+        var command = Command.Message(connection, session, header.Kind, payload) with { Type = type };
         if (commands.TryAdd(command, wakes))
             return;
         command.Return();
@@ -429,6 +446,41 @@ internal sealed class MessageRouter(
             commands.TryAdd(Command.Removal(theirs, session, conduct.TextFor(accused, connection.LastReceivedMs)!));
     }
 
+    /// <summary>
+    /// A checkpoint of somebody else. The sender passes it on unverified, at the word of a third player, so neither a
+    /// wrong one nor one too many is held against the sender.
+    /// </summary>
+    private void Compare(SessionConnection connection, Session session, ReadOnlySpan<byte> payload)
+    {
+        var nowMs = connection.LastReceivedMs;
+        if (nowMs - session.ShowedMs < CompareIntervalMs)
+        {
+            ServerMeter.Refused(RefusalCode.RateLimited);
+            return;
+        }
+
+        session.ShowedMs = nowMs;
+        if (payload.Length > ChainCheckpoint.TableBytesMax || Equivocation.VerifyOne(payload) is not { } signed)
+            ServerMeter.Refused(RefusalCode.Malformed);
+        else if (sessions.Find(signed.Peer) is { } player)
+            conduct.Compare(player, signed, payload.ToArray(), nowMs);
+    }
+
+    /// <summary>Each snapshot once, however often it is asked for: it has up to 20 KiB.</summary>
+    private void SendTrust(SessionConnection connection, in Header header, ReadOnlySpan<byte> payload)
+    {
+        if (TrustSnapshotView.TryRead(payload, out var known) != VerifyError.None)
+        {
+            Refuse(connection, RefusalCode.Malformed, header.Sequence, "not a snapshot of trust");
+            return;
+        }
+
+        var snapshot = trust.Current(NowMs);
+        if (snapshot.Time != known.Time && snapshot.Time != connection.TrustMs)
+            connection.Send(Kind.Trust, 0, snapshot.ToArray());
+        connection.TrustMs = snapshot.Time;
+    }
+
     private void Report(SessionConnection connection, Session session, in Header header, ReadOnlySpan<byte> payload)
     {
         if (MeshReport.TryRead(payload, out var report) != VerifyError.None || report!.Links.Length > ReportedLinksMax)
@@ -440,7 +492,8 @@ internal sealed class MessageRouter(
         session.Links = [.. report.Links];
         foreach (var link in session.Links)
         {
-            if (link.Type == LinkType.Direct)
+            // Invented players would push real ones out of the book of trust.
+            if (link.Type == LinkType.Direct && sessions.Find(link.Peer) is not null)
                 conduct.Heard(session.Peer, link.Peer, connection.LastReceivedMs);
         }
     }
@@ -469,9 +522,12 @@ internal sealed class MessageRouter(
     )
     {
         ServerMeter.Refused(code);
-        if (connection.LastReceivedMs - connection.RefusedMs < RefusalIntervalMs)
+        // After these, the client repeats what is not answered, so no other refusal may take their place.
+        var isDrop = target is null && code is RefusalCode.RateLimited or RefusalCode.Overloaded;
+        ref var toldMs = ref isDrop ? ref connection.DroppedMs : ref connection.RefusedMs;
+        if (connection.LastReceivedMs - toldMs < RefusalIntervalMs)
             return;
-        connection.RefusedMs = connection.LastReceivedMs;
+        toldMs = connection.LastReceivedMs;
         connection.Send(
             Kind.Refusal,
             0,

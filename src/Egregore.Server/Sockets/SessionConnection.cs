@@ -112,6 +112,10 @@ internal sealed partial class SessionConnection : IPollHandler
     public TokenBucket Actions;
     public TokenBucket Offences;
     public long RefusedMs;
+    public long DroppedMs;
+
+    /// <summary>The time of the last snapshot of trust that it was sent.</summary>
+    public long TrustMs;
 
     /// <summary>Whether the batch that is read has brought a place.</summary>
     public bool BringsPlace;

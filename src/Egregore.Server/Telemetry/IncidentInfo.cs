@@ -44,4 +44,10 @@ public enum IncidentType : byte
 
     /// <summary>A person reports the player, and what came of it.</summary>
     Reported,
+
+    /// <summary>Truth asked the player for its signed steps, and found fault with them.</summary>
+    Examined,
+
+    /// <summary>The player objects to a penalty, and what came of it.</summary>
+    Appealed,
 }

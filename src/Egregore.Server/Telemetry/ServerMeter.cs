@@ -41,10 +41,30 @@ internal static class ServerMeter
         "{state}",
         "Reflex states that broke the movement rules"
     );
+    public static readonly Counter<long> Examinations = Meter.CreateCounter<long>(
+        "egregore.examinations",
+        "{request}",
+        "Requests for a player's signed steps, because attestations were missing, contradicted or accused"
+    );
     public static readonly Counter<long> Proofs = Meter.CreateCounter<long>(
         "egregore.proofs",
         "{proof}",
         "Accusations of players that were proved by the accused's signature"
+    );
+    public static readonly Counter<long> ZoneSteps = Meter.CreateCounter<long>(
+        "egregore.zones.steps",
+        "{step}",
+        "Steps by which zones shed load or recovered, by the step reached"
+    );
+    public static readonly Counter<long> ZoneSplits = Meter.CreateCounter<long>(
+        "egregore.zones.splits",
+        "{split}",
+        "Quarters that became zones"
+    );
+    public static readonly Counter<long> ZoneMerges = Meter.CreateCounter<long>(
+        "egregore.zones.merges",
+        "{merge}",
+        "Zones that were sent back to their parents"
     );
     public static readonly Histogram<double> TickMs = Meter.CreateHistogram<double>(
         "egregore.tick.duration",

@@ -11,13 +11,15 @@ namespace Egregore.Server.Telemetry;
 /// <param name="Mesh">The graph that peers report.</param>
 /// <param name="Work">Helpers and their work.</param>
 /// <param name="Incidents">Players who are said to have broken the rules, the newest first, at most 50.</param>
+/// <param name="Zones">Zones that are awake, at most 200; none where the world is whole.</param>
 public sealed record WorldReport(
     WorldInfo World,
     WorldStats Stats,
     IReadOnlyList<SessionInfo> Sessions,
     MeshInfo Mesh,
     WorkReport Work,
-    IReadOnlyList<IncidentInfo> Incidents
+    IReadOnlyList<IncidentInfo> Incidents,
+    IReadOnlyList<ZoneInfo> Zones
 );
 
 /// <summary>About a world.</summary>
@@ -46,6 +48,7 @@ public sealed record WorldInfo(
 /// <param name="TicksSkipped">Ticks left out since start because the loop was late.</param>
 /// <param name="TickMsMean">Mean work of a tick, milliseconds.</param>
 /// <param name="TickMsMax">Longest work of a tick, milliseconds.</param>
+/// <param name="TickLateMsMax">Longest time by which a tick began late, milliseconds.</param>
 /// <param name="Sessions">Sessions, with those that wait to be resumed.</param>
 /// <param name="Connections">WebSockets.</param>
 /// <param name="Bodies">Sessions with a place in the crowd.</param>
@@ -75,6 +78,7 @@ public sealed record WorldStats(
     long TicksSkipped,
     double TickMsMean,
     double TickMsMax,
+    double TickLateMsMax,
     int Sessions,
     int Connections,
     int Bodies,

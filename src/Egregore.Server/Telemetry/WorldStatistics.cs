@@ -34,6 +34,7 @@ internal sealed class WorldStatistics
     private int _ticks;
     private double _tickMsSum;
     private double _tickMsMax;
+    private double _tickLateMsMax;
     private long _actionsBefore;
 
     public WorldStatistics(
@@ -92,6 +93,7 @@ internal sealed class WorldStatistics
     public void TickDone(double milliseconds)
     {
         _ticks++;
+        _tickLateMsMax = Math.Max(_tickLateMsMax, _host.TickLateMs);
         _tickMsSum += milliseconds;
         _tickMsMax = Math.Max(_tickMsMax, milliseconds);
     }
@@ -101,6 +103,7 @@ internal sealed class WorldStatistics
         SessionTable sessions,
         CrowdHost? crowd,
         PhysicsHost? physics,
+        IReadOnlyList<ZoneInfo> zones,
         int commands,
         long nowMs
     )
@@ -117,6 +120,7 @@ internal sealed class WorldStatistics
             _host.SkippedTicks,
             _ticks == 0 ? 0 : _tickMsSum / _ticks,
             _tickMsMax,
+            _tickLateMsMax,
             sessions.Count,
             sessions.ConnectionCount,
             crowd?.Bodies ?? 0,
@@ -155,7 +159,8 @@ internal sealed class WorldStatistics
             infos,
             isLookedAt ? MeshGraph.Of(sessions.All.Take(SessionsShownMax), infos) : _latest!.Mesh,
             isLookedAt ? _work.Take(sessions.Count, physics?.TakeInfo(), nowMs) : _latest!.Work,
-            _conduct.Incidents
+            _conduct.Incidents,
+            zones
         );
         _totalBefore = _total;
         _actionsBefore = Actions;
@@ -164,6 +169,7 @@ internal sealed class WorldStatistics
         _ticks = 0;
         _tickMsSum = 0;
         _tickMsMax = 0;
+        _tickLateMsMax = 0;
         _latest = report;
         _isWhole = isLookedAt;
         if (isLookedAt)

@@ -12,11 +12,17 @@ namespace Egregore.Server.Transport;
 /// </remarks>
 internal sealed class PollSocket
 {
+    // A hello, and the actions that waited for the welcome. On a patient loop, each would add up to 20 ms to the wait
+    // of a player who crosses a border.
+    private const int ReadsBeforeMove = 3;
+
     private readonly Socket _socket;
     private readonly Lock _lock = new();
     private IPollHandler _handler;
     private volatile PollLoop _loop;
     private TaskCompletionSource? _writable;
+    private PollLoop? _nextLoop;
+    private int _reads;
     private bool _paused;
     private bool _removed;
     private bool _ended;
@@ -87,7 +93,7 @@ internal sealed class PollSocket
     /// nothing comes in between.
     /// </summary>
     /// <param name="handler">Who takes what comes from then on.</param>
-    /// <param name="to">The loop that reads it from then on.</param>
+    /// <param name="to">The loop that reads it after the next few messages.</param>
     /// <param name="before">What is done first.</param>
     public void HandOver(IPollHandler handler, PollLoop to, Action before) =>
         _loop.Post(() =>
@@ -108,12 +114,7 @@ internal sealed class PollSocket
                 {
                     _handler = handler;
                     ended = _ended;
-                    if (to != _loop && !_removed)
-                    {
-                        _loop.Remove(this);
-                        _loop = to;
-                        to.Add(this, Interest);
-                    }
+                    _nextLoop = to == _loop ? null : to;
                 }
 
                 if (ended)
@@ -182,6 +183,21 @@ internal sealed class PollSocket
             _handler.Received(scratch[..(int)received]);
         else if (received == 0 || Marshal.GetLastPInvokeError() is not (Native.TryAgain or Native.Interrupted))
             End();
+        if (_nextLoop is { } next && ++_reads == ReadsBeforeMove)
+            MoveTo(next);
+    }
+
+    private void MoveTo(PollLoop loop)
+    {
+        lock (_lock)
+        {
+            _nextLoop = null;
+            if (_removed)
+                return;
+            _loop.Remove(this);
+            _loop = loop;
+            loop.Add(this, Interest);
+        }
     }
 
     private uint Interest =>

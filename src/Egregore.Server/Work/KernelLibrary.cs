@@ -38,7 +38,12 @@ internal sealed partial class KernelLibrary(KernelSandbox sandbox, ILogger log)
     /// </summary>
     /// <param name="kernel">The kernel.</param>
     /// <param name="sample">A task of it, as compiling ahead runs it.</param>
-    public void Expect(KernelHash kernel, byte[] sample) => _expected.Add((kernel, sample));
+    public void Expect(KernelHash kernel, byte[] sample)
+    {
+        // A node may try to open the main world many times.
+        if (!Expected.Contains(kernel))
+            _expected.Add((kernel, sample));
+    }
 
     /// <summary>
     /// The sample task of a kernel that was expected: helpers run it before they park, so that their engines have

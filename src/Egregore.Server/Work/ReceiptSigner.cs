@@ -1,3 +1,4 @@
+using Egregore.Server.Identity;
 using Egregore.Wire;
 using Egregore.Work;
 
@@ -7,9 +8,9 @@ namespace Egregore.Server.Work;
 /// Signs receipts with truth's key, so many a second: a signature costs some 30 us, and helpers that do thousands of
 /// tasks a second have the ledger.
 /// </summary>
-internal sealed class ReceiptSigner(string folder, int perSecond) : IDisposable
+internal sealed class ReceiptSigner(ServerOptions options) : IDisposable
 {
-    private readonly EcdsaP256 _key = TruthKey.Load(folder);
+    private readonly EcdsaP256 _key = TruthKey.Load(options);
     private long _second;
     private int _signed;
 
@@ -20,7 +21,7 @@ internal sealed class ReceiptSigner(string folder, int perSecond) : IDisposable
     {
         if (nowMs / 1_000 != _second)
             (_second, _signed) = (nowMs / 1_000, 0);
-        if (receipt.Credits == 0 || _signed >= perSecond)
+        if (receipt.Credits == 0 || _signed >= options.Helpers.ReceiptsSignedPerSecond)
             return [];
         _signed++;
         Span<byte> bytes = stackalloc byte[ReceiptBytes.Size];

@@ -59,7 +59,7 @@ internal sealed partial class WorkHost : IHostedService, IDisposable
         _lifetime = lifetime;
         _log = log;
         _startTimestamp = time.GetTimestamp();
-        _signer = new ReceiptSigner(options.DataFolder, _options.ReceiptsSignedPerSecond);
+        _signer = new ReceiptSigner(options);
         _sandbox = new KernelSandbox(_options.Sandbox, time);
         Library = new KernelLibrary(_sandbox, log);
         _tally = new WorkTally(Library);

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Egregore.Server.Sessions;
 using Egregore.Wire;
-using Egregore.World;
+using Egregore.World.Zones;
 
 namespace Egregore.Server.Zones;
 
@@ -12,11 +12,13 @@ namespace Egregore.Server.Zones;
 internal sealed class ZoneGuests(int stateBytes)
 {
     private const int RelaysMax = 1_000;
-    private const int ForgottenMs = 5_000;
+
+    // Zones name their players once a second. No zone names a player who is crossing, and it must stay in sight.
+    private const int ForgottenMs = 10_000;
 
     private readonly ConcurrentDictionary<PeerId, Guest> _guests = new();
-    private readonly ConcurrentQueue<(Cell Zone, byte[] Envelope)> _relays = new();
-    private readonly HashSet<(Cell Zone, PeerId Peer)> _wanted = [];
+    private readonly ConcurrentQueue<(ZoneId Zone, byte[] Envelope)> _relays = new();
+    private readonly HashSet<(ZoneId Zone, PeerId Peer)> _wanted = [];
 
     /// <summary>Wakes the loop, which sends what waits.</summary>
     public required Action Woken { get; init; }
@@ -46,9 +48,9 @@ internal sealed class ZoneGuests(int stateBytes)
     }
 
     /// <summary>What waits, by the zone that it is for.</summary>
-    public ILookup<Cell, byte[]> TakeRelays()
+    public ILookup<ZoneId, byte[]> TakeRelays()
     {
-        var taken = new List<(Cell Zone, byte[] Envelope)>();
+        var taken = new List<(ZoneId Zone, byte[] Envelope)>();
         while (_relays.TryDequeue(out var relay))
             taken.Add(relay);
         return taken.ToLookup(relay => relay.Zone, relay => relay.Envelope);
@@ -62,7 +64,7 @@ internal sealed class ZoneGuests(int stateBytes)
     }
 
     /// <summary>Whom somebody wants to see, by their zone.</summary>
-    public ILookup<Cell, PeerId> TakeWanted()
+    public ILookup<ZoneId, PeerId> TakeWanted()
     {
         var wanted = _wanted.ToLookup(one => one.Zone, one => one.Peer);
         _wanted.Clear();
@@ -73,31 +75,34 @@ internal sealed class ZoneGuests(int stateBytes)
     public bool HasRelays => !_relays.IsEmpty;
 
     /// <summary>A zone names all players who can be seen from here.</summary>
-    public void Take(Cell zone, IEnumerable<ZoneBody> bodies, CrowdHost crowd, SessionTable sessions, long nowMs)
+    public void Take(ZoneId zone, IEnumerable<ZoneBody> bodies, CrowdHost crowd, SessionTable sessions, long nowMs)
     {
-        var here = new HashSet<PeerId>();
         foreach (var body in bodies)
         {
             var peer = new PeerId(body.Peer.High, body.Peer.Low);
-            here.Add(peer);
             // Who has just come is still on the list of the zone it came from.
             if (body.State.Length == stateBytes && sessions.Find(peer) is null)
                 See(peer, body.Name, zone, body.State.Span, crowd, nowMs);
         }
-
-        foreach (var (peer, _) in _guests.Where(guest => guest.Value.Zone == zone && !here.Contains(guest.Key)))
-            Forget(peer, crowd);
     }
 
-    /// <summary>Shows a player who is in another zone.</summary>
-    public void See(PeerId peer, string name, Cell zone, ReadOnlySpan<byte> state, CrowdHost crowd, long nowMs)
+    /// <summary>A player of this zone becomes a guest: others go on seeing the same body.</summary>
+    public void SeeOff(Session session, ZoneId zone, CrowdHost crowd, long nowMs)
     {
-        if (!_guests.TryGetValue(peer, out var guest))
-        {
-            guest = new Guest(new Session(0, peer, name, stateBytes, nowMs) { Address = "" });
-            _guests[peer] = guest;
-        }
+        if (session.Handle == 0 || session.LastState.Length == 0)
+            return;
+        var guest = NewGuest(session.Peer, session.Name, nowMs);
+        crowd.Join(guest.Body, session);
+        See(session.Peer, session.Name, zone, session.LastState, crowd, nowMs);
+    }
 
+    private Guest NewGuest(PeerId peer, string name, long nowMs) =>
+        _guests[peer] = new Guest(new Session(0, peer, name, stateBytes, nowMs) { Address = "" });
+
+    /// <summary>Shows a player who is in another zone.</summary>
+    private void See(PeerId peer, string name, ZoneId zone, ReadOnlySpan<byte> state, CrowdHost crowd, long nowMs)
+    {
+        var guest = _guests.GetValueOrDefault(peer) ?? NewGuest(peer, name, nowMs);
         guest.Zone = zone;
         guest.SeenMs = nowMs;
         crowd.Show(guest.Body, state);
@@ -106,8 +111,15 @@ internal sealed class ZoneGuests(int stateBytes)
     /// <summary>A guest has come in: whoever saw it goes on seeing that body. Null: it was none.</summary>
     public Session? Release(PeerId peer) => _guests.TryRemove(peer, out var guest) ? guest.Body : null;
 
+    /// <summary>A zone says that one of its players has left, or walked out of sight.</summary>
+    public void Forget(ZoneId zone, PeerId peer, CrowdHost crowd)
+    {
+        if (_guests.GetValueOrDefault(peer)?.Zone == zone)
+            Forget(peer, crowd);
+    }
+
     /// <summary>Takes somebody out of sight.</summary>
-    public void Forget(PeerId peer, CrowdHost crowd)
+    private void Forget(PeerId peer, CrowdHost crowd)
     {
         if (_guests.TryRemove(peer, out var guest))
             crowd.Leave(guest.Body);
@@ -124,7 +136,7 @@ internal sealed class ZoneGuests(int stateBytes)
     {
         public Session Body { get; } = body;
 
-        public Cell Zone { get; set; }
+        public ZoneId Zone { get; set; }
 
         public long SeenMs { get; set; }
     }

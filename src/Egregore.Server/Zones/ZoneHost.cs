@@ -18,41 +18,59 @@ internal sealed partial class ZoneHost
     private const int WatchEveryMs = 2_000;
     private const int WatchedForMs = 3 * WatchEveryMs;
     private const int CrowdEveryMs = 1_000;
-    private const int RetryMs = 500;
+    private const int ReconnectMs = 15_000;
+    private const int AnnounceEveryMs = 3_000;
+
+    // A client keeps the socket that it opened ahead for 3.5 s.
+    private const int HelloTimeoutMsMin = 5_000;
     private const long NeverMs = long.MinValue / 2;
 
     /// <summary>Whom the next zone refuses stays for so long.</summary>
     private const int StayMs = 60_000;
-    private const int ChunkBytesMax = 1024 * 1024;
+
+    /// <summary>A player who was brought here for an action has so long to send it, before it is sent back.</summary>
+    private const int AwaitActionMs = 2_000;
+
+    // A game that writes in two zones when a player joins would send the player to and fro for ever.
+    private const int JoinsSentOnMax = 4;
+    private const int JoinsCountedMs = 10_000;
+    private const int SideCellsLeast = 4;
+    private const int MessageBytesMax = ZoneLand.BytesMax + 1024;
 
     private readonly Truth _truth;
     private readonly ZoneMap _map;
-    private readonly Cell _zone;
+    private readonly ZoneId _zone;
     private readonly CrowdHost _crowd;
     private readonly SessionTable _sessions;
     private readonly ZonePost _post;
+    private readonly ZoneMail _mail;
+    private readonly ZoneLand _land;
     private readonly Action<Session, string> _moved;
     private readonly Action _wake;
     private readonly int _sight;
     private readonly int _sessionsMax;
+    private readonly bool _announces;
+    private readonly long _startedMs;
     private readonly ILogger _log;
     private readonly ConcurrentQueue<(ZoneMessage Message, TaskCompletionSource<ZoneReply> Done)> _told = new();
-    private readonly ConcurrentQueue<Action<long>> _answers = new();
     private readonly List<Arrival> _arrivals = [];
     private readonly Dictionary<PeerId, Departure> _departures = [];
     private readonly Dictionary<PeerId, long> _stays = [];
-    private readonly Dictionary<Cell, Neighbour> _neighbours = [];
+    private readonly Dictionary<PeerId, int> _joinsSentOn = [];
+    private readonly Dictionary<ZoneId, Neighbour> _neighbours = [];
     private volatile bool _isStopped;
     private long _sweptMs;
     private long _nowMs;
     private long _undone;
+    private long _mapVersion;
+    private long _tickedMs;
 
     public ZoneHost(
         Truth truth,
-        Cell zone,
+        ZoneId zone,
         CrowdHost crowd,
         SessionTable sessions,
-        ZonePost post,
+        ZonedWorld world,
         ServerOptions options,
         Action wake,
         Action<Session, string> moved,
@@ -61,19 +79,26 @@ internal sealed partial class ZoneHost
     )
     {
         _truth = truth;
-        _map = new ZoneMap(truth.Definition.ZoneCells);
+        if (world.SideCellsMin != 0 && SplitProblem(truth, world.SideCellsMin) is { } problem)
+            throw new EgregoreEnvironmentException($"The zones of {truth.Definition.Name} cannot split: {problem}.");
+        truth.EnterZone(zone, world.SideCellsMin > 0, nowMs);
+        _map = truth.Map;
         _zone = zone;
         _crowd = crowd;
         _sessions = sessions;
-        _post = post;
+        _post = world.Post;
         _sight = options.BorderCells;
         _sessionsMax = options.SessionsMax;
+        _startedMs = nowMs;
+        _announces = options.HelloTimeoutMs >= HelloTimeoutMsMin;
         _wake = wake;
         _moved = moved;
         _log = log;
         Guests = new ZoneGuests(truth.Definition.Reflex!.StateSizeBytes) { Woken = wake };
         crowd.GuestWanted = Guests.Want;
-        truth.EnterZone(zone, nowMs);
+        _mail = new ZoneMail(truth, _post, wake);
+        _land = new ZoneLand(truth, _mail, sessions, options, world.SideCellsMin, log);
+        Load = new ZoneLoad(new LoadLadder(options.ZoneLoad, _land), _map, _mail, log);
         truth.Drawn = (session, other) =>
             _sessions.Find(session) is { } found && !Stays(found.Peer) && Begin(found, other);
         Resume();
@@ -82,8 +107,11 @@ internal sealed partial class ZoneHost
     /// <summary>Players of other zones who can be seen here.</summary>
     public ZoneGuests Guests { get; }
 
+    /// <summary>How busy the zone is, and what it has given up.</summary>
+    public ZoneLoad Load { get; }
+
     /// <summary>Whether the next tick has something to do.</summary>
-    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || Guests.HasRelays;
+    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || Guests.HasRelays || _truth.IsLandOnTheWay;
 
     /// <summary>
     /// Where a player who wants to come in has to go, as what follows <c>/ws</c>; null: here. False: it is on its way,
@@ -99,14 +127,35 @@ internal sealed partial class ZoneHost
             { Zone: "" } => null,
             { Zone: var zone } => ZonePost.PathOf(zone),
         };
-        return place is not { Parcel.Length: > 0 };
+        if (place is { Parcel.Length: > 0 } || _sessions.Find(peer) is { IsMoving: true })
+            return false;
+        // A player who was away when this zone was merged follows it now.
+        return path is not null || _map.IsZone(_zone) || Stays(peer) || !Depart(peer, _zone.Parent, _nowMs);
     }
+
+    /// <summary>Sends a player who joins to the zone in which the game writes for it; false: it stays.</summary>
+    public bool TrySendOn(PeerId peer, ZoneId next) =>
+        (_joinsSentOn[peer] = _joinsSentOn.GetValueOrDefault(peer) + 1) <= JoinsSentOnMax && Depart(peer, next, _nowMs);
+
+    /// <summary>
+    /// Whether a player goes to another zone, which it begins to do if it stands there. Its actions wait meanwhile:
+    /// here they would miss the rows around it.
+    /// </summary>
+    public bool Leaves(Session session) =>
+        session.IsMoving
+        || (
+            _truth.CellOf(session.LastState) is { } cell
+            && _map.Outside(_zone, cell) > OverCells
+            && !Stays(session.Peer)
+            && !(_truth.AwaitsAction(session.Id) && _nowMs - session.OpenedMs < AwaitActionMs)
+            && Begin(session, _map.Of(cell))
+        );
 
     /// <summary>Takes a message from another zone. Any thread.</summary>
     /// <returns>A reply, when it is done and kept.</returns>
     public async Task<byte[]> TellAsync(byte[] bytes)
     {
-        if (ZoneMessage.TryRead(bytes, VerifyLimits.OfSize(2 * ChunkBytesMax), out var message) != VerifyError.None)
+        if (ZoneMessage.TryRead(bytes, VerifyLimits.OfSize(MessageBytesMax), out var message) != VerifyError.None)
             throw new InvalidDataException("not a message between zones");
         var done = new TaskCompletionSource<ZoneReply>(TaskCreationOptions.RunContinuationsAsynchronously);
         _told.Enqueue((message!, done));
@@ -121,8 +170,7 @@ internal sealed partial class ZoneHost
     public void Take(long nowMs)
     {
         _nowMs = nowMs;
-        while (_answers.TryDequeue(out var answer))
-            answer(nowMs);
+        _mail.Run(nowMs);
         while (_told.TryDequeue(out var told))
             Take(told.Message, told.Done, nowMs);
     }
@@ -130,17 +178,20 @@ internal sealed partial class ZoneHost
     /// <summary>After a group was kept: what waited for it goes on.</summary>
     public void Settle(long nowMs)
     {
+        _land.Settle(nowMs);
         for (var i = _arrivals.Count - 1; i >= 0; i--)
         {
             var arrival = _arrivals[i];
-            var isHere = _truth.WhereIs(arrival.Peer) is { } place && place.Number >= arrival.Number;
-            if (isHere && _truth.DurableTransaction < arrival.Transaction)
+            var isNoted = _truth.WhereIs(arrival.Peer) is { } place && place.Number >= arrival.Number;
+            if (isNoted && _truth.DurableTransaction < arrival.Transaction)
                 continue;
             _arrivals.RemoveAt(i);
-            if (isHere)
-                arrival.Done.SetResult(_post.Welcome(arrival.Peer));
-            else
+            if (!isNoted)
                 arrival.Done.SetException(new IOException("the journal could not keep it"));
+            else if (arrival.Refusal is { } refusal)
+                arrival.Done.SetResult(new ZoneReply { Refusal = refusal });
+            else
+                arrival.Done.SetResult(_post.Welcome(arrival.Peer) with { Deeds = _mail.Deeds });
         }
 
         foreach (var (peer, departure) in _departures.ToArray())
@@ -149,7 +200,9 @@ internal sealed partial class ZoneHost
                 continue;
             if (_truth.WhereIs(peer) is { Parcel.Length: > 0 } place && place.Number == departure.Number)
             {
-                Send(peer, departure, place);
+                // Players who came before their land would be sent back.
+                if (!_truth.IsLandOnTheWay || !_truth.LandTakers.Any(zone => zone.ToString() == place.Zone))
+                    Send(peer, departure, place);
                 continue;
             }
 
@@ -163,35 +216,37 @@ internal sealed partial class ZoneHost
     /// <summary>Sends players on, and tells neighbours what they can see.</summary>
     public void Tick(long nowMs)
     {
+        Load.Ladder.Pass(nowMs - _tickedMs);
+        (_truth.LagMs, _tickedMs) = (Load.Ladder.LagMs, nowMs);
         foreach (var session in _sessions.All)
         {
-            if (CellOf(session) is not { } cell || session.IsMoving)
-                continue;
-            if (_map.Outside(_zone, cell) > OverCells && !Stays(session.Peer))
-                Begin(session, _map.Of(cell));
+            if (!Leaves(session))
+                Announce(session, nowMs);
         }
 
         Settle(nowMs);
-        var relays = Guests.TakeRelays();
-        var wanted = Guests.TakeWanted();
-        foreach (var (next, neighbour) in _neighbours)
-        {
-            if (neighbour.Watch is not null && nowMs - neighbour.WatchedMs > WatchedForMs)
-            {
-                _truth.Unwatch(neighbour.Watch);
-                neighbour.Watch = null;
-            }
-
-            neighbour.Relays.AddRange(relays[next]);
-            neighbour.Wanted.UnionWith(wanted[next]);
-            Tell(next, neighbour, nowMs);
-        }
-
-        if (nowMs - _sweptMs < CrowdEveryMs / 2)
+        TellNeighbours(nowMs);
+        if (nowMs - _sweptMs < CrowdEveryMs / 2 && _map.Version == _mapVersion)
             return;
+        if (nowMs / JoinsCountedMs != _sweptMs / JoinsCountedMs)
+            _joinsSentOn.Clear();
         _sweptMs = nowMs;
+        foreach (var (peer, _) in _stays.Where(stay => stay.Value <= nowMs))
+            _stays.Remove(peer);
         Guests.Sweep(_crowd, nowMs);
+        _land.Tidy(nowMs);
         Look(nowMs);
+    }
+
+    /// <summary>Once a second, with the load of the zone's thread in percent.</summary>
+    public void Measure(int threadPercent, long nowMs)
+    {
+        // A zone that has just started is not calm because its players have not found it yet.
+        var players =
+            nowMs - _startedMs < ReconnectMs
+                ? _truth.SessionCount
+                : _sessions.All.Count(one => one.Connection is not null);
+        Load.Measure(threadPercent, players, nowMs);
     }
 
     /// <summary>The world ends here: nobody waits for answers any more.</summary>
@@ -199,6 +254,7 @@ internal sealed partial class ZoneHost
     {
         _isStopped = true;
         Cancel();
+        _land.Stop();
         foreach (var arrival in _arrivals)
             arrival.Done.TrySetCanceled();
     }
@@ -209,42 +265,97 @@ internal sealed partial class ZoneHost
             told.Done.TrySetCanceled();
     }
 
-    private Cell? CellOf(Session session) =>
-        _crowd.TryPosition(session, out var x, out var y, out var z)
-            ? new Cell(x >> 12, (_truth.Definition.Reflex!.IsFlat ? y : z) >> 12)
-            : null;
+    private static string? SplitProblem(Truth truth, int sideCellsMin) =>
+        sideCellsMin < SideCellsLeast ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLeast}"
+        // Each zone keeps the names of the players who come to it.
+        : truth.TablesThatStay.FirstOrDefault(table => table != KeptNames.TableName) is { } table
+            ? $"the rows of {table} have neither a cell nor a player, so a merge would leave them behind"
+        : null;
 
-    private bool Stays(PeerId peer) =>
-        _stays.TryGetValue(peer, out var until) && (_nowMs < until || !_stays.Remove(peer));
+    /// <summary>Where a player is seen; null: it has no connection, or no place yet.</summary>
+    private Cell? CellOf(Session session) => session.Handle == 0 ? null : _truth.CellOf(session.LastState);
 
-    /// <summary>From now on the player's actions wait for the next zone.</summary>
-    private bool Begin(Session session, Cell next)
+    private bool Stays(PeerId peer) => _stays.ContainsKey(peer);
+
+    /// <summary>
+    /// For a player who walks just beyond the border, the next zone wakes up and begins to watch this one, and the
+    /// client is told to open its socket there.
+    /// </summary>
+    private void Announce(Session session, long nowMs)
     {
-        session.IsMoving = true;
-        _answers.Enqueue(now => Depart(session, next, now));
-        _wake();
-        return true;
-    }
-
-    private void Depart(Session session, Cell next, long nowMs)
-    {
-        if (!session.IsOpen)
-            return;
-        _crowd.Keep(session, _truth, nowMs);
-        var transaction = _truth.Depart(session.Id, next, nowMs);
-        if (transaction == 0)
+        if (
+            nowMs - session.Announced.AtMs < AnnounceEveryMs
+            || CellOf(session) is not { } cell
+            || _map.Outside(_zone, cell) == 0
+        )
         {
-            _stays[session.Peer] = nowMs + StayMs;
-            LogStays(_log, session.Peer, "it has too much to take along");
-            GoOnHere(session);
             return;
         }
 
-        _departures[session.Peer] = new Departure(session, _truth.WhereIs(session.Peer)!.Value.Number, transaction);
+        var (next, position) = (_map.Of(cell), _truth.Definition.Reflex!.Position(session.LastState));
+        if (position == session.Announced.Position)
+            return;
+        session.Announced = (nowMs, position);
+        // A slow walker needs the next announcement before it would tell its next place.
+        _crowd.Look(session.Peer, nowMs);
+        Announce(session, next);
+    }
+
+    private void Announce(Session session, ZoneId next)
+    {
+        _mail.Post(next, new ZoneMessage { Approaches = true }, Tell, (_, _) => { });
+
+        void Tell(ZoneReply reply, long nowMs)
+        {
+            if (!_announces)
+                return;
+            var text = $"{ZonePost.PathOf(next.ToString())}  {reply.Node}";
+            session.Send(
+                Kind.Refusal,
+                new Refusal
+                {
+                    Code = RefusalCode.Moved,
+                    Sequence = 1,
+                    Text = text,
+                }.ToArray()
+            );
+            session.Flush();
+        }
+    }
+
+    /// <summary>From now on the player's actions wait for the next zone.</summary>
+    private bool Begin(Session session, ZoneId next)
+    {
+        session.IsMoving = true;
+        _mail.Later(now =>
+        {
+            if (session.IsOpen && !Depart(session.Peer, next, now))
+                GoOnHere(session);
+        });
+        return true;
+    }
+
+    private bool Depart(PeerId peer, ZoneId next, long nowMs)
+    {
+        var session = _sessions.Find(peer);
+        if (session is not null)
+            _crowd.Keep(session, _truth, nowMs);
+        var transaction = _truth.Depart(peer, next, nowMs);
+        if (transaction == 0)
+        {
+            _stays[peer] = nowMs + StayMs;
+            LogStays(_log, peer, "it has too much to take along");
+            return false;
+        }
+
+        if (session is not null)
+            session.IsMoving = true;
+        _departures[peer] = new Departure(session, _truth.WhereIs(peer)!.Value.Number, transaction);
+        return true;
     }
 
     /// <summary>The client connects again, and says again what was not answered.</summary>
-    private void GoOnHere(Session session) => _moved(session, ZonePost.PathOf(ZoneMap.NameOf(_zone)));
+    private void GoOnHere(Session session) => _moved(session, ZonePost.PathOf(_zone.ToString()));
 
     /// <summary>Sends everybody on whom the next zone may not have yet.</summary>
     private void Resume()
@@ -255,7 +366,7 @@ internal sealed partial class ZoneHost
 
     private void Send(PeerId peer, Departure departure, Whereabouts place)
     {
-        var next = ZoneMap.TryParse(place.Zone, out var zone) ? zone : default;
+        var next = ZoneId.TryParse(place.Zone, out var zone) ? zone : default;
         departure.Sending = true;
         var parcel = new ZoneParcel
         {
@@ -263,277 +374,110 @@ internal sealed partial class ZoneHost
             Number = place.Number,
             Bytes = place.Parcel,
         };
-        Post(
+        _mail.Post(
             next,
             new ZoneMessage { Parcel = parcel },
             (reply, now) => Arrived(peer, departure, next, reply, now),
-            (why, now) =>
-            {
-                LogWaits(_log, peer, place.Zone, why);
-                departure.Sending = false;
-                departure.RetryAtMs = now + RetryMs;
-            }
+            (why, now) => SendLater(peer, departure, next, why, now)
         );
     }
 
-    private void Arrived(PeerId peer, Departure departure, Cell next, ZoneReply reply, long nowMs)
+    private void SendLater(PeerId peer, Departure departure, ZoneId next, string why, long nowMs)
     {
-        _departures.Remove(peer);
+        LogWaits(_log, peer, next, why);
+        departure.Sending = false;
+        departure.RetryAtMs = nowMs + ZoneMail.RetryMs;
+    }
+
+    private void Arrived(PeerId peer, Departure departure, ZoneId next, ZoneReply reply, long nowMs)
+    {
         if (reply.Refusal.Length == 0)
         {
             _truth.Delivered(peer, departure.Number, nowMs);
         }
         else
         {
+            var back = _truth.Arrive(_truth.WhereIs(peer)!.Value.Parcel, departure.Number + 1, nowMs);
+            if (back.Code != RefusalCode.None)
+            {
+                // It is refused there again, and may fit in here by then.
+                SendLater(peer, departure, _zone, back.Text, nowMs);
+                return;
+            }
+
             LogStays(_log, peer, reply.Refusal);
             _stays[peer] = nowMs + StayMs;
-            _truth.Arrive(_truth.WhereIs(peer)!.Value.Parcel, departure.Number + 1, nowMs);
             next = _zone;
         }
 
+        // The player may have come back and left again while this reply was on its way.
+        if (_departures.GetValueOrDefault(peer) == departure)
+            _departures.Remove(peer);
         if (departure.Session is not { } session)
             return;
-        var (state, name) = (session.LastState, session.Name);
-        var path = ZonePost.PathOf(ZoneMap.NameOf(next));
+        if (next != _zone)
+            Guests.SeeOff(session, next, _crowd, nowMs);
+        var path = ZonePost.PathOf(next.ToString());
         _moved(session, reply.Ticket.Length == 0 ? path : $"{path} {reply.Ticket} {reply.Node}");
-        if (next != _zone && state.Length > 0)
-            Guests.See(peer, name, next, state, _crowd, nowMs);
     }
 
     private void Take(ZoneMessage message, TaskCompletionSource<ZoneReply> done, long nowMs)
     {
-        var from = new Cell(message.FromX, message.FromZ);
-        if (message.Watches)
+        var from = new ZoneId(message.FromX, message.FromZ, message.FromDepth);
+        if (message.Status is { } status)
         {
-            var neighbour = Find(from);
-            neighbour.WatchedMs = nowMs;
-            if (message.Begins)
-                neighbour.Watch?.Restart();
-            neighbour.Watch ??= _truth.Watch(from, _sight);
+            // The main world hears from all zones, and needs the borders of its neighbours only.
+            Load.Note(from, status, nowMs);
+            done.SetResult(new ZoneReply());
+            return;
         }
 
-        if (message.News is { } news)
-            _truth.Mirror(Read(news), from, nowMs);
-        if (message.Crowd is { } crowd)
-            Guests.Take(from, crowd.Bodies, _crowd, _sessions, nowMs);
-        foreach (var relay in message.Relays)
-            Relay(relay.Envelope.Span);
-        foreach (var peer in message.Wanted)
-            _crowd.Look(new PeerId(peer.High, peer.Low), nowMs);
-        if (message.Parcel is { } parcel)
-            Take(parcel, done, nowMs);
+        _truth.Hear(message.Deeds.Select(ZoneMail.Read), nowMs);
+        HearNeighbour(from, message, nowMs);
+        if (message.Land is { } land)
+            _land.Take(land, done, nowMs);
+        else if (message.Parcel is { } parcel)
+            Take(parcel, from, done, nowMs);
         else
-            done.SetResult(new ZoneReply());
+            done.SetResult(Reply() with { Merges = Merges(message.RoomPercent) });
     }
 
-    private void Take(ZoneParcel parcel, TaskCompletionSource<ZoneReply> done, long nowMs)
+    private ZoneReply Reply() => new() { Node = _post.Node, Deeds = _mail.Deeds };
+
+    /// <summary>A zone without players may have woken up for this question, and knows no calm period yet.</summary>
+    private bool Merges(int roomPercent) =>
+        roomPercent > 0
+        && (Load.Ladder.FitsInto(roomPercent) || (_truth.SessionCount == 0 && Load.Ladder.LoadPercent < roomPercent))
+        && _land.TryReturn();
+
+    private void Take(ZoneParcel parcel, ZoneId from, TaskCompletionSource<ZoneReply> done, long nowMs)
     {
+        var peer = new PeerId(parcel.Peer.High, parcel.Peer.Low);
+        // A parcel that was taken before is never refused: its player would be in both zones.
         var outcome =
-            _sessions.Count < _sessionsMax
+            _sessions.Count < _sessionsMax || _truth.WhereIs(peer)?.Number >= parcel.Number
                 ? _truth.Arrive(parcel.Bytes, parcel.Number, nowMs)
                 : new ActionOutcome(RefusalCode.Overloaded, "that part of the world is full", 0);
-        if (outcome.Code != RefusalCode.None)
-        {
-            done.SetResult(new ZoneReply { Refusal = outcome.Text });
-            return;
-        }
-
-        var peer = new PeerId(parcel.Peer.High, parcel.Peer.Low);
-        _arrivals.Add(new Arrival(peer, parcel.Number, outcome.Transaction, done));
+        var isTaken = outcome.Code == RefusalCode.None;
+        var transaction = isTaken ? outcome.Transaction : _truth.TurnAway(peer, parcel.Number, from, nowMs);
+        _arrivals.Add(new Arrival(peer, parcel.Number, transaction, isTaken ? null : outcome.Text, done));
     }
-
-    private void Relay(ReadOnlySpan<byte> bytes)
-    {
-        if (
-            EnvelopeCodec.TryRead(bytes, out var envelope) != VerifyError.None
-            || _sessions.Find(envelope.Target) is not { } session
-        )
-        {
-            return;
-        }
-
-        var header = envelope.Header;
-        session.Relay(
-            header.Kind,
-            header.Sequence,
-            envelope.Payload,
-            header.Ttl,
-            envelope.Sender,
-            envelope.Time,
-            envelope.Signature
-        );
-        session.Flush();
-    }
-
-    /// <summary>Asks to be told of the neighbours that players here can see.</summary>
-    private void Look(long nowMs)
-    {
-        if (_truth.Counters.Undone != _undone)
-        {
-            // What neighbours told may be gone with what the journal could not keep.
-            _undone = _truth.Counters.Undone;
-            foreach (var neighbour in _neighbours.Values)
-                neighbour.AskedMs = NeverMs;
-            Resume();
-        }
-
-        var near = new HashSet<Cell>();
-        foreach (var cell in _sessions.All.Select(CellOf).OfType<Cell>())
-        {
-            for (var i = 0; i < 9; i++)
-            {
-                var next = new Cell(_zone.X + (i % 3) - 1, _zone.Z + (i / 3) - 1);
-                if (next != _zone && _map.Outside(next, cell) <= _sight)
-                    near.Add(next);
-            }
-        }
-
-        foreach (var next in near)
-        {
-            var neighbour = Find(next);
-            if (nowMs - neighbour.AskedMs < WatchEveryMs)
-                continue;
-            var begins = nowMs - neighbour.AskedMs > WatchedForMs;
-            neighbour.AskedMs = nowMs;
-            Post(
-                next,
-                new ZoneMessage { Watches = true, Begins = begins },
-                (_, _) => { },
-                (_, _) => neighbour.AskedMs = NeverMs
-            );
-        }
-    }
-
-    /// <summary>One message at a time to each neighbour, so that they come in their order.</summary>
-    private void Tell(Cell next, Neighbour neighbour, long nowMs)
-    {
-        if (neighbour.IsTelling)
-            return;
-        ZoneNews? news = null;
-        ZoneCrowd? crowd = null;
-        if (neighbour.Watch is { } watch)
-        {
-            var seen = _sessions.All.Where(session =>
-                !session.IsMoving && CellOf(session) is { } cell && _map.Outside(next, cell) <= _sight
-            );
-            var bodies = seen.ToArray();
-            news = watch.Take([.. bodies.Select(session => session.Peer)]) is { } some ? Write(some) : null;
-            var latest = bodies.Select(session => session.AcceptedMs).Append(bodies.Length).Max();
-            if (latest != neighbour.CrowdMs || nowMs - neighbour.ToldMs >= CrowdEveryMs)
-            {
-                crowd = new ZoneCrowd { Bodies = [.. bodies.Select(Write)] };
-                (neighbour.CrowdMs, neighbour.ToldMs) = (latest, nowMs);
-            }
-        }
-
-        if (news is null && crowd is null && neighbour.Relays.Count + neighbour.Wanted.Count == 0)
-            return;
-        var message = new ZoneMessage
-        {
-            News = news,
-            Crowd = crowd,
-            Relays = [.. neighbour.Relays.Select(envelope => new ZoneRelay { Envelope = envelope })],
-            Wanted = [.. neighbour.Wanted.Select(Write)],
-        };
-        neighbour.Relays.Clear();
-        neighbour.Wanted.Clear();
-        neighbour.IsTelling = true;
-        Post(
-            next,
-            message,
-            (_, _) => neighbour.IsTelling = false,
-            (_, _) =>
-            {
-                neighbour.IsTelling = false;
-                neighbour.Watch?.Restart();
-            }
-        );
-    }
-
-    private Neighbour Find(Cell zone)
-    {
-        if (!_neighbours.TryGetValue(zone, out var neighbour))
-            _neighbours.Add(zone, neighbour = new Neighbour());
-        return neighbour;
-    }
-
-    /// <summary>Sends a message; what follows runs in the world's loop.</summary>
-    private void Post(Cell zone, ZoneMessage message, Action<ZoneReply, long> done, Action<string, long> missed)
-    {
-        _ = SendAsync();
-
-        async Task SendAsync()
-        {
-            Action<long> next;
-            try
-            {
-                var own = message with { FromX = _zone.X, FromZ = _zone.Z };
-                var reply = await _post.SendAsync(zone, own);
-                next = now => done(reply, now);
-            }
-            // The other zone may be moving, or its node may have gone: whoever sent it decides what then.
-#pragma warning disable CA1031
-            catch (Exception e)
-#pragma warning restore CA1031
-            {
-                next = now => missed(e.Message, now);
-            }
-
-            _answers.Enqueue(next);
-            _wake();
-        }
-    }
-
-    private static ZoneBody Write(Session session) =>
-        new()
-        {
-            Peer = Write(session.Peer),
-            Name = session.Name,
-            State = session.LastState,
-        };
-
-    private static ZonePeer Write(PeerId peer) => new(peer.High, peer.Low);
-
-    private static ZoneNews Write(BorderNews news) =>
-        new()
-        {
-            Cells = [.. news.Cells.Select(cell => new ZoneCell(cell.X, cell.Z))],
-            Rows = news.Rows,
-            Players =
-            [
-                .. news.Players.Select(player => new ZonePlayer
-                {
-                    Peer = Write(player.Peer),
-                    Number = player.Number,
-                    IsThere = player.IsThere,
-                    Rows = player.Rows,
-                }),
-            ],
-        };
-
-    private static BorderNews Read(ZoneNews news) =>
-        new(
-            [.. news.Cells.Select(cell => new Cell(cell.X, cell.Z))],
-            news.Rows,
-            [
-                .. news.Players.Select(player => new BorderPlayer(
-                    new PeerId(player.Peer.High, player.Peer.Low),
-                    player.Number,
-                    player.IsThere,
-                    player.Rows
-                )),
-            ]
-        );
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "player {Peer} stays in its zone: {Why}")]
     private static partial void LogStays(ILogger log, PeerId peer, string why);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "player {Peer} waits for zone {Zone}: {Why}")]
-    private static partial void LogWaits(ILogger log, PeerId peer, string zone, string why);
+    private static partial void LogWaits(ILogger log, PeerId peer, ZoneId zone, string why);
 
-    private sealed record Arrival(PeerId Peer, uint Number, ulong Transaction, TaskCompletionSource<ZoneReply> Done);
+    private sealed record Arrival(
+        PeerId Peer,
+        uint Number,
+        ulong Transaction,
+        string? Refusal,
+        TaskCompletionSource<ZoneReply> Done
+    );
 
-    /// <param name="session">Null: an earlier run sent the player on.</param>
+    /// <param name="session">Null: the player has none here, or an earlier run sent it on.</param>
     /// <param name="number">Of the border that it crosses.</param>
     /// <param name="transaction">When this is durable, the parcel may leave.</param>
     private sealed class Departure(Session? session, uint number, ulong transaction)
@@ -547,25 +491,5 @@ internal sealed partial class ZoneHost
         public bool Sending { get; set; }
 
         public long RetryAtMs { get; set; }
-    }
-
-    private sealed class Neighbour
-    {
-        /// <summary>What it is told of this zone; null: nobody there can see it.</summary>
-        public BorderWatch? Watch { get; set; }
-
-        public long WatchedMs { get; set; }
-
-        public long AskedMs { get; set; } = NeverMs;
-
-        public bool IsTelling { get; set; }
-
-        public long ToldMs { get; set; }
-
-        public long CrowdMs { get; set; }
-
-        public List<byte[]> Relays { get; } = [];
-
-        public HashSet<PeerId> Wanted { get; } = [];
     }
 }

@@ -1,7 +1,6 @@
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
 using Egregore.Wire;
-using Egregore.World;
 using Egregore.World.Zones;
 
 namespace Egregore.Server.Zones;
@@ -16,7 +15,7 @@ internal sealed class ZonePost(Lazy<HostedWorlds> worlds, Tickets tickets, INode
 {
     /// <summary>Delivers a message; comes back when the zone has done what it asks for, and kept it.</summary>
     /// <exception cref="Exception">The zone cannot be reached: it may have the message, or not.</exception>
-    public async Task<ZoneReply> SendAsync(Cell zone, ZoneMessage message)
+    public async Task<ZoneReply> SendAsync(ZoneId zone, ZoneMessage message)
     {
         var world = WorldOf(zone);
         var bytes = message.ToArray();
@@ -37,11 +36,14 @@ internal sealed class ZonePost(Lazy<HostedWorlds> worlds, Tickets tickets, INode
     }
 
     /// <summary>Lets a player in who has come to a zone of this node.</summary>
-    public ZoneReply Welcome(PeerId peer) => new() { Ticket = tickets.IssueFor(peer), Node = nodes?.Here ?? "" };
+    public ZoneReply Welcome(PeerId peer) => new() { Ticket = tickets.IssueFor(peer), Node = Node };
+
+    /// <summary>The address of this node; empty: the server is alone.</summary>
+    public string Node => nodes?.Here ?? "";
 
     /// <summary>The name of the world that is a zone.</summary>
-    public static string WorldOf(Cell zone) => zone == default ? HostedWorlds.Main : ZoneMap.NameOf(zone);
+    public static string WorldOf(ZoneId zone) => zone == default ? HostedWorlds.Main : zone.ToString();
 
     /// <summary>Where its WebSocket is, behind <c>/ws</c>.</summary>
-    public static string PathOf(string zone) => zone == ZoneMap.NameOf(default) ? "" : $"/{zone}";
+    public static string PathOf(string zone) => zone == default(ZoneId).ToString() ? "" : $"/{zone}";
 }

@@ -292,12 +292,9 @@ public sealed class ClientCache
         {
             ForgetPending();
         }
-        foreach (var action in _pending)
+        foreach (var action in Unanswered())
         {
-            if (action.Transaction == 0)
-            {
-                send.Add((Kind.Action, action.Request.ToArray()));
-            }
+            send.Add((Kind.Action, action));
         }
         if (_resync && _awaited.Count == 0)
         {
@@ -305,6 +302,12 @@ public sealed class ClientCache
         }
         return send;
     }
+
+    /// <summary>The ActionRequests without an answer, in order. None runs twice if they are sent again.</summary>
+    public IReadOnlyList<byte[]> Unanswered() =>
+        _pending
+            .FindAll(static action => action.Transaction == 0)
+            .ConvertAll(static action => action.Request.ToArray());
 
     private void ForgetPending()
     {

@@ -95,6 +95,9 @@ public sealed class CrowdBroadcaster
         return true;
     }
 
+    /// <summary>The viewer has a new connection: its next look around names everybody again. Its body stays.</summary>
+    public void ClearView(ushort handle) => ViewerOf(handle).Count = 0;
+
     /// <summary>
     /// Gives the handle back; viewers notice at their next look around, and are sent nothing of it from now on.
     /// </summary>
@@ -177,6 +180,9 @@ public sealed class CrowdBroadcaster
 
     /// <summary>How many others a viewer attends to.</summary>
     public int AttendedCount(ushort viewer) => ViewerOf(viewer).Count;
+
+    /// <summary>The handle of one of them; <paramref name="index"/> is below <see cref="AttendedCount"/>.</summary>
+    public ushort Attended(ushort viewer, int index) => ViewerOf(viewer).List[index].Handle;
 
     /// <summary>
     /// When it is this viewer's turn at <paramref name="tick"/> (viewers take turns, a newcomer at once): sees who is

@@ -6,7 +6,14 @@ namespace Egregore.World.Feeds;
 /// </summary>
 internal sealed class Channel
 {
+    private const int PendingMax = 32;
+
     private readonly List<(SessionFeed Session, int Count)> _subscribers = [];
+
+    // Walkers come and go far more often than a cell's rows change. Searching the subscribers for each of them took
+    // 7 % of a hybrid world's CPU, so they are entered many at a time, or when somebody reads the list.
+    private readonly List<(SessionFeed Session, bool IsAdded)> _pending = [];
+    private int _subscriptions;
 
     /// <summary>Entries of the feed's batch to send as upserts and as deletes.</summary>
     public List<int> Upserts { get; } = [];
@@ -20,12 +27,41 @@ internal sealed class Channel
 
     public bool IsDirty => Upserts.Count + Deletes.Count + Changes.Count > 0;
 
-    public int Count => _subscribers.Count;
+    public bool IsEmpty => _subscriptions <= 0 && Count == 0;
 
-    public SessionFeed Subscriber(int index) => _subscribers[index].Session;
+    public int Count => Settled().Count;
+
+    public SessionFeed Subscriber(int index) => Settled()[index].Session;
 
     /// <summary>Adds one subscription of a session.</summary>
-    public void Add(SessionFeed session)
+    public void Add(SessionFeed session) => Note(session, isAdded: true);
+
+    /// <summary>Takes back one subscription of a session.</summary>
+    public void Remove(SessionFeed session) => Note(session, isAdded: false);
+
+    private void Note(SessionFeed session, bool isAdded)
+    {
+        _subscriptions += isAdded ? 1 : -1;
+        _pending.Add((session, isAdded));
+        // A short list is searched at once.
+        if (_pending.Count == PendingMax || _subscriptions < PendingMax)
+            Settled();
+    }
+
+    private List<(SessionFeed Session, int Count)> Settled()
+    {
+        foreach (var (session, isAdded) in _pending)
+        {
+            if (isAdded)
+                Enter(session);
+            else
+                Strike(session);
+        }
+        _pending.Clear();
+        return _subscribers;
+    }
+
+    private void Enter(SessionFeed session)
     {
         for (var i = 0; i < _subscribers.Count; i++)
         {
@@ -38,8 +74,7 @@ internal sealed class Channel
         _subscribers.Add((session, 1));
     }
 
-    /// <summary>Takes back one subscription of a session.</summary>
-    public void Remove(SessionFeed session)
+    private void Strike(SessionFeed session)
     {
         for (var i = 0; i < _subscribers.Count; i++)
         {
@@ -99,7 +134,7 @@ internal sealed class ChannelSet<TRow, TIndex>(Func<TRow, TIndex> selector) : Ch
         if (_channels.TryGetValue(value, out var channel))
         {
             channel.Remove(session);
-            if (channel.Count > 0)
+            if (!channel.IsEmpty)
             {
                 return;
             }

@@ -89,7 +89,7 @@ public enum RecordKind : byte
     /// <summary>A session ended.</summary>
     Disconnect = 4,
 
-    /// <summary>Rows that a neighbouring zone told, or a note of what it took over. No reducer ran.</summary>
+    /// <summary>Rows that another zone told, land that came or went, or a note on them. No reducer ran.</summary>
     Border = 5,
 
     /// <summary>A session and its player's rows left for another zone. No reducer ran.</summary>

@@ -15,19 +15,18 @@ public sealed class BorderWatch
 
     private readonly Truth _truth;
     private readonly ZoneMap _map;
-    private readonly Cell _zone;
-    private readonly Cell _neighbour;
+    private readonly ZoneId _neighbour;
     private readonly int _cells;
     private readonly Queue<Cell> _untold = [];
     private readonly Dictionary<PeerId, uint> _told = [];
     private readonly HashSet<PeerId> _changed = [];
     private readonly PartWriter _changes = new();
+    private long _mapVersion;
 
-    internal BorderWatch(Truth truth, Cell zone, Cell neighbour, int cells)
+    internal BorderWatch(Truth truth, ZoneId neighbour, int cells)
     {
         _truth = truth;
-        _map = new ZoneMap(truth.Definition.ZoneCells);
-        _zone = zone;
+        _map = truth.Map;
         _neighbour = neighbour;
         _cells = cells;
         Restart();
@@ -36,10 +35,11 @@ public sealed class BorderWatch
     /// <summary>Tells all of it again: the neighbour may have missed something.</summary>
     public void Restart()
     {
+        _mapVersion = _map.Version;
         _changes.Clear();
         _changed.UnionWith(_told.Keys);
         _untold.Clear();
-        foreach (var cell in _map.Strip(_zone, _neighbour, _cells))
+        foreach (var cell in _map.Strip(_neighbour, _cells))
         {
             _untold.Enqueue(cell);
         }
@@ -52,6 +52,10 @@ public sealed class BorderWatch
     /// <param name="players">Players in the zone who can be seen from the neighbour.</param>
     public BorderNews? Take(IReadOnlyCollection<PeerId> players)
     {
+        if (_mapVersion != _map.Version)
+        {
+            Restart();
+        }
         var rows = new PartWriter();
         rows.Raw(_changes.Written.Span);
         _changes.Clear();
@@ -116,7 +120,7 @@ public sealed class BorderWatch
     private bool IsNear(Table table, object? row) =>
         row is not null
         && table.CellOf(row) is { } cell
-        && _map.Of(cell) == _zone
+        && _map.Of(cell) == _map.Here
         && _map.Outside(_neighbour, cell) <= _cells;
 
     private static void Write(PartWriter part, in RowChange change) =>

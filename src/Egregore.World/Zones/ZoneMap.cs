@@ -1,70 +1,209 @@
-using System.Globalization;
-
 namespace Egregore.World.Zones;
 
 /// <summary>
-/// How a large world is cut into squares, each with a truth of its own. The middle of zone (0, 0) is the world's.
+/// The world as one zone knows it: a grid of squares, some of whose quarters are zones of their own. The middle of
+/// square (0, 0) is the world's.
 /// </summary>
-/// <param name="SideCells">Cells along one side of a zone, at least 1.</param>
-public readonly record struct ZoneMap(int SideCells)
+/// <remarks>
+/// Exact for the zone's own land, whose deeds are in its journal. The rest is hearsay and may be old, but it always
+/// names a zone that knows better. Truth's thread only.
+/// </remarks>
+/// <param name="sideCells">Cells along one side of a square of the grid, at least 1.</param>
+/// <param name="here">The zone whose map this is.</param>
+public sealed class ZoneMap(int sideCells, ZoneId here)
 {
-    private const string Prefix = "z-";
-    private const char Minus = 'n';
+    private const int HeardMax = 4_096;
+
+    private readonly Dictionary<ZoneId, uint> _own = [];
+    private readonly Dictionary<ZoneId, uint> _heard = [];
+
+    /// <summary>The zone whose map this is.</summary>
+    public ZoneId Here => here;
+
+    /// <summary>Rises whenever a border moves.</summary>
+    public long Version { get; private set; }
+
+    /// <summary>This zone's quarters that are zones of their own.</summary>
+    public IEnumerable<ZoneId> SplitOff => QuartersOf(here).Where(IsZone);
+
+    /// <summary>Whether a square is a zone of its own now. Those of the grid always are.</summary>
+    public bool IsZone(ZoneId square)
+    {
+        if (square.Depth == 0)
+        {
+            return true;
+        }
+        if (IsOwn(square))
+        {
+            return NumberOf(square) % 2 == 1;
+        }
+        var isHeard = _heard.TryGetValue(square, out var number);
+        var up = here.Depth - square.Depth;
+        // A zone is not merged while one of its quarters is split off.
+        var isAbove = up > 0 && here.X >> up == square.X && here.Z >> up == square.Z;
+        return number % 2 == 1 || (isAbove && (!isHeard || IsZone(here)));
+    }
 
     /// <summary>The zone of a cell.</summary>
-    public Cell Of(Cell cell) => new(Of(cell.X), Of(cell.Z));
-
-    /// <summary>How far a cell lies outside of a zone, in cells; 0: it is in it.</summary>
-    public long Outside(Cell zone, Cell cell) => Math.Max(Outside(zone.X, cell.X), Outside(zone.Z, cell.Z));
-
-    /// <summary>The cells that lie in one zone and at most so far outside of another, by X, then Z.</summary>
-    /// <param name="zone">In which they lie.</param>
-    /// <param name="other">Its neighbour.</param>
-    /// <param name="cells">How far they are outside of the neighbour at most.</param>
-    public IEnumerable<Cell> Strip(Cell zone, Cell other, int cells)
+    public ZoneId Of(Cell cell)
     {
-        var (x, toX) = Strip(zone.X, other.X, cells);
-        for (; x < toX; x++)
+        var zone = SquareOf(cell, 0);
+        while (HasQuarters(zone) && SquareOf(cell, zone.Depth + 1) is var quarter && IsZone(quarter))
         {
-            for (var (z, toZ) = Strip(zone.Z, other.Z, cells); z < toZ; z++)
+            zone = quarter;
+        }
+        return zone;
+    }
+
+    /// <summary>
+    /// How far a cell lies outside of a zone's land, in cells; 0: it is in it; the largest number: the zone has none.
+    /// </summary>
+    public long Outside(ZoneId zone, Cell cell)
+    {
+        var cells = long.MaxValue;
+        if (!IsZone(zone))
+        {
+            return cells;
+        }
+        if (Version == 0 || !HasQuarters(zone))
+        {
+            return OutsideSquare(zone, cell);
+        }
+        for (var i = 0; i < ZoneId.Quarters; i++)
+        {
+            if (!IsZone(zone.Quarter(i)))
+            {
+                cells = Math.Min(cells, OutsideSquare(zone.Quarter(i), cell));
+            }
+        }
+        return cells;
+    }
+
+    /// <summary>The cells of this zone that lie at most so many cells outside of another.</summary>
+    public IEnumerable<Cell> Strip(ZoneId other, int cells) =>
+        LandOf(here).SelectMany(own => LandOf(other).SelectMany(next => Strip(own, next, cells))).Distinct();
+
+    /// <summary>The other zones with land at most so many cells from a cell; no more than a square's side.</summary>
+    public IEnumerable<ZoneId> Near(Cell cell, int cells)
+    {
+        var middle = SquareOf(cell, 0);
+        return Enumerable
+            .Range(0, 9)
+            .SelectMany(i => Within(new ZoneId(middle.X + (i % 3) - 1, middle.Z + (i / 3) - 1)))
+            .Where(zone => zone != here && Outside(zone, cell) <= cells);
+
+        IEnumerable<ZoneId> Within(ZoneId square) =>
+            IsZone(square) && OutsideSquare(square, cell) <= cells
+                ? QuartersOf(square).SelectMany(Within).Prepend(square)
+                : [];
+    }
+
+    /// <summary>
+    /// This zone's quarters that are worth splitting off; first the one that comes closest to half of the players. None
+    /// where all players stand in one smallest square, since no border would part them.
+    /// </summary>
+    /// <param name="players">Where each player stands.</param>
+    /// <param name="sideCellsMin">No zone gets a shorter side, in cells.</param>
+    public IReadOnlyList<ZoneId> QuartersToSplit(IEnumerable<Cell> players, int sideCellsMin)
+    {
+        var smallest = here;
+        while (HasQuarters(smallest) && SideOf(smallest) / 2 >= sideCellsMin)
+        {
+            smallest = smallest.Quarter(0);
+        }
+        var own = players.Where(cell => Of(cell) == here).ToArray();
+        if (own.DistinctBy(cell => SquareOf(cell, smallest.Depth)).Count() < 2)
+        {
+            return [];
+        }
+        return
+        [
+            .. own.GroupBy(cell => SquareOf(cell, here.Depth + 1))
+                .OrderBy(quarter => (Math.Abs(own.Length - (2 * quarter.Count())), quarter.Key.X, quarter.Key.Z))
+                .Select(quarter => quarter.Key),
+        ];
+    }
+
+    /// <summary>Cells along one side of a square.</summary>
+    public int SideOf(ZoneId square) => sideCells >> square.Depth;
+
+    /// <summary>Whether this zone's journal has the deed of a square: its own, and those of its quarters.</summary>
+    internal bool IsOwn(ZoneId square) =>
+        square.Depth > 0 && HasQuarters(square.Parent) && (square == here || square.Parent == here);
+
+    internal uint NumberOf(ZoneId square) => _own.GetValueOrDefault(square);
+
+    /// <summary>Takes the deeds of this zone's journal.</summary>
+    internal void Own(IReadOnlyCollection<Deed> deeds)
+    {
+        if (deeds.Count == _own.Count && deeds.All(deed => NumberOf(deed.Quarter) == deed.Number))
+        {
+            return;
+        }
+        _own.Clear();
+        foreach (var deed in deeds)
+        {
+            _own.Add(deed.Quarter, deed.Number);
+        }
+        Version++;
+    }
+
+    /// <summary>Takes a deed of other zones' land, if it is newer than the known one.</summary>
+    internal void Hear(Deed deed)
+    {
+        if (deed.Number <= _heard.GetValueOrDefault(deed.Quarter))
+        {
+            return;
+        }
+        if (_heard.Count >= HeardMax)
+        {
+            // Neighbours repeat their deeds with each message.
+            _heard.Clear();
+        }
+        _heard[deed.Quarter] = deed.Number;
+        Version++;
+    }
+
+    /// <summary>How far a cell lies outside of a square, whichever zones have its quarters.</summary>
+    internal long OutsideSquare(ZoneId square, Cell cell)
+    {
+        var side = SideOf(square);
+        var (x, z) = (cell.X - From(square.X, side), cell.Z - From(square.Z, side));
+        return Math.Max(0, Math.Max(-Math.Min(x, z), Math.Max(x, z) - side + 1));
+    }
+
+    private bool HasQuarters(ZoneId square) => square.Depth < ZoneId.DepthMax && sideCells % (2 << square.Depth) == 0;
+
+    private IEnumerable<ZoneId> QuartersOf(ZoneId square) =>
+        HasQuarters(square) ? Enumerable.Range(0, ZoneId.Quarters).Select(square.Quarter) : [];
+
+    private IEnumerable<ZoneId> LandOf(ZoneId zone) =>
+        !IsZone(zone) ? []
+        : QuartersOf(zone).Any(IsZone) ? QuartersOf(zone).Where(quarter => !IsZone(quarter))
+        : [zone];
+
+    private ZoneId SquareOf(Cell cell, int depth) => new(Of(cell.X, depth), Of(cell.Z, depth), depth);
+
+    private int Of(int cell, int depth) =>
+        (int)Math.Floor(((long)cell + (sideCells / 2)) / (double)(sideCells >> depth));
+
+    private long From(int square, int side) => ((long)square * side) - (sideCells / 2);
+
+    private IEnumerable<Cell> Strip(ZoneId square, ZoneId other, int cells)
+    {
+        var (side, otherSide) = (SideOf(square), SideOf(other));
+        for (var (x, toX) = Span(square.X, other.X); x < toX; x++)
+        {
+            for (var (z, toZ) = Span(square.Z, other.Z); z < toZ; z++)
             {
                 yield return new Cell((int)x, (int)z);
             }
         }
+
+        (long From, long To) Span(int own, int next) =>
+            (
+                Math.Max(From(own, side), From(next, otherSide) - cells),
+                Math.Min(From(own, side) + side, From(next, otherSide) + otherSide + cells)
+            );
     }
-
-    /// <summary>The zone's name among worlds, such as <c>z-1-n2</c> for (1, -2).</summary>
-    public static string NameOf(Cell zone) => $"{Prefix}{Part(zone.X)}-{Part(zone.Z)}";
-
-    /// <summary>Whether a world's name is that of a zone.</summary>
-    public static bool TryParse(string name, out Cell zone)
-    {
-        zone = default;
-        var parts = name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..].Split('-') : [];
-        if (parts.Length != 2 || !TryPart(parts[0], out var x) || !TryPart(parts[1], out var z))
-        {
-            return false;
-        }
-        zone = new Cell(x, z);
-        // Each zone has one name.
-        return NameOf(zone) == name;
-    }
-
-    private int Of(int cell) => (int)Math.Floor(((long)cell + (SideCells / 2)) / (double)SideCells);
-
-    private long From(int zone) => ((long)zone * SideCells) - (SideCells / 2);
-
-    private long Outside(int zone, int cell) =>
-        Math.Max(0, Math.Max(From(zone) - cell, cell - (From(zone) + SideCells - 1)));
-
-    private (long From, long To) Strip(int zone, int other, int cells) =>
-        (Math.Max(From(zone), From(other) - cells), Math.Min(From(zone), From(other) + cells) + SideCells);
-
-    private static string Part(int number) =>
-        number < 0
-            ? Minus + (-(long)number).ToString(CultureInfo.InvariantCulture)
-            : number.ToString(CultureInfo.InvariantCulture);
-
-    private static bool TryPart(string text, out int number) =>
-        int.TryParse(text.Replace(Minus, '-'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
 }

@@ -88,11 +88,11 @@ public sealed class ContentKernelTests : IDisposable
     {
         var town = new Town();
         var options = new ContentOptions { Generators = [Spoon], Validators = [ShortNames] };
-        var villagers = ((string[])["Ada", "Bob", "Eve"]).Select(name => town.Add(name, options)).ToArray();
+        var villagers = ((string[])["Ada", "Bob", "Eve"])
+            .Select(name => town.Add(name, options, kernels: Run))
+            .ToArray();
         // One more whose machine runs no kernels: it says nothing.
         town.Add("Max", options);
-        foreach (var villager in villagers)
-            villager.Kernels = Run;
 
         var answer = Ask(
             villagers[0],
@@ -121,6 +121,19 @@ public sealed class ContentKernelTests : IDisposable
         Assert.Contains(villagers[0].Told, told =>
             told.Reasons.Any(reason => reason.Contains("40 letters", StringComparison.Ordinal))
         );
+    }
+
+    [Fact]
+    public void Machines_that_run_no_kernels_are_not_drawn_but_can_share()
+    {
+        var town = new Town();
+        var options = new ContentOptions { Validators = [ShortNames] };
+        var (native, _) = (town.Add("Max", options), town.Add("Ned", options));
+        var (_, tab) = (town.Add("Ada", options, kernels: Run), town.Add("Bob", options, kernels: Run));
+        Assert.Null(tab.Part.Share(ContentGenerator.Make(new Recipe(ThingType.Item, 1)).ToArray()));
+        Assert.Null(native.Part.Share(ContentGenerator.Make(new Recipe(ThingType.Item, 2)).ToArray()));
+        town.Run(200);
+        Assert.All(town.Villagers, villager => Assert.Equal(2, villager.Part.Count));
     }
 
     public void Dispose() => _sandbox.Dispose();

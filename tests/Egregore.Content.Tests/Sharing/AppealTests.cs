@@ -49,6 +49,37 @@ public sealed class AppealTests
         Assert.Equal((0, _bob.Part.Digest), (late.Part.Count, late.Part.Digest));
     }
 
+    [Theory]
+    [InlineData(Why, 1, true)]
+    [InlineData(Why, 3, false)]
+    [InlineData("It is \u202Eenim.", 1, false)]
+    [InlineData("It is\nmine.", 1, false)]
+    public void A_changed_program_can_neither_invent_weight_nor_show_control_characters(
+        string objection,
+        uint weight,
+        bool isShown
+    )
+    {
+        var proposal = new Proposal
+        {
+            Creation = Bow,
+            Author = (Member)_bob.Self,
+            Time = _town.NowMs,
+            Appeal = 1,
+            Objection = objection,
+            Electors =
+            [
+                .. _others
+                    .Select(other => other.Self)
+                    .Order()
+                    .Select(id => new Elector((Member)id, id == _others[1].Self ? weight : 1)),
+            ],
+        };
+        _bob.Publish(new Letter { Word = Word.Proposal(proposal) }.ToArray());
+        _town.Run(200);
+        Assert.Equal(isShown, Asked(_others[0]) is not null);
+    }
+
     [Fact]
     public void Its_maker_can_ask_once_to_have_it_back()
     {

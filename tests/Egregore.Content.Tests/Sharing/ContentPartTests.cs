@@ -173,6 +173,43 @@ public sealed class ContentPartTests
     }
 
     [Fact]
+    public void A_games_own_words_count_in_votes()
+    {
+        var filter = new Language.LanguageFilter(new Language.WordList("Elvish", "grok"));
+        var (ada, bob) = (_town.Add("Ada"), _town.Add("Bob", new ContentOptions { Language = filter }));
+        var rude = Ask(ada, Request.Rename(new Rename { Creation = Bow, Name = "Gr0k" })).Listed[0];
+        Assert.Null(ada.Part.Share(rude.Creation));
+        _town.Run(200);
+        Assert.Equal(0, bob.Part.Count);
+        Assert.Contains(ada.Told.SelectMany(told => told.Reasons), reason => reason.Contains("Elvish"));
+    }
+
+    [Fact]
+    public void Own_stars_are_kept_at_once()
+    {
+        var (ada, bob) = (_town.Add("Ada"), _town.Add("Bob"));
+        ada.Part.Share(Bow);
+        _town.Run(500);
+        bob.Part.Review(ContentId.Of(Bow), 4);
+        _town.Run(10);
+        var again = new Town().Add("Again");
+        again.Part.Restore(bob.Kept);
+        Assert.Equal(4f, again.Told[^1].Stars);
+    }
+
+    [Fact]
+    public void The_latest_agents_still_learn_after_hundreds_of_drafts()
+    {
+        var (ada, _) = (_town.Add("Ada"), _town.Add("Bob"));
+        var make = new Make { Kind = (byte)ThingType.Item, Count = 12 };
+        for (ulong i = 1; i <= 25; i++)
+            Ask(ada, Request.Make(make with { Seed = 1_000 * i }));
+        Assert.Null(ada.Part.Share(Ask(ada, Request.Make(make)).Listed[0].Creation));
+        _town.Run(200);
+        Assert.Equal(1, MemoriesOf(ada));
+    }
+
+    [Fact]
     public void Reviews_count_once_for_each_player()
     {
         var (ada, bob, eve) = (_town.Add("Ada"), _town.Add("Bob"), _town.Add("Eve"));
@@ -285,8 +322,30 @@ public sealed class ContentPartTests
         Assert.Contains("item:shield", Ask(ada, Request.MyTaste(new MyTaste())).Wishes);
         Assert.InRange(ShieldsFor(ada), (2 * before) + 5, 40);
 
-        // Whoever wants to be forgotten is.
+        // Her taste, and what her agents remember, go to another device and stay there.
+        var draft = Ask(ada, Request.Make(new Make { Kind = (byte)ThingType.Quest, Count = 1 })).Listed[0];
+        Assert.Null(ada.Part.Share(draft.Creation));
+        _town.Run(1_000);
+        var file = new MyTaste { Add = Ask(ada, Request.MyTaste(new MyTaste())).Profile };
+        var (phone, later) = (_town.Add("Phone"), _town.Add("Later"));
+        Assert.Equal("", Ask(phone, Request.MyTaste(file)).Text + Ask(phone, Request.MyTaste(file)).Text);
+        later.Part.Restore(phone.Kept);
+        Assert.Contains("item:shield", Ask(later, Request.MyTaste(new MyTaste())).Wishes);
+        Assert.Equal(1, MemoriesOf(later));
+
+        // Whoever wants to be forgotten is, also after the page was loaded again.
         Assert.Empty(Ask(ada, Request.MyTaste(new MyTaste { Erase = true })).Wishes);
+        ada.Part.Restore(ada.Kept);
+        Assert.Empty(Ask(ada, Request.MyTaste(new MyTaste())).Wishes);
+        Assert.Equal(0, MemoriesOf(ada));
+    }
+
+    private static int MemoriesOf(Villager player)
+    {
+        Content.Taste.Profile.TryRead(Ask(player, Request.MyTaste(new MyTaste())).Profile.Span, out var profile);
+        var memories = new Content.Agents.Memories();
+        Assert.Null(memories.Import(profile!.Memories.Span));
+        return memories.Count;
     }
 
     private static readonly ContentOptions Generous = new() { ProposalsPerMinute = 60 };

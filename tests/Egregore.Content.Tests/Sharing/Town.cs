@@ -15,9 +15,14 @@ internal sealed class Town
 
     public long NowMs { get; private set; } = 1_700_000_000_000;
 
-    public Villager Add(string name, ContentOptions? options = null, bool isBot = false)
+    public Villager Add(
+        string name,
+        ContentOptions? options = null,
+        bool isBot = false,
+        Func<ReadOnlyMemory<byte>, byte[], byte[]?>? kernels = null
+    )
     {
-        var villager = new Villager(this, name, options) { IsBot = isBot };
+        var villager = new Villager(this, name, options) { IsBot = isBot, Kernels = kernels };
         Villagers.Add(villager);
         villager.Part.Begin(villager);
         // They greet each other.
@@ -103,10 +108,14 @@ internal sealed class Villager(Town town, string name, ContentOptions? options) 
 
     public int WeightOf(PeerId player) => Weights.GetValueOrDefault(player, 1);
 
+    public TrustSnapshot? Trust { get; set; }
+
     public int Random(int exclusiveMax) => _random.Next(exclusiveMax);
 
     public bool Publish(ReadOnlySpan<byte> message)
     {
+        if (message.Length > 16_000)
+            return false;
         if (Say(message.ToArray()) is not { } said)
             return true;
         foreach (var other in IsAway ? [] : Others.ToArray())

@@ -62,6 +62,23 @@ public sealed class PhotoTests
     }
 
     [Fact]
+    public async Task A_busy_zone_begins_no_picture()
+    {
+        await using var server = await TestServer.StartAsync(
+            options =>
+                options with
+                {
+                    ZoneLoad = new() { BusyPlayers = 1, BusySeconds = 1 },
+                },
+            game: new PhotoGame { ZoneCells = 32 }
+        );
+        await using var player = await StandAsync(server);
+        await server.WaitAsync(report => report.Zones is [{ Step: not "Normal" }]);
+
+        Assert.Equal("the world is too busy for pictures", await RefusedAsync(player, Request(1)));
+    }
+
+    [Fact]
     public void What_a_helper_sees_says_nothing_of_where_in_the_world_it_is()
     {
         var game = new PhotoGame();

@@ -16,6 +16,9 @@ internal sealed class LineGame : IGame
     /// <summary>Furthest step of one tick, in 1/256 block.</summary>
     public const int StepMax = 256;
 
+    /// <summary>A step along z that is forbidden in every world.</summary>
+    public const int ProvableLeap = 100_000;
+
     public string Name => "line";
 
     public int Version => 1;
@@ -46,6 +49,8 @@ internal sealed class LineGame : IGame
                 .Db.Table(marks)
                 .Put(new Mark { Id = arguments.Id, Text = $"{context.PeersNear(context.Here, 2560).Count}" })
         );
+        world.Reducer<SetMark>("hit", (context, arguments) => context.NoteHit((int)arguments.Id));
+        world.Reducer<SetMark>("dig", (context, arguments) => context.NoteKnowledge(arguments.Id == 1));
         world.Reducer<SetMark>("fail", (_, _) => throw new InvalidOperationException("a bug of the game"));
         world.Reflex(new Rules());
     }
@@ -74,6 +79,11 @@ internal sealed class LineGame : IGame
                 ? Verdict.Reject("too fast")
                 : Verdict.Accept;
         }
+
+        public Verdict CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks) =>
+            Math.Abs((long)Position(next).Z - Position(previous).Z) >= (long)ProvableLeap * ticks
+                ? Verdict.Reject("a leap")
+                : Verdict.Ignore;
 
         public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => state.Slice(12, 6).CopyTo(look);
 

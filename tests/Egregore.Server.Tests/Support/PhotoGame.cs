@@ -40,7 +40,13 @@ internal sealed class PhotoGame : IPhotoGame, IPhotoSource
 
     public int LowestY => 0;
 
-    public void Define(WorldBuilder world) => _line.Define(world);
+    public int ZoneCells { get; init; }
+
+    public void Define(WorldBuilder world)
+    {
+        _line.Define(world);
+        world.Zones(ZoneCells);
+    }
 
     public void Copy(Database world, in PhotoBounds bounds, Span<byte> kinds)
     {

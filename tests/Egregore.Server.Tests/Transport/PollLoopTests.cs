@@ -39,10 +39,32 @@ public sealed class PollLoopTests : IDisposable
         await sending;
         for (var i = 0; i < Bytes; i++)
             Assert.Equal((byte)i, (await handler.ReadAsync()).Value);
+        // All of that may have come in fewer reads than the prompt loop takes.
+        for (var i = 0; i < 3; i++)
+        {
+            client.Send([0]);
+            await handler.ReadAsync();
+        }
+
         client.Send([1]);
         Assert.Equal((1, "test patient"), await handler.ReadAsync());
         client.Shutdown(SocketShutdown.Both);
         await handler.WhenEnded.WaitAsync(Patience);
+    }
+
+    [Fact]
+    public async Task A_hello_and_what_follows_the_welcome_do_not_wait_for_a_crowd()
+    {
+        var (client, connection) = await ConnectAsync();
+        using var _ = client;
+        await using var served = connection;
+        var handler = new Collector(connection.Socket, echo: false);
+        connection.TakeOver(handler, prompt: false);
+        for (var i = 0; i < 3; i++)
+        {
+            client.Send([7]);
+            Assert.Equal((7, "test prompt"), await handler.ReadAsync());
+        }
     }
 
     [Fact]

@@ -66,6 +66,8 @@ export interface TabExports {
   trace(): string;
   /** Reports a player; false: no server, not near, or no fitting reason. */
   report(id: string, reason: string): boolean;
+  meetingCode(): Uint8Array;
+  meet(code: Uint8Array): boolean;
   /** Says something to all players; false: empty, too long, or too much. */
   say(text: string): boolean;
   /** Tells all other pages something; false: too long or too much. */

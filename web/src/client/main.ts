@@ -52,6 +52,8 @@ const [BACK_EVERY_MS, BACK_TRIES] = [2_000, 300];
 /** While the page loads, it looks so often whether the server is still there. */
 const LOADING_LOOK_MS = 5_000;
 
+const DESCRIPTION = '/_egregore/game.json';
+
 /** In `sessionStorage`: the room in which a match put this tab. */
 const MATCH = 'match';
 
@@ -174,14 +176,16 @@ async function ticketFor(hash: string, socket: string): Promise<string> {
   const ticket = await sessionTicket();
   const game = await describe();
   if (!game || game.hash === hash) return ticket;
+  // While nodes are upgraded one by one, this page's own may not have those rules: it would load for ever.
+  if ((await describe(DESCRIPTION))?.hash !== game.hash) throw new Error('unreachable: another version');
   if (world?.tellsLoss) throw new Refused(RefusalCode.VersionMismatch, 'another version');
   location.reload();
   return new Promise(() => {});
 }
 
 /** Null: the server has no game for pages. */
-async function describe(): Promise<GameDescription | null> {
-  const response = await fetch(sessionAddress('/_egregore/game.json'), { cache: 'no-cache' }).catch(() => null);
+async function describe(address = sessionAddress(DESCRIPTION)): Promise<GameDescription | null> {
+  const response = await fetch(address, { cache: 'no-cache' }).catch(() => null);
   if (!response) throw new Error('unreachable: no answer');
   return response.ok ? ((await response.json()) as GameDescription) : null;
 }

@@ -319,6 +319,19 @@ export class World {
     return this.#tab.report(id, reason);
   }
 
+  /** What another player needs for {@link meet}. It changes a moment after this page has taken that player's code. */
+  meetingCode(): Uint8Array {
+    return this.#tab.meetingCode();
+  }
+
+  /**
+   * Takes another player's {@link meetingCode}. Three codes, to and fro, open a link without any server. False: it is
+   * no code, the own one, or of somebody who is linked already.
+   */
+  meet(code: Uint8Array): boolean {
+    return this.#tab.meet(code);
+  }
+
   /** Says something to all players; false: it is empty, longer than 1,024 bytes, or too soon after the last. */
   say(text: string): boolean {
     return this.#tab.say(text);

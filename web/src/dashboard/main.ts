@@ -1,6 +1,7 @@
 import './dashboard.css';
 import { Charts } from './charts';
 import { MeshGraph } from './graph';
+import { offerAppeals } from './appeals';
 import { showIncidents } from './incidents';
 import {
   formatBytes,
@@ -19,6 +20,7 @@ import { showNodes } from './nodes';
 import { text } from './table';
 import type { WorldReport } from './types';
 import { showWork } from './work';
+import { showZones } from './zones';
 
 /** Without an event for this long the numbers are old, and the page says so. */
 const STALE_MS = 3500;
@@ -58,6 +60,7 @@ document.addEventListener('visibilitychange', () => {
 setInterval(showStatus, 500);
 showStatus();
 void showNodes();
+offerAppeals();
 
 function showStatus(): void {
   const age = performance.now() - receivedAtMs;
@@ -134,6 +137,7 @@ function show(report: WorldReport): void {
   showSessions(report);
   showWork(report.work, stats.timeMs);
   showIncidents(report.incidents);
+  showZones(report.zones);
 }
 
 function showSessions(report: WorldReport): void {

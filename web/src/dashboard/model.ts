@@ -88,6 +88,7 @@ const SHAPE: WorldReport = {
     ticksSkipped: 0,
     tickMsMean: 0,
     tickMsMax: 0,
+    tickLateMsMax: 0,
     sessions: 0,
     connections: 0,
     bodies: 0,
@@ -192,6 +193,7 @@ const SHAPE: WorldReport = {
     },
   },
   incidents: [{ id: 0, peer: '', name: '', steps: [{ timeMs: 0, type: 'Seen', text: '' }], hasEvidence: false }],
+  zones: [{ name: '', parent: '', sideCells: 0, splitOff: 0, players: 0, loadPercent: 0, step: '', lagMs: 0 }],
 };
 
 /**

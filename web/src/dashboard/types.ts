@@ -11,6 +11,19 @@ export interface WorldReport {
   work: WorkReport;
   /** The newest first. */
   incidents: IncidentInfo[];
+  /** None where the world is whole. */
+  zones: ZoneInfo[];
+}
+
+export interface ZoneInfo {
+  name: string;
+  parent: string;
+  sideCells: number;
+  splitOff: number;
+  players: number;
+  loadPercent: number;
+  step: string;
+  lagMs: number;
 }
 
 /** A player who broke the rules, and what happened. */
@@ -24,7 +37,7 @@ export interface IncidentInfo {
 
 export interface IncidentStep {
   timeMs: number;
-  type: 'Seen' | 'Proved' | 'Corrected' | 'Penalty' | 'Removed' | 'Reported';
+  type: 'Seen' | 'Proved' | 'Corrected' | 'Penalty' | 'Removed' | 'Reported' | 'Examined' | 'Appealed';
   text: string;
 }
 
@@ -49,6 +62,7 @@ export interface WorldStats {
   ticksSkipped: number;
   tickMsMean: number;
   tickMsMax: number;
+  tickLateMsMax: number;
   sessions: number;
   connections: number;
   bodies: number;

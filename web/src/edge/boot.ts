@@ -1,10 +1,11 @@
+import type { ByteView } from './bytes';
 import { clockNow } from './clock';
-import { cryptoPublicKey, cryptoRandom, cryptoSign, cryptoVerify } from './crypto';
+import { cryptoPublicKey, cryptoRandom, cryptoSign, cryptoVerify, ownKey } from './crypto';
 import { kernelLoad, kernelRun } from './kernel';
 import { rtcClose, rtcConfigure, rtcDrain, rtcOffer, rtcSend, rtcSignal, rtcStats } from './rtc';
 import { sessionTicket } from './session';
-import { socketClose, socketDrain, socketOpen, socketSend } from './socket';
-import { storeLoad, storeRemove, storeSave, storeTake } from './store';
+import { socketClose, socketDrain, socketOpen, socketPrepare, socketSend } from './socket';
+import { storeLoad, storeSave, storeTake } from './store';
 
 /** What C# imports, under the module name `egregore`. */
 export const edgeImports = {
@@ -27,11 +28,11 @@ export const edgeImports = {
   socketClose,
   socketDrain,
   socketOpen,
+  socketPrepare,
   socketSend,
-  storeLoad,
-  storeRemove,
-  storeSave,
-  storeTake,
+  storeLoad: (key: string) => storeLoad(ownKey(key)),
+  storeSave: (key: string, bytes: ByteView) => storeSave(ownKey(key), bytes),
+  storeTake: (key: string) => storeTake(ownKey(key)),
 };
 
 /** The loader that the .NET SDK writes; it names the other files, and their names carry hashes. */

@@ -1,25 +1,25 @@
 import { toBase64, type ByteView } from './bytes';
-import { listKeys, readValue, storeRemove, writeValue } from './store';
+import { readValue, writeValue } from './store';
 
 /**
  * The peer's identity: an ECDSA P-256 key pair in WebCrypto. The private key cannot be exported; IndexedDB keeps the
  * key object.
  *
- * Which identity: `?identity=NAME` names one that every tab with that name shares; otherwise each tab has its own (its
- * name is in `sessionStorage`, so a reload is the same player, and two windows are two players). A duplicated tab
- * copies `sessionStorage`; the first tab then tells it that the identity is taken.
+ * Which identity: `?identity=NAME` names one that every tab with that name shares. Otherwise a browser has numbered
+ * players, and a new tab is the first one whom no open tab plays. So two windows are two players, and whoever comes
+ * back tomorrow is the same one. A reload finds its number in `sessionStorage`. A duplicated tab copies that; the first
+ * tab then tells it that the identity is taken.
  */
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' } as const;
 const SIGNATURE = { name: 'ECDSA', hash: 'SHA-256' } as const;
 const PREFIX = 'identity/';
-/** Nameless identities kept in one browser; the oldest go first. */
+/** Numbered players of one browser; further tabs share one. */
 const IDENTITIES_MAX = 32;
 /** How long a tab that has the identity, but does not answer, is waited for: it hangs, or takes long to close. */
 const SILENT_TAB_MS = 10_000;
 
 interface Identity {
   keys: CryptoKeyPair;
-  usedAtMs: number;
 }
 
 let keys: CryptoKeyPair | null = null;
@@ -38,9 +38,14 @@ export async function cryptoStart(query: string): Promise<string> {
   const kept = (await readValue(PREFIX + name)) as Identity | undefined;
   keys = kept?.keys ?? ((await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify'])) as CryptoKeyPair);
   rawPublicKey = new Uint8Array(await crypto.subtle.exportKey('raw', keys.publicKey));
-  await writeValue(PREFIX + name, { keys, usedAtMs: Date.now() } satisfies Identity);
-  if (!asked) await prune();
+  // A key that could not be read this time is not written over.
+  if (!kept?.keys) await writeValue(PREFIX + name, { keys } satisfies Identity, kept === undefined ? 'add' : 'put');
   return name;
+}
+
+/** The store's key for a value of this player: two tabs would write over each other's. */
+export function ownKey(key: string): string {
+  return name === 'tab:1' ? key : `${key}@${name}`;
 }
 
 /** 65 bytes: the uncompressed point (SEC 1 section 2.3.3). */
@@ -93,34 +98,33 @@ function imported(point: Uint8Array<ArrayBuffer>): Promise<CryptoKey> {
 }
 
 async function tabIdentity(): Promise<string> {
-  const fresh = () => `tab:${crypto.randomUUID()}`;
-  let mine = fresh();
   try {
-    mine = sessionStorage.getItem('egregore.identity') ?? mine;
-    if (!(await takeIdentity(mine))) {
-      mine = fresh();
-      await takeIdentity(mine);
+    const before = sessionStorage.getItem('egregore.identity');
+    if (before?.match(/^tab:\d+$/) && (await takeIdentity(before, true))) return before;
+    for (let number = 1; number <= IDENTITIES_MAX; number++) {
+      if (!(await takeIdentity(`tab:${number}`, false))) continue;
+      sessionStorage.setItem('egregore.identity', `tab:${number}`);
+      return `tab:${number}`;
     }
-    sessionStorage.setItem('egregore.identity', mine);
   } catch {
-    // No session storage: a new player at each load.
+    // A browser that refuses this keeps no keys either: a new player at each load.
   }
-  return mine;
+  return 'tab:more';
 }
 
 /**
  * Resolves to false when another tab has the identity. Its lock alone does not tell: after a reload the page before may
  * keep the lock for seconds on a busy machine. A page that stays answers when it is asked; one that goes lets go.
  */
-function takeIdentity(identity: string): Promise<boolean> {
-  if (!navigator.locks) return Promise.resolve(true);
+function takeIdentity(identity: string, isReload: boolean): Promise<boolean> {
   const channel = new BroadcastChannel(`egregore.${identity}`);
   const taken = new AbortController();
   setTimeout(() => taken.abort(), SILENT_TAB_MS);
   return new Promise((resolve) => {
     channel.onmessage = ({ data }) => data === 'taken' && taken.abort();
     navigator.locks
-      .request(channel.name, { signal: taken.signal }, () => {
+      .request(channel.name, isReload ? { signal: taken.signal } : { ifAvailable: true }, (lock) => {
+        if (!lock) return Promise.reject(new Error('taken'));
         channel.onmessage = ({ data }) => data === 'free?' && channel.postMessage('taken');
         resolve(true);
         return new Promise<void>(() => {});
@@ -129,16 +133,6 @@ function takeIdentity(identity: string): Promise<boolean> {
         channel.close();
         resolve(false);
       });
-    channel.postMessage('free?');
+    if (isReload) channel.postMessage('free?');
   });
-}
-
-async function prune(): Promise<void> {
-  const tabs = await listKeys(`${PREFIX}tab:`);
-  if (tabs.length <= IDENTITIES_MAX) return;
-  const aged = await Promise.all(
-    tabs.map(async (key) => ({ key, usedAtMs: ((await readValue(key)) as Identity | undefined)?.usedAtMs ?? 0 })),
-  );
-  aged.sort((a, b) => a.usedAtMs - b.usedAtMs);
-  for (const { key } of aged.slice(0, tabs.length - IDENTITIES_MAX)) if (key !== PREFIX + name) await storeRemove(key);
 }

@@ -6,7 +6,7 @@ import { RecordQueue, readRecords } from './queue';
 /**
  * Direct links: one RTCPeerConnection for each neighbour, with two negotiated data channels: id 0 `reliable` (ordered)
  * and id 1 `reflex` (unordered, maxRetransmits 0). C# decides who dials (the lower peer id, so that two offers never
- * meet) and carries the signals through truth.
+ * meet), carries the signals, and closes a link that does not open in time.
  *
  * A link has an index, returned by `rtcOffer` and `rtcSignal`, unique while it lives. Drained records (queue.ts;
  * `source` is the index):
@@ -36,8 +36,6 @@ const MESSAGE_BYTES_MAX = 64 * 1024;
 const REFLEX_BUFFER_BYTES_MAX = 64 * 1024;
 const RELIABLE_BUFFER_BYTES_MAX = 1024 * 1024;
 const CANDIDATES_WAITING_MAX = 64;
-/** From the first signal to `Open`; after it the link is given up. */
-const CONNECT_TIMEOUT_MS = 15_000;
 const RECORDS_MAX = 8192;
 const BYTES_MAX = 8 * 1024 * 1024;
 
@@ -69,7 +67,6 @@ interface Link {
   work: Promise<void>;
   waiting: RTCIceCandidateInit[];
   remoteSet: boolean;
-  deadline: ReturnType<typeof setTimeout>;
   reflexDropped: number;
 }
 
@@ -218,7 +215,6 @@ export class RtcLinks {
       waiting: [],
       remoteSet: false,
       reflexDropped: 0,
-      deadline: setTimeout(() => this.end(link, LinkState.Failed), CONNECT_TIMEOUT_MS),
     };
     this.byPeer.set(peer, link);
     this.byIndex.set(index, link);
@@ -300,7 +296,6 @@ export class RtcLinks {
 
   private openWhenReady(link: Link): void {
     if (link.reliable?.readyState !== 'open' || link.reflex?.readyState !== 'open') return;
-    clearTimeout(link.deadline);
     if (link.state === LinkState.Connecting) this.counters.opened++;
     this.setState(link, LinkState.Open);
   }
@@ -319,7 +314,6 @@ export class RtcLinks {
   }
 
   private remove(link: Link): void {
-    clearTimeout(link.deadline);
     this.byIndex.delete(link.index);
     if (this.byPeer.get(link.peer) === link) this.byPeer.delete(link.peer);
     const { pc } = link;

@@ -119,7 +119,8 @@ export async function sessionWhyNoSocket(path: string): Promise<Refused | null> 
     : answer;
 }
 
-function post<T>(path: string, body: unknown): Promise<T> {
+/** Sends JSON, and resolves to the answer. Rejects as {@link sessionTicket} does. */
+export function post<T>(path: string, body: unknown): Promise<T> {
   return request<T>(path, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },

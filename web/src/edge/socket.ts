@@ -34,9 +34,12 @@ const RECORDS_MAX = 8192;
 const BYTES_MAX = 16 * 1024 * 1024;
 /** Bytes that may wait in the browser's send buffer before `socketSend` refuses. */
 const SEND_BUFFER_BYTES_MAX = 4 * 1024 * 1024;
+/** Truth waits five seconds for a hello. */
+const SPARE_MS = 3500;
 
 const queue = new RecordQueue(RECORDS_MAX, BYTES_MAX);
 let socket: WebSocket | null = null;
+let spare: WebSocket | null = null;
 let connection = 0;
 const counters = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, refusedSends: 0 };
 
@@ -50,9 +53,9 @@ export function socketOpen(url: string): number {
   const mine = connection;
   let opened: WebSocket;
   try {
-    const address = new URL(sessionAddress(url));
-    address.protocol = address.protocol.replace('http', 'ws');
-    opened = new WebSocket(address);
+    const address = addressOf(url);
+    opened = spare?.url === address && spare.readyState <= WebSocket.OPEN ? spare : new WebSocket(address);
+    spare = null;
   } catch (error) {
     pushClose(mine, SocketClose.BadAddress, String(error));
     return mine;
@@ -65,10 +68,12 @@ export function socketOpen(url: string): number {
     pushClose(mine, code, reason);
   };
   let open = false;
-  opened.onopen = () => {
+  const begin = () => {
     open = true;
     if (socket === opened) queue.push(mine, SocketEvent.Open, new Uint8Array(), true);
   };
+  if (opened.readyState === WebSocket.OPEN) begin();
+  else opened.onopen = begin;
   const receive = (event: MessageEvent<unknown>) => {
     if (socket !== opened) return;
     if (!(event.data instanceof ArrayBuffer)) {
@@ -91,6 +96,20 @@ export function socketOpen(url: string): number {
   opened.onmessage = (event) => carry('in', false, () => receive(event));
   opened.onclose = (event) => carry('in', false, () => void close(event));
   return mine;
+}
+
+/** Opens the socket to the next zone before the player crosses; {@link socketOpen} takes it, if it asks soon. */
+export function socketPrepare(url: string): void {
+  try {
+    const prepared = (spare = new WebSocket(addressOf(url)));
+    setTimeout(() => prepared === socket || prepared.close(), SPARE_MS);
+  } catch {
+    // `socketOpen` tells of a bad address.
+  }
+}
+
+function addressOf(url: string): string {
+  return sessionAddress(url).replace(/^http/, 'ws');
 }
 
 /** Sends one binary message. Returns false when the socket is not open or too much waits already. */

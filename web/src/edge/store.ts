@@ -47,28 +47,17 @@ export async function storeSave(key: string, bytes: ByteView): Promise<boolean> 
   return writeValue(key, bytes.slice());
 }
 
-export async function storeRemove(key: string): Promise<void> {
-  memory.delete(key);
-  await run('readwrite', (table) => table.delete(key));
-}
-
 /** Any value that can be cloned; for key pairs, which have no bytes. */
 export async function readValue(key: string): Promise<unknown> {
   if (memory.has(key)) return memory.get(key);
   return (await run('readonly', (table) => table.get(key)))?.value;
 }
 
-export async function writeValue(key: string, value: unknown): Promise<boolean> {
-  const kept = await run('readwrite', (table) => table.put(value, key));
+export async function writeValue(key: string, value: unknown, how: 'put' | 'add' = 'put'): Promise<boolean> {
+  const kept = await run('readwrite', (table) => table[how](value, key));
   if (kept) memory.delete(key);
   else memory.set(key, value);
   return kept !== null;
-}
-
-export async function listKeys(prefix: string): Promise<string[]> {
-  const range = IDBKeyRange.bound(prefix, prefix + '\uffff');
-  const found = await run('readonly', (table) => table.getAllKeys(range));
-  return ((found?.value as string[] | undefined) ?? []).concat([...memory.keys()].filter((k) => k.startsWith(prefix)));
 }
 
 async function run<T>(

@@ -41,6 +41,9 @@ export enum Kind {
   AccountRequest = 42,
   Account = 43,
   IceServers = 44,
+  Witnesses = 45,
+  Attestation = 46,
+  Trust = 47,
   HelperHello = 50,
   HelperWelcome = 51,
   WorkPark = 52,
@@ -548,8 +551,13 @@ turnPassword(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+crowd():number {
+  const offset = this.bb!.__offset(this.bb_pos, 32);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(14);
+  builder.startObject(15);
 }
 
 static addSession(builder:flatbuffers.Builder, session:bigint) {
@@ -630,6 +638,10 @@ static addTurnUsername(builder:flatbuffers.Builder, turnUsernameOffset:flatbuffe
 
 static addTurnPassword(builder:flatbuffers.Builder, turnPasswordOffset:flatbuffers.Offset) {
   builder.addFieldOffset(13, turnPasswordOffset, 0);
+}
+
+static addCrowd(builder:flatbuffers.Builder, crowd:number) {
+  builder.addFieldInt32(14, crowd, 0);
 }
 
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -2301,6 +2313,133 @@ static createAccountRequest(builder:flatbuffers.Builder, tick:number):flatbuffer
 }
 }
 
+export class Witnesses {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Witnesses {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsWitnesses(bb:flatbuffers.ByteBuffer, obj?:Witnesses):Witnesses {
+  return (obj || new Witnesses()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsWitnesses(bb:flatbuffers.ByteBuffer, obj?:Witnesses):Witnesses {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Witnesses()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+peers(index: number, obj?:PeerId):PeerId|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? (obj || new PeerId()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 16, this.bb!) : null;
+}
+
+peersLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+static startWitnesses(builder:flatbuffers.Builder) {
+  builder.startObject(1);
+}
+
+static addPeers(builder:flatbuffers.Builder, peersOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, peersOffset, 0);
+}
+
+static startPeersVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(16, numElems, 8);
+}
+
+static endWitnesses(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createWitnesses(builder:flatbuffers.Builder, peersOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Witnesses.startWitnesses(builder);
+  Witnesses.addPeers(builder, peersOffset);
+  return Witnesses.endWitnesses(builder);
+}
+}
+
+export class Attestation {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Attestation {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsAttestation(bb:flatbuffers.ByteBuffer, obj?:Attestation):Attestation {
+  return (obj || new Attestation()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsAttestation(bb:flatbuffers.ByteBuffer, obj?:Attestation):Attestation {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Attestation()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+salt():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+stretches(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+stretchesLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+stretchesArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startAttestation(builder:flatbuffers.Builder) {
+  builder.startObject(2);
+}
+
+static addSalt(builder:flatbuffers.Builder, salt:bigint) {
+  builder.addFieldInt64(0, salt, BigInt('0'));
+}
+
+static addStretches(builder:flatbuffers.Builder, stretchesOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, stretchesOffset, 0);
+}
+
+static createStretchesVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startStretchesVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static endAttestation(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createAttestation(builder:flatbuffers.Builder, salt:bigint, stretchesOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Attestation.startAttestation(builder);
+  Attestation.addSalt(builder, salt);
+  Attestation.addStretches(builder, stretchesOffset);
+  return Attestation.endAttestation(builder);
+}
+}
+
 export class Attend {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
@@ -3663,8 +3802,23 @@ statesArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
+otherCheckpoint(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+otherCheckpointLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+otherCheckpointArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
 static startAccusation(builder:flatbuffers.Builder) {
-  builder.startObject(3);
+  builder.startObject(4);
 }
 
 static addCheckpoint(builder:flatbuffers.Builder, checkpointOffset:flatbuffers.Offset) {
@@ -3715,16 +3869,33 @@ static startStatesVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
+static addOtherCheckpoint(builder:flatbuffers.Builder, otherCheckpointOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, otherCheckpointOffset, 0);
+}
+
+static createOtherCheckpointVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startOtherCheckpointVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
 static endAccusation(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createAccusation(builder:flatbuffers.Builder, checkpointOffset:flatbuffers.Offset, linkOffset:flatbuffers.Offset, statesOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createAccusation(builder:flatbuffers.Builder, checkpointOffset:flatbuffers.Offset, linkOffset:flatbuffers.Offset, statesOffset:flatbuffers.Offset, otherCheckpointOffset:flatbuffers.Offset):flatbuffers.Offset {
   Accusation.startAccusation(builder);
   Accusation.addCheckpoint(builder, checkpointOffset);
   Accusation.addLink(builder, linkOffset);
   Accusation.addStates(builder, statesOffset);
+  Accusation.addOtherCheckpoint(builder, otherCheckpointOffset);
   return Accusation.endAccusation(builder);
 }
 }
@@ -4934,6 +5105,177 @@ static createKernelStanding(builder:flatbuffers.Builder, kernelOffset:flatbuffer
   KernelStanding.addWrong(builder, wrong);
   KernelStanding.addSampled(builder, sampled);
   return KernelStanding.endKernelStanding(builder);
+}
+}
+
+export class TrustSnapshot {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):TrustSnapshot {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsTrustSnapshot(bb:flatbuffers.ByteBuffer, obj?:TrustSnapshot):TrustSnapshot {
+  return (obj || new TrustSnapshot()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsTrustSnapshot(bb:flatbuffers.ByteBuffer, obj?:TrustSnapshot):TrustSnapshot {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new TrustSnapshot()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+time():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+players(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+playersLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+weights(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint16(this.bb!.__vector(this.bb_pos + offset) + index * 2) : 0;
+}
+
+weightsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+weightsArray():Uint16Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? new Uint16Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+publicKey(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+publicKeyLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+publicKeyArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+signature(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+signatureLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+signatureArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startTrustSnapshot(builder:flatbuffers.Builder) {
+  builder.startObject(5);
+}
+
+static addTime(builder:flatbuffers.Builder, time:bigint) {
+  builder.addFieldInt64(0, time, BigInt('0'));
+}
+
+static addPlayers(builder:flatbuffers.Builder, playersOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, playersOffset, 0);
+}
+
+static createPlayersVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startPlayersVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static addWeights(builder:flatbuffers.Builder, weightsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, weightsOffset, 0);
+}
+
+static createWeightsVector(builder:flatbuffers.Builder, data:number[]|Uint16Array):flatbuffers.Offset;
+/**
+ * @deprecated This Uint8Array overload will be removed in the future.
+ */
+static createWeightsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset;
+static createWeightsVector(builder:flatbuffers.Builder, data:number[]|Uint16Array|Uint8Array):flatbuffers.Offset {
+  builder.startVector(2, data.length, 2);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt16(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startWeightsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(2, numElems, 2);
+}
+
+static addPublicKey(builder:flatbuffers.Builder, publicKeyOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, publicKeyOffset, 0);
+}
+
+static createPublicKeyVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startPublicKeyVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addSignature(builder:flatbuffers.Builder, signatureOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, signatureOffset, 0);
+}
+
+static createSignatureVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startSignatureVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static endTrustSnapshot(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createTrustSnapshot(builder:flatbuffers.Builder, time:bigint, playersOffset:flatbuffers.Offset, weightsOffset:flatbuffers.Offset, publicKeyOffset:flatbuffers.Offset, signatureOffset:flatbuffers.Offset):flatbuffers.Offset {
+  TrustSnapshot.startTrustSnapshot(builder);
+  TrustSnapshot.addTime(builder, time);
+  TrustSnapshot.addPlayers(builder, playersOffset);
+  TrustSnapshot.addWeights(builder, weightsOffset);
+  TrustSnapshot.addPublicKey(builder, publicKeyOffset);
+  TrustSnapshot.addSignature(builder, signatureOffset);
+  return TrustSnapshot.endTrustSnapshot(builder);
 }
 }
 

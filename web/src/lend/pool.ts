@@ -22,7 +22,7 @@ export interface Ran {
   /** How long its worker rests now. */
   restMs: number;
 }
-export type FromRunner = ({ type: 'ran' } & Ran) | { type: 'rested' };
+export type FromRunner = ({ type: 'ran' } & Ran) | { type: 'started' } | { type: 'rested' };
 
 export type RunnerState = 'free' | 'busy' | 'resting';
 

@@ -7,6 +7,7 @@ import type { FromRunner, ToRunner } from './pool';
 const duty = new DutyCycle();
 
 self.onmessage = (event: MessageEvent<ToRunner>) => void run(event.data);
+say({ type: 'started' });
 
 async function run(task: ToRunner): Promise<void> {
   duty.set(task.share);

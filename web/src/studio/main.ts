@@ -3,8 +3,10 @@ import { ByteBuffer } from 'flatbuffers';
 import type { Part, World } from '../client/main';
 import { Creation } from './content_generated';
 import { draw } from './draw';
+import { beginMeeting } from './meet';
 import { keepPage } from './offline';
 import { OwnKernels } from './own';
+import { afterPress } from './press';
 import {
   adopt,
   appeal,
@@ -23,10 +25,11 @@ import {
 } from './wire';
 
 /** `Standing` in sharing.fbs. */
-const [DRAFT, VOTING, ACCEPTED, TAKEN_OUT] = [0, 1, 2, 4];
+const [DRAFT, VOTING, ACCEPTED, REFUSED, TAKEN_OUT] = [0, 1, 2, 3, 4];
 /** `ContentGenerator.Themes`. */
 const THEMES = ['forest', 'ruins', 'sea', 'desert', 'mountains', 'city'];
 const SHOWN = 60;
+const STORY_MAX = 1200;
 const NAME_MAX = 80;
 const OBJECTION_MAX = 300;
 
@@ -69,6 +72,9 @@ async function begin(): Promise<void> {
     }
     content = part;
     putThing = world.reducers['putThing'];
+    beginMeeting(world, element('meet'));
+    if (!location.search.includes('identity=') && /^tab:(?!1$)/.test(tabName()))
+      showNotice('This tab is another player than the first tab of this browser, with a library and taste of its own.');
     world.onNotice(showNotice);
     window.workshop = { direct: () => world.figures().direct };
   } catch (error) {
@@ -120,6 +126,8 @@ function beginTaste(): void {
     link.click();
     setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
   });
+  // What was kept comes a moment after the page.
+  element('taste').addEventListener('toggle', () => showTaste(asked(profile())));
   element('taste-add').addEventListener('click', () => file.click());
   file.addEventListener('change', async () => {
     const [chosen] = file.files ?? [];
@@ -221,6 +229,14 @@ function showStatus({ status: now, text }: { status: string; text: string }): vo
 }
 
 /** Something that was lost, or is not kept. */
+function tabName(): string {
+  try {
+    return sessionStorage.getItem('egregore.identity') ?? '';
+  } catch {
+    return '';
+  }
+}
+
 function showNotice(text: string): void {
   element('notice').hidden = false;
   element('notice').textContent = text;
@@ -310,6 +326,7 @@ function objector(card: HTMLElement, thing: Thing, text: string, question: strin
 
 /** Something has changed: its card, and the library, if it is new there or taken out. */
 function take(thing: Thing): void {
+  if (afterPress(thing.id, () => take(thing))) return;
   const cards = [...document.querySelectorAll<HTMLElement>(`[data-thing="${thing.id}"]`)];
   for (const card of cards) if (!isTyping(card)) fill(card, thing);
   const isThere = cards.some((card) => library.contains(card));
@@ -358,10 +375,12 @@ function fill(card: HTMLElement, thing: Thing): void {
   const actions = part('.actions');
   // Whoever holds one of these by the keyboard keeps it.
   const focus = [...actions.querySelectorAll('button')].indexOf(document.activeElement as HTMLButtonElement);
-  actions.replaceChildren(...(thing.standing === DRAFT ? draftActions(card, thing) : []));
+  // A refused thing can be changed, or shared again when more players answer.
+  const isDraft = thing.standing === DRAFT || thing.standing === REFUSED;
+  actions.replaceChildren(...(isDraft ? draftActions(card, thing) : []));
   if (thing.standing === ACCEPTED)
     actions.append(stars(thing), objector(card, thing, 'Object', 'What is wrong with it?'));
-  if (putThing && (thing.standing === DRAFT || thing.standing === ACCEPTED))
+  if (putThing && (isDraft || thing.standing === ACCEPTED))
     actions.append(
       button('Put it into the world', () => {
         putThing!(thing.creation).then(
@@ -385,11 +404,11 @@ function standing({
   objection,
 }: Thing): string {
   if (now === DRAFT) return '';
-  if (now === VOTING) return `The others judge it: ${yes} of ${weight} say yes${no ? `, ${no} no` : ''}.`;
+  if (now === VOTING) return `The others judge it: ${yes} of ${weight} votes say yes${no ? `, ${no} no` : ''}.`;
   if (now === ACCEPTED) {
     const liked = reviews
       ? `${mean.toFixed(1)} of 5 stars by ${reviews} ${reviews === 1 ? 'player' : 'players'}.`
-      : `Let in: ${yes} of ${weight} said yes.`;
+      : `Let in: ${yes} of ${weight} votes said yes.`;
     if (objection) return `Players are asked whether it stays: “${objection}”`;
     return expected >= 3.5 ? `${liked} You may like it.` : liked;
   }
@@ -401,22 +420,34 @@ function draftActions(card: HTMLElement, thing: Thing): HTMLElement[] {
   return [
     button('Share', () => tell(card, asked(share(thing.creation)).text)),
     ...(canTell ? [button('Better words', () => void retell(card, thing))] : []),
-    button('Rename', () => {
-      const input = document.createElement('input');
-      Object.assign(input, { value: thing.texts[0] ?? '', maxLength: NAME_MAX, ariaLabel: 'Name' });
-      const done = button('Done', () => {
-        const { things, text } = asked(rename(thing.creation, input.value));
-        if (things[0]) card.replaceWith(show(things[0]));
-        else tell(card, text);
-      });
-      input.addEventListener('keydown', (event) => {
-        if (event.key === 'Enter') done.click();
-        else if (event.key === 'Escape') fill(card, thing);
-      });
-      card.querySelector('.actions')!.replaceChildren(input, done);
-      input.select();
-    }),
+    // A map has no words.
+    ...(thing.texts.length > 0 ? [button('Edit', () => edit(card, thing))] : []),
   ];
+}
+
+/** The name, and the story of all but dialogs. Enter in the name keeps both, and Escape keeps neither. */
+function edit(card: HTMLElement, thing: Thing): void {
+  const name = document.createElement('input');
+  Object.assign(name, { value: thing.texts[0], maxLength: NAME_MAX, ariaLabel: 'Name', required: true });
+  const story = document.createElement('textarea');
+  story.hidden = thing.tags.includes('kind:dialog');
+  Object.assign(story, { value: thing.texts[1] ?? '', maxLength: STORY_MAX, ariaLabel: 'Story', rows: 5 });
+  const form = Object.assign(document.createElement('form'), { className: 'edit' });
+  form.append(name, story, Object.assign(document.createElement('button'), { textContent: 'Done' }));
+  const leave = (edited: Thing) => {
+    const next = show(edited);
+    card.replaceWith(next);
+    next.querySelector('button')?.focus();
+  };
+  form.addEventListener('submit', (event) => {
+    event.preventDefault();
+    const { things, text } = asked(rename(thing.creation, name.value, story.value.trim().replace(/\s+/g, ' ')));
+    if (things[0]) leave(things[0]);
+    else tell(card, text);
+  });
+  form.addEventListener('keydown', ({ key }) => key === 'Escape' && leave(thing));
+  card.querySelector('.actions')!.replaceChildren(form);
+  name.select();
 }
 
 /** The same thing in other words, by the server's language model. */

@@ -19,6 +19,8 @@ const OUTPUT_BYTES_MAX = 65_536;
 const MEMORY_PAGES_MAX = 256;
 /** Fuel is counted by the module itself, and this one is a stranger's: its worker ends after so long. */
 const RUN_MS_MAX = 1_000;
+/** Fetching and starting the worker is not the module's time. */
+const START_MS_MAX = 30_000;
 
 /** Modules run in a worker, one run at a time. */
 export class OwnKernels {
@@ -61,6 +63,7 @@ export class OwnKernels {
   }
 
   async #run({ name, module }: Own, input: Uint8Array): Promise<Uint8Array> {
+    const isStarted = this.#worker !== null;
     this.#worker ??= new Worker(new URL('../lend/runner.worker.ts', import.meta.url), { type: 'module' });
     const worker = this.#worker;
     const task: ToRunner = {
@@ -74,11 +77,11 @@ export class OwnKernels {
       memoryPagesMax: MEMORY_PAGES_MAX,
     };
     const ran = await new Promise<Ran | null>((resolve) => {
-      const timer = setTimeout(() => resolve(null), RUN_MS_MAX);
+      let timer = setTimeout(resolve, isStarted ? RUN_MS_MAX : START_MS_MAX, null);
       worker.onmessage = ({ data }: MessageEvent<FromRunner>) => {
-        if (data.type !== 'ran') return;
         clearTimeout(timer);
-        resolve(data);
+        if (data.type === 'ran') resolve(data);
+        else timer = setTimeout(resolve, RUN_MS_MAX, null);
       };
       worker.postMessage(task);
     });

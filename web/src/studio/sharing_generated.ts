@@ -15,13 +15,14 @@ export enum Word {
   Want = 7,
   Who = 8,
   Seek = 9,
-  Found = 10
+  Found = 10,
+  NewerTrust = 11
 }
 
 export function unionToWord(
   type: Word,
-  accessor: (obj:Ballot|Certificate|Found|Proposal|Review|Reviews|Seek|Summary|Want|Who) => Ballot|Certificate|Found|Proposal|Review|Reviews|Seek|Summary|Want|Who|null
-): Ballot|Certificate|Found|Proposal|Review|Reviews|Seek|Summary|Want|Who|null {
+  accessor: (obj:Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who) => Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who|null
+): Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who|null {
   switch(Word[type]) {
     case 'NONE': return null; 
     case 'Proposal': return accessor(new Proposal())! as Proposal;
@@ -34,15 +35,16 @@ export function unionToWord(
     case 'Who': return accessor(new Who())! as Who;
     case 'Seek': return accessor(new Seek())! as Seek;
     case 'Found': return accessor(new Found())! as Found;
+    case 'NewerTrust': return accessor(new NewerTrust())! as NewerTrust;
     default: return null;
   }
 }
 
 export function unionListToWord(
   type: Word, 
-  accessor: (index: number, obj:Ballot|Certificate|Found|Proposal|Review|Reviews|Seek|Summary|Want|Who) => Ballot|Certificate|Found|Proposal|Review|Reviews|Seek|Summary|Want|Who|null, 
+  accessor: (index: number, obj:Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who) => Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who|null, 
   index: number
-): Ballot|Certificate|Found|Proposal|Review|Reviews|Seek|Summary|Want|Who|null {
+): Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who|null {
   switch(Word[type]) {
     case 'NONE': return null; 
     case 'Proposal': return accessor(index, new Proposal())! as Proposal;
@@ -55,6 +57,7 @@ export function unionListToWord(
     case 'Who': return accessor(index, new Who())! as Who;
     case 'Seek': return accessor(index, new Seek())! as Seek;
     case 'Found': return accessor(index, new Found())! as Found;
+    case 'NewerTrust': return accessor(index, new NewerTrust())! as NewerTrust;
     default: return null;
   }
 }
@@ -769,8 +772,18 @@ kinds():number {
   return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
 }
 
+trustTime():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+abstains():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startSummary(builder:flatbuffers.Builder) {
-  builder.startObject(6);
+  builder.startObject(8);
 }
 
 static addDigest(builder:flatbuffers.Builder, digest:bigint) {
@@ -826,12 +839,20 @@ static addKinds(builder:flatbuffers.Builder, kinds:number) {
   builder.addFieldInt8(5, kinds, 0);
 }
 
+static addTrustTime(builder:flatbuffers.Builder, trustTime:bigint) {
+  builder.addFieldInt64(6, trustTime, BigInt('0'));
+}
+
+static addAbstains(builder:flatbuffers.Builder, abstains:boolean) {
+  builder.addFieldInt8(7, +abstains, +false);
+}
+
 static endSummary(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createSummary(builder:flatbuffers.Builder, digest:bigint, creationsOffset:flatbuffers.Offset, isAnswer:boolean, starsOffset:flatbuffers.Offset, breadth:number, kinds:number):flatbuffers.Offset {
+static createSummary(builder:flatbuffers.Builder, digest:bigint, creationsOffset:flatbuffers.Offset, isAnswer:boolean, starsOffset:flatbuffers.Offset, breadth:number, kinds:number, trustTime:bigint, abstains:boolean):flatbuffers.Offset {
   Summary.startSummary(builder);
   Summary.addDigest(builder, digest);
   Summary.addCreations(builder, creationsOffset);
@@ -839,6 +860,8 @@ static createSummary(builder:flatbuffers.Builder, digest:bigint, creationsOffset
   Summary.addStars(builder, starsOffset);
   Summary.addBreadth(builder, breadth);
   Summary.addKinds(builder, kinds);
+  Summary.addTrustTime(builder, trustTime);
+  Summary.addAbstains(builder, abstains);
   return Summary.endSummary(builder);
 }
 }
@@ -1038,8 +1061,13 @@ kindsArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
+abstains():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startWho(builder:flatbuffers.Builder) {
-  builder.startObject(3);
+  builder.startObject(4);
 }
 
 static addPlayers(builder:flatbuffers.Builder, playersOffset:flatbuffers.Offset) {
@@ -1070,16 +1098,21 @@ static startKindsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
+static addAbstains(builder:flatbuffers.Builder, abstains:boolean) {
+  builder.addFieldInt8(3, +abstains, +false);
+}
+
 static endWho(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createWho(builder:flatbuffers.Builder, playersOffset:flatbuffers.Offset, isAnswer:boolean, kindsOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createWho(builder:flatbuffers.Builder, playersOffset:flatbuffers.Offset, isAnswer:boolean, kindsOffset:flatbuffers.Offset, abstains:boolean):flatbuffers.Offset {
   Who.startWho(builder);
   Who.addPlayers(builder, playersOffset);
   Who.addIsAnswer(builder, isAnswer);
   Who.addKinds(builder, kindsOffset);
+  Who.addAbstains(builder, abstains);
   return Who.endWho(builder);
 }
 }
@@ -1423,6 +1456,72 @@ static createFound(builder:flatbuffers.Builder, number:bigint, certificatesOffse
 }
 }
 
+export class NewerTrust {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):NewerTrust {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsNewerTrust(bb:flatbuffers.ByteBuffer, obj?:NewerTrust):NewerTrust {
+  return (obj || new NewerTrust()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsNewerTrust(bb:flatbuffers.ByteBuffer, obj?:NewerTrust):NewerTrust {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new NewerTrust()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+snapshot(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+snapshotLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+snapshotArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startNewerTrust(builder:flatbuffers.Builder) {
+  builder.startObject(1);
+}
+
+static addSnapshot(builder:flatbuffers.Builder, snapshotOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, snapshotOffset, 0);
+}
+
+static createSnapshotVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startSnapshotVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static endNewerTrust(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  builder.requiredField(offset, 4) // snapshot
+  return offset;
+}
+
+static createNewerTrust(builder:flatbuffers.Builder, snapshotOffset:flatbuffers.Offset):flatbuffers.Offset {
+  NewerTrust.startNewerTrust(builder);
+  NewerTrust.addSnapshot(builder, snapshotOffset);
+  return NewerTrust.endNewerTrust(builder);
+}
+}
+
 export class Letter {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
@@ -1553,8 +1652,13 @@ reviewsLength():number {
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
+isHearsay():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startKeptThing(builder:flatbuffers.Builder) {
-  builder.startObject(3);
+  builder.startObject(4);
 }
 
 static addCertificate(builder:flatbuffers.Builder, certificateOffset:flatbuffers.Offset) {
@@ -1589,16 +1693,21 @@ static startReviewsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
+static addIsHearsay(builder:flatbuffers.Builder, isHearsay:boolean) {
+  builder.addFieldInt8(3, +isHearsay, +false);
+}
+
 static endKeptThing(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // certificate
   return offset;
 }
 
-static createKeptThing(builder:flatbuffers.Builder, certificateOffset:flatbuffers.Offset, reviewsOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createKeptThing(builder:flatbuffers.Builder, certificateOffset:flatbuffers.Offset, reviewsOffset:flatbuffers.Offset, isHearsay:boolean):flatbuffers.Offset {
   KeptThing.startKeptThing(builder);
   KeptThing.addCertificate(builder, certificateOffset);
   KeptThing.addReviews(builder, reviewsOffset);
+  KeptThing.addIsHearsay(builder, isHearsay);
   return KeptThing.endKeptThing(builder);
 }
 }
@@ -1646,8 +1755,38 @@ memoriesArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
+profile(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+profileLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+profileArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+trust(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+trustLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+trustArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
 static startShelf(builder:flatbuffers.Builder) {
-  builder.startObject(2);
+  builder.startObject(4);
 }
 
 static addThings(builder:flatbuffers.Builder, thingsOffset:flatbuffers.Offset) {
@@ -1682,15 +1821,49 @@ static startMemoriesVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
+static addProfile(builder:flatbuffers.Builder, profileOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, profileOffset, 0);
+}
+
+static createProfileVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startProfileVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addTrust(builder:flatbuffers.Builder, trustOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, trustOffset, 0);
+}
+
+static createTrustVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startTrustVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
 static endShelf(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createShelf(builder:flatbuffers.Builder, thingsOffset:flatbuffers.Offset, memoriesOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createShelf(builder:flatbuffers.Builder, thingsOffset:flatbuffers.Offset, memoriesOffset:flatbuffers.Offset, profileOffset:flatbuffers.Offset, trustOffset:flatbuffers.Offset):flatbuffers.Offset {
   Shelf.startShelf(builder);
   Shelf.addThings(builder, thingsOffset);
   Shelf.addMemories(builder, memoriesOffset);
+  Shelf.addProfile(builder, profileOffset);
+  Shelf.addTrust(builder, trustOffset);
   return Shelf.endShelf(builder);
 }
 }
@@ -1971,8 +2144,15 @@ name(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+story():string|null
+story(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+story(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
 static startRename(builder:flatbuffers.Builder) {
-  builder.startObject(2);
+  builder.startObject(3);
 }
 
 static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
@@ -1995,16 +2175,21 @@ static addName(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset) {
   builder.addFieldOffset(1, nameOffset, 0);
 }
 
+static addStory(builder:flatbuffers.Builder, storyOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, storyOffset, 0);
+}
+
 static endRename(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // creation
   return offset;
 }
 
-static createRename(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createRename(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, storyOffset:flatbuffers.Offset):flatbuffers.Offset {
   Rename.startRename(builder);
   Rename.addCreation(builder, creationOffset);
   Rename.addName(builder, nameOffset);
+  Rename.addStory(builder, storyOffset);
   return Rename.endRename(builder);
 }
 }

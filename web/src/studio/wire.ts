@@ -84,9 +84,9 @@ export function share(creation: Uint8Array): Uint8Array {
   return ask(Request.Share, (to) => Share.createShare(to, Share.createCreationVector(to, creation)));
 }
 
-export function rename(creation: Uint8Array, name: string): Uint8Array {
+export function rename(creation: Uint8Array, name: string, story = ''): Uint8Array {
   return ask(Request.Rename, (to) =>
-    Rename.createRename(to, Rename.createCreationVector(to, creation), to.createString(name)),
+    Rename.createRename(to, Rename.createCreationVector(to, creation), to.createString(name), to.createString(story)),
   );
 }
 

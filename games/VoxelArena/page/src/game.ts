@@ -14,6 +14,8 @@ import { loadSettings, type Settings } from './settings';
 import type { Things } from './things';
 
 const HUD_MS = 200;
+/** The first seconds belong to the ground around the player. */
+const JUDGES_AFTER_MS = 10_000;
 const HOTBAR_SLOTS = 12;
 /** How many of the last frames' times are kept for {@link VoxelArena.takeStepTimes}: twenty seconds of 60 frames. */
 const STEP_TIMES_MAX = 1200;
@@ -84,6 +86,7 @@ export class VoxelArena {
   drawMs = 0;
   /** From navigation to the first drawn frame with ground under the player; 0 before it. */
   walkingAfterMs = 0;
+  private isJudging = false;
   private readonly screens: Screens;
   private readonly hud: Hud;
   private readonly settings: Settings;
@@ -165,6 +168,15 @@ export class VoxelArena {
     return world.things.size > 0 || !!world.belongings.find(({ owner }) => owner === world.self);
   }
 
+  /** Players judge each other when the server is gone, and then it is too late to load the code for it. */
+  private beginJudging(now: number): void {
+    const { world, walkingAfterMs } = this;
+    if (this.isJudging || walkingAfterMs === 0 || now - walkingAfterMs < JUDGES_AFTER_MS) return;
+    if (world.status !== 'live' || world.players.length < 2) return;
+    this.isJudging = true;
+    world.takePart().catch(() => this.hud.toast('warning', 'A part of the game did not load. Reload the page.'));
+  }
+
   private loadThings(): Promise<Things | null> {
     this.things ??= import('./things').then(
       ({ Things }) => Things.begin(this.world, this.scene, this.input, this.hud),
@@ -201,6 +213,7 @@ export class VoxelArena {
     if (this.settings.quality === 'auto' && this.walkingAfterMs > 0 && this.quality.frame(elapsed, now))
       this.applyQuality();
     this.showLoading();
+    this.beginJudging(now);
     if (now - this.hudAtMs >= HUD_MS) {
       this.hudAtMs = now;
       this.hud.update(this.world, this.framesPerSecond, this.away);

@@ -93,12 +93,14 @@ class Figure {
     this.group.add(this.body);
   }
 
-  setName(label: string): void {
+  setName(name: string, isCorrected: boolean): void {
+    const label = isCorrected ? `${name} · breaks the rules` : name;
     if (label === this.label) return;
     this.label = label;
     this.removeTag();
     if (!label) return;
-    this.tag = nameTag(label);
+    // The colour shows from where the words cannot be read.
+    this.tag = nameTag(label, isCorrected ? '#c01818' : undefined);
     this.tag.position.y = 2.16;
     this.group.add(this.tag);
   }
@@ -159,7 +161,7 @@ export class People {
         this.figures.set(player, figure);
         this.group.add(figure.group);
       }
-      figure.setName(player.isCorrected ? `${player.name} · breaks the rules` : player.name);
+      figure.setName(player.name, player.isCorrected);
       figure.animate(player, deltaS, Math.hypot(player.x - eye.x, player.y - eye.y, player.z - eye.z));
     }
     if (this.figures.size === players.length) return;
@@ -193,7 +195,7 @@ function shadowed(geometry: BufferGeometry, material: MeshLambertMaterial, x = 0
 }
 
 /** A name that stands over somebody or something. */
-export function nameTag(label: string): Sprite {
+export function nameTag(label: string, background = 'rgba(12, 18, 26, 0.62)'): Sprite {
   const canvas = document.createElement('canvas');
   const context = canvas.getContext('2d')!;
   const font = '600 34px system-ui, sans-serif';
@@ -203,7 +205,7 @@ export function nameTag(label: string): Sprite {
   context.font = font;
   context.textBaseline = 'middle';
   context.textAlign = 'center';
-  context.fillStyle = 'rgba(12, 18, 26, 0.62)';
+  context.fillStyle = background;
   context.beginPath();
   context.roundRect(0, 0, canvas.width, canvas.height, 16);
   context.fill();

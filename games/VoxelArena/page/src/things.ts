@@ -118,6 +118,7 @@ export class Things {
     if (near instanceof Errand) this.goOn(near);
     else if (near?.kind === 'Item') this.call(this.world.takeThing(near.id), `You have taken ${near.name}.`);
     else if (near) this.talk(near, near.id, []);
+    this.prompt.hidden ||= this.input.menu;
   }
 
   /** A character speaks a dialog that was given to it, or by its own id one of its own. */

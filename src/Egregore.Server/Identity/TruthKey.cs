@@ -1,18 +1,21 @@
 using System.Security.Cryptography;
 using Egregore.Wire;
 
-namespace Egregore.Server.Work;
+namespace Egregore.Server.Identity;
 
 /// <summary>
-/// Truth's own key pair: receipts are signed with it. It is kept beside the journal, so that a receipt can be verified
-/// after a restart.
+/// Truth's own key pair: receipts and snapshots of trust are signed with it. It is kept beside the journal, so that
+/// they can be verified after a restart. Nodes share one, in their database.
 /// </summary>
 internal static class TruthKey
 {
     private const string FileName = "truth.key";
 
     /// <exception cref="EgregoreEnvironmentException">The file is there and holds no key.</exception>
-    public static EcdsaP256 Load(string folder)
+    public static EcdsaP256 Load(ServerOptions options) =>
+        options.ClusterKey is { } shared ? EcdsaP256.FromPrivateKey(shared) : Load(options.DataFolder);
+
+    private static EcdsaP256 Load(string folder)
     {
         var path = Path.Combine(folder, FileName);
         Directory.CreateDirectory(folder);

@@ -1,0 +1,36 @@
+using Egregore.Server.Nodes;
+using Egregore.World;
+using Egregore.World.Journal;
+using Npgsql;
+
+namespace Egregore.Cluster.Storage;
+
+/// <summary>
+/// A node opens worlds only when they are asked for. With a version of the game that cannot read them it would seem
+/// healthy, and a rolling upgrade would go on until no node is left that can.
+/// </summary>
+internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource data, ClusterOptions options)
+{
+    private const string Samples = """
+        SELECT array(
+          SELECT name FROM world WHERE epoch > 0 AND name NOT LIKE 'm-%' ORDER BY name = $1 DESC, taken DESC LIMIT 4)
+        """;
+
+    /// <summary>Compares the game with the main world and with the worlds that were opened last.</summary>
+    /// <exception cref="SchemaRefusedException">It cannot take one of them over.</exception>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        await using var command = data.CreateCommand(Samples, HostedWorlds.Main);
+        foreach (var world in (string[])(await command.ExecuteScalarAsync(cancel))!)
+        {
+            using var store = PgJournalStore.OpenToRead(data, world, options);
+            var steps = SchemaPlan.Preview(definition, store).Steps;
+            if (steps.FirstOrDefault(step => step.Kind == SchemaStepKind.Refuse) is { } step)
+            {
+                throw new SchemaRefusedException(
+                    $"This version of the game cannot take over the cluster's world {world}: {step.Table}: {step.Text}"
+                );
+            }
+        }
+    }
+}

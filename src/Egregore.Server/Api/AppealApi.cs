@@ -1,0 +1,95 @@
+using System.Text.Json.Serialization;
+using Egregore.Server.Access;
+using Egregore.Server.Identity;
+using Egregore.Server.Sessions;
+using Egregore.Server.Sockets;
+using Egregore.Wire;
+
+namespace Egregore.Server.Api;
+
+/// <summary>Players object to penalties, and the operator decides.</summary>
+internal static class AppealApi
+{
+    private const int TextLengthMax = 500;
+
+    public static void Map(RouteGroupBuilder api)
+    {
+        var group = api.MapGroup("").WithTags("appeals").WithMetadata(new RateLimited(RateOf.Api));
+        group
+            .MapPost("/penalty", Ask)
+            .WithSummary("The penalty of the player with this ticket; with a text, an appeal against it")
+            .Produces<PenaltyInfo>()
+            .ProducesProblem(StatusCodes.Status400BadRequest)
+            .ProducesProblem(StatusCodes.Status401Unauthorized)
+            .ProducesProblem(StatusCodes.Status409Conflict);
+        group
+            .MapGet("/appeals", (Conduct conduct, TimeProvider time) =>
+                TypedResults.Ok(conduct.OpenAppeals(MsOf(time)))
+            )
+            .WithSummary("Appeals that wait, the oldest first")
+            .Need(ApiRoles.Auditor, orAtTheServer: true);
+        group
+            .MapPost("/appeals/{player}", Decide)
+            .WithSummary("Lifts or upholds the penalty that a player has appealed against")
+            .Produces(StatusCodes.Status204NoContent)
+            .ProducesProblem(StatusCodes.Status404NotFound)
+            .Need(ApiRoles.Host, orAtTheServer: true);
+    }
+
+    private static IResult Ask(PenaltyRequest request, Tickets tickets, Conduct conduct, TimeProvider time)
+    {
+        var text = request.Appeal?.Trim();
+        if (text is { Length: 0 or > TextLengthMax })
+            return Problem(StatusCodes.Status400BadRequest, $"Say what happened in 1 to {TextLengthMax} characters.");
+        if (tickets.TryRedeem(request.Ticket ?? "", out var player) is var result and not IdentityResult.Ok)
+            return Problem(StatusCodes.Status401Unauthorized, Texts.OfTicket(result));
+        return text is null || conduct.TryAppeal(player, text, MsOf(time))
+            ? TypedResults.Ok(conduct.Describe(player, MsOf(time)))
+            : Problem(StatusCodes.Status409Conflict, "You have no penalty, or have appealed against it already.");
+    }
+
+    private static IResult Decide(string player, AppealDecision decision, Conduct conduct, TimeProvider time) =>
+        PeerId.TryParse(player, out var peer) && conduct.TryDecide(peer, decision.IsGranted, MsOf(time))
+            ? TypedResults.NoContent()
+            : Problem(StatusCodes.Status404NotFound, "No appeal of this player waits.");
+
+    private static IResult Problem(int status, string text) => Results.Problem(text, statusCode: status);
+
+    private static long MsOf(TimeProvider time) => time.GetUtcNow().ToUnixTimeMilliseconds();
+}
+
+/// <summary>A player asks about its penalty.</summary>
+/// <param name="Ticket">From <c>/api/session/ticket</c>; works once.</param>
+/// <param name="Appeal">Why the penalty is a mistake, 1 to 500 characters; null: the player only asks.</param>
+public sealed record PenaltyRequest(string? Ticket, string? Appeal = null);
+
+/// <summary>What a player has to bear.</summary>
+/// <param name="Penalty">The penalty and its reason; null: there is none.</param>
+/// <param name="Minutes">How long it still lasts.</param>
+/// <param name="Appeal">What became of the appeal against it; null: there was none.</param>
+public sealed record PenaltyInfo(string? Penalty, int Minutes, AppealState? Appeal);
+
+/// <summary>An appeal that waits for the operator.</summary>
+/// <param name="Peer">The player's id.</param>
+/// <param name="Name">The player's name; empty: this node does not know it.</param>
+/// <param name="Text">The player's own words.</param>
+/// <param name="Penalty">The penalty and its reason.</param>
+public sealed record AppealInfo(string Peer, string Name, string Text, string Penalty);
+
+/// <summary>The operator's answer to an appeal.</summary>
+/// <param name="IsGranted">Whether the penalty ends.</param>
+public sealed record AppealDecision([property: JsonRequired] bool IsGranted);
+
+/// <summary>How far an appeal is.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<AppealState>))]
+public enum AppealState : byte
+{
+    /// <summary>It waits for the operator.</summary>
+    Open = 0,
+
+    /// <summary>The penalty stays.</summary>
+    Refused,
+
+    /// <summary>The penalty has ended.</summary>
+    Granted,
+}

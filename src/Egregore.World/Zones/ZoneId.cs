@@ -1,0 +1,73 @@
+using System.Globalization;
+
+namespace Egregore.World.Zones;
+
+/// <summary>A square of one world, and the zone that is named after it. The default is the main world's.</summary>
+/// <param name="X">Counted in squares of its own size.</param>
+/// <param name="Z">The same.</param>
+/// <param name="Depth">0: a square of the game's grid; 1: a quarter of one; 2: a quarter of that.</param>
+public readonly record struct ZoneId(int X, int Z, int Depth = 0)
+{
+    /// <summary>How often a square can be quartered.</summary>
+    public const int DepthMax = 8;
+
+    /// <summary>Parts of a square.</summary>
+    public const int Quarters = 4;
+
+    private const string Prefix = "z-";
+    private const char Minus = 'n';
+
+    /// <summary>The square of which this one is a quarter; only where <see cref="Depth"/> is 1 or more.</summary>
+    public ZoneId Parent => new(X >> 1, Z >> 1, Depth - 1);
+
+    /// <summary>One of its quarters, 0 to 3.</summary>
+    public ZoneId Quarter(int index) => new((2 * X) + (index & 1), (2 * Z) + (index >> 1), Depth + 1);
+
+    /// <summary>Its name among worlds: <c>z-1-n2</c> for (1, -2), and <c>z-2-n4-1</c> for a quarter of that.</summary>
+    public override string ToString() => $"{Prefix}{Part(X)}-{Part(Z)}{(Depth == 0 ? "" : "-" + Part(Depth))}";
+
+    /// <summary>Whether a world's name is that of a zone.</summary>
+    public static bool TryParse(string name, out ZoneId zone)
+    {
+        zone = default;
+        var depth = 0;
+        var parts = name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..].Split('-') : [];
+        if (
+            parts.Length < 2
+            || !TryPart(parts[0], out var x)
+            || !TryPart(parts[1], out var z)
+            || (parts.Length > 2 && !TryPart(parts[2], out depth))
+            || depth is < 0 or > DepthMax
+        )
+        {
+            return false;
+        }
+        zone = new ZoneId(x, z, depth);
+        // Each zone has one name.
+        return zone.ToString() == name;
+    }
+
+    private static string Part(int number) =>
+        number < 0
+            ? Minus + (-(long)number).ToString(CultureInfo.InvariantCulture)
+            : number.ToString(CultureInfo.InvariantCulture);
+
+    private static bool TryPart(string text, out int number) =>
+        int.TryParse(text.Replace(Minus, '-'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
+}
+
+/// <summary>Says which zone has a quarter.</summary>
+/// <param name="Quarter">The land.</param>
+/// <param name="Number">
+/// How often it has changed hands. Odd: it is a zone of its own. Even: its parent has it. The higher number is newer.
+/// </param>
+public readonly record struct Deed(ZoneId Quarter, uint Number)
+{
+    /// <summary>The zone that has the land, or is to take it.</summary>
+    public ZoneId Holder => Number % 2 == 1 ? Quarter : Quarter.Parent;
+}
+
+/// <summary>A quarter on its way between its own zone and its parent.</summary>
+/// <param name="Deed">The land, and the number of this move.</param>
+/// <param name="Rows">Its rows and scheduled calls, and copies of the rows in sight of it.</param>
+public readonly record struct LandParcel(Deed Deed, ReadOnlyMemory<byte> Rows);

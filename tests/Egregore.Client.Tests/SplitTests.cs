@@ -1,0 +1,278 @@
+using System.Net.Http.Json;
+using Egregore.Server;
+using Egregore.Server.Telemetry;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Zones;
+
+namespace Egregore.Client.Tests;
+
+/// <summary>Zones of a single server shed load, split and merge while people play.</summary>
+public sealed partial class SplitTests
+{
+    /// <summary>Players begin around x = 128, where a border appears after two splits, and pile up stones.</summary>
+    internal sealed partial class Quarry : Game
+    {
+        [Table]
+        public partial record Pile([Key] int Column, int Stones)
+        {
+            [Cell]
+            public Cell Place => new(Column, 0);
+        }
+
+        [Table]
+        public partial record Wage([Key] PeerId Player, int Stones, long PaidMs);
+
+        public override int ZoneCells => 32;
+
+        public override int ZoneCellsMin => 8;
+
+        protected override IMotion Motion =>
+            new TopDown
+            {
+                Speed = 60,
+                Width = 255,
+                Height = 16,
+            };
+
+        // On land that the main world gives away.
+        protected override void OnJoin(ReducerContext ctx) => Add(7);
+
+        [Reducer]
+        private void Carry(ReducerContext ctx, int column)
+        {
+            Add(column);
+            Wages.Put(new Wage(ctx.Sender, (Wages.Find(ctx.Sender)?.Stones ?? 0) + 1, ctx.WorldTimeMs));
+        }
+
+        [Reducer]
+        private void Toil(ReducerContext ctx)
+        {
+            if (!ctx.IsPrediction)
+                Thread.Sleep(60);
+            Wages.Put(new Wage(ctx.Sender, 0, ctx.WorldTimeMs));
+        }
+
+        private void Add(int column) => Piles.Put(new Pile(column, (Piles.Find(column)?.Stones ?? 0) + 1));
+    }
+
+    internal sealed partial class Straddle : Game
+    {
+        [Table]
+        public partial record Post([Key] int Column)
+        {
+            [Cell]
+            public Cell Place => new(Column, 0);
+        }
+
+        public override int ZoneCells => 32;
+
+        protected override void OnJoin(ReducerContext ctx)
+        {
+            Posts.Put(new Post(15));
+            Posts.Put(new Post(16));
+        }
+    }
+
+    internal sealed partial class Straight : Game
+    {
+        public override int ZoneCells => 32;
+
+        protected override IMotion Motion =>
+            new TopDown
+            {
+                Speed = 6,
+                Width = 16,
+                Height = 16,
+            };
+    }
+
+    internal sealed partial class Tournament : Game
+    {
+        [Table]
+        public partial record Round([Key] int Id);
+
+        public override int ZoneCells => 32;
+
+        public override int ZoneCellsMin => 8;
+    }
+
+    [Fact]
+    public async Task A_busy_zone_splits_and_merges_again_and_each_action_counts_once()
+    {
+        var load = new LoadOptions
+        {
+            BusyPlayers = 2,
+            BusySeconds = 1,
+            CalmSeconds = 1,
+        };
+        await using var server = await GameServer.StartAsync(
+            () => new Quarry(),
+            options => options with { ZoneLoad = load }
+        );
+        await using var ada = await server.JoinAsync("Ada");
+        await using var bob = await server.JoinAsync("Bob");
+        Worker[] workers = [new(ada, 5), new(bob, 10)];
+
+        await WorkAsync(server, workers, zones => zones.Any(zone => zone is { SideCells: 8, Players: 1 }));
+
+        // The game writes for a newcomer on land of another zone. She is away when her own zone is merged.
+        var key = new GameClientOptions { KeyFile = server.FileOf("cay.key") };
+        await using (var cay = await server.JoinAsync("Cay", key))
+        {
+            var third = new Worker(cay, 6);
+            await GameServer.UntilAsync(() => third.Step(stonesMax: 3), [ada, bob, cay]);
+        }
+
+        await server.StopAsync();
+        load = load with { BusyPlayers = 0 };
+        await server.StartAgainAsync();
+        await WorkAsync(server, workers, zones => zones is [{ SplitOff: 0, Players: 2 }, ..]);
+
+        await using var again = await server.JoinAsync("Cay", key);
+        GameClient[] all = [ada, bob, again];
+        await GameServer.UntilAsync(() => workers.Count(worker => worker.Step(stonesMax: 0)) == 2, all);
+        Quarry.Pile[] piles = [new(5, workers[0].Stones), new(6, 3), new(7, 4), new(10, workers[1].Stones)];
+        await GameServer.UntilAsync(() => ada.Table<Quarry.Pile, int>().Rows.SequenceEqual(piles), all);
+        await GameServer.UntilAsync(
+            () => all.Select(client => WageOf(client)?.Stones).SequenceEqual([workers[0].Stones, workers[1].Stones, 3]),
+            all
+        );
+    }
+
+    [Fact]
+    public async Task A_zone_whose_thread_is_busy_and_that_cannot_split_slows_its_time()
+    {
+        var load = new LoadOptions
+        {
+            BusyPercent = 10,
+            CalmPercent = 1,
+            BusySeconds = 1,
+        };
+        await using var server = await GameServer.StartAsync(
+            () => new Quarry(),
+            options => options with { ZoneLoad = load }
+        );
+        await using var ada = await server.JoinAsync("Ada");
+
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (await ZonesAsync(server) is not [{ Step: nameof(LoadStep.SlowTime), LagMs: > 400 }, ..])
+        {
+            limit.Token.ThrowIfCancellationRequested();
+            var toil = Task.WhenAll(ada.CallAsync(Quarry.Calls.Toil()), ada.CallAsync(Quarry.Calls.Toil()));
+            await GameServer.UntilAsync(() => toil.IsCompleted, [ada]);
+        }
+
+        // A reducer that runs later reads an earlier time.
+        var askedMs = 0L;
+        await GameServer.UntilAsync(() => WageOf(ada) is not null, [ada]);
+        for (var stones = 1; WageOf(ada)!.PaidMs >= askedMs - 300; stones++)
+        {
+            limit.Token.ThrowIfCancellationRequested();
+            askedMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+            var carry = ada.CallAsync(Quarry.Calls.Carry(1));
+            await GameServer.UntilAsync(
+                () => carry.IsCompleted && ada.Participant.Cache.PendingCount == 0 && WageOf(ada)!.Stones == stones,
+                [ada]
+            );
+        }
+    }
+
+    [Theory]
+    [InlineData(0, 2)]
+    [InlineData(1, 1)]
+    public async Task A_busy_zone_shows_movement_half_as_often(int busyPlayers, int framesInTwoTicks)
+    {
+        var load = new LoadOptions { BusyPlayers = busyPlayers, BusySeconds = busyPlayers > 0 ? 1 : 60 };
+        await using var server = await GameServer.StartAsync(
+            () => new Straight(),
+            options => options with { ZoneLoad = load, Authority = Authority.Server }
+        );
+        await using var ada = await server.JoinAsync("Ada");
+        await using var bob = await server.JoinAsync("Bob");
+        for (var i = 0; busyPlayers > 0 && await ZonesAsync(server) is not [{ Step: nameof(LoadStep.SlowTime) }]; i++)
+        {
+            Assert.True(i < 300, "the zone sheds no load");
+            var pause = Task.Delay(200);
+            await GameServer.UntilAsync(() => pause.IsCompleted, [ada, bob]);
+        }
+
+        var ticks = new HashSet<uint>();
+        await GameServer.UntilAsync(
+            () =>
+            {
+                bob.Move(
+                    new TopDownInput(bob.Participant.ReflexTick / 10 % 2 == 0 ? sbyte.MaxValue : sbyte.MinValue, 0)
+                );
+                return ada.Participant.Neighbours is [var seen] && ticks.Add(seen.Track.NewestTick) && ticks.Count > 30;
+            },
+            [ada, bob]
+        );
+        Assert.Equal(framesInTwoTicks, ticks.CountBy(tick => tick / 2).Max(pair => pair.Value));
+    }
+
+    [Fact]
+    public async Task A_game_with_rows_that_a_merge_would_leave_behind_does_not_start()
+    {
+        await using var server = new GameServer(() => new Tournament(), options => options, TimeProvider.System);
+        var refusal = await Assert.ThrowsAsync<EgregoreEnvironmentException>(server.StartAgainAsync);
+
+        Assert.Contains("the rows of rounds have neither a cell nor a player", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_join_that_writes_on_both_sides_of_a_border_is_refused_in_the_end()
+    {
+        await using var server = await GameServer.StartAsync(() => new Straddle());
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => server.JoinAsync("Ada"));
+
+        Assert.Contains("reaches over a border", refusal.Message);
+    }
+
+    private static Quarry.Wage? WageOf(GameClient client) => client.Table<Quarry.Wage, PeerId>().Find(client.Self);
+
+    private static async Task<ZoneInfo[]> ZonesAsync(GameServer server)
+    {
+        using var http = new HttpClient { BaseAddress = server.Address };
+        return (await http.GetFromJsonAsync<ZoneInfo[]>("api/zones"))!;
+    }
+
+    private static async Task WorkAsync(GameServer server, Worker[] workers, Func<ZoneInfo[], bool> isDone)
+    {
+        for (var round = 0; await ZonesAsync(server) is var zones && !isDone(zones); round++)
+        {
+            Assert.True(round < 300, string.Join<ZoneInfo>('\n', zones));
+            var stones = workers.Max(worker => worker.Stones) + 4;
+            await GameServer.UntilAsync(
+                () => workers.Count(worker => worker.Step(stones)) == workers.Length,
+                [.. workers.Select(worker => worker.Client)]
+            );
+        }
+    }
+
+    /// <summary>Walks to its pile, and adds a stone in every tenth frame.</summary>
+    private sealed class Worker(GameClient client, int column)
+    {
+        private Task _answer = Task.CompletedTask;
+        private int _frame;
+
+        public GameClient Client => client;
+
+        public int Stones { get; private set; }
+
+        /// <summary>True: it has carried so many stones, and all are acknowledged.</summary>
+        public bool Step(int stonesMax)
+        {
+            var away = (column * 16) + 8 - client.Me.X;
+            client.Move(new TopDownInput((sbyte)Math.Clamp(away * 10, -127, 127), 0));
+            Assert.Null(_answer.Exception);
+            if (_answer.IsCompleted && Stones < stonesMax && ++_frame % 10 == 0)
+            {
+                Stones++;
+                _answer = client.CallAsync(Quarry.Calls.Carry(column));
+            }
+
+            return _answer.IsCompleted && Stones >= stonesMax;
+        }
+    }
+}

@@ -1,0 +1,27 @@
+using Egregore.World;
+
+namespace Egregore.Cluster.NextVersion;
+
+/// <summary>The game of the cluster's tests, with one more column.</summary>
+public sealed partial class Tally : Game
+{
+    public override int ZoneCells => 32;
+
+    protected override IMotion Motion =>
+        new TopDown
+        {
+            Speed = 60,
+            Width = 512,
+            Height = 16,
+        };
+
+    [Table]
+    public partial record Mark([Key] int Player, int Calls, long Tokens, long LastToken);
+
+    [Reducer]
+    private void Count(ReducerContext ctx, int player, long token)
+    {
+        var mark = Marks.Find(player) ?? new Mark(player, 0, 0, 0);
+        Marks.Put(new Mark(player, mark.Calls + 1, mark.Tokens ^ token, token));
+    }
+}

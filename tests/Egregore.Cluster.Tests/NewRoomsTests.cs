@@ -1,0 +1,50 @@
+using System.Net;
+using System.Net.Http.Json;
+using Egregore.Bench.Nodes;
+using Egregore.Server;
+
+namespace Egregore.Cluster.Tests;
+
+public sealed class NewRoomsTests(Postgres postgres) : IClassFixture<Postgres>
+{
+    [Fact]
+    public async Task One_address_makes_half_of_the_rooms_and_keeps_nobody_out()
+    {
+        var folder = Directory.CreateTempSubdirectory("egregore-node-");
+        var options = new ServerOptions
+        {
+            Url = $"http://127.0.0.1:{Postgres.FreePort()}",
+            DataFolder = folder.FullName,
+            RoomsMax = 12,
+            Log = false,
+        };
+        var cluster = new ClusterOptions
+        {
+            Database = postgres.Database,
+            Endpoint = $"127.0.0.1:{Postgres.FreePort()}",
+        };
+        await using (await EgregoreCluster.StartAsync(new Tally(), options, cluster))
+        {
+            using HttpClient flood = From("203.0.113.1"),
+                other = From("203.0.113.2");
+            for (var i = 0; i < 20; i++)
+                Assert.Equal(i < 6, await FindsAsync(flood, $"room-{i}"));
+            using var refused = await flood.PostAsJsonAsync("api/rooms", new { Private = true });
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
+
+            Assert.True(await FindsAsync(other, "room-19"));
+            Assert.True(await FindsAsync(flood, "room-19"));
+        }
+
+        folder.Delete(recursive: true);
+
+        HttpClient From(string address) =>
+            new() { BaseAddress = new Uri(options.Url), DefaultRequestHeaders = { { "X-Forwarded-For", address } } };
+    }
+
+    private static async Task<bool> FindsAsync(HttpClient http, string room)
+    {
+        using var answer = await http.GetAsync(new Uri($"where/{room}", UriKind.Relative));
+        return answer.IsSuccessStatusCode;
+    }
+}

@@ -1,0 +1,199 @@
+using System.Diagnostics;
+using Egregore.Bench.Nodes;
+using Egregore.Client;
+using Egregore.Cluster.Storage;
+using Egregore.Server.Nodes;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Zones;
+using Npgsql;
+using Xunit.Abstractions;
+
+namespace Egregore.Cluster.Tests;
+
+/// <summary>A zone splits and merges on real nodes, which are killed while its land is on the way.</summary>
+public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>, IAsyncLifetime
+{
+    // The zone from x = 256 to 768, and its quarter up to x = 512, in which players begin.
+    private const string Parent = "z-1-0";
+    private const string Quarter = "z-2-1-1";
+
+    private readonly NpgsqlDataSource _data = NpgsqlDataSource.Create(postgres.Database);
+    private readonly List<Planter> _planters = [];
+    private Node[] _nodes = [];
+
+    public async Task InitializeAsync()
+    {
+        string[] load = ["--zone-players", "4", "--zone-seconds", "1"];
+        var game = typeof(Orchard).Assembly.Location;
+        _nodes = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Node.StartAsync(postgres.Database, game, load)));
+    }
+
+    public async Task DisposeAsync()
+    {
+        Array.ForEach(_nodes, node => node.Dispose());
+        foreach (var planter in _planters)
+            await planter.Client.DisposeAsync();
+        await _data.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task No_tree_is_lost_or_planted_twice()
+    {
+        PrepareHold();
+        Hold(Quarter);
+        foreach (var x in (int[])[340, 428, 340, 428])
+        {
+            var options = new GameClientOptions { Direct = false };
+            _planters.Add(new Planter(await GameClient.JoinAsync(_nodes[0].Address, new Orchard(), options), x));
+        }
+
+        await KillWhenHeldAsync(Parent);
+        Hold(Parent);
+        Assert.Contains(_nodes, node => node.Log.Contains($"zone {Quarter} splits from {Parent}"));
+        await StopAsync(_planters[1..]);
+        await KillWhenHeldAsync(Quarter);
+        await StopAsync(_planters[..1]);
+
+        _nodes.Single(node => !node.HasEnded).Kill();
+        var names = (string[])Ask("SELECT array_agg(name) FROM world WHERE name LIKE 'z-%'")!;
+        var zones = names.Append(HostedWorlds.Main).ToDictionary(name => name, Open);
+        var trees = zones
+            .Values.SelectMany(zone =>
+                zone.Db.Table<Orchard.Tree, long>().Rows.Where(tree => zone.Map.Of(tree.Place) == zone.Map.Here)
+            )
+            .ToLookup(tree => tree.Planter);
+        Assert.Empty(zones[Parent].Map.SplitOff);
+        foreach (var planter in _planters)
+        {
+            Assert.Equal(planter.Trees, trees[planter.Client.Self].Count());
+            Assert.Single(zones.Values, zone => zone.WhereIs(planter.Client.Self) is { Zone: "" });
+        }
+
+        output.WriteLine($"{_planters.Sum(planter => planter.Trees)} trees; zones: {string.Join(' ', names)}");
+    }
+
+    /// <summary>Lets the database turn down a world's groups with a deed in them; its node tries them again.</summary>
+    private void PrepareHold()
+    {
+        // The journal names a table by the FNV-1a of its name.
+        var table = "$deeds".Aggregate(2166136261u, (hash, letter) => unchecked((hash ^ letter) * 16777619));
+        var deeds = Convert.ToHexString(BitConverter.GetBytes(table));
+        Ask(
+            $"""
+            CREATE TABLE held AS SELECT '' AS world;
+            CREATE SEQUENCE turned_down;
+            CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+              IF NEW.world IN (SELECT world FROM held) AND position('\x{deeds}'::bytea IN NEW.bytes) > 0 THEN
+                PERFORM nextval('turned_down');
+                RAISE serialization_failure;
+              END IF;
+              RETURN NEW;
+            END $$;
+            CREATE TRIGGER hold BEFORE INSERT ON journal_group FOR EACH ROW EXECUTE FUNCTION hold()
+            """
+        );
+    }
+
+    private void Hold(string taker) =>
+        Ask($"SELECT setval('turned_down', 1, false); UPDATE held SET world = '{taker}'");
+
+    /// <summary>Kills the giver when the land has left its journal and is not yet in the taker's.</summary>
+    private async Task KillWhenHeldAsync(string giver)
+    {
+        await PlayUntilAsync(() => Ask("SELECT is_called FROM turned_down") is true);
+        var url = (string)Ask($"SELECT node FROM world WHERE name = '{giver}'")!;
+        _nodes.Single(node => node.Url == url).Kill();
+        Hold("");
+        var before = _planters
+            .Where(planter => planter.Plants)
+            .ToDictionary(planter => planter, planter => planter.Trees);
+        await PlayUntilAsync(() => before.All(one => one.Key.Trees > one.Value + 2));
+    }
+
+    private async Task StopAsync(List<Planter> planters)
+    {
+        planters.ForEach(planter => planter.Plants = false);
+        await PlayUntilAsync(() => planters.TrueForAll(planter => planter.IsDone));
+        foreach (var planter in planters)
+            await planter.Client.DisposeAsync();
+    }
+
+    private async Task PlayUntilAsync(Func<bool> isDone)
+    {
+        var clock = Stopwatch.StartNew();
+        while (!isDone())
+        {
+            if (clock.Elapsed.TotalSeconds > 120)
+                Assert.Fail(string.Join('\n', _nodes.Select(node => node.Log)));
+            _planters.ForEach(planter => planter.Step());
+            await Task.Delay(20);
+        }
+
+        output.WriteLine($"played for {clock.Elapsed.TotalSeconds:0.0} s");
+    }
+
+    private object? Ask(string sql)
+    {
+        using var command = _data.CreateCommand(sql);
+        return command.ExecuteScalar();
+    }
+
+    private Truth Open(string world)
+    {
+        using var store = new PgJournalStore(
+            _data,
+            world,
+            new ClusterOptions { Database = postgres.Database, NodeUrl = "http://test" }
+        );
+        var truth = WorldRecovery.Open(WorldDefinition.Of(new Orchard()), store, new Unheard()).Truth;
+        truth.EnterZone(ZoneId.TryParse(world, out var zone) ? zone : default, splits: true, 0);
+        return truth;
+    }
+
+    private sealed class Unheard : ITruthOutput
+    {
+        public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
+
+        public void ReducerFailed(string reducer, Exception exception) => Assert.Fail(exception.ToString());
+    }
+
+    /// <summary>Walks zigzag around its place, and plants a tree in every tenth frame.</summary>
+    private sealed class Planter(GameClient client, int x)
+    {
+        private Task? _answer;
+        private (int X, int Y) _way = (127, 50);
+        private int _frame;
+
+        public GameClient Client => client;
+
+        public int Trees { get; private set; }
+
+        public bool Plants { get; set; } = true;
+
+        public bool IsDone => !Plants && _answer is null;
+
+        public void Step()
+        {
+            if (IsDone)
+                return;
+            client.Update();
+            if (Math.Abs(client.Me.X - x) > 30)
+                _way.X = client.Me.X > x ? -127 : 127;
+            if (Math.Abs(client.Me.Y - 64) > 50)
+                _way.Y = client.Me.Y > 64 ? -50 : 50;
+            client.Move(new TopDownInput((sbyte)_way.X, (sbyte)_way.Y));
+            if (_answer is { IsCompleted: true })
+            {
+                if (_answer.IsCompletedSuccessfully)
+                    Trees++;
+                else
+                    Assert.Contains("no room", _answer.Exception!.Message);
+                _answer = null;
+            }
+
+            if (Plants && ++_frame % 10 == 0)
+                _answer ??= client.CallAsync(Orchard.Calls.Plant());
+        }
+    }
+}

@@ -1,0 +1,173 @@
+using Egregore.Wire;
+using Egregore.World.Tests.One;
+using Egregore.World.Zones;
+
+namespace Egregore.World.Tests;
+
+// Single splits and merges.
+public sealed partial class ZoneTests
+{
+    // Cells 0 to 15 on both axes.
+    private static readonly ZoneId Quarter = new(1, 1, 1);
+
+    [Fact]
+    public void The_quarter_with_half_of_the_players_is_split_off_first()
+    {
+        var map = new ZoneMap(SideCells, default);
+        Cell[] players = [new(-1, -1), new(0, 0), new(15, 15), new(-1, 5), new(16, 0)];
+
+        Assert.Equal([Quarter, new(0, 0, 1), new(0, 1, 1)], map.QuartersToSplit(players, sideCellsMin: 16));
+        Assert.Empty(map.QuartersToSplit(players, sideCellsMin: 17));
+        Assert.Empty(new ZoneMap(33, default).QuartersToSplit(players, sideCellsMin: 4));
+    }
+
+    [Fact]
+    public void A_crowd_that_no_border_can_part_causes_no_split()
+    {
+        var map = new ZoneMap(SideCells, default);
+
+        Assert.Empty(map.QuartersToSplit([new(0, 0), new(7, 7)], sideCellsMin: 8));
+        Assert.Equal([Quarter], map.QuartersToSplit([new(0, 0), new(7, 8)], sideCellsMin: 8));
+    }
+
+    [Fact]
+    public void A_large_parcel_outlasts_a_snapshot_and_a_crash_and_one_beyond_the_bound_stays()
+    {
+        var (parent, child) = (new OneZone(default), new OneZone(Quarter));
+        for (var key = 1; key <= 5_000; key++)
+            parent.Mint(key, x: key % 16);
+
+        Assert.False(parent.Truth.GiveLand(Quarter, Sight, bytesMax: 500_000, 0));
+        Assert.Equal(RefusalCode.None, parent.Mint(5_001, x: 0));
+        Assert.True(parent.Truth.GiveLand(Quarter, Sight, LandBytesMax, 0));
+        Assert.Equal(RefusalCode.Rejected, parent.Mint(5_002, x: 0));
+        Assert.Empty(parent.Truth.LandParcels);
+        parent.Restart();
+        parent.SendTo(child);
+
+        Assert.Equal(5_001, child.Coins.Count);
+    }
+
+    [Fact]
+    public void A_key_that_is_used_on_both_sides_costs_no_row()
+    {
+        var (parent, child) = (new OneZone(default), new OneZone(Quarter));
+        parent.Truth.GiveLand(Quarter, Sight, LandBytesMax, 0);
+        parent.SendTo(child);
+        parent.Mint(7, x: -1);
+        child.Mint(7, x: 1);
+
+        parent.Truth.Mirror(child.Truth.Watch(default, Sight).Take([])!, Quarter, 0);
+        Assert.True(child.Truth.GiveLand(Quarter, Sight, LandBytesMax, 0));
+        child.SendTo(parent);
+        parent.SendTo(child);
+
+        Assert.Equal((-1, 1), (parent.Coins.Find(7)!.X, child.Coins.Find(7)!.X));
+        Assert.Equal([new Deed(Quarter, 3)], child.Truth.Deeds);
+    }
+
+    [Fact]
+    public void Scheduled_calls_wait_for_time_that_lags()
+    {
+        var zone = new OneZone(default);
+        zone.Mint(1, x: 0);
+        var dueMs = zone.Truth.NextCallMs!.Value;
+        zone.Truth.LagMs = 500;
+
+        zone.Truth.Tick(dueMs + 499);
+        Assert.Equal(0, zone.Coins.Find(1)!.Kind);
+        zone.Truth.Tick(dueMs + 500);
+        Assert.Equal(1, zone.Coins.Find(1)!.Kind);
+    }
+
+    [Theory]
+    [InlineData(15, true)]
+    [InlineData(3, false)]
+    public void An_older_version_takes_rows_only_while_their_new_column_has_its_default(int light, bool isTaken)
+    {
+        var (newer, older) = (new OneZone(default, new LitCoinGame()), new OneZone(Quarter));
+        newer.Truth.Run(
+            "mint",
+            new Two.Block
+            {
+                Key = 1,
+                Z = 1,
+                Light = light,
+            },
+            default,
+            0
+        );
+        Assert.True(newer.Truth.GiveLand(Quarter, Sight, LandBytesMax, 0));
+        newer.Restart();
+
+        Assert.Equal(isTaken, older.Truth.TakeLand(newer.Truth.LandParcels.Single(), 0));
+        var upgraded = new OneZone(Quarter, new LitCoinGame());
+        newer.SendTo(upgraded);
+        Assert.Equal(light, upgraded.Truth.Db.Table<Two.Block, long>().Find(1)!.Light);
+    }
+
+    private sealed class LitCoinGame : IGame
+    {
+        public string Name => "coins";
+
+        public int Version => 1;
+
+        public void Define(WorldBuilder world)
+        {
+            var coins = world.Table<Two.Block, long>("coin", coin => coin.Key).Cell(coin => new Cell(coin.X, coin.Z));
+            world.Reducer<Two.Block>("mint", (ctx, coin) => ctx.Table(coins).Insert(coin));
+            world.Zones(SideCells);
+        }
+    }
+
+    private sealed class OneZone
+    {
+        private readonly IGame _game;
+
+        public OneZone(ZoneId at, IGame? game = null)
+        {
+            _game = game ?? new CoinGame();
+            Truth = Open(at);
+        }
+
+        public MemoryStore Store { get; } = new();
+
+        public Truth Truth { get; private set; }
+
+        public Table<Block, long> Coins => Truth.Db.Table<Block, long>();
+
+        public RefusalCode Mint(long key, int x) => Truth.Run("mint", new Block { Key = key, X = x }, default, 0).Code;
+
+        public void Restart()
+        {
+            Persist();
+            Truth.RequestSnapshot();
+            Truth.TakeSnapshot()!.WriteAll(Store);
+            Truth = Open(Truth.Map.Here);
+        }
+
+        public void SendTo(OneZone other)
+        {
+            Persist();
+            Assert.True(other.Truth.TakeLand(Truth.LandParcels.Single(), 0));
+            other.Persist();
+            Truth.Hear(other.Truth.Deeds, 0);
+            Assert.False(Truth.IsLandOnTheWay);
+        }
+
+        private Truth Open(ZoneId at)
+        {
+            var truth = WorldRecovery.Open(WorldDefinition.Of(_game), Store, new Output()).Truth;
+            truth.EnterZone(at, splits: true, 0);
+            return truth;
+        }
+
+        private void Persist()
+        {
+            if (Truth.TakeGroup() is not { } group)
+                return;
+            Store.Append(group.Number, group.Bytes.Span);
+            Truth.Persisted(group);
+        }
+    }
+}

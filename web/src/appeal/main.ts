@@ -1,0 +1,51 @@
+import { startText } from '../edge/away';
+import { cryptoStart } from '../edge/crypto';
+import { post, Refused, sessionTicket } from '../edge/session';
+import './appeal.css';
+
+/** `PenaltyInfo` in src/Egregore.Server/Api/AppealApi.cs. */
+interface PenaltyInfo {
+  penalty?: string | null;
+  minutes: number;
+  appeal?: 'Open' | 'Refused' | 'Granted' | null;
+}
+
+const LOOK_MS = 3000;
+const APPEAL_TEXTS = {
+  Open: 'Your appeal waits for the operator.',
+  Refused: 'Your appeal was not granted.',
+  Granted: 'The operator has lifted your penalty. You can play again.',
+};
+
+const form = document.querySelector('form')!;
+const problem = document.getElementById('problem')!;
+const identity = cryptoStart(location.search);
+let isWaiting = false;
+
+document.querySelector<HTMLAnchorElement>('#back')!.search = location.search;
+form.addEventListener('submit', (event) => {
+  event.preventDefault();
+  void ask(document.querySelector('textarea')!.value);
+});
+setInterval(() => isWaiting && void ask(), LOOK_MS);
+void ask();
+
+async function ask(appeal?: string): Promise<void> {
+  try {
+    await identity;
+    const info = await post<PenaltyInfo>('/api/penalty', { ticket: await sessionTicket(), appeal });
+    const status = document.getElementById('penalty')!;
+    if (status.textContent !== textOf(info)) status.textContent = textOf(info);
+    form.hidden = !info.penalty || Boolean(info.appeal);
+    isWaiting = info.appeal === 'Open';
+    problem.textContent = '';
+  } catch (error) {
+    problem.textContent = error instanceof Refused ? error.text : startText(error);
+  }
+}
+
+function textOf({ penalty, minutes, appeal }: PenaltyInfo): string {
+  const said = appeal ? APPEAL_TEXTS[appeal] : '';
+  if (penalty) return `Your penalty (${penalty}) ends in ${minutes} ${minutes === 1 ? 'minute' : 'minutes'}. ${said}`;
+  return said || 'You have no penalty. Each tab is a player of its own: open this page in the tab in which you played.';
+}

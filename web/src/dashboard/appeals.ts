@@ -1,0 +1,48 @@
+import { askAsOperator, keepKey } from './key';
+
+/** `AppealInfo` in src/Egregore.Server/Api/AppealApi.cs. */
+interface AppealInfo {
+  peer: string;
+  name: string;
+  text: string;
+  penalty: string;
+}
+
+/** The dashboard's part on appeals. It asks only when the operator does, since each look goes into the audit log. */
+export function offerAppeals(): void {
+  const key = document.querySelector<HTMLInputElement>('#appeals-key')!;
+  const note = document.getElementById('appeals-note')!;
+  document.getElementById('appeals-form')!.addEventListener('submit', (event) => {
+    event.preventDefault();
+    if (key.value) keepKey(key.value);
+    void look();
+  });
+
+  async function ask(path: string, posted?: object): Promise<Response | null> {
+    const answer = await askAsOperator(path, posted).catch(() => null);
+    key.parentElement!.hidden = answer?.status !== 403;
+    if (answer?.ok) return answer;
+    const problem = (await answer?.json().catch(() => null)) as { detail?: string } | null;
+    note.textContent = problem?.detail ?? 'The server does not answer.';
+    return null;
+  }
+
+  async function look(): Promise<void> {
+    const appeals = (await (await ask('/api/appeals'))?.json()) as AppealInfo[] | undefined;
+    if (!appeals) return;
+    note.textContent = appeals.length === 0 ? 'No appeal waits.' : '';
+    document.getElementById('appeals')!.replaceChildren(...appeals.map(entryOf));
+  }
+
+  function entryOf({ peer, name, text, penalty }: AppealInfo): HTMLElement {
+    const withText = (tag: string, textContent: string) => Object.assign(document.createElement(tag), { textContent });
+    const entry = document.createElement('li');
+    entry.append(withText('b', name || peer.slice(0, 8)), ` · ${penalty}`, withText('blockquote', text));
+    for (const isGranted of [true, false]) {
+      const button = withText('button', isGranted ? 'Lift the penalty' : 'Uphold it');
+      button.onclick = async () => (await ask(`/api/appeals/${peer}`, { isGranted })) && look();
+      entry.append(button, ' ');
+    }
+    return entry;
+  }
+}

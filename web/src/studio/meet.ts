@@ -1,0 +1,43 @@
+import type { World } from '../client/main';
+import { fromBase64, toBase64Url } from '../edge/bytes';
+
+const LOOK_MS = 500;
+/** A code without signals is a player's id. */
+const ID_BYTES = 16;
+
+/** The panel in which two people exchange the codes that link their pages. */
+export function beginMeeting(world: World, panel: HTMLDetailsElement): void {
+  const mine = panel.querySelector('textarea')!;
+  const theirs = panel.querySelector('input')!;
+  const status = panel.querySelector('[role=status]')!;
+  mine.addEventListener('focus', () => mine.select());
+  theirs.addEventListener('input', () => theirs.setCustomValidity(''));
+  panel.addEventListener('submit', (event) => {
+    event.preventDefault();
+    if (world.meet(bytesOf(theirs.value))) theirs.value = '';
+    else {
+      theirs.setCustomValidity('Paste the whole code of a friend with whom you are not linked yet.');
+      theirs.reportValidity();
+    }
+  });
+  setInterval(() => {
+    if (!panel.open) return;
+    const code = world.meetingCode();
+    const { direct } = world.figures();
+    const text =
+      code.length > ID_BYTES
+        ? 'Your code has changed. Send it to your friend.'
+        : `You are linked with ${direct} ${direct === 1 ? 'player' : 'players'}.`;
+    // Writing the same again would end a selection, and be read aloud once more.
+    if (mine.value !== toBase64Url(code)) mine.value = toBase64Url(code);
+    if (status.textContent !== text) status.textContent = text;
+  }, LOOK_MS);
+}
+
+function bytesOf(code: string): Uint8Array {
+  try {
+    return fromBase64(code);
+  } catch {
+    return new Uint8Array();
+  }
+}
