@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
+using Egregore.WebRtc.Tests;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -24,11 +25,7 @@ public sealed class ManyRoomsTests
         public static Use Now()
         {
             using var process = Process.GetCurrentProcess();
-            return new Use(
-                GC.GetTotalMemory(forceFullCollection: true),
-                process.Threads.Count,
-                Directory.GetFiles("/proc/self/fd").Length
-            );
+            return new Use(LiveHeap.Bytes(), process.Threads.Count, Directory.GetFiles("/proc/self/fd").Length);
         }
     }
 

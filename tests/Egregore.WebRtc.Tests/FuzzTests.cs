@@ -11,6 +11,7 @@ namespace Egregore.WebRtc.Tests;
 /// Fuzz targets with a short run each: random bytes, and well-formed input with a few bytes changed. EGREGORE_FUZZ
 /// names the rounds (20,000 by default). Whatever comes, nothing throws.
 /// </summary>
+[Collection(nameof(AloneCollection))]
 public sealed class FuzzTests
 {
     private static readonly int Rounds = int.TryParse(
@@ -121,7 +122,7 @@ public sealed class FuzzTests
             TransportAddress.From(IPAddress.Loopback, hostA.Port),
             TransportAddress.From(IPAddress.Parse("198.51.100.7"), 4444),
         };
-        var memory = GC.GetTotalMemory(true);
+        var memory = LiveHeap.Bytes();
         for (var i = 0; i < Rounds; i++)
         {
             var bytes = (i & 3) switch
@@ -141,7 +142,7 @@ public sealed class FuzzTests
         channel.Send("still here");
         Assert.Equal("still here", Encoding.UTF8.GetString((await inbox.NextAsync()).Bytes));
         Assert.InRange(b.Transport.Agent.Pairs.Count, 1, 4);
-        Assert.InRange(GC.GetTotalMemory(true) - memory, long.MinValue, 8 << 20);
+        Assert.InRange(LiveHeap.Bytes() - memory, long.MinValue, 8 << 20);
     }
 
     [Fact]

@@ -7,6 +7,7 @@ namespace Egregore.WebRtc.Tests.Sctp;
 /// Packets that no honest peer sends: counted and dropped, or the association aborts; never an exception, never growth
 /// past a bound.
 /// </summary>
+[Collection(nameof(AloneCollection))]
 public sealed class SctpHostileTests
 {
     private readonly SctpNetwork _network;
@@ -199,14 +200,14 @@ public sealed class SctpHostileTests
     public void Floods_beyond_a_gap_stay_inside_the_receive_buffer()
     {
         var payload = new byte[1_000];
-        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var before = LiveHeap.Bytes();
         for (uint i = 1; i < 20_000; i++)
             _b.Receive(Packet(_tagOfB, Data(_nextTsnOfA + i, DataFlags.Whole, 1, (ushort)(i + 5), payload)));
         for (uint i = 1; i < 60_000; i += 7)
             _b.Receive(Packet(_tagOfB, Data(_nextTsnOfA + 30_000 + i, DataFlags.Begin, 2, 1, 1)));
         _b.Flush();
         Assert.True(Counters.ChunksDroppedFull > 20_000, $"{Counters.ChunksDroppedFull}");
-        Assert.True(GC.GetTotalMemory(forceFullCollection: true) - before < 6_000_000);
+        Assert.True(LiveHeap.Bytes() - before < 6_000_000);
         Assert.Empty(_b.Messages);
         Assert.Equal(SctpState.Established, _b.Association.State);
     }
@@ -258,7 +259,7 @@ public sealed class SctpHostileTests
         var cookie = Packet(1, Chunk(ChunkType.CookieEcho, 0, new byte[StateCookie.Bytes]));
         fresh.Receive(init);
         fresh.Receive(cookie);
-        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var before = LiveHeap.Bytes();
         for (var i = 0; i < 5_000; i++)
         {
             fresh.Association.Receive(init, i);
@@ -269,7 +270,7 @@ public sealed class SctpHostileTests
         Assert.Equal(5_001, fresh.Association.Statistics.CookiesRefused);
         Assert.Equal(SctpAssociation.Never, fresh.NextDeadline);
         _network.RunFor(10);
-        Assert.True(GC.GetTotalMemory(forceFullCollection: true) - before < 12_000_000);
+        Assert.True(LiveHeap.Bytes() - before < 12_000_000);
         AssertAlive();
     }
 

@@ -139,7 +139,7 @@ public sealed class SctpSteadyStateTests(ITestOutputHelper output)
     {
         const int Count = 200;
         List<SctpEnd> kept = [];
-        var before = HeldBytes();
+        var before = LiveHeap.Bytes();
         for (var i = 0; i < Count; i++)
         {
             (var network, var a, var b) = SctpHandshakeTests.Connect(i);
@@ -152,19 +152,8 @@ public sealed class SctpSteadyStateTests(ITestOutputHelper output)
             kept.Add(a);
             kept.Add(b);
         }
-        var each = (HeldBytes() - before) / (2 * Count);
+        var each = (LiveHeap.Bytes() - before) / (2 * Count);
         GC.KeepAlive(kept);
         Assert.InRange(each, 0, 20_000);
-    }
-
-    /// <summary>Without what the shared arrays keep: collections let go of it, by finalizers.</summary>
-    private static long HeldBytes()
-    {
-        for (var i = 0; i < 3; i++)
-        {
-            GC.Collect();
-            GC.WaitForPendingFinalizers();
-        }
-        return GC.GetTotalMemory(forceFullCollection: true);
     }
 }
