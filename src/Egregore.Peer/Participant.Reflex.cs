@@ -119,8 +119,8 @@ public sealed partial class Participant
         || (tick <= _attendUntil && IsAttended(nowMs))
         // A border may run between any two cells.
         || (World.ZoneCells > 0 && Cell.Of(position, _rules.IsFlat) != Cell.Of(_toldTruth.Value, _rules.IsFlat))
-        // Where truth asks nobody, others may build where somebody stood as soon as truth knows it.
-        || (Authority == Authority.Mesh && _restTicks == RestTicks && position != _toldTruth)
+        // Others may build where somebody stood, and not where it stands, as soon as truth knows it.
+        || (_restTicks == RestTicks && position != _toldTruth)
         || (
             IsTurn
             && (

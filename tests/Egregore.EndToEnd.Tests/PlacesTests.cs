@@ -18,14 +18,19 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
                 throw new Error(`never true: ${is} ${JSON.stringify([e.position(), e.target(), e.stats()])}`);
             }
           };
+          // Truth is told where a player stands four ticks after the last move.
+          const rest = () => {
+            let place, tick;
+            return until(() => {
+              const now = JSON.stringify(e.position());
+              if (now !== place) [place, tick] = [now, e.stats().tick];
+              return e.stats().tick > tick + 12;
+            });
+          };
           window.go = async (x, z) => {
             for (const end = performance.now() + 20000; performance.now() < end; await wait(40)) {
               const p = e.position(), dx = x - p.x, dz = z - p.z;
-              if (Math.hypot(dx, dz) < 0.3) {
-                // Truth hears of every fifth step: whoever has just come is still a little behind there.
-                const tick = e.stats().tick;
-                return until(() => e.stats().tick > tick + 12);
-              }
+              if (Math.hypot(dx, dz) < 0.3) return rest();
               e.look(Math.atan2(-dx, -dz), 0);
               e.press(['forward'], 60);
             }

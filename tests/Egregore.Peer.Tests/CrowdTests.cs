@@ -79,6 +79,18 @@ public sealed class CrowdTests
     }
 
     [Fact]
+    public void Truth_hears_at_once_where_a_player_has_come_to_rest()
+    {
+        _network.Welcome(_ada);
+        _network.Run(2_100, _walker.Step);
+        var count = _ada.StatesTold.Count;
+        _network.Run(200, _walker.Send);
+        Assert.Equal(_ada.Participant.ReflexTick, Assert.Single(_ada.StatesTold.Skip(count)).Tick);
+        _network.Run(2_000, _walker.Send);
+        Assert.Equal(count + 1, _ada.StatesTold.Count);
+    }
+
+    [Fact]
     public void Truth_gets_each_step_in_a_few_messages_where_it_wants_them_together()
     {
         var attend = new Attend

@@ -80,10 +80,35 @@ public sealed class PlaceTests
         await bob.ReceiveAsync(Kind.Attend, message => message.As<Attend>().Every > 1);
     }
 
-    /// <summary>Where the reducer found the client; empty: nowhere.</summary>
-    private static async Task<string> MarkAsync(TestClient client, uint request, byte[]? state, uint tick)
+    [Fact]
+    public async Task In_a_calm_world_an_action_finds_others_where_they_have_just_said_they_are()
     {
-        await client.ActAsync(request, "mark-here", new SetMark { Id = request }.ToArray(), state, tick);
+        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Mesh });
+        await using var ada = await TestClient.JoinAsync(server);
+        await using var bob = await TestClient.JoinAsync(server);
+        await ada.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
+        for (uint round = 1; round <= 6; round++)
+        {
+            // Bob comes and goes. Truth refuses what he sends next, so his place has arrived, too.
+            var isNear = round % 2 == 1;
+            await bob.SendAsync(Kind.Reflex, LineGame.State((isNear ? 5 : 15) * Block, 0), sequence: 20 * round);
+            await bob.SendAsync(Kind.Reflex, [1, 2, 3], sequence: 0);
+            await bob.ReceiveAsync(Kind.Refusal);
+            server.Time.Advance(TimeSpan.FromSeconds(1));
+            Assert.Equal(isNear ? "2" : "1", await MarkAsync(ada, round, LineGame.State(0, 0), round, "mark-near"));
+        }
+    }
+
+    /// <summary>What the reducer wrote: by default where it found the client. Empty: it refused.</summary>
+    private static async Task<string> MarkAsync(
+        TestClient client,
+        uint request,
+        byte[]? state,
+        uint tick,
+        string reducer = "mark-here"
+    )
+    {
+        await client.ActAsync(request, reducer, new SetMark { Id = request }.ToArray(), state, tick);
         var text = "";
         var result = (
             await client.ReceiveAsync(Kind.ActionResult, received => received.As<ActionResult>().Request == request)

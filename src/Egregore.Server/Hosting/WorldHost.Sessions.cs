@@ -194,7 +194,6 @@ internal sealed partial class WorldHost
     private void Leave(Session session, long nowMs)
     {
         // Its last place came with the goodbye.
-        _crowd?.BeginTick(nowMs);
         _crowd?.TakeStates(session, _truth.Db, nowMs);
         EndNow(session, RefusalCode.None, "goodbye", SessionConnection.CloseNormal, nowMs);
     }

@@ -228,13 +228,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
     {
         var started = Stopwatch.GetTimestamp();
         (_tickBefore, _tick) = (_tick, tick);
-        if (_crowd is not null)
-        {
-            _crowd.BeginTick(nowMs);
-            foreach (var session in _sessions.All)
-                _crowd.TakeStates(session, _truth.Db, nowMs);
-        }
-
+        _crowd?.TakeStates(_truth.Db, nowMs);
         _truth.Tick(nowMs);
         _physics?.Tick(_truth, nowMs);
         _photos?.Tick(nowMs);

@@ -44,6 +44,7 @@ internal sealed class CrowdHost
     private readonly byte[] _frame = new byte[4096 + CrowdFrameCodec.OverheadBytes];
     private long _frameNumber;
     private long _nowMs;
+    private long _takenMs;
 
     public CrowdHost(
         IReflexRules rules,
@@ -170,11 +171,12 @@ internal sealed class CrowdHost
             ? _crowd.TryPosition(handle, out x, out z, out y)
             : _crowd.TryPosition(handle, out x, out y, out z);
 
-    /// <summary>Before the states of a tick are taken.</summary>
-    public void BeginTick(long nowMs)
+    /// <summary>Checks what all sessions have sent since the last time.</summary>
+    public void TakeStates(Database db, long nowMs)
     {
-        _nowMs = nowMs;
-        _rules.BeginTick(nowMs);
+        _takenMs = nowMs;
+        foreach (var session in _sessions.All)
+            TakeStates(session, db, nowMs);
     }
 
     /// <summary>The game's rules ask where somebody is: they will again.</summary>
@@ -204,9 +206,11 @@ internal sealed class CrowdHost
             session.LastState = _state.AsSpan().ToArray();
     }
 
-    /// <summary>Checks what the session sent since the last tick.</summary>
+    /// <summary>Checks what one session has sent since the last time.</summary>
     public void TakeStates(Session session, Database db, long nowMs)
     {
+        _nowMs = nowMs;
+        _rules.BeginTick(nowMs);
         while (session.Reflexes.TryTake(out var tick, _state))
         {
             // A client that begins anew counts its ticks anew.
@@ -223,7 +227,9 @@ internal sealed class CrowdHost
     /// </summary>
     public void TakeAction(Session session, ReadOnlySpan<byte> actionRequest, Database db, long nowMs)
     {
-        BeginTick(nowMs);
+        // A calm world skips ticks. Its reducers still find the others where they said they were a tick ago.
+        if (nowMs - _takenMs > 1_000 / _options.TickRateHz)
+            TakeStates(db, nowMs);
         TakeStates(session, db, nowMs);
         if (
             ActionRequestView.TryRead(actionRequest, out var action) != VerifyError.None
