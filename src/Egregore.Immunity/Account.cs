@@ -54,7 +54,7 @@ public static class Account
         signed = default;
         var error = MovementProof.Judge(account, rules, out var checkpoint, out _);
         if (
-            error is AccusationError.Malformed or AccusationError.OtherStates
+            error is not (AccusationError.None or AccusationError.Innocent)
             || PeerId.FromPublicKey(checkpoint.PublicKey) != from
             || !ChainCheckpoint.TryFrom(checkpoint, from, out signed)
         )

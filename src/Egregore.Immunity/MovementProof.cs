@@ -17,6 +17,9 @@ public enum AccusationError : byte
 
     /// <summary>The states break no rule that holds in every world.</summary>
     Innocent,
+
+    /// <summary>The states were signed under other rules: see <see cref="IReflexRules.Fingerprint"/>.</summary>
+    OtherRules,
 }
 
 /// <summary>
@@ -78,6 +81,8 @@ public sealed record MovementProof(ChainCheckpoint Checkpoint, uint Tick, string
             return AccusationError.Malformed;
         }
 
+        if ((ushort)signed.Chain != rules.Fingerprint)
+            return AccusationError.OtherRules;
         var first = signed.End - (uint)(states.Length / size);
         var head = ChainHash.Read(accusation.Link);
         for (var i = 0; i < states.Length; i += size)

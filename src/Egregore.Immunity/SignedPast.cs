@@ -1,4 +1,5 @@
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Immunity;
 
@@ -8,7 +9,13 @@ namespace Egregore.Immunity;
 /// </summary>
 /// <remarks>Keeps the last 64 checkpoints with their states, as far as <see cref="StatesMax"/> allows.
 /// One thread.</remarks>
-public sealed class SignedPast(PeerId self, ulong chain, int stateSizeBytes)
+/// <param name="self">Whose states they are.</param>
+/// <param name="number">
+/// Below 2^48, and higher than for any past that this player had before: the time in milliseconds will do. The chain's
+/// number is this one, followed by the 16 bits of <see cref="IReflexRules.Fingerprint"/>.
+/// </param>
+/// <param name="rules">By which the player moves.</param>
+public sealed class SignedPast(PeerId self, ulong number, IReflexRules rules)
 {
     /// <summary>States that can still be asked for: no answer reaches further back.</summary>
     public const int StatesMax = 1_024;
@@ -16,9 +23,10 @@ public sealed class SignedPast(PeerId self, ulong chain, int stateSizeBytes)
     /// <summary>Checkpoints that can still be asked for.</summary>
     public const int CheckpointsMax = 64;
 
-    private readonly StateChain _chain = new(self, chain);
+    private readonly int _stateBytes = rules.StateSizeBytes;
+    private readonly StateChain _chain = new(self, (number << 16) | rules.Fingerprint);
     private readonly List<Entry> _entries = [];
-    private readonly byte[] _states = new byte[(StateChain.CheckpointStatesMax + 1) * stateSizeBytes];
+    private readonly byte[] _states = new byte[(StateChain.CheckpointStatesMax + 1) * rules.StateSizeBytes];
     private int _count;
     private uint _next;
     private ChainHash _beforeLast;
@@ -40,7 +48,7 @@ public sealed class SignedPast(PeerId self, ulong chain, int stateSizeBytes)
             _link = Bytes(head);
         }
 
-        state.CopyTo(_states.AsSpan(_count++ * stateSizeBytes));
+        state.CopyTo(_states.AsSpan(_count++ * _stateBytes));
         _beforeLast = head;
         _next = tick + 1;
         return true;
@@ -51,7 +59,7 @@ public sealed class SignedPast(PeerId self, ulong chain, int stateSizeBytes)
     {
         if (!_chain.TryCheckpoint(out checkpoint))
             return false;
-        var states = _states.AsSpan(0, _count * stateSizeBytes);
+        var states = _states.AsSpan(0, _count * _stateBytes);
         while (
             _entries.Count == CheckpointsMax
             || (_entries.Count > 0 && checkpoint.End - _entries[0].Checkpoint.First > StatesMax)
@@ -60,7 +68,7 @@ public sealed class SignedPast(PeerId self, ulong chain, int stateSizeBytes)
             _entries.RemoveAt(0);
         }
         _entries.Add(new Entry(checkpoint, _link, states.ToArray()));
-        states[^stateSizeBytes..].CopyTo(_states);
+        states[^_stateBytes..].CopyTo(_states);
         _count = 1;
         _link = Bytes(_beforeLast);
         return true;

@@ -27,7 +27,7 @@ public sealed partial class Participant
     {
         SignCheckpoint();
         _pastBefore = _past;
-        _past = new SignedPast(Self, ++_chain, _rules.StateSizeBytes);
+        _past = new SignedPast(Self, ++_chain, _rules);
     }
 
     private void SignCheckpoint()

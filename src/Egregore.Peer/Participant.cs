@@ -82,7 +82,7 @@ public sealed partial class Participant
         );
         _mesh = new MeshNode(Self, name, options.Mesh, seed, _output, nowMs);
         _chain = (ulong)nowMs;
-        _past = new SignedPast(Self, _chain, _rules.StateSizeBytes);
+        _past = new SignedPast(Self, _chain, _rules);
         _connection = (uint)(seed >> 32) | 1;
         _partsRandom = new DeterministicRandom(seed);
     }

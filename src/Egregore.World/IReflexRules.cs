@@ -72,6 +72,13 @@ public interface IReflexRules
     bool IsFlat => false;
 
     /// <summary>
+    /// Tells these rules from earlier ones and from other games', the same on every machine. Players sign it with
+    /// their steps, so steps that were honest under other rules prove nothing. It has to change whenever
+    /// <see cref="CheckAnywhere"/> comes to reject what it let pass. Default 0.
+    /// </summary>
+    ushort Fingerprint => 0;
+
+    /// <summary>
     /// A tick begins: states are judged at this world time, milliseconds. For rules that forgive what others may not
     /// have heard yet.
     /// </summary>

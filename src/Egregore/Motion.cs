@@ -17,7 +17,12 @@ public abstract class Motion<TState, TInput> : IMotion
     where TState : unmanaged
     where TInput : unmanaged
 {
+    private const int TrialTicks = 512;
+    private const int TrialHoldTicks = 16;
+
     private static readonly int StateBytes = Unsafe.SizeOf<TState>();
+
+    private int _fingerprint = -1;
 
     /// <inheritdoc/>
     public IReadOnlyList<MotionField> StateFields { get; } = FieldsOf(typeof(TState), StateBytes);
@@ -36,6 +41,12 @@ public abstract class Motion<TState, TInput> : IMotion
 
     /// <inheritdoc/>
     public virtual bool IsFlat => true;
+
+    /// <summary>
+    /// See <see cref="IReflexRules.Fingerprint"/>. By default the hash of a trial walk of 512 ticks. Override it to
+    /// add what such a walk may not meet, such as a level's far walls.
+    /// </summary>
+    public virtual ushort Fingerprint => (ushort)(_fingerprint < 0 ? _fingerprint = HashTrialWalk() : _fingerprint);
 
     /// <summary>How far one tick can bring a player at most, in 1/256 unit.</summary>
     protected abstract int ReachPerTick { get; }
@@ -101,6 +112,24 @@ public abstract class Motion<TState, TInput> : IMotion
     /// <inheritdoc/>
     void IReflexKeeper.Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
         KeptPlaces.Keep(truth, peer, state, nowMs);
+
+    /// <summary>FNV-1a of all states of a walk whose inputs are drawn from that same hash.</summary>
+    private ushort HashTrialWalk()
+    {
+        var hash = 2166136261;
+        var state = Start(default);
+        Span<byte> input = stackalloc byte[InputSizeBytes];
+        for (var tick = 0; tick < TrialTicks; tick++)
+        {
+            for (var i = 0; tick % TrialHoldTicks == 0 && i < input.Length; i++)
+                input[i] = (byte)((hash *= 16777619) >> 24);
+            state = Step(state, MemoryMarshal.Read<TInput>(input));
+            foreach (var one in MemoryMarshal.AsBytes(new ReadOnlySpan<TState>(in state)))
+                hash = (hash ^ one) * 16777619;
+        }
+
+        return (ushort)(hash >> 16);
+    }
 
     private static MotionField[] FieldsOf(Type type, int sizeBytes)
     {

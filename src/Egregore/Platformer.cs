@@ -33,6 +33,18 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     public ImmutableArray<Platform> Platforms { get; init; } = [];
 
     /// <inheritdoc/>
+    public override ushort Fingerprint
+    {
+        get
+        {
+            int hash = base.Fingerprint;
+            foreach (var (x, y, width) in Platforms)
+                hash = (((((hash * 251) + x) * 251) + y) * 251) + width;
+            return (ushort)hash;
+        }
+    }
+
+    /// <inheritdoc/>
     protected override int ReachPerTick => (Speed * Unit / TickRateHz) + Math.Max(JumpSpeed, FallSpeedMax) + 1;
 
     // All speeds are in 1/256 unit a tick.

@@ -15,7 +15,7 @@ public sealed class AccountTests
     private static readonly byte[] Key = new byte[EcdsaP256.PublicKeyBytes];
     private static readonly PeerId Player = PeerId.FromPublicKey(Key);
 
-    private readonly SignedPast _past = new(Player, 7, Motion.StateSizeBytes);
+    private readonly SignedPast _past = new(Player, 7, Motion);
     private readonly ChainVerifier _neighbour = new(Player, stateBytesMax: Motion.StateSizeBytes);
     private readonly byte[] _state = new byte[Motion.StateSizeBytes];
     private uint _tick;
@@ -73,7 +73,7 @@ public sealed class AccountTests
         foreach (var one in signed)
             Assert.All(signed, other => Assert.Null(Equivocation.Find(one, other)));
 
-        var liar = new SignedPast(Player, 7, Motion.StateSizeBytes);
+        var liar = new SignedPast(Player, 7, Motion);
         for (uint tick = 1; tick <= 15; tick++)
             liar.TryAppend(tick, new byte[Motion.StateSizeBytes]);
         liar.TryCheckpoint(out var rival);
@@ -88,7 +88,7 @@ public sealed class AccountTests
     {
         const long now = 1_000_000;
         var street = new Street { BuiltMs = now - ageMs };
-        var past = new SignedPast(Player, 7, street.StateSizeBytes);
+        var past = new SignedPast(Player, 7, street);
         var body = MoveState.AtBlock(0, 0, 0);
         var state = new byte[street.StateSizeBytes];
         for (uint tick = 1; tick <= 40; tick++)

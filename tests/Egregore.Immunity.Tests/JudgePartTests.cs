@@ -19,7 +19,7 @@ public sealed class JudgePartTests : IDisposable
     public JudgePartTests()
     {
         // The player leaps in each half second, for five seconds.
-        var past = new SignedPast(_key.Peer, 7, Motion.StateSizeBytes);
+        var past = new SignedPast(_key.Peer, 7, Motion);
         var state = new byte[Motion.StateSizeBytes];
         Motion.Start(_key.Peer, state);
         for (uint tick = 1; tick <= 10 * StatesPerCheckpoint; tick++)

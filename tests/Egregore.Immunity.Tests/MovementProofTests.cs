@@ -20,7 +20,7 @@ public sealed class MovementProofTests : IDisposable
 
     public MovementProofTests()
     {
-        _past = new SignedPast(_key.Peer, 7, Motion.StateSizeBytes);
+        _past = new SignedPast(_key.Peer, 7, Motion);
         Motion.Start(_key.Peer, _state);
     }
 
@@ -76,6 +76,47 @@ public sealed class MovementProofTests : IDisposable
 
         // States without an offence.
         Assert.Null(Walk(StatesPerCheckpoint));
+    }
+
+    [Fact]
+    public void Honest_steps_prove_nothing_after_the_rules_have_changed()
+    {
+        Assert.Null(Walk(StatesPerCheckpoint));
+        var kept = _past.Find(_tick)!;
+        var slower = new TopDown { Speed = 6 };
+        var (states, size) = (kept.States.ToArray(), Motion.StateSizeBytes);
+        Assert.Equal(
+            VerdictKind.Reject,
+            slower.CheckAnywhere(states.AsSpan(0, size), states.AsSpan(size, size), 1).Kind
+        );
+
+        Assert.Equal(VerifyError.None, AccusationView.TryRead(kept.ToArray(), out var view));
+        Assert.Equal(AccusationError.OtherRules, MovementProof.Judge(view, slower, out _, out _));
+        // A cheat who names other rules has not answered for its steps.
+        Assert.Equal(AccountVerdict.Malformed, Account.Judge(view, _key.Peer, slower, Db, 0, null, out _));
+    }
+
+    [Fact]
+    public void Each_setting_of_a_motion_changes_its_fingerprint()
+    {
+        static IMotion[] All() =>
+            [
+                new TopDown(),
+                new TopDown { Speed = 7 },
+                new TopDown { Width = 101 },
+                new TopDown { Height = 101 },
+                new Platformer(),
+                new Platformer { Speed = 9 },
+                new Platformer { JumpHeight = 5 },
+                new Platformer { Gravity = 45 },
+                new Platformer { Width = 101 },
+                new Platformer { Height = 21 },
+                new Platformer { Platforms = [new(90, 2, 5)] },
+                new Platformer { Platforms = [new(90, 2, 6)] },
+            ];
+        var fingerprints = Array.ConvertAll(All(), motion => motion.Fingerprint);
+        Assert.Distinct(fingerprints);
+        Assert.Equal(fingerprints, All().Select(motion => motion.Fingerprint));
     }
 
     [Fact]

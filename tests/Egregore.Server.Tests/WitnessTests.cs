@@ -43,7 +43,7 @@ public sealed class WitnessTests : IAsyncLifetime
         );
         (_ada, _bob, _far) = (await JoinAsync(1), await JoinAsync(2), await JoinAsync(5_000));
         _dora = await TestClient.JoinAsync(_server);
-        _past = new SignedPast(_dora.Key.Id, 1, LineGame.StateBytes);
+        _past = new SignedPast(_dora.Key.Id, 1, new LineGame.Rules());
         await WalkAsync();
         if (!_heard.Exists(message => message.Kind == Kind.Neighbours))
             await _dora.ReceiveAsync(Kind.Neighbours);
@@ -154,7 +154,7 @@ public sealed class WitnessTests : IAsyncLifetime
         {
             await _dora.SendAsync(Kind.Reflex, LineGame.State((int)_tick, 50_000), sequence: ++_tick);
             await SettleAsync(_dora);
-            _past = new SignedPast(_dora.Key.Id, _tick, LineGame.StateBytes);
+            _past = new SignedPast(_dora.Key.Id, _tick, new LineGame.Rules());
             for (var i = 0; i < 6; i++)
                 await (shows ? StreamAsync() : WalkAsync());
         }
@@ -172,7 +172,7 @@ public sealed class WitnessTests : IAsyncLifetime
             await AttestAsync(SignSteps(), _ada, _bob);
         Assert.Equal(now, Dora.Witnessed!.Path.End);
 
-        (_tick, _past) = (now, new SignedPast(_dora.Key.Id, 2, LineGame.StateBytes));
+        (_tick, _past) = (now, new SignedPast(_dora.Key.Id, 2, new LineGame.Rules()));
         for (var i = 0; i < 5; i++)
             await WalkAsync(toldZ: 2_000);
         Assert.True(IsAsked);
@@ -181,7 +181,7 @@ public sealed class WitnessTests : IAsyncLifetime
     [Fact]
     public async Task A_leap_between_two_accounts_breaks_the_path_although_witnesses_attest_both()
     {
-        _past = new SignedPast(_dora.Key.Id, 2, LineGame.StateBytes);
+        _past = new SignedPast(_dora.Key.Id, 2, new LineGame.Rules());
         _past.TryAppend(_tick, LineGame.State((int)_tick, 100));
         for (var i = 0; i < 5; i++)
             await AttestAsync(await WalkAsync(), _ada, _bob);

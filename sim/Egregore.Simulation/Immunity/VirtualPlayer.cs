@@ -40,6 +40,8 @@ internal sealed class VirtualPlayer
 
     private const int StatesPerCheckpoint = 40;
 
+    private static readonly ArenaRules Rules = new();
+
     private readonly VirtualKey _key;
     private readonly SignedPast _past;
     private readonly SignedPast? _otherPast;
@@ -50,9 +52,9 @@ internal sealed class VirtualPlayer
     public VirtualPlayer(int index, VirtualKey key, bool isColluder, Cheat cheat, ref SimulationRandom random)
     {
         (Index, _key, IsColluder, Cheat) = (index, key, isColluder, cheat);
-        _past = new SignedPast(Peer, 1, MoveState.SizeBytes);
+        _past = new SignedPast(Peer, 1, Rules);
         if (cheat == Cheat.Equivocate)
-            _otherPast = new SignedPast(Peer, 1, MoveState.SizeBytes);
+            _otherPast = new SignedPast(Peer, 1, Rules);
         _body = _otherBody = MoveState.AtBlock((random.Next(64) * 8) + 4, 0, (random.Next(64) * 8) + 6);
         _yaw = (ushort)random.Next(65_536);
     }

@@ -29,6 +29,8 @@ internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ICro
 
     public bool IsFlat => rules.IsFlat;
 
+    public ushort Fingerprint => rules.Fingerprint;
+
     public int InputSizeBytes => rules.InputSizeBytes;
 
     public IReadOnlyList<MotionField> InputFields => rules.InputFields;

@@ -55,7 +55,7 @@ internal sealed class LineGame : IGame
         world.Reflex(new Rules());
     }
 
-    private sealed class Rules : IReflexRules, ICrowdStates
+    public sealed class Rules : IReflexRules, ICrowdStates
     {
         public int StateSizeBytes => StateBytes;
 
