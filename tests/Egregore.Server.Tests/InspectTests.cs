@@ -45,6 +45,8 @@ public sealed class InspectTests
     // A player who comes through a proxy on the server's machine; one that the server believes, or not.
     [InlineData("X-Forwarded-For", "203.0.113.5")]
     [InlineData("Forwarded", "for=203.0.113.5")]
+    // Somebody in the proxies' own network, whose word is believed, says that it comes from the server's machine.
+    [InlineData("X-Forwarded-For", "127.0.0.1")]
     // A page of another site whose name leads to the browser's own machine.
     [InlineData("Host", "evil.example")]
     [InlineData("Authorization", "Bearer another-secret-of-24-chars")]

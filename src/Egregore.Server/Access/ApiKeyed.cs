@@ -73,5 +73,7 @@ internal static class ApiKeyed
             || (IPAddress.TryParse(context.Request.Host.Host, out var host) && IPAddress.IsLoopback(host))
         )
         && !context.Request.Headers.ContainsKey("X-Forwarded-For")
+        // Where all of that header was believed, ASP.NET Core has replaced it by this one.
+        && !context.Request.Headers.ContainsKey("X-Original-For")
         && !context.Request.Headers.ContainsKey("Forwarded");
 }
