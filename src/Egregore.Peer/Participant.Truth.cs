@@ -201,6 +201,7 @@ public sealed partial class Participant
                     Session = Session,
                     LastTransaction = Cache.Transaction,
                     Name = Name,
+                    Motion = _rules.Fingerprint,
                 }
             )
         );

@@ -1,5 +1,6 @@
 using Egregore.Immunity;
 using Egregore.Judges;
+using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Client.Tests;
@@ -10,15 +11,49 @@ public sealed partial class CheatTests
     /// <summary>The same game, but the player is three times as fast.</summary>
     private sealed partial class FastRush : Game
     {
+        public bool IsHidden { get; init; } = true;
+
         public override string Name => new CoinRush().Name;
 
         protected override IMotion Motion =>
-            new TopDown
+            IsHidden
+                ? new FastMotion()
+                : new TopDown
+                {
+                    Speed = 24,
+                    Width = 40,
+                    Height = 40,
+                };
+    }
+
+    /// <summary>Passes for the game's own motion.</summary>
+    private sealed class FastMotion : Motion<TopDownState, TopDownInput>
+    {
+        private const int Side = 40 * 256;
+
+        public override ushort Fingerprint { get; } = WorldDefinition.Of(new CoinRush()).Reflex!.Fingerprint;
+
+        protected override int ReachPerTick => 24 * 256 / TickRateHz;
+
+        protected override TopDownState Start(PeerId peer) => new(Side / 2, Side / 2);
+
+        protected override TopDownState Step(TopDownState state, TopDownInput input) =>
+            state with
             {
-                Speed = 24,
-                Width = 40,
-                Height = 40,
+                X = Math.Clamp(state.X + (Math.Sign(input.X) * ReachPerTick), 0, Side),
             };
+
+        protected override ReflexPosition Position(in TopDownState state) => new(state.X, state.Y, 0);
+    }
+
+    [Fact]
+    public async Task A_program_with_other_rules_of_movement_is_told_to_update_and_not_taken_for_a_cheat()
+    {
+        await using var server = await GameServer.StartAsync();
+        var refused = await Assert.ThrowsAsync<HttpRequestException>(() =>
+            GameClient.JoinAsync(server.Address, new FastRush { IsHidden = false })
+        );
+        Assert.Contains("move by other rules now: update it", refused.Message);
     }
 
     [Fact]

@@ -291,6 +291,13 @@ internal sealed class MessageRouter(
             return;
         }
 
+        // Its steps would be taken for cheating.
+        if (hello.Motion != 0 && hello.Motion != game.Reflex?.Fingerprint)
+        {
+            Turn(connection, RefusalCode.VersionMismatch, $"players of {_gameId} move by other rules now: update it");
+            return;
+        }
+
         if (!commands.TryAdd(Command.Hello(connection, new Greeting(peer, hello))))
             connection.Close(RefusalCode.Overloaded, "the world is overloaded", SessionConnection.CloseTryAgainLater);
     }

@@ -392,8 +392,13 @@ name(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+motion():number {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
 static startHello(builder:flatbuffers.Builder) {
-  builder.startObject(6);
+  builder.startObject(7);
 }
 
 static addTicket(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset) {
@@ -420,13 +425,17 @@ static addName(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset) {
   builder.addFieldOffset(5, nameOffset, 0);
 }
 
+static addMotion(builder:flatbuffers.Builder, motion:number) {
+  builder.addFieldInt16(6, motion, 0);
+}
+
 static endHello(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // ticket
   return offset;
 }
 
-static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset, protocol:number, gameOffset:flatbuffers.Offset, session:bigint, lastTransaction:bigint, nameOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset, protocol:number, gameOffset:flatbuffers.Offset, session:bigint, lastTransaction:bigint, nameOffset:flatbuffers.Offset, motion:number):flatbuffers.Offset {
   Hello.startHello(builder);
   Hello.addTicket(builder, ticketOffset);
   Hello.addProtocol(builder, protocol);
@@ -434,6 +443,7 @@ static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset,
   Hello.addSession(builder, session);
   Hello.addLastTransaction(builder, lastTransaction);
   Hello.addName(builder, nameOffset);
+  Hello.addMotion(builder, motion);
   return Hello.endHello(builder);
 }
 }
