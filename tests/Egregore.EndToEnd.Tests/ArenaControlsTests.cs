@@ -1,3 +1,5 @@
+using Microsoft.Playwright;
+
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The arena's controls: keys that lie over one another, panels, touch; a browser that cannot draw.</summary>
@@ -81,6 +83,28 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
         await ada.Page.TapAsync("#touch-throw");
         await ada.UntilAsync($"window.egregore.bodies().length > {before}");
         Assert.InRange(await ada.EvaluateAsync<int>("document.documentElement.scrollWidth"), 1, 390);
+    }
+
+    [Fact]
+    public async Task Whoever_is_quicker_than_the_script_keeps_the_name_and_walks_in_once_it_is_there()
+    {
+        await using var ada = await browser.VisitAsync(_address + "/icon.svg");
+        var typed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await ada.Page.RouteAsync("**/egregore.js", async route =>
+        {
+            await typed.Task;
+            await route.ContinueAsync();
+        });
+        await ada.Page.GotoAsync(_address + "/?draw=off", new() { WaitUntil = WaitUntilState.Commit });
+        await ada.Page.FillAsync("#name", "Quick");
+        await ada.Page.Keyboard.PressAsync("Enter");
+        typed.SetResult();
+        await ada.Page.ClickAsync("#walk-in");
+        await ada.UntilAsync("window.egregore?.walking()");
+        Assert.Equal(
+            "Quick",
+            await ada.EvaluateAsync<string>($"(async () => (await {CoinRushPlayer.World}).me.name)()")
+        );
     }
 
     [Fact]

@@ -23,7 +23,8 @@ export class Screens {
   constructor(settings: Settings) {
     this.settings = settings;
     const name = element('name') as HTMLInputElement;
-    name.value = settings.name;
+    // Somebody may have typed before this script came.
+    name.value ||= settings.name;
     element('fatal-reload').addEventListener('click', () => location.reload());
     element('open-help').addEventListener('click', () => this.open(this.help));
     element('open-menu').addEventListener('click', () => this.open(this.menu));
@@ -80,6 +81,8 @@ export class Screens {
         e.preventDefault();
         void enter();
       });
+      // Until here, the browser would have sent the form itself, and loaded the page again.
+      button.disabled = false;
       if (straightIn !== null) {
         name.value = cutName(straightIn);
         void enter();
