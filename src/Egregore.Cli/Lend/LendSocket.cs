@@ -126,6 +126,8 @@ internal sealed class LendSocket : IAsyncDisposable
         {
             await _sending.WaitAsync(limit.Token);
             await _socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, limit.Token);
+            // Until the server answers, cutting the connection could lose what it has not read yet.
+            await _receiving.WaitAsync(limit.Token);
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException or IOException)
         {

@@ -37,6 +37,8 @@ internal sealed class FakeCoordinator : IAsyncDisposable
 
     public int KernelRequests { get; private set; }
 
+    public WorkPark? LastPark { get; private set; }
+
     /// <summary>Answers logins with 503 while it is set.</summary>
     public bool Away { get; set; }
 
@@ -155,6 +157,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
                 break;
             case Kind.WorkPark when WorkPark.TryRead(payload, out var park) == VerifyError.None:
                 _parked = park!.Paused ? 0 : _parked + park.Slots;
+                LastPark = park;
                 break;
             case Kind.WorkResult
                 when WorkResult.TryRead(payload, VerifyLimits.OfSize(8 << 20), out var result) == VerifyError.None:
@@ -279,7 +282,8 @@ internal sealed class FakeCoordinator : IAsyncDisposable
                 ValueWebSocketReceiveResult result;
                 do
                 {
-                    result = await socket.ReceiveAsync(buffer.AsMemory(length), context.RequestAborted);
+                    // Not until the request is aborted: what a helper said before it hung up still counts.
+                    result = await socket.ReceiveAsync(buffer.AsMemory(length), CancellationToken.None);
                     length += result.Count;
                 } while (!result.EndOfMessage);
                 if (result.MessageType == WebSocketMessageType.Close)
