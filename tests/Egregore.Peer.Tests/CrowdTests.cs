@@ -133,25 +133,49 @@ public sealed class CrowdTests
         var seen = _eve.Participant.FindNeighbour(_ada.Participant.Self)!;
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var before));
         _network.Tamper = (from, to, message) =>
-        {
-            if (
-                from != _bob.Participant.Self
-                || to != _eve.Participant.Self
-                || EnvelopeCodec.TryRead(message, out var view) != VerifyError.None
-                || view.Header.Kind != Kind.Digest
-                || CrowdFrameView.TryRead(view.Payload, out var frame) != VerifyError.None
-            )
-            {
-                return message;
-            }
-
-            // The first record's place, half a world away.
-            message[message.AsSpan().IndexOf(frame.States) + 2] ^= 0x80;
-            return message;
-        };
+            from == _bob.Participant.Self && to == _eve.Participant.Self ? Falsify(message) ?? message : message;
         _network.Run(2_000, _walker.Step);
         Assert.True(seen.Doubted > 0);
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var after));
         Assert.InRange(Math.Abs(after.X - before.X), 0, 20 * MoveState.BlockUnits);
+    }
+
+    [Theory]
+    [InlineData(500, 1)]
+    [InlineData(8_000, 0)]
+    public void A_false_digest_has_the_player_asked_unless_it_is_too_old_to_answer_for(int ageMs, int asked)
+    {
+        byte[]? kept = null;
+        _network.Tamper = (from, to, message) =>
+        {
+            if (from == _eve.Participant.Self && to == _bob.Participant.Self)
+                kept = Falsify(message) ?? kept;
+            return message;
+        };
+        _network.Run(1_000, _walker.Step);
+        _network.Tamper = null;
+        _network.Run(ageMs, _walker.Step);
+
+        _bob.Participant.ReceiveLink(_eve.Participant.Self, kept!, _bob.NowMs);
+        _network.Run(1_000, _walker.Step);
+        Assert.Equal(asked, _bob.AccountsAsked);
+        Assert.Equal(0, _bob.Participant.Stats.Votes);
+    }
+
+    /// <summary>A digest with its first record's place half a world away; null: the message is no digest.</summary>
+    private static byte[]? Falsify(byte[] message)
+    {
+        if (
+            EnvelopeCodec.TryRead(message, out var view) != VerifyError.None
+            || view.Header.Kind != Kind.Digest
+            || CrowdFrameView.TryRead(view.Payload, out var frame) != VerifyError.None
+        )
+        {
+            return null;
+        }
+
+        var other = message.ToArray();
+        other[message.AsSpan().IndexOf(frame.States) + 2] ^= 0x80;
+        return other;
     }
 }
