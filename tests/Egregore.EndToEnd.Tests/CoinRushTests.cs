@@ -26,6 +26,8 @@ public sealed class CoinRushTests(BrowserFixture browser) : IClassFixture<Browse
         await bob.UntilAsync($"window.said?.name === 'Ada' && window.said.text === '{Words}'");
 
         // The server is killed: both are told, and still see each other move.
+        foreach (var player in new[] { ada, bob })
+            await player.UntilAsync($"(await {CoinRushPlayer.World}).players.some((p) => p.way === 'direct')");
         await server.KillAsync();
         foreach (var player in new[] { ada, bob })
         {

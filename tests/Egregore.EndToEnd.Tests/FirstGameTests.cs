@@ -67,14 +67,13 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         foreach (var player in new[] { ada, bob })
         {
             await player.UntilAsync("window.isOld === undefined");
-            await player.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores').innerText)");
+            await player.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores')?.innerText)");
         }
 
         Assert.InRange(await CoinRushPlayer.SpeedAsync(ada), 12, 20);
 
         // They talk: first the rule, then the page.
-        await maker.ChangeAsync("MyGame.cs", text => text[..text.LastIndexOf('}')] + snippets[2] + "\n}\n");
-        await second.SaysAsync("Open it in two windows", times: 3);
+        await AddAsync(snippets[2], starts: 3);
         await maker.ChangeAsync("wwwroot/main.js", text => text + "\n" + snippets[3] + "\n");
         foreach (var player in new[] { ada, bob })
         {
@@ -91,8 +90,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         // One line more, and players have a workshop.
         const string Workshop =
             "public override IReadOnlyList<GamePart> Parts => [new Egregore.Content.Sharing.ContentPart()];";
-        await maker.ChangeAsync("MyGame.cs", text => text[..text.LastIndexOf('}')] + Workshop + "\n}\n");
-        await second.SaysAsync("Open it in two windows", times: 4);
+        await AddAsync(Workshop, starts: 4);
         await using (var kate = await browser.VisitAsync(maker.Address + "/studio"))
             await kate.UntilAsync("document.querySelector('main:not([hidden])') !== null");
 
@@ -120,6 +118,20 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await kim.SaysAsync("Kim sees Eve and 20 coins");
         await using var max = await browser.VisitAsync(maker.Address + "/bundled/index.html");
         await max.UntilAsync("/Eve.*Kim|Kim.*Eve/.test(document.body.innerText)");
+
+        // Adds to the game's class, and waits until both pages have loaded themselves anew.
+        async Task AddAsync(string member, int starts)
+        {
+            foreach (var player in new[] { ada, bob })
+                await player.EvaluateAsync<bool>("window.isOld = true");
+            await maker.ChangeAsync("MyGame.cs", text => text[..text.LastIndexOf('}')] + member + "\n}\n");
+            await second.SaysAsync("Open it in two windows", starts);
+            foreach (var player in new[] { ada, bob })
+            {
+                await player.UntilAsync("window.isOld === undefined");
+                await player.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores')?.innerText)");
+            }
+        }
     }
 
     /// <summary>What is to be written into a file.</summary>

@@ -165,6 +165,12 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
                 e.press(['forward'], 100);
                 await new Promise((walked) => setTimeout(walked, 100));
               }
+              // Whoever still slides would aim past them.
+              for (let before; before !== JSON.stringify(e.position()); ) {
+                before = JSON.stringify(e.position());
+                for (const tick = e.stats().tick; e.stats().tick < tick + 4; )
+                  await new Promise((stands) => setTimeout(stands, 50));
+              }
               e.look(Math.atan2(...away()), 0);
             })()
             """

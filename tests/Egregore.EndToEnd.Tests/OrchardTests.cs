@@ -24,7 +24,8 @@ public sealed class OrchardTests(BrowserFixture browser) : IClassFixture<Browser
               window.WebSocket = class extends WebSocket {
                 constructor(url) {
                   super(url);
-                  window.ahead = this.isAhead = window.used?.readyState === WebSocket.OPEN;
+                  this.isAhead = window.used?.readyState === WebSocket.OPEN;
+                  if (this.isAhead) window.used.hasNext = true;
                 }
               };
             })()
@@ -32,9 +33,10 @@ public sealed class OrchardTests(BrowserFixture browser) : IClassFixture<Browser
         );
         await WalkAsync(ada, 275);
         await ada.Page.Keyboard.PressAsync(" ");
+        await ada.UntilAsync($"(async () => (await {World}).trees.size === 1)()");
         // A step beyond the border the next zone wakes up, which may take longer than her way there.
         await WalkAsync(ada, 255);
-        await ada.UntilAsync("window.ahead");
+        await ada.UntilAsync("window.used.hasNext");
         await WalkAsync(ada, 235);
         await ada.Page.Keyboard.PressAsync(" ");
         await ada.UntilAsync($"(async () => (await {World}).trees.size === 2)()");

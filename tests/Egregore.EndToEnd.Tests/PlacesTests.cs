@@ -30,7 +30,12 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
           window.go = async (x, z) => {
             for (const end = performance.now() + 20000; performance.now() < end; await wait(40)) {
               const p = e.position(), dx = x - p.x, dz = z - p.z;
-              if (Math.hypot(dx, dz) < 0.3) return rest();
+              if (Math.hypot(dx, dz) < 0.3) {
+                await rest();
+                // A page that has paused makes several steps at once, and may have to go back.
+                if (Math.hypot(x - e.position().x, z - e.position().z) < 0.45) return;
+                continue;
+              }
               e.look(Math.atan2(-dx, -dz), 0);
               e.press(['forward'], 60);
             }

@@ -15,6 +15,7 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
     {
         using var server = await ServerProcess.StartAsync();
         await using var player = await browser.OpenAsync(server.Address, "Player");
+        await player.UntilAsync("window.egregore.stats().pendingActions === 0");
         await server.KillAsync();
         await player.UntilAsync("window.egregore.serverGone()");
         await player.Page.EvaluateAsync("() => window.egregore.act('throw')");

@@ -156,8 +156,9 @@ public sealed class LenderTests
             BitConverter.GetBytes(35u),
             (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Output.ToArray()
         );
-        var park = await coordinator.ExpectAsync<WorkPark>(Kind.WorkPark);
-        Assert.Equal([.. ProbeKernel.Hash.ToArray(), .. hash], park.Held.ToArray());
+        // The slot is parked again behind the result, or ahead of it.
+        await coordinator.ParkedAsync(2);
+        Assert.Equal([.. ProbeKernel.Hash.ToArray(), .. hash], coordinator.LastPark!.Held.ToArray());
         await coordinator.SendAsync(Kind.WorkAssign, assign with { Lease = 2, SharedBytes = default });
         Assert.Equal(2UL, (await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult)).Lease);
         Assert.Equal(1, coordinator.KernelRequests);
@@ -316,6 +317,7 @@ public sealed class LenderTests
         await coordinator.AssignAsync(1, ProbeKernel.Sum());
         await coordinator.ExpectAsync<WorkResult>(Kind.WorkResult);
         await coordinator.ParkedAsync(2);
+        await helper.View.UntilAsync(snapshot => snapshot is { Done: 1, Slots.Busy: 0 });
         await coordinator.AssignAsync(2, ProbeKernel.Forever, runMs: 60_000, fuel: long.MaxValue);
         await helper.View.UntilAsync(snapshot => snapshot is { Done: 1, Slots.Busy: 1 });
         await helper.StopAsync();

@@ -36,11 +36,13 @@ public sealed class ProxyTests
         );
 
         using var over = new CancellationTokenSource();
-        var requests = Enumerable.Range(0, 8).Select(_ => AskAsync(server, over.Token)).ToArray();
+        var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var requests = Enumerable.Range(0, 8).Select(_ => AskAsync(server, refused, over.Token)).ToArray();
         var silent = new List<TestClient>();
         while (await TryConnectAsync(server) is { } socket)
             silent.Add(socket);
         Assert.InRange(silent.Count, 100, 300);
+        await refused.Task.WaitAsync(TimeSpan.FromSeconds(60));
 
         for (var i = 0; i < 5; i++)
         {
@@ -50,7 +52,7 @@ public sealed class ProxyTests
 
         await school[0].PingAsync(1);
         await over.CancelAsync();
-        Assert.Contains(true, await Task.WhenAll(requests));
+        await Task.WhenAll(requests);
         foreach (var client in silent.Concat(school))
             client.Abort();
     }
@@ -129,18 +131,16 @@ public sealed class ProxyTests
         return answer.StatusCode;
     }
 
-    /// <summary>Asks as fast as it can; whether it was ever told to wait.</summary>
-    private static async Task<bool> AskAsync(TestServer server, CancellationToken over)
+    /// <summary>Asks as fast as it can; tells when it is first told to wait.</summary>
+    private static async Task AskAsync(TestServer server, TaskCompletionSource refused, CancellationToken over)
     {
         await using var client = new TestClient { Address = Attacker };
-        var refused = false;
         while (!over.IsCancellationRequested)
         {
             using var answer = await client.TicketAsync(server, "", []);
-            refused |= answer.StatusCode == HttpStatusCode.TooManyRequests;
+            if (answer.StatusCode == HttpStatusCode.TooManyRequests)
+                refused.TrySetResult();
         }
-
-        return refused;
     }
 
     private static async Task<TestClient?> TryConnectAsync(TestServer server)

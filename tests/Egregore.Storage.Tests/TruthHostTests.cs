@@ -126,6 +126,8 @@ public sealed class TruthHostTests
         var truth = WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth;
         (var host, var inbox) = Inbox.Start(truth, store, new TruthHostOptions { TickRateHz = 100 });
         using var running = host;
+        // A call that comes early in the first, slow turn would leave the host woken.
+        await inbox.NextTickAsync();
         inbox.RestTicks = 60_000;
         // It rests after the next tick, which could be over before this thread has asked for it.
         await await inbox.InvokeAsync((_, _) => inbox.NextTickAsync());

@@ -60,8 +60,18 @@ public sealed class FailureReasonTests
     {
         using var hostA = Peers.LoopbackHost();
         using var hostB = Peers.LoopbackHost();
-        using var a = new RtcPeerConnection(Hasty, hostA);
-        using var b = new RtcPeerConnection(Hasty, hostB);
+        // Both handshakes have to outlast a pause of the machine.
+        var configuration = new RtcConfiguration
+        {
+            Ice = new IceSettings
+            {
+                ConsentIntervalUs = 200_000,
+                ConsentTimeoutUs = 4_000_000,
+                DisconnectedAfterUs = 500_000,
+            },
+        };
+        using var a = new RtcPeerConnection(configuration, hostA);
+        using var b = new RtcPeerConnection(configuration, hostB);
         var channel = a.CreateDataChannel("x");
         Peers.Connect(a, b);
         await channel.OpenAsync();

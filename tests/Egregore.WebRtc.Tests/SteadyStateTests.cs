@@ -44,10 +44,10 @@ public sealed class SteadyStateTests(ITestOutputHelper output)
         var received = await incoming;
         await channel.OpenAsync();
         long arrived = 0;
-        long bytes = 0;
+        long wrong = 0;
         received.Message += (_, message, _) =>
         {
-            bytes += message.Length;
+            wrong += message.Length == size ? 0 : 1;
             Volatile.Write(ref arrived, arrived + 1);
         };
         channel.BufferedAmountLowThreshold = BufferedHigh / 4;
@@ -89,7 +89,7 @@ public sealed class SteadyStateTests(ITestOutputHelper output)
             least = Math.Min(least, allocated);
         }
 
-        Assert.Equal(size * Volatile.Read(ref arrived), Volatile.Read(ref bytes));
+        Assert.Equal(0, Volatile.Read(ref wrong));
         Assert.True(least <= AllocatedMax, $"{least} bytes for {count} messages");
     }
 }

@@ -15,6 +15,8 @@ public sealed class Postgres : IDisposable
     private const int StartSeconds = 30;
     private const string Installed = "/usr/lib/postgresql";
 
+    private static int _lastPort = RandomNumberGenerator.GetInt32(12_000);
+
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-postgres-").FullName;
     private readonly int _port = FreePort();
     private Process _process;
@@ -68,12 +70,12 @@ public sealed class Postgres : IDisposable
     /// <summary>Starts it again, with all it had.</summary>
     public void Restart() => _process = StartServer();
 
-    /// <summary>A port that is free, below those of outgoing connections.</summary>
+    /// <summary>A port that is free, below those of outgoing connections, and that no caller has got before.</summary>
     public static int FreePort()
     {
         while (true)
         {
-            var port = RandomNumberGenerator.GetInt32(20_000, 32_000);
+            var port = 20_000 + (Interlocked.Increment(ref _lastPort) % 12_000);
             try
             {
                 using var listener = new TcpListener(IPAddress.Loopback, port);

@@ -14,6 +14,9 @@ public sealed class HelperTests
 {
     private const string Secret = "a-secret-of-the-tests-000001";
 
+    // Helpers have three seconds of it and truth two, so a pause of the machine decides nothing.
+    private const int DeadlineMs = 5_000;
+
     [Fact]
     public async Task A_helper_computes_a_task_and_is_paid_with_a_signed_receipt()
     {
@@ -350,7 +353,16 @@ public sealed class HelperTests
     }
 
     private static Task<TestServer> StartAsync() =>
-        TestServer.StartAsync(options => options with { ApiKeys = [new ApiKey("tests", Secret)] });
+        TestServer.StartAsync(options =>
+            options with
+            {
+                ApiKeys = [new ApiKey("tests", Secret)],
+                Helpers = options.Helpers with
+                {
+                    Coordinator = options.Helpers.Coordinator with { ValidatePermille = 400, AuditUs = 10_000_000 },
+                },
+            }
+        );
 
     private static async Task<string> UploadAsync(
         TestServer server,
@@ -370,7 +382,12 @@ public sealed class HelperTests
         return (await response.Content.ReadFromJsonAsync<KernelUploaded>())!.Hash;
     }
 
-    private static async Task<TaskAnswer> RunAsync(TestServer server, string kernel, byte[] input, int deadlineMs = 400)
+    private static async Task<TaskAnswer> RunAsync(
+        TestServer server,
+        string kernel,
+        byte[] input,
+        int deadlineMs = DeadlineMs
+    )
     {
         using var response = await server.Http.SendAsync(
             Keyed(

@@ -132,7 +132,8 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
 
     private static async Task<int> RedirectAsync(Socket socket, int toPort, CancellationToken ended)
     {
-        var requests = 0;
+        // A request that is answered late is sent again.
+        var requests = new HashSet<TransactionId>();
         var buffer = new byte[1500];
         try
         {
@@ -144,15 +145,16 @@ public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, 
                     new IPEndPoint(IPAddress.Any, 0),
                     ended
                 );
-                requests++;
+                var id = TransactionId.Read(buffer.AsSpan(8));
+                requests.Add(id);
                 var answer = new byte[128];
-                var length = Answer(answer, TransactionId.Read(buffer.AsSpan(8)), toPort);
+                var length = Answer(answer, id, toPort);
                 await socket.SendToAsync(answer.AsMemory(0, length), SocketFlags.None, received.RemoteEndPoint, ended);
             }
         }
         catch (OperationCanceledException)
         {
-            return requests;
+            return requests.Count;
         }
 
         static int Answer(byte[] answer, TransactionId id, int port)
