@@ -29,6 +29,7 @@ public sealed class Postgres : IDisposable
         Finish(Run("initdb", "-D", Data, "-U", "egregore", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"));
         Database = $"Host=127.0.0.1;Port={_port};Database=postgres;Username=egregore";
         _process = StartServer();
+        WaitUntilItAnswers();
     }
 
     /// <summary>Whether it is installed, as Debian does it.</summary>
@@ -37,7 +38,8 @@ public sealed class Postgres : IDisposable
     /// <summary>How to connect.</summary>
     public string Database { get; }
 
-    private string Data => Path.Combine(_folder, "data");
+    /// <summary>Its data folder. What lies beside it is deleted with it.</summary>
+    public string Data => Path.Combine(_folder, "data");
 
     /// <summary>All its processes that run now. Linux only.</summary>
     public IReadOnlyList<int> ProcessIds()
@@ -57,18 +59,23 @@ public sealed class Postgres : IDisposable
     {
         // Its children end with it.
         _process.Kill(entireProcessTree: true);
-        End();
+        _process.WaitForExit();
     }
 
     /// <summary>Ends it as an update does: sessions are cut off, and everything is written.</summary>
     public void Stop()
     {
         Finish(Run("pg_ctl", "stop", "-D", Data, "-m", "fast"));
-        End();
+        _process.WaitForExit();
     }
 
     /// <summary>Starts it again, with all it had.</summary>
-    public void Restart() => _process = StartServer();
+    public void Restart()
+    {
+        _process.Dispose();
+        _process = StartServer();
+        WaitUntilItAnswers();
+    }
 
     /// <summary>A port that is free, below those of outgoing connections, and that no caller has got before.</summary>
     public static int FreePort()
@@ -93,24 +100,15 @@ public sealed class Postgres : IDisposable
     public void Dispose()
     {
         Kill();
+        _process.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
-    private void End()
-    {
-        _process.WaitForExit();
-        _process.Dispose();
-    }
-
-    private Process StartServer()
-    {
-        var process = Run(
+    private Process StartServer() =>
+        Run(
             "postgres",
             ["-D", Data, "-p", $"{_port}", "-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories="]
         );
-        WaitUntilItAnswers();
-        return process;
-    }
 
     private void WaitUntilItAnswers()
     {
