@@ -56,7 +56,8 @@ services:
     volumes: ['db:/var/lib/postgresql/data']
     networks: [inside]
     healthcheck:
-      test: pg_isready --username egregore
+      # Over TCP: while the image makes the database, a server that is about to end answers on the socket.
+      test: pg_isready --host 127.0.0.1 --username egregore
       interval: 2s
       retries: 30
 
@@ -73,6 +74,8 @@ services:
     image: coturn/coturn:4.6
     restart: always
     network_mode: host
+    # The first two are the image's own. Without the third, coturn relays for anybody when it cannot read its file.
+    command: [--log-file=stdout, --external-ip=$$(detect-external-ip), --use-auth-secret]
     volumes: ['./turnserver.conf:/etc/coturn/turnserver.conf:ro']
 
 networks:

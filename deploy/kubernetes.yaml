@@ -1,5 +1,9 @@
-# A world on two nodes. It needs a PostgreSQL database named `db`, an ingress controller, a certificate for play.example
-# and *.play.example in the secret `tls`, and a secret `egregore` with `db-password` and `api-keys`: docs/operations.md.
+# A world on two nodes: docs/operations.md. It needs
+# - PostgreSQL at the host `db`, with a user `egregore` who owns a database `egregore`,
+# - a secret `egregore` with `db-password` and `api-keys`,
+# - a certificate for play.example and *.play.example in the secret `tls`,
+# - pods with IPv4 addresses, and an ingress controller. For another one than ingress-nginx, change the Ingress's class
+#   and annotations, and the namespace in the NetworkPolicy.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -14,7 +18,13 @@ spec:
     metadata:
       labels: { app: world }
     spec:
-      terminationGracePeriodSeconds: 30
+      # The pause before a stop, and the 30 s that the server gives itself.
+      terminationGracePeriodSeconds: 40
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: { matchLabels: { app: world } }
       containers:
         - name: node
           # From the registry that your cluster uses.
@@ -47,6 +57,9 @@ spec:
             httpGet: { path: /health/live, port: http }
             periodSeconds: 10
             failureThreshold: 6
+          lifecycle:
+            # The ingress controller takes a moment to stop asking this node for pages.
+            preStop: { exec: { command: [sleep, '5'] } }
           resources:
             requests: { cpu: '1', memory: 1Gi }
           volumeMounts:
@@ -96,7 +109,10 @@ metadata:
   name: world
   annotations:
     nginx.ingress.kubernetes.io/proxy-read-timeout: '120'
+    # Kernels have up to 8 MiB.
+    nginx.ingress.kubernetes.io/proxy-body-size: 8m
 spec:
+  ingressClassName: nginx
   tls: [{ secretName: tls, hosts: [play.example, '*.play.example'] }]
   rules:
     - host: play.example
@@ -122,7 +138,7 @@ spec:
   selector:
     matchLabels: { app: world }
 ---
-# Whoever reaches the nodes' own port can do everything.
+# Whoever reaches the nodes' own port can do everything. And --proxy believes any pod that reaches the other one.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -132,5 +148,6 @@ spec:
     matchLabels: { app: world }
   ingress:
     - ports: [{ port: http }]
+      from: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: ingress-nginx } } }]
     - ports: [{ port: nodes }]
       from: [{ podSelector: { matchLabels: { app: world } } }]
