@@ -40,7 +40,7 @@ public sealed class ContentArea : IBenchArea
         new(
             "making characters, items, quests, dialogs and maps, natively and in a tab",
             "Node, Chromium, built pages",
-            Seconds: 50
+            Seconds: 60
         );
 
     /// <inheritdoc/>

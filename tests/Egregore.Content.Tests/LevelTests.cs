@@ -42,6 +42,19 @@ public sealed class LevelTests
         Assert.All(again.Zip(levels), pair => Assert.Equal(pair.First.Tiles.ToArray(), pair.Second.Tiles.ToArray()));
     }
 
+    /// <summary>Sokoban has the fewest ways to play, so its levels are the first to repeat themselves.</summary>
+    [Fact]
+    public void A_hundred_levels_of_Sokoban_differ_and_have_exactly_the_crates_asked_for()
+    {
+        const byte Crate = 3;
+        var problem = Find("sokoban");
+        ImmutableArray<Level> levels = [.. problem.Make(seed: 1, count: 100)];
+        var score = LevelScore.Of(problem, levels);
+        Assert.Equal((1, 1), (score.Quality, score.Control));
+        Assert.InRange(score.Diversity, 0.95, 1);
+        Assert.All(levels, level => Assert.Equal(level.Control[0], level.Tiles.AsSpan().Count(Crate)));
+    }
+
     private static LevelProblem Find(string name) => LevelProblem.CreateAll().Single(problem => problem.Name == name);
 
     private sealed record Judgements(double Diversity, Judgement[] Levels);

@@ -47,6 +47,9 @@ internal sealed class PlanSearch<TState>(IGame<TState> game)
         {
             if (TrySolve(start, way))
                 return true;
+            // It has seen every state, so no other order finds a solution.
+            if (_nodes.Count < StatesMax)
+                break;
         }
         return false;
     }

@@ -59,21 +59,14 @@ internal sealed class Sokoban : LevelProblem
 
     // With few boxes, courses are short and often alike, but quick to try.
     private protected override int TriesFor(ImmutableArray<int> control) =>
-        control[0] switch
-        {
-            1 => 500,
-            2 => 400,
-            3 => 160,
-            4 => 60,
-            _ => 40,
-        };
+        60 + (12_000 / (control[0] * control[0] * control[0]));
 
-    private protected override byte[] Vary(byte[] tiles, ImmutableArray<int> control, DeterministicRandom random)
+    private protected override byte[] Vary(Level level, DeterministicRandom random)
     {
-        var varied = tiles.ToArray();
+        var varied = level.Tiles.ToArray();
         for (var swaps = random.Next(1, 3); swaps > 0; swaps--)
         {
-            var (one, other) = (random.Next(tiles.Length), random.Next(tiles.Length));
+            var (one, other) = (random.Next(varied.Length), random.Next(varied.Length));
             (varied[one], varied[other]) = (varied[other], varied[one]);
             if (varied[one] <= Empty)
                 varied[one] ^= Empty;
