@@ -118,10 +118,10 @@ public sealed class TabHost : IParticipantHost
     /// The page goes: neighbours and truth hear of it at once. If it comes back, out of the browser's cache, the next
     /// <see cref="Pump"/> connects again.
     /// </summary>
-    public void Leave(long nowMs)
+    public void Leave(long nowMs, bool mayReturn)
     {
         NowMs = nowMs;
-        Participant.Leave(nowMs);
+        Participant.Leave(nowMs, mayReturn);
         Flush();
         Socket.Close();
         _socket = -1;

@@ -224,7 +224,9 @@ public sealed partial class Participant
     /// Goodbye to all: links close, and truth ends the session at once and not after the time in which it might be
     /// resumed. The host closes the socket when what was sent is out; the next session is a new one.
     /// </summary>
-    public void Leave(long nowMs)
+    /// <param name="nowMs">Now.</param>
+    /// <param name="mayReturn">True: a room holds the player's seat, because the page may be reloading.</param>
+    public void Leave(long nowMs, bool mayReturn = false)
     {
         _output.NowMs = nowMs;
         _mesh.Leave(nowMs);
@@ -232,7 +234,7 @@ public sealed partial class Participant
         if (TruthLive && _toldTruth is not null)
             SendToTruth(Kind.Reflex, _reflexTick, _signedState);
         if (TruthLive)
-            SendToTruth(Kind.PeerLeave, Encode(new PeerLeave { Peer = Self, Reason = "" }));
+            SendToTruth(Kind.PeerLeave, Encode(new PeerLeave { Peer = Self, Reason = mayReturn ? "reload" : "" }));
         Session = 0;
     }
 

@@ -82,6 +82,8 @@ public static class EgregoreServices
         services.TryAddSingleton<RoomWaker>();
         services.TryAddSingleton<GameRooms>();
         services.AddHostedService(s => s.GetRequiredService<GameRooms>());
+        services.TryAddSingleton<WorldWatchdog>();
+        services.AddHostedService(s => s.GetRequiredService<WorldWatchdog>());
         services.TryAddSingleton<HostedWorlds>();
         services.TryAddSingleton(s => new ZonePost(
             new Lazy<HostedWorlds>(s.GetRequiredService<HostedWorlds>),

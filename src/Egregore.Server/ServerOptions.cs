@@ -177,6 +177,15 @@ public sealed record ServerOptions
     /// <summary>Rooms that the server keeps, asleep and awake, 0 to 1,000,000. Default 10,000.</summary>
     public int RoomsMax { get; init; } = 10_000;
 
+    /// <summary>Named and private rooms that one address may have created, 1 to 1,000,000. Default 250.</summary>
+    public int RoomsPerAddressMax { get; init; } = 250;
+
+    /// <summary>
+    /// Wrong codes of private rooms and matches that one address may try in a minute, 1 to 10,000. Beyond that, all
+    /// its codes are refused for a while. Default 60.
+    /// </summary>
+    public int WrongCodesPerMinute { get; init; } = 60;
+
     /// <summary>An empty room falls asleep after so many seconds, 1 to 86,400. Default 30.</summary>
     public int RoomSleepSeconds { get; init; } = 30;
 
@@ -369,6 +378,8 @@ public sealed record ServerOptions
             ?? Range(SessionsMax, 1, ushort.MaxValue, nameof(SessionsMax))
             ?? Range(ConnectionsPerAddressMax, 0, ushort.MaxValue, nameof(ConnectionsPerAddressMax))
             ?? Range(RoomsMax, 0, 1_000_000, nameof(RoomsMax))
+            ?? Range(RoomsPerAddressMax, 1, 1_000_000, nameof(RoomsPerAddressMax))
+            ?? Range(WrongCodesPerMinute, 1, 10_000, nameof(WrongCodesPerMinute))
             ?? Range(RoomSleepSeconds, 1, 86_400, nameof(RoomSleepSeconds))
             ?? Range(BorderCells, 1, 16, nameof(BorderCells))
             ?? Range(LandBytesMax, 1_024, Zones.ZoneLand.BytesMax, nameof(LandBytesMax))

@@ -83,7 +83,19 @@ public static class WorldBackup
             Directory.CreateDirectory(to, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         // Zones first, while their journals still reach back to the beginning of the copy.
         foreach (var folder in Directory.EnumerateDirectories(from).OrderByDescending(IsZone))
-            CopyFolder(folder, Path.Combine(to, Path.GetFileName(folder)), until, tooLate);
+        {
+            var copy = Path.Combine(to, Path.GetFileName(folder));
+            try
+            {
+                CopyFolder(folder, copy, until, tooLate);
+            }
+            catch (DirectoryNotFoundException) when (!Directory.Exists(folder))
+            {
+                // A match that ended meanwhile.
+                Clear(copy);
+            }
+        }
+
         foreach (var file in Directory.EnumerateFiles(from))
         {
             var name = Path.GetFileName(file);

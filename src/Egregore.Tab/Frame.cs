@@ -92,7 +92,7 @@ internal static partial class Frame
     internal static byte[] AskPart(int part, byte[] question) => Tab.AskPart(part, question);
 
     [JSExport]
-    internal static void Leave(double nowMs) => Tab.Leave((long)nowMs);
+    internal static void Leave(double nowMs, bool mayReturn) => Tab.Leave((long)nowMs, mayReturn);
 
     private static GameTab Tab => s_tab ?? throw new InvalidOperationException("start comes first");
 }

@@ -189,7 +189,7 @@ internal sealed class GameTab
     private static string KeyOf(GamePart part) => "part/" + part.Name;
 
     /// <summary>The page goes.</summary>
-    public void Leave(long nowMs) => _host.Leave(nowMs);
+    public void Leave(long nowMs, bool mayReturn) => _host.Leave(nowMs, mayReturn);
 
     private void Take(double nowMs, int queues)
     {

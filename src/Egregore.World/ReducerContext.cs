@@ -194,6 +194,8 @@ public sealed class ReducerContext
     /// <param name="couldKnow">False only where honest players get there less than once in five times.</param>
     public void NoteKnowledge(bool couldKnow) => CouldKnow = couldKnow;
 
+    internal ReducerDefinition? Running { get; set; }
+
     internal int? HitAfterMs { get; private set; }
 
     internal bool? CouldKnow { get; private set; }

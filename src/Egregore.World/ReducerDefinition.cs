@@ -47,12 +47,14 @@ public abstract class ReducerDefinition
     internal void Run(ReducerContext context, object arguments)
     {
         var outer = ReducerContext.Enter(context);
+        context.Running = this;
         try
         {
             Invoke(context, arguments);
         }
         finally
         {
+            context.Running = null;
             ReducerContext.Enter(outer);
         }
     }

@@ -89,6 +89,27 @@ public sealed partial class Truth
         }
     }
 
+    /// <summary>
+    /// Starts the time to resume for the sessions that came from the journal. Without this call, it starts at the first
+    /// <see cref="Tick"/>.
+    /// </summary>
+    /// <param name="sinceMs">Since when their players could have reconnected.</param>
+    /// <returns>The ids of those sessions.</returns>
+    public List<ulong> AwaitResume(long sinceMs)
+    {
+        Advance(sinceMs);
+        List<ulong> ids = [];
+        foreach (var state in _disconnected)
+        {
+            state.DisconnectedMs ??= WorldTimeMs;
+            ids.Add(state.Id);
+        }
+        return ids;
+    }
+
+    /// <summary>The name of the reducer that is running, or null. Any thread may read it, for diagnostics.</summary>
+    public string? RunningReducer => _context.Running?.Name;
+
     /// <summary>Whose session it is, or null when there is none or it has ended.</summary>
     public PeerId? PeerOf(ulong session) =>
         _sessions.TryGetValue(session, out var state) && !state.HasEnded ? state.Peer : null;

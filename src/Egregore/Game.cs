@@ -68,6 +68,7 @@ public abstract class Game : IGame
         Register(world);
         KeptPlaces.Register(world, Math.Clamp(KeptPlacesMax, 1, 1_000_000));
         KeptNames.Register(world);
+        Matchmaking.Register(world);
         world.Zones(ZoneCells);
         world.OnConnect(OnJoin);
         world.OnDisconnect(OnLeave);

@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Egregore.Server.Tests;
 
 /// <summary>Rooms: each a world of its own, asleep while nobody is in it.</summary>
-public sealed class GameRoomTests
+public sealed partial class GameRoomTests
 {
     [Fact]
     public async Task What_happens_in_one_room_stays_there()
@@ -149,7 +149,7 @@ public sealed class GameRoomTests
 
     [Theory]
     [InlineData("")]
-    [InlineData("Blue")]
+    [InlineData("Küche")]
     [InlineData("..")]
     [InlineData("a/b")]
     [InlineData("a-name-that-is-longer-than-32-characters")]

@@ -38,6 +38,7 @@ public sealed class ManyRoomsTests
                 {
                     SessionsMax = 2 * Rooms,
                     ConnectionsPerAddressMax = 2 * Rooms,
+                    RoomsPerAddressMax = Rooms,
                     IdentityRequestsPerSecond = 100_000,
                 },
             game: new MarkGame()

@@ -88,7 +88,16 @@ public sealed class DeclarationTests
     {
         var world = WorldDefinition.Of(new Everything());
         Assert.Equal(
-            ["things", "boxes", "cities", "tiles", "prices hidden", "kept_places hidden", "kept_names"],
+            [
+                "things",
+                "boxes",
+                "cities",
+                "tiles",
+                "prices hidden",
+                "kept_places hidden",
+                "kept_names",
+                "kept_match hidden",
+            ],
             world.Tables.Select(table => table.Name + (table.IsHidden ? " hidden" : ""))
         );
         Assert.Equal(["mayor", "metal", "zone"], world.Tables.Single(table => table.Name == "cities").IndexNames);

@@ -103,7 +103,11 @@ internal sealed class ReplayCommand : Command
     private WorldOptions OptionsOf(string path, ParseResult result)
     {
         var options = new WorldOptions();
-        return (result.GetValue(_seed) ?? WorldSeed.Read(Path.GetDirectoryName(Path.GetFullPath(path))!)) is { } seed
+        var folder = new FileInfo(path).Directory!;
+        // A room has the seed of its server: DATA/rooms/NAME.
+        if (folder.Parent is { Name: "rooms", Parent: { } data } && WorldSeed.Read(folder.FullName) is null)
+            folder = data;
+        return (result.GetValue(_seed) ?? WorldSeed.Read(folder.FullName)) is { } seed
             ? options with
             {
                 Seed = seed,

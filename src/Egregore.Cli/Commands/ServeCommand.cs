@@ -84,6 +84,11 @@ internal sealed class ServeCommand : Command
     {
         Description = "Most sessions from one address [default: as many as are still free, so half of an empty world]",
     };
+    private readonly Option<int> _roomsPerAddress = new("--rooms-per-address")
+    {
+        Description = "Most named and private rooms created by one address",
+        DefaultValueFactory = _ => new ServerOptions().RoomsPerAddressMax,
+    };
     private readonly Option<int> _zonePlayers = new("--zone-players")
     {
         Description = "A zone with so many players is busy, and sheds load [default: only its thread's time counts]",
@@ -171,6 +176,7 @@ internal sealed class ServeCommand : Command
                     _proxy,
                     _sessions,
                     _perAddress,
+                    _roomsPerAddress,
                     _zonePlayers,
                     _zoneSeconds,
                     _fullRate,
@@ -217,6 +223,7 @@ internal sealed class ServeCommand : Command
             AllowedOrigins = result.GetValue(_origin) ?? [],
             SessionsMax = result.GetValue(_sessions),
             ConnectionsPerAddressMax = result.GetValue(_perAddress),
+            RoomsPerAddressMax = result.GetValue(_roomsPerAddress),
             ZoneLoad = result.GetValue(_zoneSeconds) is { } seconds
                 ? load with
                 {

@@ -15,6 +15,7 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
         SELECT $1, 0, gen_random_uuid(), '', $2 FROM world
         WHERE maker IS NOT NULL AND (name NOT LIKE 'm-%' OR taken > now() - interval '10 minutes')
         HAVING count(*) < $3 AND count(*) FILTER (WHERE maker = $2) < greatest($3 - count(*), $4)
+          AND ($1 LIKE 'm-%' OR count(*) FILTER (WHERE maker = $2 AND name NOT LIKE 'm-%') < $5)
         ON CONFLICT DO NOTHING
         """;
 
@@ -33,7 +34,7 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
     }
 
     /// <summary>Makes a room unless it is there; false: the address gets no more of so many rooms.</summary>
-    public Task<bool> TryMakeAsync(string room, string address, int roomsMax)
+    public Task<bool> TryMakeAsync(string room, string address, int roomsMax, int perAddressMax)
     {
         lock (_gate)
         {
@@ -45,18 +46,25 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
             }
 
             if (!_rooms.TryGetValue(room, out var made))
-                _rooms[room] = made = Task.Run(() => MakeAsync(room, address, roomsMax));
+                _rooms[room] = made = Task.Run(() => MakeAsync(room, address, roomsMax, perAddressMax));
             return made;
         }
     }
 
-    private async Task<bool> MakeAsync(string room, string address, int roomsMax)
+    private async Task<bool> MakeAsync(string room, string address, int roomsMax, int perAddressMax)
     {
         if (await ExistsAsync(room, CancellationToken.None))
             return true;
         if (!WasRefused(address))
         {
-            await using var command = data.CreateCommand(Make, room, address, roomsMax, AddressPlaces.AlwaysGranted);
+            await using var command = data.CreateCommand(
+                Make,
+                room,
+                address,
+                roomsMax,
+                AddressPlaces.AlwaysGranted,
+                perAddressMax
+            );
             // Another node may have been faster.
             if (await command.ExecuteNonQueryAsync() == 1 || await ExistsAsync(room, CancellationToken.None))
                 return true;

@@ -58,7 +58,7 @@ internal sealed class ClusterNodes(
     public async Task<IReadOnlyList<(string Room, int Players)>> RoomsAsync(CancellationToken cancel) =>
         [
             .. (await AskAsync(() => Lobby.WorldsAsync(), cancel)).Where(room =>
-                room.World != HostedWorlds.Main && !GameRooms.IsPrivate(room.World) && !GameRooms.IsZone(room.World)
+                room.World != HostedWorlds.Main && !GameRooms.IsMadeByServer(room.World)
             ),
         ];
 
@@ -71,13 +71,20 @@ internal sealed class ClusterNodes(
     public Task<string?> FindPlayerAsync(PeerId player, CancellationToken cancel) =>
         AskAsync(() => Lobby.FindAsync(player.High, player.Low), cancel);
 
-    public Task<string> MatchAsync(int playersMax, CancellationToken cancel) =>
-        AskAsync(() => Lobby.MatchAsync(playersMax), cancel);
+    public Task<string> MatchAsync(string address, int playersMax, CancellationToken cancel) =>
+        AskAsync(() => Lobby.MatchAsync(address, playersMax), cancel);
+
+    public Task<bool> AdmitsAsync(string room, PeerId player, int playersMax, CancellationToken cancel) =>
+        AskAsync(() => Lobby.AdmitsAsync(room, player.High, player.Low, playersMax), cancel);
 
     public Task<bool> HasJournalAsync(string world, CancellationToken cancel) => rooms.ExistsAsync(world, cancel);
 
     public Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel) =>
-        AskAsync(() => rooms.TryMakeAsync(room, address, server.RoomsMax * Math.Max(1, All.Count)), cancel);
+        AskAsync(
+            () =>
+                rooms.TryMakeAsync(room, address, server.RoomsMax * Math.Max(1, All.Count), server.RoomsPerAddressMax),
+            cancel
+        );
 
     public IEndpointConventionBuilder MapDashboard(IEndpointRouteBuilder app, string path) =>
         app.MapOrleansDashboard(path);

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Egregore.Server;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
 
@@ -13,6 +14,12 @@ internal interface ILobbyGrain : IGrainWithIntegerKey
     /// <returns>False: nothing is known of a second ago.</returns>
     Task<bool> ReportAsync((string World, byte[]? Players)[] worlds);
 
+    /// <summary>A node reports its matches once a second, as the fields of <see cref="Occupancy"/>.</summary>
+    Task ReportMatchesAsync((string Room, byte[] Players, string[] Addresses, byte[]? Members)[] matches);
+
+    /// <summary>False if a match is known to have no seat for a player, named by the two halves of the id.</summary>
+    Task<bool> AdmitsAsync(string room, ulong high, ulong low, int playersMax);
+
     /// <summary>The world in which a player is, by the two halves of the id; null: in none.</summary>
     Task<string?> FindAsync(ulong high, ulong low);
 
@@ -20,17 +27,14 @@ internal interface ILobbyGrain : IGrainWithIntegerKey
     Task<(string World, int Players)[]> WorldsAsync();
 
     /// <summary>The fullest room of earlier matches that has a place left, or the name of a new one.</summary>
-    Task<string> MatchAsync(int playersMax);
+    Task<string> MatchAsync(string address, int playersMax);
 }
 
 /// <summary>It keeps nothing: after a move, the nodes' next reports tell it all again.</summary>
-internal sealed class LobbyGrain(TimeProvider time) : Grain, ILobbyGrain
+internal sealed class LobbyGrain(ServerOptions options, TimeProvider time) : Grain, ILobbyGrain
 {
     /// <summary>A room is forgotten when no node has named it for so long.</summary>
     private const int KeepMs = 3_000;
-
-    /// <summary>A place that was promised by a match is kept for so long.</summary>
-    private const int PromiseMs = 10_000;
 
     private readonly SortedDictionary<string, Room> _rooms = new(StringComparer.Ordinal);
 
@@ -64,15 +68,43 @@ internal sealed class LobbyGrain(TimeProvider time) : Grain, ILobbyGrain
         );
     }
 
-    public Task<string> MatchAsync(int playersMax)
+    public Task ReportMatchesAsync((string Room, byte[] Players, string[] Addresses, byte[]? Members)[] matches)
+    {
+        foreach (var (name, players, addresses, members) in matches)
+        {
+            var room = Find(name);
+            room.Seats.Update(new Occupancy(Ids(players), addresses, members is null ? null : Ids(members)));
+            room.Told(players, NowMs);
+        }
+
+        return Task.CompletedTask;
+
+        static PeerId[] Ids(byte[] bytes) => MemoryMarshal.Cast<byte, PeerId>(bytes).ToArray();
+    }
+
+    public Task<bool> AdmitsAsync(string room, ulong high, ulong low, int playersMax) =>
+        Task.FromResult(
+            _rooms.GetValueOrDefault(room)?.Seats.Occupancy?.Admits(new PeerId(high, low), playersMax) != false
+        );
+
+    public Task<string> MatchAsync(string address, int playersMax)
     {
         Forget();
-        var name = _rooms
-            .Where(room => GameRooms.IsForMatch(room.Key) && room.Value.Taken < playersMax)
-            .OrderByDescending(room => room.Value.Taken)
-            .Select(room => room.Key)
-            .FirstOrDefault(GameRooms.NewMatchName());
-        Find(name).PromisedUntilMs.Add(NowMs + PromiseMs);
+        var now = NowMs;
+        // A match of which only the players are known may be closed.
+        var matches = _rooms
+            .Where(room =>
+                GameRooms.IsForMatch(room.Key) && (room.Value.Seats.Occupancy is not null || room.Value.ToldMs == 0)
+            )
+            .OrderByDescending(room => room.Value.Players + room.Value.Seats.Count(now));
+        foreach (var (open, room) in matches)
+        {
+            if (room.Seats.TryReserve(address, playersMax, options, now))
+                return Task.FromResult(open);
+        }
+
+        var name = GameRooms.NewMatchName();
+        Find(name).Seats.TryReserve(address, playersMax, options, now);
         return Task.FromResult(name);
     }
 
@@ -90,8 +122,7 @@ internal sealed class LobbyGrain(TimeProvider time) : Grain, ILobbyGrain
         var now = NowMs;
         foreach (var (name, room) in _rooms.ToArray())
         {
-            room.PromisedUntilMs.RemoveAll(until => until < now);
-            if (room.PromisedUntilMs.Count == 0 && now - room.ToldMs > KeepMs)
+            if (room.Seats.Count(now) == 0 && now - room.ToldMs > KeepMs)
                 _rooms.Remove(name);
         }
     }
@@ -104,18 +135,10 @@ internal sealed class LobbyGrain(TimeProvider time) : Grain, ILobbyGrain
 
         public long ToldMs { get; private set; }
 
-        public List<long> PromisedUntilMs { get; } = [];
-
-        public int Taken => Players + PromisedUntilMs.Count;
+        public SeatReservations Seats { get; } = new();
 
         public bool Has(PeerId player) => MemoryMarshal.Cast<byte, PeerId>(_players).Contains(player);
 
-        public void Told(byte[]? players, long nowMs)
-        {
-            var before = Players;
-            (_players, ToldMs) = (players ?? _players, nowMs);
-            // Whoever has come needs no promise any more.
-            PromisedUntilMs.RemoveRange(0, Math.Clamp(Players - before, 0, PromisedUntilMs.Count));
-        }
+        public void Told(byte[]? players, long nowMs) => (_players, ToldMs) = (players ?? _players, nowMs);
     }
 }

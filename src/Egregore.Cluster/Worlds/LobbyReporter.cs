@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Egregore.Server.Nodes;
+using Egregore.Server.Rooms;
 using Egregore.Wire;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -9,6 +10,7 @@ namespace Egregore.Cluster.Worlds;
 /// <summary>Tells the lobby once a second who is in this node's worlds.</summary>
 internal sealed partial class LobbyReporter(
     HostedWorlds worlds,
+    GameRooms rooms,
     IGrainFactory grains,
     TimeProvider time,
     ILogger<LobbyReporter> log
@@ -20,18 +22,30 @@ internal sealed partial class LobbyReporter(
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            var players = worlds
-                .Players()
-                .ToDictionary(world => world.World, world => MemoryMarshal.AsBytes<PeerId>(world.Players).ToArray());
+            var players = worlds.Players().ToDictionary(world => world.World, world => Bytes(world.Players));
             var news = players
                 .Select(world => (world.Key, IsOld(told, world) ? null : world.Value))
                 .ToArray<(string, byte[]?)>();
             told = [];
-            if (news.Length == 0)
+            var matches = rooms
+                .Matches()
+                .Select(match =>
+                    (
+                        match.Room,
+                        Bytes(match.Seats.Players),
+                        match.Seats.Addresses,
+                        match.Seats.Members is { } members ? Bytes(members) : null
+                    )
+                )
+                .ToArray();
+            if (news.Length == 0 && matches.Length == 0)
                 continue;
             try
             {
-                if (await grains.GetGrain<ILobbyGrain>(0).ReportAsync(news).WaitAsync(timer.Period, stoppingToken))
+                var lobby = grains.GetGrain<ILobbyGrain>(0);
+                if (matches.Length > 0)
+                    await lobby.ReportMatchesAsync(matches).WaitAsync(timer.Period, stoppingToken);
+                if (await lobby.ReportAsync(news).WaitAsync(timer.Period, stoppingToken))
                     told = players;
             }
             // The lobby moves when its node ends, and the next report reaches it.
@@ -43,6 +57,8 @@ internal sealed partial class LobbyReporter(
             }
         }
     }
+
+    private static byte[] Bytes(PeerId[] players) => MemoryMarshal.AsBytes<PeerId>(players).ToArray();
 
     private static bool IsOld(Dictionary<string, byte[]> told, KeyValuePair<string, byte[]> world) =>
         told.TryGetValue(world.Key, out var before) && before.AsSpan().SequenceEqual(world.Value);

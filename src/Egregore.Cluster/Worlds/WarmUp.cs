@@ -39,7 +39,7 @@ internal sealed partial class WarmUp(
         var room = GameRooms.NewMatchName() + "-warm-up";
         try
         {
-            waker.Wake(room).Dispose();
+            waker.Wake(room, reachableSinceMs: 0, _ => { }).Dispose();
             await OldRooms.DeleteAsync(data, room, cancellationToken);
         }
         catch (Exception e) when (e is JournalStoreException or NpgsqlException)

@@ -5,8 +5,6 @@ namespace Egregore.Server.Api;
 /// <summary>For whoever watches the process: alive, and ready to take players.</summary>
 internal static class HealthApi
 {
-    private const long StalledMs = 5_000;
-
     public static void Map(IEndpointRouteBuilder app)
     {
         var health = app.MapGroup("/health").WithTags("health");
@@ -14,23 +12,21 @@ internal static class HealthApi
         health.MapGet("/live", () => TypedResults.Ok(new HealthResponse("ok"))).WithSummary("The process answers");
         health
             .MapGet("/ready", Ready)
-            .WithSummary("The world's loop runs and its journal takes groups; else 503")
+            .WithSummary("Every world's loop runs and its journal takes groups; else 503")
             .Produces<HealthResponse>()
             .Produces<HealthResponse>(StatusCodes.Status503ServiceUnavailable);
     }
 
-    private static IResult Ready(MainWorld main, TimeProvider time)
+    private static IResult Ready(MainWorld main, WorldWatchdog watchdog, TimeProvider time)
     {
         var statistics = main.World?.Statistics;
         var status =
+            watchdog.Check() is { } problem ? problem
             // Another node runs the main world; this one takes players of others.
-            statistics is null
-            && !main.IsAlone
-                ? "ok"
+            : statistics is null && !main.IsAlone ? "ok"
             : statistics is not { HasBegun: true } ? "starting"
-            : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > StalledMs
+            : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > WorldHost.StuckMs
                 ? "the world's loop stands still"
-            : statistics.JournalFails ? "the journal cannot be written"
             : "ok";
         return status == "ok"
             ? TypedResults.Ok(new HealthResponse(status))

@@ -75,6 +75,14 @@ internal static class InspectApi
             .ProducesProblem(StatusCodes.Status403Forbidden)
             .ProducesProblem(StatusCodes.Status404NotFound);
         inspect
+            .MapGet("/rooms/all", (GameRooms rooms) =>
+                rooms
+                    .Players()
+                    .Where(room => !GameRooms.IsZone(room.Room))
+                    .Select(room => new RoomInfo(room.Room, room.Players.Length, rooms.PlayersMax))
+            )
+            .WithSummary("This node's rooms that have players, including private rooms and matches");
+        inspect
             .MapGet("/{table}", (string table, string? room, MainWorld main, GameRooms rooms) =>
                 RowsAsync(Find(room, main, rooms), tables.GetValueOrDefault(table))
             )
@@ -85,7 +93,7 @@ internal static class InspectApi
     }
 
     private static WorldHost? Find(string? room, MainWorld main, GameRooms rooms) =>
-        string.IsNullOrEmpty(room) ? main.World : rooms.FindWorld(room);
+        string.IsNullOrEmpty(room) ? main.World : rooms.FindWorld(GameRooms.Normalize(room));
 
     private static async Task<IResult> LookAsync(WorldHost? world, Dictionary<string, Columns> tables)
     {

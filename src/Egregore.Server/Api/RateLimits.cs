@@ -13,6 +13,9 @@ internal enum RateOf
     Way,
     Api,
     Kernels,
+
+    /// <summary>Room codes that do not exist.</summary>
+    WrongCode,
 }
 
 /// <summary>
@@ -22,6 +25,7 @@ internal enum RateOf
 internal sealed class RateLimits(ServerOptions options, TimeProvider time)
 {
     private const int BurstSeconds = 10;
+    private const int MinuteSeconds = 60;
 
     /// <summary>Addresses that are counted one by one; those that come beyond share one count.</summary>
     private const int AddressesMax = 65_536;
@@ -40,9 +44,19 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
         ServerMeter.Refused(RefusalCode.RateLimited);
         context.Response.Headers.RetryAfter = "1";
         return TypedResults
-            .Problem("too many requests from this address", statusCode: StatusCodes.Status429TooManyRequests)
+            .Problem(
+                "too many requests from this address",
+                statusCode: StatusCodes.Status429TooManyRequests,
+                extensions: [new("code", "rate-limited")]
+            )
             .ExecuteAsync(context);
     }
+
+    /// <summary>Whether an address may try a room code. If not, right codes are refused as well.</summary>
+    public bool MayTryCode(string address) => TryTake(RateOf.WrongCode, address, cost: 0);
+
+    /// <summary>Counts a room code that does not exist.</summary>
+    public void CountWrongCode(string address) => TryTake(RateOf.WrongCode, address, cost: 0, debt: MinuteSeconds);
 
     /// <summary>The address, as limits count it.</summary>
     public static string AddressOf(HttpContext context) => AddressOf(context.Connection.RemoteIpAddress);
@@ -60,13 +74,13 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
         return new IPAddress(bytes).ToString();
     }
 
-    private bool TryTake(RateOf what, string address)
+    private bool TryTake(RateOf what, string address, int cost = 1, int debt = 0)
     {
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         lock (_lock)
         {
             if (_counts.TryGetValue((what, address), out var count))
-                return count.TryTake(nowMs);
+                return count.TryTake(cost, debt, nowMs);
             if (_counts.Count >= AddressesMax && nowMs - _forgotMs >= 1_000)
                 Forget(nowMs);
             var key = (what, _counts.Count < AddressesMax ? address : "");
@@ -75,10 +89,14 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
                 var perSecond = what is RateOf.Identity or RateOf.Way
                     ? options.IdentityRequestsPerSecond
                     : options.ApiRequestsPerSecond;
-                _counts[key] = count = new Count(perSecond, nowMs);
+                _counts[key] = count =
+                    what == RateOf.WrongCode
+                        // A rate per minute: each wrong code costs 60 tokens.
+                        ? new Count(options.WrongCodesPerMinute, MinuteSeconds, nowMs)
+                        : new Count(perSecond, BurstSeconds, nowMs);
             }
 
-            return count.TryTake(nowMs);
+            return count.TryTake(cost, debt, nowMs);
         }
     }
 
@@ -88,21 +106,23 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
         _forgotMs = nowMs;
         foreach (var (key, count) in _counts)
         {
-            if (nowMs - count.UsedMs >= BurstSeconds * 1_000)
+            if (nowMs - count.UsedMs >= (key.Item1 == RateOf.WrongCode ? 2 * MinuteSeconds : BurstSeconds) * 1_000)
                 _counts.Remove(key);
         }
     }
 
-    private sealed class Count(int perSecond, long nowMs)
+    private sealed class Count(int perSecond, int burstSeconds, long nowMs)
     {
-        private TokenBucket _left = new(perSecond, BurstSeconds * perSecond, nowMs);
+        private TokenBucket _left = new(perSecond, burstSeconds * perSecond, nowMs);
 
         public long UsedMs { get; private set; }
 
-        public bool TryTake(long nowMs)
+        public bool TryTake(int cost, int debt, long nowMs)
         {
             UsedMs = nowMs;
-            return _left.TryTake(1, nowMs);
+            var isTaken = _left.TryTake(cost, nowMs);
+            _left.Charge(debt);
+            return isTaken;
         }
     }
 }

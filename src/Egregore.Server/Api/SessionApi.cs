@@ -71,7 +71,7 @@ internal static class SessionApi
     }
 
     /// <summary>Exactly as many bytes as the destination has, from base64url or base64.</summary>
-    private static bool TryDecode(string? text, Span<byte> destination)
+    public static bool TryDecode(string? text, Span<byte> destination)
     {
         if (text is null || text.Length > 2 * destination.Length)
             return false;

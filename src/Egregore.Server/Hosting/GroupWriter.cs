@@ -20,6 +20,7 @@ internal sealed class GroupWriter : IDisposable
     private JournalGroup? _handed;
     private Outcome? _outcome;
     private bool _inFlight;
+    private long _writingSinceMs;
     private volatile SnapshotJob? _snapshot;
 
     /// <param name="thread">The journal's thread.</param>
@@ -45,6 +46,9 @@ internal sealed class GroupWriter : IDisposable
 
     /// <summary>Whether a snapshot is on its way.</summary>
     public bool IsSnapshotting => _snapshot is not null;
+
+    /// <summary>When the current write began, milliseconds since the Unix epoch; 0: none runs.</summary>
+    public long WritingSinceMs => Volatile.Read(ref _writingSinceMs);
 
     public TruthHostStatistics Statistics
     {
@@ -90,6 +94,7 @@ internal sealed class GroupWriter : IDisposable
 
     private void Turn()
     {
+        Volatile.Write(ref _writingSinceMs, _time.GetUtcNow().ToUnixTimeMilliseconds());
         if (Interlocked.Exchange(ref _handed, null) is { } group)
         {
             Persist(group);
@@ -98,6 +103,7 @@ internal sealed class GroupWriter : IDisposable
         {
             Persist(snapshot);
         }
+        Volatile.Write(ref _writingSinceMs, 0);
     }
 
     private void Persist(SnapshotJob snapshot)

@@ -24,6 +24,7 @@ public sealed class TruthHost : IDisposable
     private readonly TurnThread.Seat _seat;
     private readonly ManualResetEventSlim _ended = new();
     private long _snapshotDueBytes;
+    private long _turnSinceMs;
     private bool _isStarted;
     private bool _isFinishing;
     private volatile bool _stop;
@@ -87,6 +88,12 @@ public sealed class TruthHost : IDisposable
     /// <summary>As <see cref="TurnThread.Seat.TakeLoadPercent"/>. Truth's thread only.</summary>
     internal int TakeLoadPercent() => _seat.TakeLoadPercent();
 
+    /// <summary>When the current turn began, milliseconds since the Unix epoch; 0: none runs. Any thread.</summary>
+    internal long TurnSinceMs => Volatile.Read(ref _turnSinceMs);
+
+    /// <summary>The same for the write to the journal that is under way.</summary>
+    internal long WritingSinceMs => _writer.WritingSinceMs;
+
     /// <summary>Begins.</summary>
     public void Start()
     {
@@ -127,6 +134,7 @@ public sealed class TruthHost : IDisposable
 
     private void Turn()
     {
+        Volatile.Write(ref _turnSinceMs, Now());
         try
         {
             if (_stop)
@@ -156,6 +164,10 @@ public sealed class TruthHost : IDisposable
         {
             _work.Faulted(exception);
             End();
+        }
+        finally
+        {
+            Volatile.Write(ref _turnSinceMs, 0);
         }
     }
 

@@ -18,8 +18,12 @@ internal sealed partial class WorldHost
         var hello = greeting.Hello;
         if (Zone is not null && !IsHere(connection, greeting))
             return;
+        // What is overdue happens before a player joins: sessions that were not resumed end, scheduled reducers run.
+        _truth.Tick(now);
+        if (_seats is not null && !HasSeat(connection, greeting.Peer, now))
+            return;
         var old = _sessions.Find(greeting.Peer);
-        if (old is null && !HasPlace(connection, now))
+        if (_seats is null && old is null && !HasPlace(connection, now))
             return;
 
         // A peer has one session: whoever speaks with its key now is it.
@@ -66,6 +70,7 @@ internal sealed partial class WorldHost
         session.IsOpen = true;
         connection.Session = session;
         session.Connection = connection;
+        _seats?.Joined(session, now);
         // Whoever goes on after truth was down may have walked all that time.
         _crowd?.Attach(session, _truth.Db, opening.CameMs ?? (opening.SameSession ? _awayFromMs : now));
         Welcome(session, opening.Resumed);
@@ -92,6 +97,28 @@ internal sealed partial class WorldHost
         Detach(session, NowMs);
         End(session);
         connection?.Close(RefusalCode.Moved, path, SessionConnection.CloseGoingAway);
+    }
+
+    /// <summary>Whether a room has a seat for a player. A seat is never taken from a player who may resume.</summary>
+    private bool HasSeat(SessionConnection connection, PeerId player, long nowMs)
+    {
+        foreach (var session in _sessions.All)
+        {
+            if (session.DetachedMs != 0 && _truth.PeerOf(session.Id) is null)
+                End(session);
+        }
+
+        _seats!.Update(nowMs);
+        if (_seats.Refusal(player, connection.Address) is not { } refusal)
+            return true;
+        var isFinal = refusal.Code == RefusalCode.Rejected;
+        Refuse(
+            connection,
+            refusal.Code,
+            refusal.Text,
+            isFinal ? SessionConnection.ClosePolicy : SessionConnection.CloseTryAgainLater
+        );
+        return false;
     }
 
     /// <summary>
@@ -204,6 +231,7 @@ internal sealed partial class WorldHost
         Detach(session, nowMs);
         _truth.End(session.Id, nowMs);
         End(session);
+        _seats?.Update(nowMs);
         connection?.Close(code, text, closeCode);
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Egregore.Server.Identity;
 using Egregore.Server.Photos;
+using Egregore.Server.Rooms;
 using Egregore.Server.Sessions;
 using Egregore.Server.Sockets;
 using Egregore.Server.Telemetry;
@@ -36,6 +37,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
     private readonly CrowdHost? _crowd;
     private readonly PhysicsHost? _physics;
     private readonly PhotoHost? _photos;
+    private readonly RoomSeats? _seats;
     private readonly List<Session> _unflushed = [];
 
     // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
@@ -56,7 +58,9 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         ZonedWorld? zones,
         HostThreads? threads,
         TimeProvider time,
-        ILogger log
+        ILogger log,
+        long? reachableSinceMs = null,
+        RoomSeats? seats = null
     )
     {
         _options = options;
@@ -67,6 +71,13 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         _conduct = conduct;
         _truth = open(new TruthOutput(this));
         _awayFromMs = _truth.WorldTimeMs;
+        _seats = seats;
+        if (reachableSinceMs is { } sinceMs)
+        {
+            var recovered = _truth.AwaitResume(sinceMs);
+            _seats?.Start(_truth, recovered, NowMs);
+        }
+
         Definition = _truth.Definition;
         _crowd = Definition.Reflex is { } rules
             ? new CrowdHost(rules, options, sessions, conduct, _truth.States)
@@ -185,6 +196,8 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
                 _truth.Submit(session.Id, command.Payload, nowMs);
                 break;
             case Kind.PeerLeave:
+                if (PeerLeave.TryRead(command.Payload, out var leave) == VerifyError.None && leave!.Reason == "reload")
+                    _seats?.Hold(session, nowMs);
                 Leave(session, nowMs);
                 break;
             case Kind.PhotoRequest when _photos is not null:
@@ -301,6 +314,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
     public void EndTurn()
     {
         Zone?.Settle(NowMs);
+        _seats?.Update(NowMs);
         foreach (var session in _unflushed)
             session.Flush();
         _unflushed.Clear();

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Egregore.Server.Nodes;
 using Egregore.Server.Photos;
+using Egregore.Server.Rooms;
 using Egregore.Server.Sessions;
 using Egregore.Server.Sockets;
 using Egregore.Server.Work;
@@ -63,10 +64,11 @@ internal static partial class WorldStorage
         ZonedWorld? zones,
         HostThreads threads,
         TimeProvider time,
-        ILoggerFactory logs
+        ILogger log,
+        long reachableSinceMs,
+        RoomSeats? seats
     )
     {
-        var log = logs.CreateLogger("Egregore.Server.Rooms");
         return new WorldHost(
             options,
             output => Recover(definition, store, output, OptionsOf(options), log),
@@ -80,7 +82,9 @@ internal static partial class WorldStorage
             zones,
             threads,
             time,
-            log
+            log,
+            reachableSinceMs,
+            seats
         );
     }
 

@@ -36,7 +36,10 @@ internal interface INodes
     Task<string?> FindPlayerAsync(PeerId player, CancellationToken cancel);
 
     /// <summary>A room of earlier matches that has a place left, or the name of a new one.</summary>
-    Task<string> MatchAsync(int playersMax, CancellationToken cancel);
+    Task<string> MatchAsync(string address, int playersMax, CancellationToken cancel);
+
+    /// <summary>False if a match is known to have no seat for a player.</summary>
+    Task<bool> AdmitsAsync(string room, PeerId player, int playersMax, CancellationToken cancel);
 
     /// <summary>Nodes, worlds and moves, for the operator.</summary>
     Task<NodesReport> LookAsync(CancellationToken cancel);

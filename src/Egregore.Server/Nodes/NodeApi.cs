@@ -85,8 +85,14 @@ internal static class NodeApi
         {
             var rooms = context.RequestServices.GetRequiredService<SharedRooms>();
             var address = RateLimits.AddressOf(context);
-            if (room is not null && await rooms.CheckAsync(room, address, cancel) is var no and not RoomRefusal.None)
-                return RoomApi.Refuse(no);
+            if (room is not null)
+            {
+                room = GameRooms.Normalize(room);
+                var refusal = await RoomApi.LookUpAsync(room, context, () => rooms.CheckAsync(room, address, cancel));
+                if (refusal != RoomRefusal.None)
+                    return RoomApi.Refuse(refusal);
+            }
+
             var node = await nodes.FindAsync(room ?? HostedWorlds.Main, cancel);
             return TypedResults.Ok(new WorldPlace(node, nodes.All));
         }

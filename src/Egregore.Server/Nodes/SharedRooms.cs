@@ -1,24 +1,27 @@
 using Egregore.Server.Rooms;
+using Egregore.Wire;
 
 namespace Egregore.Server.Nodes;
 
 /// <summary>Rooms as players ask for them where any of several nodes may run them.</summary>
 internal sealed class SharedRooms(INodes nodes, GameRooms here)
 {
-    /// <summary>The name of the room that somebody asks for, or why there is none.</summary>
-    public async Task<(RoomRefusal Refusal, string Room)> AskAsync(
-        RoomRequest request,
+    /// <summary>A seat in a match, or a new private room; or why there is none.</summary>
+    public async Task<(RoomRefusal Refusal, string Room)> CreateAsync(
+        bool isMatch,
         string address,
         CancellationToken cancel
     )
     {
         if (here.PlayersMax == 0)
             return (RoomRefusal.NotOffered, "");
-        if (!request.Match && !request.Private)
-            return (await CheckAsync(request.Room ?? "", address, cancel), request.Room ?? "");
-        var room = request.Match ? await nodes.MatchAsync(here.PlayersMax, cancel) : GameRooms.NewPrivateName();
+        var room = isMatch ? await nodes.MatchAsync(address, here.PlayersMax, cancel) : GameRooms.NewPrivateName();
         return (await MakeAsync(room, address, cancel), room);
     }
+
+    /// <summary>False if a match is known to have no seat for a player.</summary>
+    public Task<bool> AdmitsAsync(string room, PeerId player, CancellationToken cancel) =>
+        nodes.AdmitsAsync(room, player, here.PlayersMax, cancel);
 
     /// <summary>Whether somebody may enter a room of that name. A public one is made where it is missing.</summary>
     public async Task<RoomRefusal> CheckAsync(string room, string address, CancellationToken cancel) =>

@@ -2,6 +2,7 @@ using Egregore.Server.Hosting;
 using Egregore.Server.Sessions;
 using Egregore.Server.Sockets;
 using Egregore.Wire;
+using Egregore.World;
 using Egregore.World.Journal;
 
 namespace Egregore.Server.Rooms;
@@ -11,22 +12,27 @@ namespace Egregore.Server.Rooms;
 /// journal alone. Any thread.
 /// </summary>
 /// <param name="name">Its name, also its code.</param>
-/// <param name="address">Of whoever asked for it first; empty: an earlier run of the server, or another node.</param>
+/// <param name="address">Of the client that created it; empty: unknown.</param>
 /// <param name="waker">Starts its world.</param>
 /// <param name="usedMs">When somebody was in it last, where there is a journal; null: the room is new.</param>
-/// <param name="nowMs">Now.</param>
-internal sealed class GameRoom(string name, string address, RoomWaker waker, long? usedMs, long nowMs)
+/// <param name="nowMs">Now: from this time on, players can reach it.</param>
+internal sealed partial class GameRoom(string name, string address, RoomWaker waker, long? usedMs, long nowMs)
 {
-    /// <summary>A place that was promised by a match is kept for so long.</summary>
-    private const int PromiseMs = 10_000;
+    /// <summary>A file in its folder that holds <see cref="Address"/>.</summary>
+    public const string CreatorFile = "creator";
+
+    /// <summary>An empty file that is in its folder until it falls asleep.</summary>
+    public const string AwakeFile = "awake";
 
     private readonly Lock _gate = new();
-    private readonly List<long> _promisedUntilMs = [];
     private Awake? _awake;
     private int _visitors;
     private long _emptySinceMs = usedMs ?? nowMs;
-    private bool _wasUsed = usedMs is not null;
-    private bool _isGone;
+    private long _reachableSinceMs = nowMs;
+    private volatile bool _wasUsed = usedMs is not null;
+    private volatile bool _isGone;
+    private volatile bool _isUnavailable;
+    private bool _isMarkedAwake;
 
     /// <summary>Its name, also its code.</summary>
     public string Name { get; } = name;
@@ -40,40 +46,77 @@ internal sealed class GameRoom(string name, string address, RoomWaker waker, lon
     /// <summary>Its world while it runs, or null.</summary>
     public WorldHost? World => Volatile.Read(ref _awake) is { World: { HasFaulted: false } world } ? world : null;
 
-    /// <summary>Players in it, those whose connection broke a moment ago included.</summary>
-    public int Players => Volatile.Read(ref _awake)?.Sessions.Count ?? 0;
+    /// <summary>Whether the last attempt to open its journal failed.</summary>
+    public bool IsUnavailable => _isUnavailable;
+
+    /// <summary>Its seats, as matchmaking sees them.</summary>
+    public SeatReservations Seats { get; } = new();
+
+    /// <summary>Players who have a seat, connected or not.</summary>
+    public int Players => Peers.Length;
 
     /// <summary>Who they are.</summary>
-    public PeerId[] Peers => Volatile.Read(ref _awake)?.Sessions.Peers ?? [];
+    public PeerId[] Peers =>
+        Volatile.Read(ref _awake) is { } awake ? Seats.Occupancy?.Players ?? awake.Sessions.Peers : [];
+
+    /// <summary>Whether matchmaking may send players here. A stored match has to run before that is known.</summary>
+    public bool IsOffered => !_isGone && !_isUnavailable && (IsAwake || !_wasUsed);
 
     /// <summary>Wakes it if need be, for somebody who will enter soon.</summary>
     /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>
+    /// <exception cref="SchemaRefusedException">This version of the game cannot take over its rows.</exception>
     public void Wake(long nowMs)
     {
         lock (_gate)
         {
-            if (_awake is not null && !IsAwake)
-                Stop();
-            _awake ??= waker.Wake(Name);
+            StopIfFaulted(nowMs);
             _emptySinceMs = nowMs;
+            if (_awake is not null)
+                return;
+            try
+            {
+                _awake = waker.Wake(Name, _reachableSinceMs, Seats.Update);
+            }
+            finally
+            {
+                _isUnavailable = _awake is null;
+                if (_isUnavailable)
+                    _reachableSinceMs = nowMs;
+            }
+
+            if (waker.IsAlone)
+                MarkAwake();
+        }
+    }
+
+    /// <summary>As <see cref="Wake"/>, but logs why it cannot run, and returns false.</summary>
+    public bool TryWake(long nowMs)
+    {
+        var wasUnavailable = _isUnavailable;
+        try
+        {
+            Wake(nowMs);
+            return true;
+        }
+        catch (Exception e) when (e is JournalStoreException or SchemaRefusedException)
+        {
+            if (!wasUnavailable)
+                LogUnavailable(waker.LogOf(Name), e.Message);
+            return false;
         }
     }
 
     /// <summary>
-    /// Wakes it if need be, and keeps it awake until <see cref="Leave"/>; null: it was taken away meanwhile, or only
-    /// <see cref="Wake"/> may wake it.
+    /// Wakes it if need be, and keeps it awake until <see cref="Leave"/>; null: it was deleted meanwhile, it is
+    /// unavailable, or only <see cref="Wake"/> may wake it.
     /// </summary>
-    /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>
     public MessageRouter? Enter(long nowMs)
     {
         lock (_gate)
         {
-            if (_isGone || (!IsAwake && !waker.IsAlone))
+            if (_isGone || (!IsAwake && !waker.IsAlone) || !TryWake(nowMs))
                 return null;
-            Wake(nowMs);
             _visitors++;
-            if (_promisedUntilMs.Count > 0)
-                _promisedUntilMs.RemoveAt(0);
             return _awake!.Router;
         }
     }
@@ -98,19 +141,6 @@ internal sealed class GameRoom(string name, string address, RoomWaker waker, lon
         }
     }
 
-    /// <summary>Promises a place to somebody who will enter soon; false: it has none left.</summary>
-    public bool TryPromise(int playersMax, long nowMs)
-    {
-        lock (_gate)
-        {
-            _promisedUntilMs.RemoveAll(until => until < nowMs);
-            if (_isGone || Math.Max(Players, _visitors) + _promisedUntilMs.Count >= playersMax)
-                return false;
-            _promisedUntilMs.Add(nowMs + PromiseMs);
-            return true;
-        }
-    }
-
     /// <summary>
     /// Lets it sleep, and then end, when nobody was in it for some time. One that nobody ever used ends at once.
     /// </summary>
@@ -122,14 +152,18 @@ internal sealed class GameRoom(string name, string address, RoomWaker waker, lon
     {
         lock (_gate)
         {
-            _promisedUntilMs.RemoveAll(until => until < nowMs);
-            if (!IsAwake)
-                Stop();
+            StopIfFaulted(nowMs);
             var emptyMs = nowMs - _emptySinceMs;
-            if (_visitors > 0 || Players > 0 || _promisedUntilMs.Count > 0 || emptyMs < sleepAfterMs)
+            if (_visitors > 0 || Players > 0 || Seats.Count(nowMs) > 0 || emptyMs < sleepAfterMs)
                 return false;
             _wasUsed |= _awake is { Sessions.WasUsed: true };
             Stop();
+            if (_isMarkedAwake)
+            {
+                _isMarkedAwake = false;
+                File.Delete(Path.Combine(waker.FolderOf(Name), AwakeFile));
+            }
+
             _isGone = !GameRooms.IsZone(Name) && (!_wasUsed || emptyMs >= endAfterMs);
             return _isGone;
         }
@@ -144,6 +178,39 @@ internal sealed class GameRoom(string name, string address, RoomWaker waker, lon
             _awake = null;
         }
     }
+
+    private void StopIfFaulted(long nowMs)
+    {
+        if (_awake is null || IsAwake)
+            return;
+        // Its players were disconnected just now, and get the whole time to resume.
+        _reachableSinceMs = nowMs;
+        _wasUsed |= _awake.Sessions.WasUsed;
+        Stop();
+    }
+
+    /// <summary>Stores what the next run of the server has to know without opening the journal.</summary>
+    private void MarkAwake()
+    {
+        try
+        {
+            File.WriteAllBytes(Path.Combine(waker.FolderOf(Name), AwakeFile), []);
+            _isMarkedAwake = true;
+            var creator = Path.Combine(waker.FolderOf(Name), CreatorFile);
+            if (Address.Length > 0 && !File.Exists(creator))
+                File.WriteAllText(creator, Address);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            LogUnmarked(waker.LogOf(Name), e.Message);
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "cannot be opened, so its players are refused: {Why}")]
+    private static partial void LogUnavailable(ILogger log, string why);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "its folder cannot be written: {Why}")]
+    private static partial void LogUnmarked(ILogger log, string why);
 
     /// <summary>What a room has while its world runs.</summary>
     public sealed class Awake(WorldHost host, IJournalStore store, SessionTable sessions, MessageRouter router)

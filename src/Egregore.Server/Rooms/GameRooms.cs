@@ -29,6 +29,12 @@ internal enum RoomRefusal : byte
 
     /// <summary>Another node runs it, or none does.</summary>
     Elsewhere,
+
+    /// <summary>The address has tried too many wrong codes.</summary>
+    RateLimited,
+
+    /// <summary>Its journal cannot be opened.</summary>
+    Unavailable,
 }
 
 /// <summary>
@@ -51,7 +57,7 @@ internal sealed partial class GameRooms(
     public const int NameMax = 32;
     private const string PrivatePrefix = "p-";
     private const string MatchPrefix = "m-";
-    private const int CodeLength = 6;
+    private const int CodeLength = 10;
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(1),
         SweepSeldom = TimeSpan.FromSeconds(5);
     private const long DayMs = 24 * 60 * 60 * 1000;
@@ -62,7 +68,11 @@ internal sealed partial class GameRooms(
     private readonly Lock _gate = new();
     private TaskCompletionSource _swept = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SortedDictionary<string, GameRoom> _rooms = new(StringComparer.Ordinal);
+    private readonly Queue<GameRoom> _interrupted = [];
     private readonly AddressPlaces _places = new(options.RoomsMax, perAddressMax: 0);
+
+    // Matches end by themselves, and do not count here.
+    private readonly AddressPlaces _stored = new(int.MaxValue, options.RoomsPerAddressMax);
 
     /// <summary>Players of one room at once.</summary>
     public int PlayersMax => waker.PlayersMax;
@@ -74,7 +84,7 @@ internal sealed partial class GameRooms(
     public IReadOnlyList<GameRoom> Lobby()
     {
         lock (_gate)
-            return [.. _rooms.Values.Where(room => !IsPrivate(room.Name) && !IsZone(room.Name) && room.Players > 0)];
+            return [.. _rooms.Values.Where(room => !IsMadeByServer(room.Name) && room.Players > 0)];
     }
 
     /// <summary>Players of each room in which somebody is, private or not.</summary>
@@ -82,6 +92,25 @@ internal sealed partial class GameRooms(
     {
         lock (_gate)
             return [.. _rooms.Values.Select(room => (room.Name, room.Peers)).Where(room => room.Peers.Length > 0)];
+    }
+
+    /// <summary>The worlds of all rooms and zones that run.</summary>
+    public IReadOnlyList<WorldHost> Worlds()
+    {
+        lock (_gate)
+            return [.. _rooms.Values.Select(room => room.World).OfType<WorldHost>()];
+    }
+
+    /// <summary>The seats of all matches that run.</summary>
+    public IReadOnlyList<(string Room, Occupancy Seats)> Matches()
+    {
+        lock (_gate)
+            return
+            [
+                .. _rooms
+                    .Values.Where(room => IsForMatch(room.Name) && room.IsAwake)
+                    .Select(room => (room.Name, room.Seats.Occupancy!)),
+            ];
     }
 
     /// <summary>The public room of that name, made where it is missing, or a private one by its code.</summary>
@@ -152,7 +181,7 @@ internal sealed partial class GameRooms(
             return PlayersMax == 0 ? RoomRefusal.NotOffered : Add(NewPrivateName(), address, out room);
     }
 
-    /// <summary>The fullest room of earlier matches that has a place left, or a new one.</summary>
+    /// <summary>The fullest room of an open match that has a seat left, or a new one.</summary>
     public RoomRefusal Match(string address, out GameRoom? room)
     {
         room = null;
@@ -161,13 +190,13 @@ internal sealed partial class GameRooms(
         lock (_gate)
         {
             room = _rooms
-                .Values.Where(other => IsForMatch(other.Name))
+                .Values.Where(other => IsForMatch(other.Name) && other.IsOffered)
                 .OrderByDescending(other => other.Players)
-                .FirstOrDefault(other => other.TryPromise(PlayersMax, NowMs));
+                .FirstOrDefault(other => other.Seats.TryReserve(address, PlayersMax, options, NowMs));
             if (room is not null)
                 return RoomRefusal.None;
             var refusal = Add(NewMatchName(), address, out room);
-            room?.TryPromise(PlayersMax, NowMs);
+            room?.Seats.TryReserve(address, PlayersMax, options, NowMs);
             return refusal;
         }
     }
@@ -181,9 +210,20 @@ internal sealed partial class GameRooms(
     /// <summary>The same for a match.</summary>
     public static string NewMatchName() => Code(MatchPrefix);
 
+    /// <summary>Names and codes are typed by hand, so case and surrounding spaces do not count.</summary>
+    public static string Normalize(string name) => name.Trim().ToLowerInvariant();
+
     /// <summary>Lower-case letters, digits and hyphens.</summary>
     public static bool IsName(string name) =>
         name.Length is > 0 and <= NameMax && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-');
+
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        // Before the server listens: a player who was told that a stored room does not exist would give up.
+        if (PlayersMax > 0 && waker.IsAlone)
+            Recall();
+        return base.StartAsync(cancellationToken);
+    }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
@@ -224,8 +264,9 @@ internal sealed partial class GameRooms(
             return;
         // The web server stops first, and would wait for the players.
         await using var stopping = lifetime.ApplicationStopping.Register(BeginStop);
-        if (waker.IsAlone)
-            Recall();
+        // As in the main world, time passes in them whether or not a player comes back.
+        while (!stoppingToken.IsCancellationRequested && _interrupted.TryDequeue(out var room))
+            room.TryWake(NowMs);
         using var timer = new PeriodicTimer(SweepEvery, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
@@ -240,7 +281,8 @@ internal sealed partial class GameRooms(
 
     private RoomRefusal Add(string name, string address, out GameRoom? room)
     {
-        room = _places.Look(address) == PlaceResult.Taken ? Keep(name, address, usedMs: null) : null;
+        var isWithinShare = IsForMatch(name) || _stored.Look(address) == PlaceResult.Taken;
+        room = isWithinShare && _places.Look(address) == PlaceResult.Taken ? Keep(name, address, usedMs: null) : null;
         return room is null ? RoomRefusal.TooMany : RoomRefusal.None;
     }
 
@@ -249,13 +291,18 @@ internal sealed partial class GameRooms(
         var room = new GameRoom(name, address, waker, usedMs, NowMs);
         _rooms.Add(name, room);
         _places.Take(address);
+        if (!IsForMatch(name))
+            _stored.Take(address);
         return room;
     }
 
     private GameRoom? Forget(string name)
     {
-        if (_rooms.Remove(name, out var room))
-            _places.Return(room.Address);
+        if (!_rooms.Remove(name, out var room))
+            return null;
+        _places.Return(room.Address);
+        if (!IsForMatch(name))
+            _stored.Return(room.Address);
         return room;
     }
 
@@ -267,17 +314,14 @@ internal sealed partial class GameRooms(
         foreach (var folder in Directory.EnumerateDirectories(waker.RoomsFolder))
         {
             var name = Path.GetFileName(folder);
-            if (IsForMatch(name))
+            var creator = Path.Combine(folder, GameRoom.CreatorFile);
+            lock (_gate)
             {
-                Delete(name);
-            }
-            else if (IsName(name))
-            {
-                lock (_gate)
-                {
-                    if (!_rooms.ContainsKey(name))
-                        Keep(name, "", UsedMs(folder));
-                }
+                if (!IsName(name) || _rooms.ContainsKey(name))
+                    continue;
+                var room = Keep(name, File.Exists(creator) ? File.ReadAllText(creator) : "", UsedMs(folder));
+                if (IsForMatch(name) || File.Exists(Path.Combine(folder, GameRoom.AwakeFile)))
+                    _interrupted.Enqueue(room);
             }
         }
     }
@@ -302,7 +346,8 @@ internal sealed partial class GameRooms(
             try
             {
                 // A match's room is over when it is empty.
-                var endAfterMs = IsForMatch(room.Name) && waker.IsAlone ? 0 : options.RoomKeepDays * DayMs;
+                var endAfterMs =
+                    IsForMatch(room.Name) && waker.IsAlone && !room.IsUnavailable ? 0 : options.RoomKeepDays * DayMs;
                 if (!room.Rest(options.RoomSleepSeconds * 1000L, endAfterMs, NowMs))
                     continue;
                 Delete(room.Name);

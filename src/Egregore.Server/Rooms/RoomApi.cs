@@ -1,6 +1,7 @@
 using Egregore.Server.Api;
 using Egregore.Server.Nodes;
 using Egregore.Server.Sockets;
+using Egregore.Server.Telemetry;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -9,8 +10,15 @@ namespace Egregore.Server.Rooms;
 /// <summary>Asks for a room: by name or code, a new private one, or any that has a place.</summary>
 /// <param name="Room">Name of a public room, made where it is missing, or the code of a private one.</param>
 /// <param name="Private">True: a new room that only its code opens.</param>
-/// <param name="Match">True: a room in which others wait, or a new one.</param>
-public sealed record RoomRequest(string? Room = null, bool Private = false, bool Match = false);
+/// <param name="Match">True: a room in which others wait, or a new one. With <paramref name="Room"/>, that match is
+/// preferred if it still has a seat for the player.</param>
+/// <param name="PublicKey">The player's key, base64url. With it, a full room is refused.</param>
+public sealed record RoomRequest(
+    string? Room = null,
+    bool Private = false,
+    bool Match = false,
+    string? PublicKey = null
+);
 
 /// <summary>A room; its WebSocket is <c>/ws/NAME</c>.</summary>
 /// <param name="Room">Its name, also its code.</param>
@@ -42,6 +50,8 @@ internal static class RoomApi
             .Produces<RoomInfo>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
             .ProducesProblem(StatusCodes.Status404NotFound)
+            .ProducesProblem(StatusCodes.Status409Conflict)
+            .ProducesProblem(StatusCodes.Status429TooManyRequests)
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
         api.MapGet("/players/{id}", FindAsync)
             .WithTags("rooms")
@@ -95,17 +105,61 @@ internal static class RoomApi
     )
     {
         var address = RateLimits.AddressOf(context);
-        if (context.RequestServices.GetService<SharedRooms>() is { } shared)
+        var shared = context.RequestServices.GetService<SharedRooms>();
+        var key = new byte[EcdsaP256.PublicKeyBytes];
+        PeerId? player = SessionApi.TryDecode(request.PublicKey, key) ? PeerId.FromPublicKey(key) : null;
+        var name = GameRooms.Normalize(request.Room ?? "");
+        GameRoom? room = null;
+        RoomRefusal refusal;
+        if (request.Match ? GameRooms.IsForMatch(name) : !request.Private)
         {
-            var (no, name) = await shared.AskAsync(request, address, cancel);
-            return no == RoomRefusal.None ? TypedResults.Ok(new RoomInfo(name, 0, rooms.PlayersMax)) : Refuse(no);
+            refusal = await LookUpAsync(name, context, async () =>
+                shared is null ? rooms.Find(name, address, out room) : await shared.CheckAsync(name, address, cancel)
+            );
+            if (refusal == RoomRefusal.None && player is { } asker)
+            {
+                var isAdmitted = shared is null
+                    ? room!.Seats.Occupancy?.Admits(asker, rooms.PlayersMax) != false
+                    : await shared.AdmitsAsync(name, asker, cancel);
+                refusal = isAdmitted ? RoomRefusal.None : RoomRefusal.Full;
+            }
+
+            if (refusal == RoomRefusal.None)
+                return TypedResults.Ok(new RoomInfo(name, room?.Players ?? 0, rooms.PlayersMax));
+            if (!request.Match || refusal == RoomRefusal.RateLimited)
+                return Refuse(refusal);
         }
 
-        var refusal =
-            request.Match ? rooms.Match(address, out var room)
-            : request.Private ? rooms.Invite(address, out room)
-            : rooms.Find(request.Room ?? "", address, out room);
+        if (shared is not null)
+        {
+            (refusal, name) = await shared.CreateAsync(request.Match, address, cancel);
+            return refusal == RoomRefusal.None
+                ? TypedResults.Ok(new RoomInfo(name, 0, rooms.PlayersMax))
+                : Refuse(refusal);
+        }
+
+        refusal = request.Match ? rooms.Match(address, out room) : rooms.Invite(address, out room);
         return refusal == RoomRefusal.None ? TypedResults.Ok(Describe(rooms, room!)) : Refuse(refusal);
+    }
+
+    /// <summary>Looks a room up, and limits the wrong codes that an address tries. Every route has to use it.</summary>
+    public static async Task<RoomRefusal> LookUpAsync(string name, HttpContext context, Func<Task<RoomRefusal>> find)
+    {
+        if (!GameRooms.IsPrivate(name) && !GameRooms.IsForMatch(name))
+            return await find();
+        var limits = context.RequestServices.GetRequiredService<RateLimits>();
+        var address = RateLimits.AddressOf(context);
+        if (!limits.MayTryCode(address))
+        {
+            ServerMeter.Refused(RefusalCode.RateLimited);
+            return RoomRefusal.RateLimited;
+        }
+
+        var refusal = await find();
+        // A node knows only its own rooms, so a socket at the wrong node counts as a wrong code.
+        if (refusal is RoomRefusal.Unknown or RoomRefusal.Elsewhere)
+            limits.CountWrongCode(address);
+        return refusal;
     }
 
     private static async Task EnterAsync(
@@ -117,8 +171,12 @@ internal static class RoomApi
         TimeProvider time
     )
     {
-        var refusal = rooms.Find(room, RateLimits.AddressOf(context), out var found);
-        if (found is not null && !SocketEndpoint.IsHandshake(context.Request))
+        var name = GameRooms.Normalize(room);
+        GameRoom? found = null;
+        var refusal = await LookUpAsync(name, context, () =>
+            Task.FromResult(rooms.Find(name, RateLimits.AddressOf(context), out found))
+        );
+        if (found is { IsUnavailable: false } && !SocketEndpoint.IsHandshake(context.Request))
         {
             // Only a socket wakes a room. Anything else asks why it got none, and the main world knows as well.
             await sockets.HandleAsync(context, main);
@@ -129,7 +187,13 @@ internal static class RoomApi
         if (router is null)
         {
             if (refusal == RoomRefusal.None)
-                refusal = rooms.IsAlone ? RoomRefusal.Unknown : RoomRefusal.Elsewhere;
+            {
+                refusal =
+                    found!.IsUnavailable ? RoomRefusal.Unavailable
+                    : rooms.IsAlone ? RoomRefusal.Unknown
+                    : RoomRefusal.Elsewhere;
+            }
+
             await Refuse(refusal).ExecuteAsync(context);
             return;
         }
@@ -149,22 +213,40 @@ internal static class RoomApi
     public static ProblemHttpResult Refuse(RoomRefusal refusal) =>
         refusal switch
         {
-            RoomRefusal.BadName => TypedResults.Problem(
-                $"a room's name has 1 to {GameRooms.NameMax} lower-case letters, digits and hyphens",
-                statusCode: StatusCodes.Status400BadRequest
+            RoomRefusal.BadName => Problem(
+                StatusCodes.Status400BadRequest,
+                "bad-room-name",
+                $"a room's name has 1 to {GameRooms.NameMax} letters (a to z), digits and hyphens"
             ),
-            RoomRefusal.NotOffered => TypedResults.Problem(
-                "this game has no rooms",
-                statusCode: StatusCodes.Status404NotFound
+            RoomRefusal.NotOffered => Problem(
+                StatusCodes.Status404NotFound,
+                "room-not-found",
+                "this game has no rooms"
             ),
-            RoomRefusal.Unknown => TypedResults.Problem(
-                "there is no such room (any more)",
-                statusCode: StatusCodes.Status404NotFound
+            RoomRefusal.Unknown => Problem(
+                StatusCodes.Status404NotFound,
+                "room-not-found",
+                "there is no such room (any more)"
+            ),
+            RoomRefusal.Full => Problem(StatusCodes.Status409Conflict, "room-full", "the room has no free seat"),
+            RoomRefusal.RateLimited => Problem(
+                StatusCodes.Status429TooManyRequests,
+                "rate-limited",
+                "too many wrong room codes from this address; try again in a minute"
+            ),
+            RoomRefusal.Unavailable => Problem(
+                StatusCodes.Status500InternalServerError,
+                "room-unavailable",
+                "the room cannot be opened; the server's log says why"
             ),
             RoomRefusal.Elsewhere => NodeApi.Elsewhere(),
-            _ => TypedResults.Problem(
-                "the server has no place for another room",
-                statusCode: StatusCodes.Status503ServiceUnavailable
+            _ => Problem(
+                StatusCodes.Status503ServiceUnavailable,
+                "too-many-rooms",
+                "the server has no place for another room from this address"
             ),
         };
+
+    private static ProblemHttpResult Problem(int status, string code, string detail) =>
+        TypedResults.Problem(detail, statusCode: status, extensions: [new("code", code)]);
 }

@@ -34,21 +34,25 @@ internal sealed class RoomWaker(
     /// <summary>Whether all rooms run here, so that whoever enters one may wake it.</summary>
     public bool IsAlone => nodes is null;
 
+    /// <summary>The log of a room.</summary>
+    public ILogger LogOf(string room) => new RoomLog(logs.CreateLogger("Egregore.Server.Rooms"), room);
+
     /// <summary>The folder of a room's journal.</summary>
     public string FolderOf(string room) => Path.Combine(RoomsFolder, room);
 
     /// <summary>The folder of all of them.</summary>
     public string RoomsFolder { get; } = Path.Combine(options.DataFolder, "rooms");
 
-    public GameRoom.Awake Wake(string room)
+    /// <summary>Opens a room's journal and starts its world.</summary>
+    /// <param name="room">Its name.</param>
+    /// <param name="reachableSinceMs">Since when players could have resumed the sessions in its journal.</param>
+    /// <param name="seatsChanged">Gets each new snapshot of its seats. A zone has none.</param>
+    public GameRoom.Awake Wake(string room, long reachableSinceMs, Action<Occupancy> seatsChanged)
     {
         var isZone = GameRooms.IsZone(room);
         var own = options with { World = room, DataFolder = FolderOf(room), SnapshotEveryBytes = SnapshotEveryBytes };
         if (!isZone)
-        {
-            // A room is small, and its players often share a household.
-            own = own with { SessionsMax = PlayersMax, ConnectionsPerAddressMax = PlayersMax };
-        }
+            own = own with { SessionsMax = PlayersMax };
 
         var definition = WorldDefinition.Of(
             (IGame)Activator.CreateInstance(game.GetType())!,
@@ -69,7 +73,9 @@ internal sealed class RoomWaker(
                 isZone ? zones : null,
                 _threads.Next(),
                 time,
-                logs
+                LogOf(room),
+                reachableSinceMs,
+                isZone ? null : new RoomSeats(own, sessions, seatsChanged)
             );
             host.Start();
             return new GameRoom.Awake(

@@ -68,9 +68,6 @@ internal sealed class WorldStatistics
     /// </summary>
     public WorldReport Latest => _latest ?? throw new InvalidOperationException("the loop has not begun");
 
-    /// <summary>Whether the journal's last groups could not be written.</summary>
-    public bool JournalFails { get; private set; }
-
     public bool HasBegun => _latest is not null;
 
     /// <summary>
@@ -142,7 +139,6 @@ internal sealed class WorldStatistics
             GC.GetTotalMemory(false) / 1e6,
             ServerMeter.RefusalsByCode
         );
-        JournalFails = journal.LastError is not null;
         var isLookedAt = Volatile.Read(ref _looks) > 0;
         if (isLookedAt)
             Interlocked.Decrement(ref _looks);

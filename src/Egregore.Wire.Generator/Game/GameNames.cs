@@ -10,7 +10,15 @@ internal static class GameNames
     public const int LengthMax = 48;
 
     /// <summary>What the engine itself registers with each game.</summary>
-    public static readonly string[] OfEngine = ["kept_places", "keep_place", "kept_names", "keep_name"];
+    public static readonly string[] OfEngine =
+    [
+        "kept_places",
+        "keep_place",
+        "kept_names",
+        "keep_name",
+        "kept_match",
+        "keep_match",
+    ];
 
     private static readonly string[] Hissing = ["s", "x", "z", "ch", "sh"];
 

@@ -79,7 +79,7 @@ export interface TabExports {
   /** Asks one of them, by its place among the names. */
   askPart(part: number, question: Uint8Array): Uint8Array;
   /** The page goes. The next step, if there is one, connects again. */
-  leave(nowMs: number): void;
+  leave(nowMs: number, mayReturn: boolean): void;
 }
 
 /** How other players are reached. */

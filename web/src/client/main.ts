@@ -8,6 +8,7 @@ import {
   sessionAddress,
   sessionFind,
   sessionFindPlayer,
+  sessionMatch,
   sessionRoom,
   sessionTicket,
   type RoomInfo,
@@ -159,8 +160,7 @@ async function whenBack(error: unknown, onStatus: JoinOptions['onStatus']): Prom
 async function matchRoom(): Promise<RoomInfo> {
   const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
   const room = page?.type === 'navigate' ? null : sessionStorage.getItem(MATCH);
-  const before = room && (await sessionRoom({ room }).catch(() => null));
-  const found = before && before.players < before.playersMax ? before : await sessionRoom({ match: true });
+  const found = await sessionMatch(room);
   sessionStorage.setItem(MATCH, found.room);
   return found;
 }

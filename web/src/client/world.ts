@@ -203,7 +203,7 @@ export class World {
         this.#receivedMs += performance.now() - before;
       },
       draw: () => this.#tell('frame', undefined),
-      leave: (now) => tab.leave(now),
+      leave: (now) => tab.leave(now, true),
     });
     if (early) this.#enter();
   }
@@ -400,7 +400,7 @@ export class World {
   /** Ends it for this page; a reload comes back. */
   leave(): void {
     this.#loop.stop();
-    this.#tab.leave(clockNow());
+    this.#tab.leave(clockNow(), false);
     this.#end('You have left');
   }
 

@@ -102,6 +102,11 @@ export async function sessionRoom(wanted: RoomRequest): Promise<RoomInfo> {
   return post<RoomInfo>('/api/rooms', wanted);
 }
 
+/** Asks for a match: the previous one if this player still has a seat there, or else another. */
+export async function sessionMatch(previous: string | null): Promise<RoomInfo> {
+  return post<RoomInfo>('/api/rooms', { match: true, room: previous, publicKey: toBase64Url(cryptoPublicKey()) });
+}
+
 /** Where a player is, by id; null: not here. */
 export async function sessionFindPlayer(player: string): Promise<{ room: string | null } | null> {
   return request<{ room: string | null }>(`/api/players/${player}`, {}).catch((error: unknown) => {

@@ -99,7 +99,7 @@ async function look(): Promise<boolean> {
     document.querySelector('main')!.hidden = false;
     choose();
     const [asked, { transaction }] = [rows, world];
-    const [found, lobby] = await Promise.all([transaction === readAt ? null : ask(`/${table}`), fetch('/api/rooms')]);
+    const [found, lobby] = await Promise.all([transaction === readAt ? null : ask(`/${table}`), ask('/rooms/all')]);
     if (found?.ok) {
       asked.update((await found.json()) as Row[], performance.now());
       if (asked === rows) readAt = transaction;

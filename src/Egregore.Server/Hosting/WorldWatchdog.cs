@@ -1,0 +1,27 @@
+using Egregore.Server.Rooms;
+
+namespace Egregore.Server.Hosting;
+
+/// <summary>Checks all worlds of this node periodically, so that a stall is logged without a health probe.</summary>
+internal sealed class WorldWatchdog(MainWorld main, GameRooms rooms, TimeProvider time) : BackgroundService
+{
+    /// <summary>What is wrong with the main world, a room or a zone; null: nothing. Room codes are left out.</summary>
+    public string? Check()
+    {
+        var problem = main.World?.CheckHealth();
+        foreach (var world in rooms.Worlds())
+        {
+            if (world.CheckHealth() is { } found)
+                problem ??= $"in a room or zone, {found}";
+        }
+
+        return problem;
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(WorldHost.StuckMs), time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+            Check();
+    }
+}

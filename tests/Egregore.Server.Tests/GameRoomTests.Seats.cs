@@ -1,0 +1,183 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json;
+using Egregore.Server.Rooms;
+using Egregore.Server.Tests.Support;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Server.Tests;
+
+// Seats over reloads and restarts, room codes, and stuck rooms.
+public sealed partial class GameRoomTests
+{
+    private static readonly RoomRequest AnyMatch = new(Match: true);
+
+    [Fact]
+    public async Task A_reload_keeps_the_seat_and_a_stranger_gets_another_match()
+    {
+        await using var server = await StartAsync();
+        var room = (await AskAsync(server, AnyMatch)).Room;
+        await using var ada = await EnterAsync(server, room);
+        await using var bob = await EnterAsync(server, room);
+        Assert.Empty(await LobbyAsync(server));
+        await bob.SendAsync(Kind.PeerLeave, new PeerLeave { Peer = bob.Key.Id, Reason = "reload" });
+        await bob.ReceiveUntilClosedAsync();
+
+        Assert.NotEqual(room, (await AskAsync(server, AnyMatch)).Room);
+        Assert.Equal(RefusalCode.Overloaded, (await RefusedAsync(server, room)).Code);
+        var again = AnyMatch with { Room = room, PublicKey = Base64Url.EncodeToString(bob.Key.PublicKey) };
+        Assert.Equal(room, (await AskAsync(server, again)).Room);
+        await using var back = await TestClient.JoinAsync(server, bob.Key, path: "/ws/" + room);
+    }
+
+    [Fact]
+    public async Task A_closed_match_survives_a_restart_and_its_players_resume()
+    {
+        using var folder = new TestFolder();
+        string room;
+        TestClient ada;
+        await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new SeatGame()))
+        {
+            room = (await AskAsync(server, AnyMatch)).Room;
+            ada = await EnterAsync(server, room);
+            await ada.ActAsync(1, "close", new SetMark().ToArray());
+            await ada.ReceiveAsync(Kind.ActionResult);
+            await ada.DisposeAsync();
+        }
+
+        await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new SeatGame()))
+        {
+            Assert.NotEqual(room, (await AskAsync(server, AnyMatch)).Room);
+            Assert.Equal(RefusalCode.Rejected, (await RefusedAsync(server, room)).Code);
+            await using var back = await TestClient.JoinAsync(
+                server,
+                ada.Key,
+                ada.Welcome.Session,
+                path: "/ws/" + room
+            );
+            Assert.Equal(ada.Welcome.Session, back.Welcome.Session);
+        }
+    }
+
+    [Fact]
+    public async Task After_a_restart_seats_are_held_until_the_time_to_resume_is_over()
+    {
+        using var folder = new TestFolder();
+        await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new SeatGame(2)))
+        await using (await EnterAsync(server, "blue"))
+        await using (await EnterAsync(server, "blue")) { }
+
+        await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new SeatGame(2)))
+        {
+            Assert.Equal(RefusalCode.Overloaded, (await RefusedAsync(server, "blue")).Code);
+            server.Time.Advance(TimeSpan.FromSeconds(40));
+            await using var eve = await EnterAsync(server, "blue");
+            Assert.Equal(["seat 1"], await eve.MarksAsync());
+        }
+    }
+
+    [Fact]
+    public async Task One_address_takes_half_of_the_seats_of_a_large_match()
+    {
+        await using var server = await TestServer.StartAsync(game: new SeatGame());
+        var room = (await AskAsync(server, AnyMatch)).Room;
+        var players = new List<TestClient>();
+        for (var i = 0; i < 32; i++)
+            players.Add(await EnterAsync(server, room));
+        Assert.Equal("too many sessions from this address", (await RefusedAsync(server, room)).Text);
+        Assert.NotEqual(room, (await AskAsync(server, AnyMatch)).Room);
+        players.Add(await TestClient.JoinAsync(server, address: "203.0.113.7", path: "/ws/" + room));
+        foreach (var player in players)
+            await player.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Case_and_spaces_do_not_count_in_a_code_and_wrong_codes_are_limited()
+    {
+        await using var server = await StartAsync(change: options => options with { WrongCodesPerMinute = 1 });
+        var room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
+        Assert.Equal(room, (await AskAsync(server, new RoomRequest($" {room.ToUpperInvariant()} "))).Room);
+        Assert.Equal("bad-room-name", await CodeAsync("Küche"));
+        Assert.Equal("room-not-found", await CodeAsync("p-222222"));
+        using var second = await server.Http.GetAsync("/ws/p-222223");
+        Assert.Equal(HttpStatusCode.NotFound, second.StatusCode);
+        Assert.Equal("rate-limited", await CodeAsync(room));
+        using var socket = await server.Http.GetAsync("/ws/" + room);
+        Assert.Equal(HttpStatusCode.TooManyRequests, socket.StatusCode);
+
+        async Task<string?> CodeAsync(string name)
+        {
+            using var answer = await server.Http.PostAsJsonAsync("/api/rooms", new RoomRequest(name));
+            return (await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("code").GetString();
+        }
+    }
+
+    [Fact]
+    public async Task A_restart_gives_an_address_no_new_share_of_rooms()
+    {
+        using var folder = new TestFolder();
+        await using (var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 }))
+        await using (await EnterAsync(server, "blue")) { }
+
+        await using (var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 }))
+        {
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("red")));
+            Assert.Equal(HttpStatusCode.OK, await StatusAsync(server, AnyMatch));
+        }
+    }
+
+    [Fact]
+    public async Task Health_fails_while_a_reducer_is_stuck_in_a_room()
+    {
+        await using var server = await TestServer.StartAsync(game: new SeatGame());
+        await using var ada = await EnterAsync(server, "blue");
+        try
+        {
+            await ada.ActAsync(1, "hang", new SetMark().ToArray());
+            await SeatGame.Hangs.Task.WaitAsync(TimeSpan.FromSeconds(20));
+            server.Time.Advance(TimeSpan.FromSeconds(6));
+            var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
+            await server.WaitAsync(report => report.Stats.TimeMs >= nowMs);
+            using var health = await server.Http.GetAsync("/health");
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, health.StatusCode);
+            Assert.Contains("in a room or zone", await health.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        }
+        finally
+        {
+            SeatGame.Released.SetResult();
+        }
+    }
+
+    /// <summary>Numbers its seats in the order in which players join.</summary>
+    private sealed class SeatGame(int playersMax) : Game
+    {
+        public static readonly TaskCompletionSource Hangs = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public static readonly TaskCompletionSource Released = new();
+
+        public SeatGame()
+            : this(64) { }
+
+        public override int PlayersMax => playersMax;
+
+        protected override void OnJoin(ReducerContext ctx)
+        {
+            var marks = ctx.Db.Table<Mark, uint>();
+            marks.Put(new Mark { Id = (uint)ctx.Sender.Low, Text = $"seat {marks.Count + 1}" });
+        }
+
+        protected override void OnLeave(ReducerContext ctx) => ctx.Db.Table<Mark, uint>().Delete((uint)ctx.Sender.Low);
+
+        protected override void Register(WorldBuilder world)
+        {
+            world.Table<Mark, uint>("marks", mark => mark.Id);
+            world.Reducer<SetMark>("close", (ctx, _) => ctx.CloseMatch());
+            world.Reducer<SetMark>("hang", (_, _) =>
+            {
+                Hangs.SetResult();
+                Released.Task.Wait();
+            });
+        }
+    }
+}
