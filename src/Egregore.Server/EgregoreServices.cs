@@ -124,38 +124,39 @@ public static class EgregoreServices
     /// <summary>Maps the WebSocket, the API, health and the pages, with headers and limits in front of them.</summary>
     public static WebApplication MapEgregore(this WebApplication app)
     {
-        var origins = app.Services.GetRequiredService<OriginPolicy>();
+        var options = app.Services.GetRequiredService<ServerOptions>();
         var pages = app.Services.GetRequiredService<PageFiles>();
         var main = app.Services.GetRequiredService<MainWorld>();
-        app.UseForwardedHeaders(Forwarded(app.Services.GetRequiredService<ServerOptions>().Proxies));
+        var headers = new SecurityHeaders(options, main.IsAlone);
+        app.Use(
+            (context, next) =>
+            {
+                // From here on, this header shows that a trusted proxy has forwarded the request.
+                context.Request.Headers.Remove(ForwardedHeadersDefaults.XOriginalForHeaderName);
+                return next(context);
+            }
+        );
+        app.UseForwardedHeaders(Forwarded(options.Proxies));
         app.Use(
             (context, next) =>
             {
                 if (context.Features.Get<HttpConnections.Place>()?.Enter(RateLimits.AddressOf(context)) == false)
                     return Task.CompletedTask;
-                SecurityHeaders.Apply(context.Response, main.IsAlone);
+                headers.Apply(context);
                 return next(context);
             }
         );
         app.UseExceptionHandler();
         app.UseStatusCodePages();
         app.UseResponseCompression();
+        CrossOrigin.Use(app);
         if (app.Services.GetService<INodes>() is { } nodes)
             NodeApi.Use(app, nodes);
         app.Use(
             async (context, next) =>
             {
-                if (HttpMethods.IsPost(context.Request.Method) && origins.Refusal(context.Request) is { } refusal)
-                {
-                    ServerMeter.Refused(Wire.RefusalCode.Forbidden);
-                    await TypedResults
-                        .Problem(refusal, statusCode: StatusCodes.Status403Forbidden)
-                        .ExecuteAsync(context);
-                }
-                else if (context.GetEndpoint() is not null || !await pages.TryServeAsync(context))
-                {
+                if (context.GetEndpoint() is not null || !await pages.TryServeAsync(context))
                     await next(context);
-                }
             }
         );
         app.Use(app.Services.GetRequiredService<RateLimits>().LimitAsync);

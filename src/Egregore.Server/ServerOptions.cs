@@ -1,6 +1,7 @@
 using System.Net;
 using Egregore.Server.Access;
 using Egregore.Server.Photos;
+using Egregore.Server.Security;
 using Egregore.Server.Work;
 using Egregore.Wire;
 using Egregore.World.Crowds;
@@ -110,10 +111,23 @@ public sealed record ServerOptions
     public string TurnPassword { get; init; } = "";
 
     /// <summary>
-    /// Origins besides the server's own that may open sessions and post, such as <c>https://play.example</c>. Default
-    /// none.
+    /// Origins besides the server's own whose pages may load the client and join (CORS), each
+    /// <c>SCHEME://HOST[:PORT]</c>, such as <c>https://play.example</c> or <c>capacitor://localhost</c>. The server
+    /// also answers to their host names. <c>null</c> allows sandboxed frames, and so any site. Default none.
     /// </summary>
     public IReadOnlyList<string> AllowedOrigins { get; init; } = [];
+
+    /// <summary>
+    /// Sites that may show the game's pages in a frame, as the sources of <c>frame-ancestors</c>:
+    /// <c>https://portal.example</c>, <c>https://*.portal.example</c>, <c>'self'</c> or <c>*</c>. Default none.
+    /// </summary>
+    public IReadOnlyList<string> FrameAncestors { get; init; } = [];
+
+    /// <summary>
+    /// Additions to the content security policy of the game's pages, each a directive and its further sources, such as
+    /// <c>img-src https://cdn.example</c>. Default none: pages load from their own server only.
+    /// </summary>
+    public IReadOnlyList<string> ContentSecurityPolicy { get; init; } = [];
 
     /// <summary>
     /// Folder of the built pages (<c>egregore.js</c>, <c>dashboard.html</c>). Default <c>web/dist</c>.
@@ -345,9 +359,12 @@ public sealed record ServerOptions
 
         foreach (var origin in AllowedOrigins)
         {
-            if (!Uri.TryCreate(origin, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https"))
-                return $"AllowedOrigins holds '{origin}'; an origin is http(s)://HOST[:PORT]";
+            if (!OriginPolicy.IsOrigin(origin))
+                return $"AllowedOrigins (--origin) holds '{origin}'; an origin is SCHEME://HOST[:PORT], without a path";
         }
+
+        if (SecurityHeaders.Problem(this) is { } policy)
+            return policy;
 
         foreach (var proxy in Proxies)
         {

@@ -73,7 +73,19 @@ internal sealed class ServeCommand : Command
     };
     private readonly Option<string[]> _origin = new("--origin")
     {
-        Description = "Another origin whose pages may join; repeat for more",
+        Description =
+            "Another origin whose pages may join, such as https://play.example or capacitor://localhost; null allows "
+            + "sandboxed frames; repeat for more",
+    };
+    private readonly Option<string[]> _frameAncestor = new("--frame-ancestor")
+    {
+        Description = "A site that may show the game in a frame, such as https://portal.example; repeat for more",
+    };
+    private readonly Option<string[]> _csp = new("--csp")
+    {
+        Description =
+            "Further sources for the content security policy of the game's pages, such as "
+            + "\"img-src https://cdn.example\"; repeat for more",
     };
     private readonly Option<int> _sessions = new("--sessions")
     {
@@ -173,6 +185,8 @@ internal sealed class ServeCommand : Command
                     _turnSecret,
                     _turnUser,
                     _origin,
+                    _frameAncestor,
+                    _csp,
                     _proxy,
                     _sessions,
                     _perAddress,
@@ -221,6 +235,8 @@ internal sealed class ServeCommand : Command
             TurnUsername = turnUser[0],
             TurnPassword = turnUser.ElementAtOrDefault(1) ?? "",
             AllowedOrigins = result.GetValue(_origin) ?? [],
+            FrameAncestors = result.GetValue(_frameAncestor) ?? [],
+            ContentSecurityPolicy = result.GetValue(_csp) ?? [],
             SessionsMax = result.GetValue(_sessions),
             ConnectionsPerAddressMax = result.GetValue(_perAddress),
             RoomsPerAddressMax = result.GetValue(_roomsPerAddress),

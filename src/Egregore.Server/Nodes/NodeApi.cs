@@ -2,7 +2,6 @@ using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
-using Egregore.Server.Security;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -43,14 +42,10 @@ internal static class NodeApi
         }
     }
 
-    /// <summary>
-    /// Lets the pages of all nodes speak with this one, and sends whoever asks for the main world to its node.
-    /// </summary>
+    /// <summary>Redirects requests for the main world to its node.</summary>
     public static void Use(WebApplication app, INodes nodes)
     {
-        var origins = app.Services.GetRequiredService<OriginPolicy>();
         var main = app.Services.GetRequiredService<MainWorld>();
-        app.UseCors(policy => policy.SetIsOriginAllowed(origins.IsAllowed).AllowAnyHeader().AllowAnyMethod());
         app.Use(
             async (context, next) =>
             {
@@ -98,7 +93,11 @@ internal static class NodeApi
         }
         catch (EgregoreEnvironmentException e)
         {
-            return TypedResults.Problem(e.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
+            return TypedResults.Problem(
+                e.Message,
+                statusCode: StatusCodes.Status503ServiceUnavailable,
+                extensions: new Dictionary<string, object?> { ["code"] = "unreachable" }
+            );
         }
     }
 }

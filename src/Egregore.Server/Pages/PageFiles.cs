@@ -108,7 +108,7 @@ internal sealed partial class PageFiles : IDisposable
     private async Task ServeAsync(HttpContext context, PhysicalFileProvider provider, string name, IFileInfo file)
     {
         var headers = context.Response.Headers;
-        headers.Vary = "Accept-Encoding";
+        headers.Append(HeaderNames.Vary, HeaderNames.AcceptEncoding);
         var type = ContentTypes.TryGetContentType(name, out var known) ? known : "application/octet-stream";
         if (type.StartsWith("text/", StringComparison.Ordinal) || type is "application/json")
             type += "; charset=utf-8";

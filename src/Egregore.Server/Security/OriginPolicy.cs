@@ -1,12 +1,14 @@
+using System.Net;
 using Egregore.Server.Nodes;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.HttpOverrides;
 
 namespace Egregore.Server.Security;
 
 /// <summary>
-/// Whether a request may come from where it says it does. Browsers always send <c>Origin</c> with a WebSocket handshake
-/// and with a POST; programs send none, and a missing header passes, because a program could send any. Good are the
-/// server's own origin, those of the list, and the other nodes.
+/// Checks the <c>Origin</c> and <c>Host</c> headers. Browsers always send <c>Origin</c> with a WebSocket handshake and
+/// with a POST; programs send none, and a missing header passes, because a program could send any. The server's own
+/// origin, the listed origins and the other nodes are allowed.
 /// </summary>
 internal sealed partial class OriginPolicy(
     IReadOnlyCollection<string> allowed,
@@ -14,47 +16,97 @@ internal sealed partial class OriginPolicy(
     INodes? nodes = null
 )
 {
+    /// <summary>The origin of a sandboxed frame or a local file.</summary>
+    public const string Opaque = "null";
+
     /// <summary>Origins that the log names, each once: anybody can send any.</summary>
     private const int LoggedMax = 16;
 
+    /// <summary>Domains that public DNS never serves: RFC 6761, RFC 6762, RFC 8375, and ICANN's private use.</summary>
+    private static readonly string[] PrivateDomains = [".localhost", ".local", ".home.arpa", ".internal"];
+
     private readonly HashSet<string> _allowed = new(allowed.Select(Normalize), StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _hosts = new(
+        allowed.Where(origin => origin != Opaque).Select(origin => new Uri(origin).IdnHost),
+        StringComparer.OrdinalIgnoreCase
+    );
     private readonly HashSet<string> _logged = [];
 
-    /// <summary>Null: it may. Else why not, for the player, and in the log for the operator.</summary>
+    /// <summary>Whether a text is <c>SCHEME://HOST[:PORT]</c>, or <see cref="Opaque"/>.</summary>
+    public static bool IsOrigin(string text) =>
+        text == Opaque
+        || (
+            Uri.TryCreate(text, UriKind.Absolute, out var uri)
+            && uri is { Host.Length: > 0, PathAndQuery: "/", UserInfo: "", Fragment: "" }
+        );
+
+    /// <summary>Why the request's origin is refused, for the player; null: it is allowed. Logs the refusal.</summary>
     public string? Refusal(HttpRequest request)
     {
         var origin = request.Headers.Origin;
         if (origin.Count == 0)
             return null;
-        if (
-            origin.Count > 1
-            || origin[0] is not { Length: > 0 and <= 256 } text
-            || !Uri.TryCreate(text, UriKind.Absolute, out var uri)
-            || uri.Scheme is not ("http" or "https")
-        )
-        {
+        if (origin.Count > 1 || origin[0] is not { Length: > 0 and <= 256 } text || !IsOrigin(text))
             return "This server takes no players from pages without an address.";
-        }
-
-        var authority = uri.IsDefaultPort && request.Host.Port is null ? uri.Host : $"{uri.Host}:{uri.Port}";
-        var own = request.Host.Port is null ? request.Host.Host : $"{request.Host.Host}:{request.Host.Port}";
-        if (string.Equals(authority, own, StringComparison.OrdinalIgnoreCase) || IsAllowed(text))
+        if (IsAllowed(text) || IsOwn(text, request.Host))
             return null;
-        var page = uri.GetLeftPart(UriPartial.Authority);
-        lock (_logged)
-        {
-            if (_logged.Count < LoggedMax && _logged.Add(page))
-                LogRefused(log, page, own);
-        }
-
-        return $"This server takes no players from {page}. Its operator can let them in with --origin {page}.";
+        var page = Normalize(text);
+        if (IsNew(page))
+            LogRefused(log, page, request.Host.ToUriComponent());
+        var what = page == Opaque ? "sandboxed frames or local files" : page;
+        return $"This server takes no players from {what}. Its operator can let them in with --origin {page}.";
     }
 
-    /// <summary>Whether an origin other than the server's own is good.</summary>
+    /// <summary>
+    /// Why the request's host name is refused; null: it is allowed. This stops DNS rebinding, in which a site points
+    /// its own name at this machine, so that its pages count as the server's own.
+    /// </summary>
+    /// <remarks>Call it after the forwarded headers were applied.</remarks>
+    public string? HostRefusal(HttpContext context)
+    {
+        var (request, host) = (context.Request, context.Request.Host);
+        // Over TLS, the browser has checked the name against the certificate.
+        if (request.IsHttps || !CanBeRebound(host.Host) || _hosts.Contains(new HostString(host.Host).ToUriComponent()))
+            return null;
+        // A page can forge X-Forwarded-For, but its Host then names the very port that the request came to.
+        var isProxied =
+            request.Headers.ContainsKey(ForwardedHeadersDefaults.XOriginalForHeaderName)
+            && (host.Port ?? 80) != context.Connection.LocalPort;
+        var origin = $"http://{host.ToUriComponent()}";
+        if (isProxied || IsAllowed(origin) || IsAllowed($"https://{host.ToUriComponent()}"))
+            return null;
+        if (IsNew(origin))
+            LogUnknownHost(log, host.Host, origin);
+        return $"This server does not answer to the name {host.Host}. Its operator can allow it with --origin "
+            + $"{origin}, or name the proxy in front with --proxy.";
+    }
+
+    /// <summary>Whether an origin other than the server's own is allowed.</summary>
     public bool IsAllowed(string origin) =>
         _allowed.Contains(Normalize(origin)) || (nodes?.HasServed(Normalize(origin)) ?? false);
 
+    private static bool IsOwn(string origin, HostString host) =>
+        Uri.TryCreate(origin, UriKind.Absolute, out var uri)
+        && uri.Scheme is "http" or "https"
+        && string.Equals(
+            uri.IsDefaultPort && host.Port is null ? uri.Host : $"{uri.Host}:{uri.Port}",
+            host.Value,
+            StringComparison.OrdinalIgnoreCase
+        );
+
+    /// <summary>Only a name in public DNS can be: no IP address, and no name without a dot.</summary>
+    private static bool CanBeRebound(string host) =>
+        host.Contains('.')
+        && !IPAddress.TryParse(host, out _)
+        && !PrivateDomains.Any(domain => host.EndsWith(domain, StringComparison.OrdinalIgnoreCase));
+
     private static string Normalize(string origin) => origin.TrimEnd('/');
+
+    private bool IsNew(string origin)
+    {
+        lock (_logged)
+            return _logged.Count < LoggedMax && _logged.Add(origin);
+    }
 
     [LoggerMessage(
         Level = LogLevel.Warning,
@@ -62,4 +114,11 @@ internal sealed partial class OriginPolicy(
             + "{Origin}, or have the proxy pass on the Host header"
     )]
     private static partial void LogRefused(ILogger log, string origin, string host);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "requests for the name {Host} are refused: if it is yours, serve with --origin {Origin}, or name the "
+            + "proxy in front with --proxy"
+    )]
+    private static partial void LogUnknownHost(ILogger log, string host, string origin);
 }

@@ -4,12 +4,16 @@ using Microsoft.Net.Http.Headers;
 namespace Egregore.Server.Security;
 
 /// <summary>
-/// Headers of every answer. Pages may run WebAssembly and workers from blobs and talk to their own server; nothing is
-/// loaded from elsewhere and nobody frames them. <c>connect-src 'self'</c> covers the WebSocket of the same origin.
+/// Headers of every answer. By default, pages may run WebAssembly and workers from blobs and talk to their own server;
+/// nothing is loaded from elsewhere and nobody frames them. <c>connect-src 'self'</c> covers the WebSocket of the same
+/// origin. The options widen this for the game's pages, never for the operator's and the helpers'.
 /// </summary>
-internal static class SecurityHeaders
+internal sealed class SecurityHeaders
 {
-    public const string ContentSecurityPolicy =
+    private const string FrameAncestors = "frame-ancestors";
+    private const string None = "'none'";
+
+    private const string DefaultPolicy =
         "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self' blob:; connect-src 'self'; "
         + "img-src 'self' data: blob:; "
         + "style-src 'self' 'unsafe-inline'; font-src 'self' data:; media-src 'self' blob:; object-src 'none'; "
@@ -19,21 +23,62 @@ internal static class SecurityHeaders
     /// Where a world may run on any of several nodes, its page may connect to all servers: nodes come and go while it
     /// is open. Scripts still come from its own server only.
     /// </summary>
-    public static readonly string ContentSecurityPolicyOfNodes = ContentSecurityPolicy.Replace(
-        "connect-src 'self'",
-        "connect-src 'self' http: https: ws: wss:",
-        StringComparison.Ordinal
-    );
+    private const string NodeSources = "connect-src http: https: ws: wss:";
 
-    public static void Apply(HttpResponse response, bool isAlone)
+    private readonly string _strictPolicy;
+    private readonly string _gamePolicy;
+    private readonly bool _allowsFrames;
+    private readonly string _resourcePolicy;
+
+    public SecurityHeaders(ServerOptions options, bool isAlone)
     {
-        var headers = response.Headers;
-        headers.ContentSecurityPolicy = isAlone ? ContentSecurityPolicy : ContentSecurityPolicyOfNodes;
+        _allowsFrames = options.FrameAncestors.Count > 0;
+        _strictPolicy = Widen(DefaultPolicy, isAlone ? [] : [NodeSources]);
+        _gamePolicy = Widen(
+            _strictPolicy,
+            [.. options.ContentSecurityPolicy, .. options.FrameAncestors.Select(one => $"{FrameAncestors} {one}")]
+        );
+        // To a page in a sandboxed frame, even its own style sheets and images are of another origin.
+        _resourcePolicy = options.AllowedOrigins.Contains(OriginPolicy.Opaque) ? "cross-origin" : "same-origin";
+    }
+
+    /// <summary>What is wrong with the options for frames and the policy, or null.</summary>
+    public static string? Problem(ServerOptions options)
+    {
+        foreach (var ancestor in options.FrameAncestors)
+        {
+            if (!IsSource(ancestor) || !(ancestor is "*" or "'self'" || ancestor.Contains(':')))
+            {
+                return $"FrameAncestors (--frame-ancestor) holds '{ancestor}'; it must be an origin such as "
+                    + "https://portal.example or https://*.portal.example, or 'self' with its quotes, or *";
+            }
+        }
+
+        foreach (var directive in Directives(options.ContentSecurityPolicy))
+        {
+            if (directive[0] == FrameAncestors)
+                return $"ContentSecurityPolicy (--csp) holds {FrameAncestors}; use FrameAncestors (--frame-ancestor)";
+            if (!directive[0].All(c => char.IsAsciiLetterLower(c) || c == '-') || !directive.All(IsSource))
+            {
+                return $"ContentSecurityPolicy (--csp) holds '{string.Join(' ', directive)}'; it must be a directive "
+                    + "and its sources, such as img-src https://cdn.example";
+            }
+        }
+
+        return null;
+    }
+
+    public void Apply(HttpContext context)
+    {
+        var headers = context.Response.Headers;
+        var isGames = context.GetEndpoint() is null && !IsProtectedPage(context.Request.Path);
+        headers.ContentSecurityPolicy = isGames ? _gamePolicy : _strictPolicy;
         headers.XContentTypeOptions = "nosniff";
-        headers.XFrameOptions = "DENY";
+        if (!(isGames && _allowsFrames))
+            headers.XFrameOptions = "DENY";
         headers["Referrer-Policy"] = "no-referrer";
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
-        headers["Cross-Origin-Resource-Policy"] = "same-origin";
+        headers["Cross-Origin-Resource-Policy"] = _resourcePolicy;
         headers["Permissions-Policy"] = "camera=(), geolocation=(), payment=(), usb=()";
     }
 
@@ -58,4 +103,36 @@ internal static class SecurityHeaders
         headers.Remove(HeaderNames.ContentSecurityPolicy);
         headers.Remove("Referrer-Policy");
     }
+
+    /// <summary>Pages on which one click uses an operator's key or lends the machine.</summary>
+    private static bool IsProtectedPage(PathString path) =>
+        Path.GetFileNameWithoutExtension(path.Value?.TrimEnd('/'))?.ToUpperInvariant()
+            is "INSPECT"
+                or "DASHBOARD"
+                or "LEND";
+
+    /// <summary>Adds sources to a policy's directives, and the directives that it lacks.</summary>
+    private static string Widen(string policy, IEnumerable<string> additions) =>
+        string.Join(
+            "; ",
+            Directives([policy, .. additions])
+                .GroupBy(directive => directive[0], directive => directive[1..], StringComparer.Ordinal)
+                .Select(directive =>
+                {
+                    var sources = directive.SelectMany(some => some).Distinct().ToList();
+                    if (sources.Count > 1)
+                        sources.Remove(None);
+                    return string.Join(' ', sources.Prepend(directive.Key));
+                })
+        );
+
+    /// <summary>Each directive as its name and its sources.</summary>
+    private static IEnumerable<string[]> Directives(IEnumerable<string> policies) =>
+        policies
+            .SelectMany(policy => policy.Split(';'))
+            .Select(directive => directive.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Where(directive => directive.Length > 0);
+
+    private static bool IsSource(string text) =>
+        text.Length > 0 && text.All(c => c is > ' ' and <= '~' and not (';' or ','));
 }

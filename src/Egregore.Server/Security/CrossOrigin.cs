@@ -1,0 +1,77 @@
+using Egregore.Server.Nodes;
+using Egregore.Server.Pages;
+using Egregore.Server.Telemetry;
+using Microsoft.Net.Http.Headers;
+
+namespace Egregore.Server.Security;
+
+/// <summary>
+/// Applies <see cref="OriginPolicy"/> to HTTP requests: CORS for the allowed origins, and a refusal with the reason for
+/// the others.
+/// </summary>
+internal static class CrossOrigin
+{
+    /// <summary>What a game's page asks for, besides files.</summary>
+    private static readonly PathString[] PlayerRoutes =
+    [
+        "/where",
+        "/ws",
+        "/api/session",
+        "/api/rooms",
+        "/api/players",
+        "/api/world",
+    ];
+
+    public static void Use(WebApplication app)
+    {
+        var origins = app.Services.GetRequiredService<OriginPolicy>();
+        var hasNodes = app.Services.GetService<INodes>() is not null;
+        var hasOthers = hasNodes || app.Services.GetRequiredService<ServerOptions>().AllowedOrigins.Count > 0;
+        app.Use(
+            (context, next) =>
+            {
+                if ((origins.HostRefusal(context) ?? OriginRefusal(origins, context.Request)) is { } refusal)
+                    return RefuseAsync(context, refusal);
+                // A cache must not give an answer without CORS headers to a page that needs them.
+                if (hasOthers)
+                    context.Response.Headers.Append(HeaderNames.Vary, HeaderNames.Origin);
+                return next(context);
+            }
+        );
+        if (!hasOthers)
+            return;
+        // The dashboard of one node reads from the others. Any site can make itself an opaque origin.
+        app.UseWhen(
+            context => IsForPlayers(context) || (hasNodes && context.Request.Headers.Origin != OriginPolicy.Opaque),
+            allowed =>
+                allowed.UseCors(policy =>
+                    policy.SetIsOriginAllowed(origins.IsAllowed).AllowAnyHeader().AllowAnyMethod()
+                )
+        );
+    }
+
+    private static bool IsForPlayers(HttpContext context) =>
+        context.GetEndpoint() is null || PlayerRoutes.Any(route => context.Request.Path.StartsWithSegments(route));
+
+    /// <summary>Checks what changes something, and the requests with which a page begins to join.</summary>
+    private static string? OriginRefusal(OriginPolicy origins, HttpRequest request) =>
+        HttpMethods.IsPost(request.Method)
+        || request.Path == GameFiles.Description
+        || request.Path.StartsWithSegments("/where")
+            ? origins.Refusal(request)
+            : null;
+
+    private static Task RefuseAsync(HttpContext context, string reason)
+    {
+        ServerMeter.Refused(Wire.RefusalCode.Forbidden);
+        // Without it, the page could not tell a refusal from an outage.
+        context.Response.Headers.AccessControlAllowOrigin = "*";
+        return TypedResults
+            .Problem(
+                reason,
+                statusCode: StatusCodes.Status403Forbidden,
+                extensions: new Dictionary<string, object?> { ["code"] = "origin-refused" }
+            )
+            .ExecuteAsync(context);
+    }
+}
