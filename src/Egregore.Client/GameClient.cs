@@ -1,4 +1,3 @@
-using System.Net.WebSockets;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Egregore.Peer;
@@ -121,7 +120,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     private double NowMs => _startMs + _time.GetElapsedTime(_startStamp).TotalMilliseconds;
 
     /// <summary>Joins a world. When it ends, the player has a place, and all rows are here.</summary>
-    /// <param name="server">As a browser would open it, <c>http://HOST:PORT</c>.</param>
+    /// <param name="server">As a browser would open it, <c>http://HOST:PORT</c>, with its path prefix.</param>
     /// <param name="game">The game: the class that the server runs, an object of its own for each client.</param>
     /// <param name="options">Name, room, key and links.</param>
     /// <param name="time">Where time comes from; the system's by default.</param>
@@ -161,8 +160,6 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
                 await client.DisposeAsync();
             http.Dispose();
             key.Dispose();
-            if (e is WebSocketException)
-                throw new HttpRequestException($"it answers, but gives no WebSocket: {e.Message}", e);
             if (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
                 throw new HttpRequestException("the server does not answer", e);
             throw;
@@ -320,7 +317,14 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         {
             Update();
             if (Participant.TruthMoved is null && Participant.TruthRefusal is { } refusal)
-                throw new HttpRequestException(refusal.Text);
+            {
+                throw new HttpRequestException(
+                    refusal.Code == RefusalCode.Internal
+                        ? "the game's OnJoin failed; the server's log has the error"
+                        : refusal.Text
+                );
+            }
+
             if (Players.Count > 0 && _rows.AreHere)
                 return;
             await Task.Delay(JoinPollMs, cancel);

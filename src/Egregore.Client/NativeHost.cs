@@ -94,7 +94,6 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
 
     /// <summary>Logs in and opens the socket.</summary>
     /// <exception cref="HttpRequestException">The server is not there or refused.</exception>
-    /// <exception cref="WebSocketException">The socket was refused.</exception>
     public async Task ConnectAsync(long nowMs, CancellationToken cancel) => Opened(await OpenAsync(cancel), nowMs);
 
     /// <summary>
@@ -175,9 +174,26 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         limit.CancelAfter(LoginMsMax);
         var ticket = next?.Ticket ?? await login.TicketAsync(key, _socket is null ? cancel : limit.Token);
         if (next?.Ticket is null || _spare?.To(next) is not { } spare)
-            return (await DialAsync(socketUri, cancel), ticket);
+            return (await DialOrExplainAsync(socketUri, cancel), ticket);
         _spare = null;
         return (await spare, ticket);
+    }
+
+    private async Task<ClientWebSocket> DialOrExplainAsync(Uri socketUri, CancellationToken cancel)
+    {
+        try
+        {
+            return await DialAsync(socketUri, cancel);
+        }
+        catch (Exception e)
+            when (_socket is null
+                && !cancel.IsCancellationRequested
+                && e is WebSocketException or OperationCanceledException
+            )
+        {
+            // Only the first connection has a caller to tell; later ones must not delay the next attempt.
+            throw await login.WhyNoSocketAsync(socketUri, cancel);
+        }
     }
 
     private async Task<ClientWebSocket> DialAsync(NextTruth next) =>

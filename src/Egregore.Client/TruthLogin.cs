@@ -18,8 +18,8 @@ public sealed class TruthLogin(HttpClient http)
 {
     private const int NodesMax = 16;
 
-    private Uri _node = http.BaseAddress!;
-    private Uri[] _nodes = [http.BaseAddress!];
+    private Uri _node = Folder(http.BaseAddress!);
+    private Uri[] _nodes = [Folder(http.BaseAddress!)];
 
     /// <summary>
     /// Asks all known nodes where a world runs, and takes the first answer. From now on tickets are of that node.
@@ -46,7 +46,7 @@ public sealed class TruthLogin(HttpClient http)
             await answered.CancelAsync();
             _node = place.Node ?? node;
             // One that was down is not among them, and may be the only one that is up the next time.
-            _nodes = [.. place.Nodes.Prepend(http.BaseAddress!).Concat(_nodes).Distinct().Take(NodesMax)];
+            _nodes = [.. place.Nodes.Prepend(Folder(http.BaseAddress!)).Concat(_nodes).Distinct().Take(NodesMax)];
             return SocketAt(_node, path);
         }
     }
@@ -66,7 +66,21 @@ public sealed class TruthLogin(HttpClient http)
     internal Uri SocketAt(string node, string path) => SocketAt(node.Length > 0 ? new Uri(node) : _node, path);
 
     private static Uri SocketAt(Uri node, string path) =>
-        new UriBuilder(node) { Scheme = node.Scheme == "https" ? "wss" : "ws", Path = path }.Uri;
+        new UriBuilder(new Uri(node, path.TrimStart('/'))) { Scheme = node.Scheme == "https" ? "wss" : "ws" }.Uri;
+
+    /// <summary>With a final slash, so that relative addresses keep a path prefix.</summary>
+    private static Uri Folder(Uri server) => new(server.GetLeftPart(UriPartial.Path).TrimEnd('/') + "/");
+
+    /// <summary>Why a WebSocket handshake has failed: a plain request for the same address is told.</summary>
+    /// <exception cref="HttpRequestException">The server does not answer that either.</exception>
+    internal async Task<HttpRequestException> WhyNoSocketAsync(Uri socket, CancellationToken cancel)
+    {
+        var address = new UriBuilder(socket) { Scheme = socket.Scheme == "wss" ? "https" : "http" };
+        using var reply = await http.GetAsync(address.Uri, cancel);
+        return reply.IsSuccessStatusCode || reply.StatusCode == System.Net.HttpStatusCode.UpgradeRequired
+            ? new HttpRequestException($"the server answers, but WebSockets to {socket} do not get through to it")
+            : new HttpRequestException(await ReasonAsync(reply, cancel), null, reply.StatusCode);
+    }
 
     /// <exception cref="HttpRequestException">The server is not there, or refused; the message says why.</exception>
     public async Task<string> TicketAsync(EcdsaP256 key, CancellationToken cancel)
@@ -136,7 +150,18 @@ public sealed class TruthLogin(HttpClient http)
     {
         if (!reply.IsSuccessStatusCode)
             throw new HttpRequestException(await ReasonAsync(reply, cancel), null, reply.StatusCode);
-        return (await reply.Content.ReadFromJsonAsync(replyType, cancel))!;
+        try
+        {
+            return await reply.Content.ReadFromJsonAsync(replyType, cancel) ?? throw new JsonException();
+        }
+        catch (JsonException e)
+        {
+            throw new HttpRequestException(
+                $"{reply.RequestMessage?.RequestUri} answers with something other than JSON: check the server's "
+                    + "address, and that the proxy passes this path on",
+                e
+            );
+        }
     }
 
     /// <summary>RFC 9457 problem details where the server sent them, the status otherwise.</summary>

@@ -496,6 +496,7 @@ public sealed partial class Participant
             is RefusalCode.VersionMismatch
                 or RefusalCode.Forbidden
                 or RefusalCode.Rejected
+                or RefusalCode.Internal
                 or RefusalCode.Replaced
                 or RefusalCode.Removed;
 

@@ -147,7 +147,11 @@ internal sealed class LendCommand : Command
         var pages = (int)Math.Min(PagesMax, workerBytes / 2 / 65_536);
         var walls = await WallsAsync(result.GetValue(_noWalls), workerBytes, pages, cancel);
         using var key = HelperIdentity.Load(result.GetValue(_identity));
-        using var http = new HttpClient { BaseAddress = url, Timeout = TimeSpan.FromSeconds(20) };
+        using var http = new HttpClient
+        {
+            BaseAddress = new Uri(url.AbsoluteUri.TrimEnd('/') + "/"),
+            Timeout = TimeSpan.FromSeconds(20),
+        };
         var options = new LendOptions
         {
             Url = url,

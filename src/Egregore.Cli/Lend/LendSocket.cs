@@ -60,7 +60,11 @@ internal sealed class LendSocket : IAsyncDisposable
         try
         {
             socket.Options.KeepAliveInterval = TimeSpan.Zero;
-            var address = new UriBuilder(url) { Scheme = url.Scheme == "https" ? "wss" : "ws", Path = "/work" };
+            var address = new UriBuilder(url)
+            {
+                Scheme = url.Scheme == "https" ? "wss" : "ws",
+                Path = url.AbsolutePath.TrimEnd('/') + "/work",
+            };
             await socket.ConnectAsync(address.Uri, cancel);
             return (new LendSocket(socket), ticket);
         }
