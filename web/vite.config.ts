@@ -25,6 +25,8 @@ const PUBLIC = ['egregore', 'content', 'studio-worker'];
 // The engine's own pages, and what the pages of games import.
 export default defineConfig({
   appType: 'mpa',
+  // Relative addresses, so that a proxy can serve everything under a path prefix.
+  base: './',
   plugins: [compressed],
   build: {
     target: 'es2022',

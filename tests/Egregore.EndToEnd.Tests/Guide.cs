@@ -19,7 +19,8 @@ internal static class Guide
     /// <summary>The guide's nginx in front of a server.</summary>
     /// <param name="server">The server.</param>
     /// <param name="without">A line that somebody forgot.</param>
-    public static Task<ServiceProcess> StartNginxAsync(Uri server, string without = "") =>
+    /// <param name="prefix">The path under which it serves the game.</param>
+    public static Task<ServiceProcess> StartNginxAsync(Uri server, string without = "", string prefix = "/") =>
         ServiceProcess.StartAsync("/usr/sbin/nginx", (folder, port) =>
         {
             var own = string.Concat(
@@ -32,6 +33,8 @@ internal static class Guide
                     .Replace("user www-data;\n", "", StringComparison.Ordinal)
                     .Replace(without + "\n", "\n", StringComparison.Ordinal)
                     .Replace("http {\n", "http {\n" + own, StringComparison.Ordinal)
+                    .Replace("location / {", $"location {prefix} {{", StringComparison.Ordinal)
+                    .Replace(":5170;", prefix == "/" ? ":5170;" : ":5170/;", StringComparison.Ordinal)
                     .Replace("listen 80;", $"listen 127.0.0.1:{port};", StringComparison.Ordinal)
                     .Replace("127.0.0.1:5170", server.Authority, StringComparison.Ordinal)
             );

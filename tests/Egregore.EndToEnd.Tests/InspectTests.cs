@@ -36,9 +36,7 @@ public sealed class InspectTests(BrowserFixture browser) : IClassFixture<Browser
         await Assertions.Expect(third.Page.Locator("#players tbody tr")).ToHaveCountAsync(2);
         await third.Page.GetByLabel("column").FillAsync("3");
         await third.Page.Keyboard.PressAsync("Enter");
-        await Assertions
-            .Expect(third.Page.Locator("#history"))
-            .ToHaveTextAsync("drop(3) The room is full. Reload the page to try again.");
+        await Assertions.Expect(third.Page.Locator("#history")).ToHaveTextAsync("drop(3) The room is full.");
 
         // A disc of Ada's shows up, and the answer to it on her board.
         await page.GetByRole(AriaRole.Link, new() { Name = "discs" }).ClickAsync();

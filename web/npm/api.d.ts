@@ -1,5 +1,50 @@
+/** Why `join` or a call has failed, or a world has ended; docs/client.md explains each code. */
+export type ErrorCode =
+  | 'unreachable'
+  | 'timeout'
+  | 'bad-response'
+  | 'no-websocket'
+  | 'load-failed'
+  | 'insecure-context'
+  | 'origin-refused'
+  | 'server-full'
+  | 'room-full'
+  | 'room-not-found'
+  | 'bad-room-name'
+  | 'room-unavailable'
+  | 'too-many-rooms'
+  | 'rate-limited'
+  | 'already-joined'
+  | 'rejected'
+  | 'game-error'
+  | 'storage-unavailable'
+  | 'version-mismatch'
+  | 'replaced'
+  | 'removed'
+  | 'left'
+  | 'bad-arguments'
+  | 'too-large'
+  | 'too-many-calls'
+  | 'outcome-unknown'
+  | 'refused';
+
+/** What `load`, `join` and reducer calls reject with. The message is a sentence for the player. */
+export interface EgregoreError extends Error {
+  readonly code: ErrorCode;
+}
+
+export interface LoadOptions {
+  /**
+   * The server's address with its path prefix, such as `https://play.example/game`. By default, the server that gave
+   * the page its client. A server of another origin must allow this page's: `serve --origin`.
+   */
+  server?: string | URL;
+}
+
 /** As whom, and where to: without a room, into the server's own world. */
-export interface JoinOptions {
+export interface JoinOptions extends LoadOptions {
+  /** How long `join` waits in all before it rejects with `timeout`, in milliseconds; 600,000 by default. */
+  timeoutMs?: number;
   /** What others see, at most 32 characters; `Guest` by default. */
   name?: string;
   /** A room of that name, made if it is missing, or a private one by its code. */
@@ -19,15 +64,12 @@ export interface JoinOptions {
   onStatus?: (change: StatusChange) => void;
 }
 
-/**
- * Begins to load the game, for pages that ask the player something before they join. Rejects with a sentence for the
- * player.
- */
-export function load(): Promise<void>;
+/** Begins to load the game, for pages that ask the player something before they join. Rejects as `join` does. */
+export function load(options?: LoadOptions): Promise<void>;
 
 /**
- * Joins the world of the server that this page came from: loads the game, connects, and resolves when the player and
- * all tables are here. Rejects with a sentence for the player. A page joins once; another call gives the same world.
+ * Joins a world: loads the game, connects, and resolves when the player and all tables are here. Rejects with an
+ * {@link EgregoreError}. Until that world has ended, another call gives the same one.
  */
 export function join(options?: JoinOptions): Promise<World>;
 
@@ -112,7 +154,7 @@ export interface Members {
   readonly stepMs: number;
   /** When states left and came since the last call, at most 4,096 of each; the first call turns it on. */
   trace(): Trace;
-  /** Ends it for this page; a reload comes back. */
+  /** Ends it for this page; `join` can then enter another world. */
   leave(): void;
 }
 
@@ -128,6 +170,8 @@ export interface StatusChange {
   readonly status: Status;
   /** A sentence for the player; empty while all is well. */
   readonly text: string;
+  /** With `refused`: why. */
+  readonly code?: ErrorCode;
   /** The same for a page of its own, once the world is closed to this page: its button reloads the page. */
   readonly end?: { readonly title: string; readonly text: string; readonly button: string };
 }

@@ -1,12 +1,51 @@
-/** From the game's server when the page runs, so that it fits the server's build; bundlers leave it alone. */
-const CLIENT = '/egregore.js';
+/** How long a server that has given no client may take to say why, in milliseconds. */
+const TIMEOUT_MS = 10_000;
 
-const client = () => import(/* @vite-ignore */ /* webpackIgnore: true */ CLIENT);
+let client;
 
-export async function load() {
-  return (await client()).load();
+export async function load(options) {
+  return (await clientOf(options?.server)).load(options);
 }
 
 export async function join(options) {
-  return (await client()).join(options);
+  return (await clientOf(options?.server)).join(options);
+}
+
+/** The client comes from the game's server when the page runs, so that it fits the server's build. */
+function clientOf(server) {
+  client ??= importClient(server).catch((error) => {
+    client = undefined;
+    throw error;
+  });
+  return client;
+}
+
+let attempts = 0;
+
+async function importClient(server) {
+  // Without a server, the page lies beside the client, under any path prefix, or in a folder below the root.
+  const folders = server ? [String(server).replace(/\/*$/, '/')] : ['.', '/'];
+  const addresses = [...new Set(folders.map((folder) => new URL(folder, document.baseURI).href))];
+  // A browser remembers a failed import by its address.
+  const file = attempts++ === 0 ? 'egregore.js' : `egregore.js?attempt=${attempts}`;
+  for (const address of addresses) {
+    const found = await Promise.race([
+      import(/* @vite-ignore */ /* webpackIgnore: true */ address + file).catch(() => null),
+      new Promise((resolve) => setTimeout(resolve, 3 * TIMEOUT_MS)),
+    ]);
+    if (found) return found;
+  }
+  throw await whyNoClient(addresses[0]);
+}
+
+/** A failed import does not say why; the server does. */
+async function whyNoClient(address) {
+  const failure = (code, message) => Object.assign(new Error(message), { name: 'EgregoreError', code });
+  const response = await fetch(`${address}where`, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => null);
+  if (!response || response.status >= 500)
+    return failure('unreachable', `The server does not answer at ${address}. Try again in a moment.`);
+  const problem = await response.json().catch(() => null);
+  return problem?.code === 'origin-refused'
+    ? failure(problem.code, problem.detail)
+    : failure('bad-response', `${address}egregore.js is not the game's client. Check the address and the proxy.`);
 }

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
-import { awayText, endText } from '../src/edge/away';
+import { awayText, endText, readRefusal } from '../src/edge/away';
 import { fromBase64, toBase64, toBase64Url } from '../src/edge/bytes';
 import { RefusalCode } from '../src/lend/egregore_generated';
 
 it('says why there is no session, and who has to do what', () => {
   const codes = Object.values(RefusalCode).filter((code) => typeof code === 'number');
-  const away = codes.map((code) => awayText({ code, text: String(code) }));
+  const away = codes.map((code) => awayText(readRefusal(code, String(code))));
   expect(new Set(away).size).toBe(codes.length);
   for (const text of away.slice(1)) expect(text).not.toContain('unreachable');
-  expect(endText({ code: RefusalCode.Replaced, text: '' }, 0)[0]).toContain('another tab');
-  expect(endText({ code: RefusalCode.VersionMismatch, text: '' }, 2).join()).toMatch(/new version.*2 of your changes/);
-  expect(endText({ code: RefusalCode.Rejected, text: 'Banned until noon.' }, 0)[1]).toBe('Banned until noon.');
+  expect(endText(readRefusal(RefusalCode.Replaced, ''), 0)[0]).toContain('another tab');
+  expect(endText(readRefusal(RefusalCode.VersionMismatch, ''), 2).join()).toMatch(/new version.*2 of your changes/);
+  expect(endText(readRefusal(RefusalCode.Rejected, 'Banned until noon.'), 0)[1]).toBe('Banned until noon.');
 });
 
 it('reads both base64 alphabets', () => {

@@ -1,4 +1,4 @@
-import { join } from '/egregore.js';
+import { join } from './egregore.js';
 
 const world = await join({ name: new URLSearchParams(location.search).get('name') ?? 'Guest' });
 const field = document.querySelector('#field').getContext('2d');

@@ -1,4 +1,4 @@
-import { join } from '/egregore.js';
+import { join } from './egregore.js';
 
 const $ = (id) => document.getElementById(id);
 const say = (text) => ($('status').textContent = text);

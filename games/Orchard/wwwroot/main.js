@@ -1,4 +1,4 @@
-import { join } from '/egregore.js';
+import { join } from './egregore.js';
 
 const SCALE = 8;
 

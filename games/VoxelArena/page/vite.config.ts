@@ -32,8 +32,11 @@ const client: Plugin = {
 
 // `npm run dev` serves the page anew with each change, and passes the rest on to a running server.
 export default defineConfig({
+  base: './',
   plugins: [client, compressed],
   build: {
+    // Relative to the folder assets, so that the page works under a path prefix.
+    rolldownOptions: { output: { paths: Object.fromEntries(CLIENT.map((path) => [path, `..${path}`])) } },
     target: 'es2022',
     outDir: '../wwwroot',
     emptyOutDir: true,
@@ -42,7 +45,7 @@ export default defineConfig({
   },
   server: {
     proxy: Object.fromEntries(
-      [...CLIENT, '/_egregore', '/assets', '/api', '/ws', '/icon.svg'].map((path) => [
+      [...CLIENT, '/_egregore', '/assets', '/api', '/where', '/ws', '/icon.svg'].map((path) => [
         path,
         { target: SERVER, ws: true },
       ]),

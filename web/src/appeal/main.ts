@@ -1,4 +1,4 @@
-import { startText } from '../edge/away';
+import { startError } from '../edge/away';
 import { cryptoStart } from '../edge/crypto';
 import { post, Refused, sessionTicket } from '../edge/session';
 import './appeal.css';
@@ -40,7 +40,7 @@ async function ask(appeal?: string): Promise<void> {
     isWaiting = info.appeal === 'Open';
     problem.textContent = '';
   } catch (error) {
-    problem.textContent = error instanceof Refused ? error.text : startText(error);
+    problem.textContent = error instanceof Refused ? error.text : startError(error).message;
   }
 }
 

@@ -1,33 +1,43 @@
-import { startText } from '../edge/away';
+import { startError } from '../edge/away';
 import { bootFrame, type Booted } from '../edge/boot';
 import { carryFrom } from '../edge/carry';
 import { cryptoStart } from '../edge/crypto';
+import { EgregoreError } from '../edge/errors';
 import { rtcHideAddress } from '../edge/rtc';
 import {
   Refused,
+  request,
   sessionAddress,
   sessionFind,
   sessionFindPlayer,
   sessionMatch,
   sessionRoom,
   sessionTicket,
+  sessionUse,
+  unreachable,
   type RoomInfo,
   type RoomRequest,
 } from '../edge/session';
 import { RefusalCode } from '../lend/egregore_generated';
-import { showBanner } from './banner';
 import type { GameDescription } from './description';
 import type { TabExports } from './frame';
+import { Progress } from './progress';
+import { tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
 export type { Player } from './players';
 export type { Part, World } from './world';
 
+export interface LoadOptions {
+  /** The server's address, with its path prefix; by default, the folder that this script came from. */
+  server?: string | URL;
+}
+
 /**
  * As whom, and where to: without a room, into the one that the page's address names (`?room=NAME`), or else into the
  * server's own world.
  */
-export interface JoinOptions extends RoomRequest {
+export interface JoinOptions extends RoomRequest, LoadOptions {
   name?: string;
   /** Whether the page takes part in what the game brings along (`world.parts`); it is loaded only then. */
   parts?: boolean;
@@ -42,13 +52,17 @@ export interface JoinOptions extends RoomRequest {
   early?: boolean;
   /** As `world.onStatus`, from the beginning. With it, the page waits for a place where the server is full. */
   onStatus?: EnterOptions['onStatus'];
+  /** How long `join` waits in all, in milliseconds; ten minutes by default. */
+  timeoutMs?: number;
 }
 
 /** The tab's program for any game. */
 const PROGRAM = 'Egregore.Tab';
 
-/** A server that went while the page was loading is waited for: ten minutes. */
-const [BACK_EVERY_MS, BACK_TRIES] = [2_000, 300];
+const TIMEOUT_MS = 600_000;
+
+/** A server that went while the page was loading is asked again after so many milliseconds. */
+const BACK_EVERY_MS = 2_000;
 
 /** While the page loads, it looks so often whether the server is still there. */
 const LOADING_LOOK_MS = 5_000;
@@ -58,77 +72,163 @@ const DESCRIPTION = '/_egregore/game.json';
 /** In `sessionStorage`: the room in which a match put this tab. */
 const MATCH = 'match';
 
-let loaded: Promise<[GameDescription, Booted<TabExports>]> | null = null;
-let joined: Promise<World> | null = null;
-let world: World | null = null;
+/** Not written into `new URL`, where the bundler would take the result for a file to bundle. */
+const SCRIPT = import.meta.url;
 
-/**
- * Begins to load the game, for pages that ask the player something before they join. Rejects with a sentence for the
- * player.
- */
-export async function load(): Promise<void> {
-  await start().catch((error: unknown) => {
-    throw new Error(startText(error));
-  });
+let server = new URL('.', SCRIPT).href;
+let prepared: Promise<unknown> | null = null;
+let loaded: Promise<[GameDescription, Booted<TabExports>]> | null = null;
+/** .NET starts once in a page: from then on, the server cannot change, and only a reload repairs a failure. */
+let hasBooted = false;
+let joined: { world: Promise<World>; wanted: string } | null = null;
+let world: World | null = null;
+/** Counts the joins that have ended, so that their last requests cannot disturb the next one. */
+let ended = 0;
+/** The room that the page's address names, until the player has left it or it was refused. */
+let invited = new URLSearchParams(location.search).get('room');
+
+sessionUse(server);
+
+/** Begins to load the game, for pages that ask the player something before they join. Rejects as `join` does. */
+export async function load(options: LoadOptions = {}): Promise<void> {
+  try {
+    useServer(options);
+    await start();
+  } catch (error) {
+    throw startError(error);
+  }
 }
 
 /**
- * Joins the world of the server that this page came from: loads the game, connects, and resolves when the player and
- * all tables are here. Rejects with a sentence for the player. A page joins once; another call gives the same world.
+ * Joins a world: loads the game, connects, and resolves when the player and all tables are here. Rejects with an
+ * {@link EgregoreError}. Until that world has ended, another call gives the same one.
  */
 export function join(options: JoinOptions = {}): Promise<World> {
-  joined ??= enter(options).catch((error: unknown) => {
-    throw new Error(startText(error));
-  });
-  return joined;
+  const wanted = options.room || (options.private ? '?private' : options.match ? '?match' : '');
+  if (joined) {
+    if (!wanted || wanted === joined.wanted || wanted === world?.room) return joined.world;
+    return Promise.reject(
+      new EgregoreError('already-joined', 'This page is in a world already: leave that one first.'),
+    );
+  }
+  const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus);
+  const entered = Promise.race([enter(options, progress), progress.timeout]).then(
+    (entered) => (progress.finish(), entered),
+    (cause: unknown) => {
+      const error = startError(cause);
+      if (joined?.world === entered) forget();
+      if (error.code === 'room-not-found' || error.code === 'bad-room-name') invited = null;
+      progress.fail(error);
+      throw error;
+    },
+  );
+  joined = { world: entered, wanted };
+  return entered;
 }
 
 /**
  * Where a player is now, by id: `room` is a public room's name, empty in the server's own world, and null in a private
  * room or a match. Null: the player is not here.
  */
-export const find = sessionFindPlayer;
+export function find(player: string): ReturnType<typeof sessionFindPlayer> {
+  return sessionFindPlayer(player).catch((error: unknown) => Promise.reject(startError(error)));
+}
+
+function useServer(options: LoadOptions): void {
+  if (!options.server) return;
+  const address = String(options.server).replace(/\/*$/, '/');
+  const url = URL.canParse(address, document.baseURI) ? new URL(address, document.baseURI) : null;
+  if (url?.href === server) return;
+  if (!url?.protocol.startsWith('http'))
+    throw new EgregoreError('bad-arguments', `server is '${options.server}'; it must be an http or https address.`);
+  if (loaded) throw new EgregoreError('bad-arguments', `This page has loaded its game from ${server} already.`);
+  sessionUse((server = url.href));
+}
 
 function start(): NonNullable<typeof loaded> {
   loaded ??= (async () => {
-    const [game] = await Promise.all([describe(), cryptoStart(location.search), carryFrom(location.search)]);
-    if (!game) throw new Error('This server has no game for this page.');
+    prepared ??= Promise.all([cryptoStart(location.search), carryFrom(location.search)]);
+    const [game] = await Promise.all([describe(), prepared]);
+    hasBooted = true;
     const booting = bootFrame<TabExports>({
       program: PROGRAM,
       files: game.files,
       later: game.parts,
-      imports: { sessionTicket: (socket: string) => ticketFor(game.hash, socket) },
+      imports: { sessionTicket: (socket: string) => currentTicket(game.hash, socket) },
     });
     return [game, await Promise.race([booting, serverGone(booting)])];
   })();
+  loaded.catch(() => hasBooted || (loaded = null));
   return loaded;
 }
 
-async function enter({
-  name = 'Guest',
-  parts = false,
-  hideAddress = false,
-  early = false,
-  onStatus,
-  ...asked
-}: JoinOptions): Promise<World> {
+async function enter(options: JoinOptions, progress: Progress): Promise<World> {
+  const { name = 'Guest', parts = false, hideAddress = false, early = false, onStatus } = options;
+  useServer(options);
   if (hideAddress) rtcHideAddress();
-  const [game, { frame, load: loadLater }] = await start().catch((error) => whenBack(error, onStatus));
+  const [game, { frame, load: loadLater }] = await startWhenBack(progress);
   const loadParts = () => Promise.all(game.parts.map(loadLater));
   if (parts) await loadParts();
+  progress.begin('Joining the world…');
   // Last, since a place in a match is kept for some seconds only.
-  const invited = new URLSearchParams(location.search).get('room');
-  const wanted = !asked.room && invited ? { room: invited } : asked;
-  const room = wanted.room || wanted.private ? await sessionRoom(wanted) : wanted.match ? await matchRoom() : null;
-  world = await enterWorld(game, frame, { name, loadParts, room: room?.room ?? null, early, onStatus });
-  if (parts) await world.takePart();
-  return world;
+  const asked = { room: options.room, private: options.private, match: options.match };
+  const wanted: RoomRequest = !asked.room && invited ? { room: invited } : asked;
+  const room = await findRoom(wanted, progress, onStatus !== undefined);
+  progress.signal.throwIfAborted();
+  const entered = await enterWorld(game, frame, {
+    name,
+    loadParts,
+    room: room?.room ?? null,
+    early,
+    onStatus,
+    progress,
+    onEnd: (code) => {
+      if (code === 'left') {
+        invited = null;
+        tabValue(MATCH, '');
+      }
+      forget();
+    },
+  });
+  world = entered;
+  if (parts) await entered.takePart();
+  return entered;
+}
+
+/** Null: the server's own world. Waits out an outage, and a full room if the page asks for that. */
+async function findRoom(wanted: RoomRequest, progress: Progress, waitsForSeat: boolean): Promise<RoomInfo | null> {
+  for (;;) {
+    try {
+      return wanted.room || wanted.private ? await sessionRoom(wanted) : wanted.match ? await matchRoom() : null;
+    } catch (error) {
+      const { code, message } = startError(error);
+      if (code === 'unreachable') progress.tell('Server unreachable. Trying again…');
+      else if (code === 'room-full' && waitsForSeat) progress.tell(`${message} Trying again…`);
+      else throw error;
+    }
+    await pause(progress);
+  }
+}
+
+/** Waits before the next attempt; rejects when the time for joining is up. */
+async function pause(progress: Progress): Promise<void> {
+  await new Promise((resolve) => setTimeout(resolve, BACK_EVERY_MS));
+  progress.signal.throwIfAborted();
+}
+
+/** The next `join` begins anew. */
+function forget(): void {
+  const old = world;
+  joined = world = null;
+  ended++;
+  old?.leave();
 }
 
 /** Rejects when the server goes before all is loaded: .NET's loader sometimes waits for ever then. */
 function serverGone(loading: Promise<unknown>): Promise<never> {
   return new Promise((_, reject) => {
-    const timer = setInterval(() => void describe().catch(stop), LOADING_LOOK_MS);
+    // Without a time limit: on a slow connection, the downloads delay the answer.
+    const timer = setInterval(() => void describe('', { signal: null }).catch(stop), LOADING_LOOK_MS);
     const stop = (error?: unknown) => {
       clearInterval(timer);
       if (error) reject(error as Error);
@@ -138,31 +238,43 @@ function serverGone(loading: Promise<unknown>): Promise<never> {
 }
 
 /**
- * The page could not load all. If the server has gone meanwhile, the page is loaded anew as soon as it is back, with
- * the game that it has then.
+ * Loads the game, and waits while the server is unreachable. If the server went while .NET was loading, the page is
+ * loaded anew as soon as it is back, with the game that it has then.
  */
-async function whenBack(error: unknown, onStatus: JoinOptions['onStatus']): Promise<never> {
-  const isThere = () => describe().catch(() => null);
-  if (await isThere()) throw error;
-  const text = 'Server unreachable. The game begins when it is back.';
-  if (onStatus) onStatus({ status: 'connecting', text });
-  else showBanner(text);
-  for (let tries = 0; tries < BACK_TRIES; tries++) {
-    await new Promise((resolve) => setTimeout(resolve, BACK_EVERY_MS));
-    if (!(await isThere())) continue;
+async function startWhenBack(progress: Progress): NonNullable<typeof loaded> {
+  const isOutage = (error: unknown) => startError(error).code === 'unreachable';
+  const isAway = () => describe().then(() => false, isOutage);
+  for (;;) {
+    progress.begin('Loading the game…');
+    try {
+      return await start();
+    } catch (error) {
+      if (!isOutage(error) && !(hasBooted && (await isAway()))) throw error;
+    }
+    progress.tell('Server unreachable. The game begins when it is back.');
+    do await pause(progress);
+    while (await isAway());
+    if (!hasBooted) continue;
     location.reload();
     return new Promise(() => {});
   }
-  throw error;
 }
 
 /** A page that is loaded again goes on in its match, unless somebody has taken its place. */
 async function matchRoom(): Promise<RoomInfo> {
   const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
-  const room = page?.type === 'navigate' ? null : sessionStorage.getItem(MATCH);
+  const room = page?.type === 'navigate' ? null : tabValue(MATCH) || null;
   const found = await sessionMatch(room);
-  sessionStorage.setItem(MATCH, found.room);
+  tabValue(MATCH, found.room);
   return found;
+}
+
+/** A world that has ended meanwhile gets no ticket: its socket would replace that of the next world. */
+async function currentTicket(hash: string, socket: string): Promise<string> {
+  const before = ended;
+  const ticket = await ticketFor(hash, socket);
+  if (ended !== before) throw unreachable();
+  return ticket;
 }
 
 /**
@@ -174,18 +286,19 @@ async function ticketFor(hash: string, socket: string): Promise<string> {
   // changed.
   await sessionFind(socket);
   const ticket = await sessionTicket();
-  const game = await describe();
+  const game = await describe(sessionAddress('/')).catch((error: unknown) => {
+    if (error instanceof Refused) return null;
+    throw error;
+  });
   if (!game || game.hash === hash) return ticket;
   // While nodes are upgraded one by one, this page's own may not have those rules: it would load for ever.
-  if ((await describe(DESCRIPTION))?.hash !== game.hash) throw new Error('unreachable: another version');
+  if ((await describe()).hash !== game.hash) throw unreachable();
   if (world?.tellsLoss) throw new Refused(RefusalCode.VersionMismatch, 'another version');
   location.reload();
   return new Promise(() => {});
 }
 
-/** Null: the server has no game for pages. */
-async function describe(address = sessionAddress(DESCRIPTION)): Promise<GameDescription | null> {
-  const response = await fetch(address, { cache: 'no-cache' }).catch(() => null);
-  if (!response) throw new Error('unreachable: no answer');
-  return response.ok ? ((await response.json()) as GameDescription) : null;
+/** Asks a node for its game; by default, the server that this page loads from. */
+function describe(node = '', init: RequestInit = {}): Promise<GameDescription> {
+  return request<GameDescription>(DESCRIPTION, { cache: 'no-cache', ...init }, node);
 }

@@ -1,22 +1,25 @@
-import { awayText, endText, type Refusal } from '../edge/away';
+import { awayText, endText, readRefusal } from '../edge/away';
 import { clockNow } from '../edge/clock';
+import { callCode, EgregoreError, messageOf, type ErrorCode } from '../edge/errors';
 import { Loop } from '../edge/loop';
 import { readRecords } from '../edge/queue';
 import { rtcLinks, type LinkStats } from '../edge/rtc';
 import { socketClose, socketCounters } from '../edge/socket';
 import { storeOnDegraded } from '../edge/store';
-import { RefusalCode } from '../lend/egregore_generated';
 import { showBanner } from './banner';
 import { camelCase, type GameDescription } from './description';
 import { RecordType, TruthState, type LinkFigures, type StateTrace, type TabExports } from './frame';
 import { Photos, type PhotoListener, type PhotoView } from './photo';
 import { inputWriter, Players, type Player } from './players';
+import type { Progress } from './progress';
 import { RowFormat } from './rows';
 import { parsed, SharedMap } from './shared';
 import { call, Table } from './table';
 
 /** Steps that may fail one after the other before the page gives up. */
 const FAILED_STEPS_MAX = 5;
+/** Attempts that the server may refuse, for a reason that might pass, before `join` rejects. */
+const REFUSALS_MAX = 3;
 /** Notices that wait for somebody to listen. */
 const NOTICES_MAX = 8;
 /** Cells around the player's own whose rows are watched: `RowsInSight.RadiusDefault`. */
@@ -28,6 +31,8 @@ export interface StatusChange {
   status: Status;
   /** A sentence for the player; empty while all is well. */
   text: string;
+  /** With `refused`: why. */
+  code?: ErrorCode;
   /** The same for a page of its own, once the world is closed to this page: its button reloads the page. */
   end?: { title: string; text: string; button: string };
 }
@@ -78,6 +83,10 @@ export interface EnterOptions {
   early: boolean;
   /** As `onStatus`, from the beginning; with it, a full server is waited for. */
   onStatus: ((change: StatusChange) => void) | undefined;
+  /** Reports the wait until the player is in, and ends it when the time is up. */
+  progress: Progress;
+  /** Called once, when the world has ended for this page. */
+  onEnd: (code: ErrorCode) => void;
 }
 
 /** What a game brings along, such as its library of things that players make (`Game.Parts`). */
@@ -104,6 +113,9 @@ interface Listeners {
   status: Set<(change: StatusChange) => void>;
 }
 
+/** The world that the tab's program runs now. */
+let current: object | null = null;
+
 /** Resolves once the player and all rows are here; rejects with a sentence where the server does not let them in. */
 export function enterWorld(game: GameDescription, tab: TabExports, options: EnterOptions): Promise<World> {
   return new Promise((resolve, reject) => new World(game, tab, options, { resolve, reject }));
@@ -126,7 +138,8 @@ export class World {
   readonly #loadParts: () => Promise<unknown>;
   #news: Set<(news: Uint8Array) => void>[] = [];
   #parts: Readonly<Record<string, Part>> = {};
-  readonly #tab: TabExports;
+  readonly #program: TabExports;
+  readonly #options: EnterOptions;
   readonly #inSight: Players;
   readonly #formats: readonly RowFormat[];
   readonly #live: readonly Table[];
@@ -153,20 +166,18 @@ export class World {
   #view = VIEW_DEFAULT;
   #notices: string[] = [];
   #entering: Entering | null;
-  readonly #waitsForPlace: boolean;
+  #refusals = 0;
+  #wasOpen = false;
+  #retryInMs = 0;
 
-  constructor(
-    game: GameDescription,
-    tab: TabExports,
-    { name, loadParts, room, early, onStatus }: EnterOptions,
-    entering: Entering,
-  ) {
-    this.#tab = tab;
+  constructor(game: GameDescription, tab: TabExports, options: EnterOptions, entering: Entering) {
+    const { name, loadParts, room, early, progress } = options;
+    current = options;
+    this.#program = tab;
+    this.#options = options;
     this.#loadParts = loadParts;
     this.#entering = entering;
-    this.#waitsForPlace = onStatus !== undefined;
     this.room = room;
-    if (onStatus) this.onStatus(onStatus);
     storeOnDegraded((reason) => this.#notice(reason));
     this.#formats = game.tables.map(({ fields }) => new RowFormat(fields));
     this.#live = game.tables.map(({ key, fields }) => {
@@ -205,7 +216,14 @@ export class World {
       draw: () => this.#tell('frame', undefined),
       leave: (now) => tab.leave(now, true),
     });
+    progress.signal.onabort = () => this.#end('timeout', (progress.signal.reason as Error).message.replace(/\.$/, ''));
     if (early) this.#enter();
+  }
+
+  /** After another `join`, the program runs that world, and this one must not act in it. */
+  get #tab(): TabExports {
+    if (current !== this.#options) throw new EgregoreError('left', 'This world has ended; use the one joined since.');
+    return this.#program;
   }
 
   /** The own player, ahead of the server. */
@@ -397,23 +415,26 @@ export class World {
     return JSON.parse(this.#tab.trace()) as StateTrace;
   }
 
-  /** Ends it for this page; a reload comes back. */
+  /** Ends it for this page; `join` can then enter another world. */
   leave(): void {
-    this.#loop.stop();
+    if (this.status === 'refused') return;
     this.#tab.leave(clockNow(), false);
-    this.#end('You have left');
+    this.#end('left', 'You have left');
   }
 
   #reducer(name: string, fields: GameDescription['reducers'][number]['arguments']): Reducer {
     const format = new RowFormat(fields);
     return (...args) =>
-      new Promise((resolve, reject) => {
+      new Promise<void>((resolve, reject) => {
         if (args.length !== format.names.length)
           throw new TypeError(`${camelCase(name)} takes ${format.names.join(', ') || 'nothing'}.`);
-        if (this.status === 'refused') throw new Error(this.#change.text);
+        if (this.#change.code) throw new EgregoreError(this.#change.code, this.#change.text);
         const request = this.#tab.act(name, format.write(args));
-        if (request === 0) throw new Error('Too much waits for the server already.');
+        if (request === 0) throw new EgregoreError('too-many-calls', 'Too much waits for the server already.');
         this.#calls.set(request, { resolve, reject });
+      }).catch((error: Error) => {
+        // The other errors come from writing the arguments, and keep their type.
+        throw error instanceof EgregoreError ? error : Object.assign(error, { code: 'bad-arguments' });
       });
   }
 
@@ -449,8 +470,7 @@ export class World {
     } catch (error) {
       reportError(error);
       if (++this.#failedSteps < FAILED_STEPS_MAX) return;
-      this.#loop.stop();
-      this.#end('The game stopped', `${error instanceof Error ? error.message : String(error)}.`);
+      this.#end('game-error', 'The game stopped', `${messageOf(error)}.`);
       return;
     }
     this.#read(bytes);
@@ -506,46 +526,75 @@ export class World {
     this.#calls.delete(request);
     const code = view.getUint8(4);
     if (code === 0) waiting?.resolve();
-    else waiting?.reject(new Error(reason || `The server refused it (${code}).`));
+    else waiting?.reject(new EgregoreError(callCode(code), reason || `The server refused it (${code}).`));
   }
 
   #readStatus(view: DataView, reason: string): void {
     const truth = view.getUint8(0);
     const rtt = view.getFloat32(4, true);
     this.#rttMs = rtt < 0 ? null : rtt;
-    const refusal: Refusal = { code: view.getUint8(1), text: reason };
+    // A listener of the same frame may have left the world.
+    if (this.status === 'refused') return;
+    const refusal = readRefusal(view.getUint8(1), reason, this.room !== null);
+    const retryInMs = view.getInt32(8, true);
+    const hasFailed = retryInMs > this.#retryInMs;
+    this.#retryInMs = retryInMs;
     if (truth === TruthState.Refused) {
-      this.#loop.stop();
-      this.#end(...endText(refusal, this.#calls.size));
+      this.#end(refusal.errorCode, ...endText(refusal, this.#calls.size));
       return;
     }
-    if (this.#entering && !this.#waitsForPlace && refusal.code === RefusalCode.Overloaded) {
-      this.#loop.stop();
-      this.#end(`${this.room === null ? 'The server' : 'The room'} is full`);
+    if (this.#entering && hasFailed && this.#givesUp(refusal.errorCode)) {
+      this.#end(refusal.errorCode, awayText(refusal));
       return;
     }
     if (view.getUint8(2) !== 0) this.#enter();
-    if (truth === TruthState.Live) this.#become('live', '');
+    if (truth === TruthState.Live) this.#become({ status: 'live', text: '' });
     else if (truth === TruthState.Down) {
-      const seconds = Math.ceil(view.getInt32(8, true) / 1000);
-      this.#become('connecting', `${awayText(refusal)}. Trying again${seconds > 0 ? ` in ${seconds} s.` : '…'}`);
+      const seconds = Math.ceil(retryInMs / 1000);
+      const text = `${awayText(refusal)}. Trying again${seconds > 0 ? ` in ${seconds} s.` : '…'}`;
+      // The first attempt is still under way: nothing has failed yet.
+      if (this.#change.text || this.status === 'live' || retryInMs > 0 || this.#wasOpen)
+        this.#become({ status: 'connecting', text });
     }
+    this.#wasOpen ||= truth !== TruthState.Down;
+  }
+
+  /** Whether `join` rejects after a failed attempt. It waits out an outage, and a full server if the page asks. */
+  #givesUp(code: ErrorCode): boolean {
+    if (code === 'server-full' || code === 'room-full') return !this.#options.onStatus;
+    this.#refusals = code === 'unreachable' ? 0 : this.#refusals + 1;
+    return this.#refusals >= REFUSALS_MAX;
   }
 
   #enter(): void {
-    this.#entering?.resolve(this);
+    if (!this.#entering) return;
+    const { onStatus, progress } = this.#options;
+    progress.finish();
+    if (onStatus) this.onStatus(onStatus);
+    this.#entering.resolve(this);
     this.#entering = null;
+    if (this.status === 'live') this.#tell('status', this.#change);
   }
 
-  #end(title: string, explained = '', button = 'Reload'): void {
+  #end(code: ErrorCode, title: string, explained = '', button = 'Reload'): void {
+    this.#loop.stop();
     socketClose();
     rtcLinks().closeAll();
-    const reason = `${title}. ${explained}`.trim();
-    this.#become('refused', reason, { title, text: explained, button });
-    this.#entering?.reject(new Error(reason));
-    this.#entering = null;
-    for (const { reject } of this.#calls.values()) reject(new Error(reason));
+    const error = new EgregoreError(code, `${title}. ${explained}`.trim());
+    const end = { title, text: explained, button };
+    const change = { status: 'refused', text: error.message, code, end } as const;
+    // In this order: a listener may join again at once.
+    this.#change = change;
+    this.#options.onEnd(code);
+    for (const { reject } of this.#calls.values()) reject(error);
     this.#calls.clear();
+    if (this.#entering) {
+      this.#entering.reject(error);
+      this.#options.progress.fail(error, end);
+      return;
+    }
+    showBanner(this.#listeners.status.size > 0 || code === 'left' ? '' : error.message);
+    this.#tell('status', change);
   }
 
   #notice(text: string): void {
@@ -553,11 +602,15 @@ export class World {
     else if (this.#notices.length < NOTICES_MAX) this.#notices.push(text);
   }
 
-  #become(status: Status, reason: string, end?: StatusChange['end']): void {
-    if (this.#change.status === status && this.#change.text === reason) return;
-    this.#change = { status, text: reason, ...(end && { end }) };
-    this.#tell('status', this.#change);
-    if (!this.#entering) showBanner(this.#listeners.status.size > 0 ? '' : reason);
+  #become(change: StatusChange): void {
+    if (this.#change.status === change.status && this.#change.text === change.text) return;
+    if (this.#entering) {
+      // The page hears `live` when the player is in; until then, the rows are on their way.
+      if (change.text) this.#options.progress.tell(change.text);
+      else this.#options.progress.begin('Receiving the world…');
+    } else showBanner(this.#listeners.status.size > 0 ? '' : change.text);
+    this.#change = change;
+    this.#tell('status', change);
   }
 
   #listen<Kind extends keyof Listeners>(

@@ -36,7 +36,7 @@ function entryOf(incident: IncidentInfo): HTMLElement {
     entry.append(' · truth has seen nothing of it');
   if (incident.hasEvidence) {
     const evidence = document.createElement('a');
-    evidence.href = `/api/incidents/${incident.id}/evidence`;
+    evidence.href = `api/incidents/${incident.id}/evidence`;
     evidence.download = '';
     evidence.textContent = 'signed evidence';
     entry.append(' · ', evidence);

@@ -36,7 +36,7 @@ let receivedAtMs = 0;
 let damaged = 0;
 let sort: { key: SortKey; descending: boolean } = { key: 'name', descending: false };
 
-const stream = new EventSource('/api/stream');
+const stream = new EventSource('api/stream');
 stream.addEventListener('report', ({ data }: MessageEvent<string>) => {
   const report = parseReport(data);
   if (!report) {

@@ -34,7 +34,7 @@ export async function showNodes(): Promise<void> {
 }
 
 async function hasNodes(): Promise<boolean> {
-  const answer = await fetch('/where').catch(() => null);
+  const answer = await fetch('where').catch(() => null);
   return answer?.ok === true && ((await answer.json()) as { nodes: string[] }).nodes.length > 0;
 }
 

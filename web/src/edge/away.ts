@@ -1,26 +1,32 @@
-import { Refused } from './session';
 import { RefusalCode } from '../lend/egregore_generated';
+import { EgregoreError, messageOf, sessionCode, type ErrorCode } from './errors';
+import { CODE_END, Refused } from './session';
 
 /** What the server said when it gave no session, or ended it; `RefusalCode.None`: it did not answer. */
 export interface Refusal {
   code: number;
   text: string;
+  errorCode: ErrorCode;
 }
 
-/** Why there is no session, as the beginning of a sentence. */
-export function awayText({ code, text }: Refusal): string {
-  switch (code) {
-    case RefusalCode.None:
-      return 'Server unreachable';
-    case RefusalCode.Stopping:
-      return 'The server was shut down';
-    case RefusalCode.Overloaded:
-      return 'The server is full';
-    case RefusalCode.RateLimited:
-      return 'Too many requests came from your network';
-    default:
-      return `No connection to the server (${text})`;
+/** Reads a refusal as C# reports it; one that came by HTTP has its error code before the text. */
+export function readRefusal(code: number, reason: string, isInRoom = false): Refusal {
+  const end = reason.indexOf(CODE_END);
+  if (end >= 0) return { code, text: reason.slice(end + 1), errorCode: reason.slice(0, end) as ErrorCode };
+  const isRoomFull = isInRoom && code === RefusalCode.Overloaded;
+  return { code, text: reason, errorCode: isRoomFull ? 'room-full' : sessionCode(code) };
+}
+
+/** Why there is no session, as a sentence without its full stop. */
+export function awayText({ code, text, errorCode }: Refusal): string {
+  if (code === RefusalCode.None) return 'Server unreachable';
+  if (code === RefusalCode.Stopping) return 'The server was shut down';
+  if (errorCode === 'rate-limited') return 'Too many requests came from your network';
+  if (errorCode === 'room-full' || errorCode === 'server-full') {
+    const full = `The ${errorCode === 'room-full' ? 'room' : 'server'} is full`;
+    return /(room|server|world) is full|no free seat/.test(text) ? full : `${full} (${text})`;
   }
+  return text.replace(/^(?!http)./, (first) => first.toUpperCase()).replace(/\.$/, '');
 }
 
 /** The page for what only a person can change: what has happened, and what the button does about it. */
@@ -43,17 +49,16 @@ export function endText(
       ];
     case RefusalCode.VersionMismatch:
       return ['There is a new version of the game', `Reload the page to play on.${lost}`, 'Reload'];
+    case RefusalCode.Internal:
+      return ['The game could not let you in', `Its code failed; the server's log has the error.${lost}`, 'Try again'];
     default:
       return ['The server does not let you in', `${text}${lost}`, 'Try again'];
   }
 }
 
-/** Why the page could not start, as sentences. */
-export function startText(error: unknown): string {
-  if (error instanceof Refused)
-    return error.code === RefusalCode.Forbidden ? error.text : `${awayText(error)}. Try again in a moment.`;
-  const message = error instanceof Error ? error.message : String(error);
-  return message.startsWith('unreachable: ')
-    ? 'The server does not answer. Try again in a moment.'
-    : `${message} Reload the page to try again.`;
+/** Why the page could not start. */
+export function startError(error: unknown): EgregoreError {
+  if (error instanceof EgregoreError) return error;
+  if (error instanceof Refused) return new EgregoreError(error.errorCode, `${awayText(error)}.`);
+  return new EgregoreError('load-failed', `${messageOf(error)} Reload the page to try again.`);
 }

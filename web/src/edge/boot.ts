@@ -1,9 +1,10 @@
 import type { ByteView } from './bytes';
 import { clockNow } from './clock';
 import { cryptoPublicKey, cryptoRandom, cryptoSign, cryptoVerify, ownKey } from './crypto';
+import { messageOf } from './errors';
 import { kernelLoad, kernelRun } from './kernel';
 import { rtcClose, rtcConfigure, rtcDrain, rtcOffer, rtcSend, rtcSignal, rtcStats } from './rtc';
-import { sessionTicket } from './session';
+import { sessionAddress, sessionTicket } from './session';
 import { socketClose, socketDrain, socketOpen, socketPrepare, socketSend } from './socket';
 import { storeLoad, storeSave, storeTake } from './store';
 
@@ -44,6 +45,7 @@ interface Loader {
 
 interface DotnetBuilder {
   withConfig(config: { resources: { assembly: object[]; lazyAssembly: object[] } }): DotnetBuilder;
+  withModuleConfig(config: { onAbort(reason: unknown): void }): DotnetBuilder;
   create(): Promise<DotnetRuntime>;
 }
 
@@ -80,15 +82,16 @@ export async function bootFrame<Exports>({
   let exported: unknown;
   let runtime: DotnetRuntime;
   try {
-    const { dotnet } = (await import(/* @vite-ignore */ LOADER)) as Loader;
+    const { dotnet } = (await import(/* @vite-ignore */ sessionAddress(LOADER, ''))) as Loader;
     // Names are relative to the loader's. They carry no hash: the browser asks each time whether they have changed.
     const resource = (file: string) => ({ name: `game/${file}`, virtualPath: file, cache: 'no-cache' });
     const resources = { assembly: files.map(resource), lazyAssembly: later.map(resource) };
-    runtime = await (files.length > 0 ? dotnet.withConfig({ resources }) : dotnet).create();
+    const builder = files.length > 0 ? dotnet.withConfig({ resources }) : dotnet;
+    runtime = await create(builder);
     runtime.setModuleImports('egregore', { ...edgeImports, ...imports });
     exported = await runtime.getAssemblyExports(`${program}.dll`);
   } catch (error) {
-    throw new Error(`The game's .NET part did not start (${error instanceof Error ? error.message : String(error)}).`);
+    throw new Error(`The game's .NET part did not start (${messageOf(error)}).`);
   }
   const frame = [...program.split('.'), 'Frame'].reduce<unknown>(
     (inside, name) => (inside as Record<string, unknown> | undefined)?.[name],
@@ -99,6 +102,17 @@ export async function bootFrame<Exports>({
     frame: lowerInitials(frame as Record<string, unknown>) as Exports,
     load: (assembly) => runtime.INTERNAL.loadLazyAssembly(assembly),
   };
+}
+
+/** If an assembly fails to download, the loader's promise stays pending: only an unhandled rejection tells. */
+function create(builder: DotnetBuilder): Promise<DotnetRuntime> {
+  const done = new AbortController();
+  return new Promise<DotnetRuntime>((resolve, reject) => {
+    const watch = ({ reason }: PromiseRejectionEvent) =>
+      messageOf(reason).includes(sessionAddress('/_egregore/', '')) && reject(reason);
+    addEventListener('unhandledrejection', watch, { signal: done.signal });
+    builder.withModuleConfig({ onAbort: reject }).create().then(resolve, reject);
+  }).finally(() => done.abort());
 }
 
 /** C# methods keep their capital initials through `getAssemblyExports`. */

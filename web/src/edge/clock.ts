@@ -11,10 +11,26 @@ export const TICK_MS = 50;
  * second, but not a worker's. Returns a function that stops it.
  */
 export function clockTicker(tick: () => void, everyMs = TICK_MS): () => void {
-  const worker = new Worker(new URL('./tick.worker.ts', import.meta.url), { type: 'module', name: 'tick' });
-  worker.onmessage = tick;
-  worker.postMessage(everyMs);
-  return () => worker.terminate();
+  // From a blob, because a page cannot start a worker from a script of another origin.
+  const script = new Blob([`setInterval(() => postMessage(0), ${everyMs})`], { type: 'text/javascript' });
+  const address = URL.createObjectURL(script);
+  let worker: Worker | undefined;
+  let timer: ReturnType<typeof setInterval> | undefined;
+  // The page's own content security policy may forbid that.
+  const tickWithoutWorker = () => void (timer ??= setInterval(tick, everyMs));
+  try {
+    worker = new Worker(address, { name: 'tick' });
+    worker.onmessage = tick;
+    worker.onerror = tickWithoutWorker;
+  } catch {
+    tickWithoutWorker();
+  }
+  return () => {
+    if (worker) worker.onerror = null;
+    worker?.terminate();
+    clearInterval(timer);
+    URL.revokeObjectURL(address);
+  };
 }
 
 const tasks = new MessageChannel();

@@ -1,4 +1,5 @@
 import { toBase64, type ByteView } from './bytes';
+import { EgregoreError } from './errors';
 import { readValue, writeValue } from './store';
 
 /**
@@ -32,7 +33,10 @@ let name = '';
  */
 export async function cryptoStart(query: string): Promise<string> {
   if (!globalThis.crypto?.subtle)
-    throw new Error('From another device this needs HTTPS: serve with --lan, and open the address shown.');
+    throw new EgregoreError(
+      'insecure-context',
+      'From another device this needs HTTPS: serve with --lan, and open the address shown.',
+    );
   const asked = new URLSearchParams(query).get('identity');
   name = asked ? `named:${asked.slice(0, 64)}` : await tabIdentity();
   const kept = (await readValue(PREFIX + name)) as Identity | undefined;

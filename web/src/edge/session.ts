@@ -1,15 +1,20 @@
 import { RefusalCode } from '../lend/egregore_generated';
 import { fromBase64, toBase64Url } from './bytes';
 import { cryptoPublicKey, sign } from './crypto';
+import { EgregoreError, sessionCode, type ErrorCode } from './errors';
 
 /** How long the server may take to answer one request. */
 const TIMEOUT_MS = 10_000;
 const NODES_MAX = 16;
 
+/** Parts the error code from the text of a refusal that passes through C#. */
+export const CODE_END = '\u001f';
+
 const CODE_OF_STATUS: Readonly<Record<number, number>> = {
   401: RefusalCode.Unauthenticated,
   403: RefusalCode.Forbidden,
   404: RefusalCode.Rejected,
+  409: RefusalCode.Overloaded,
   // The world has just moved to another node.
   421: RefusalCode.Stopping,
   429: RefusalCode.RateLimited,
@@ -20,22 +25,40 @@ const CODE_OF_STATUS: Readonly<Record<number, number>> = {
 export class Refused extends Error {
   readonly code: number;
   readonly text: string;
+  readonly errorCode: ErrorCode;
 
-  constructor(code: number, text: string) {
-    super(`refused ${code}: ${text}`);
+  constructor(code: number, text: string, errorCode = sessionCode(code)) {
+    super(`refused ${code}: ${errorCode}${CODE_END}${text}`);
     this.code = code;
     this.text = text;
+    this.errorCode = errorCode;
   }
 }
 
-/** Where requests go; empty: to the page's own server. */
+/** The server's address with its path prefix, without a final slash; empty: the folder of this page. */
+let home = '';
+/** Where requests go; empty: to {@link home}. */
 let node = '';
 /** All nodes that can be asked. */
 let nodes: readonly string[] = [''];
 
-/** The whole address of a path, at the node that {@link sessionFind} has found. */
-export function sessionAddress(path: string): string {
-  return new URL(path, node || location.href).href;
+/** Sends all requests to a server from now on; its address may have a path prefix, and be relative to the page. */
+export function sessionUse(server: string): void {
+  home = new URL(server, document.baseURI).href.replace(/\/+$/, '');
+  node = '';
+  nodes = [''];
+}
+
+/**
+ * The whole address of a path such as `/ws`, at the node that {@link sessionFind} has found, or at another one (empty:
+ * the server that the page began with). A whole address stays as it is.
+ */
+export function sessionAddress(path: string, at = node): string {
+  return /^https?:/.test(path) ? path : (at || homeAddress()).replace(/\/$/, '') + path;
+}
+
+function homeAddress(): string {
+  return home || new URL('.', location.href).href.slice(0, -1);
 }
 
 /**
@@ -49,14 +72,14 @@ export async function sessionFind(socket: string): Promise<void> {
     throw error.errors[0];
   });
   node = place.node ?? place.at;
-  const others = place.nodes.filter((other) => other !== location.origin);
+  const others = place.nodes.filter((other) => other !== homeAddress());
   // One that was down is not among them, and may be the only one that is up the next time.
   nodes = [...new Set(['', ...others, ...nodes])].slice(0, NODES_MAX);
 }
 
 /**
  * Logs in: asks for a challenge, signs its bytes, and resolves to a short-lived ticket for `/ws`.
- * Rejects with {@link Refused}, or with `unreachable: …` where the server did not answer.
+ * Rejects with {@link Refused}, or with the code `unreachable` where the server did not answer.
  */
 export async function sessionTicket(): Promise<string> {
   const publicKey = toBase64Url(cryptoPublicKey());
@@ -119,9 +142,8 @@ export async function sessionFindPlayer(player: string): Promise<{ room: string 
 export async function sessionWhyNoSocket(path: string): Promise<Refused | null> {
   const answer = await request(path, {}).catch((error: unknown) => error);
   if (!(answer instanceof Refused)) return null;
-  return answer.code === RefusalCode.Malformed
-    ? new Refused(answer.code, 'it answers, but WebSockets do not get through to it')
-    : answer;
+  const text = `The server answers, but WebSockets to ${sessionAddress(path)} do not get through to it`;
+  return answer.code === RefusalCode.Malformed ? new Refused(answer.code, text, 'no-websocket') : answer;
 }
 
 /** Sends JSON, and resolves to the answer. Rejects as {@link sessionTicket} does. */
@@ -133,20 +155,42 @@ export function post<T>(path: string, body: unknown): Promise<T> {
   });
 }
 
-async function request<T>(path: string, init: RequestInit, at = node): Promise<T> {
+/** Asks a node for JSON. Rejects as {@link sessionTicket} does. */
+export async function request<T>(path: string, init: RequestInit, at = node): Promise<T> {
+  const address = sessionAddress(path, at);
   let response: Response;
+  let text: string;
   try {
-    response = await fetch(at + path, { ...init, signal: AbortSignal.timeout(TIMEOUT_MS), cache: 'no-store' });
-  } catch (error) {
-    throw new Error(`unreachable: ${error instanceof Error ? error.message : String(error)}`);
+    response = await fetch(address, { signal: AbortSignal.timeout(TIMEOUT_MS), cache: 'no-store', ...init });
+    text = await response.text();
+  } catch {
+    throw unreachable();
   }
-  if (!response.ok)
-    throw new Refused(CODE_OF_STATUS[response.status] ?? RefusalCode.Malformed, await problemText(response));
-  return (await response.json()) as T;
+  const { ok, status } = response;
+  const body = parsed(text);
+  if (ok && body) return body as T;
+  // RFC 9457 problem details. An error without them is a proxy's, or of a route that the server does not have.
+  const { detail, code } = (body ?? {}) as { detail?: unknown; code?: ErrorCode };
+  const refusal = CODE_OF_STATUS[status] ?? RefusalCode.Malformed;
+  if (code === 'unreachable' || (status >= 500 && typeof detail !== 'string')) throw unreachable();
+  if (typeof detail === 'string') throw new Refused(refusal, detail, code);
+  if (status === 429) throw new Refused(refusal, 'too many requests');
+  const what = ok ? 'something other than JSON' : `status ${status}`;
+  throw new Refused(
+    RefusalCode.Malformed,
+    `${address} answers with ${what}. Check the server's address, and that the proxy passes this path on`,
+    'bad-response',
+  );
 }
 
-/** RFC 9457 problem details where the server sent them, the status line otherwise. */
-async function problemText(response: Response): Promise<string> {
-  const problem = (await response.json().catch(() => null)) as { title?: string; detail?: string } | null;
-  return problem?.detail ?? problem?.title ?? `${response.status} ${response.statusText}`.trim();
+export function unreachable(): EgregoreError {
+  return new EgregoreError('unreachable', 'The server does not answer. Try again in a moment.');
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
 }

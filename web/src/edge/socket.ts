@@ -1,7 +1,7 @@
 import type { ByteView } from './bytes';
 import { carry } from './carry';
 import { RecordQueue } from './queue';
-import { sessionAddress, sessionWhyNoSocket } from './session';
+import { CODE_END, sessionAddress, sessionWhyNoSocket, type Refused } from './session';
 
 /**
  * The one WebSocket of a session. C# opens it, sends, and drains what came once a frame; there are no callbacks into
@@ -36,6 +36,8 @@ const BYTES_MAX = 16 * 1024 * 1024;
 const SEND_BUFFER_BYTES_MAX = 4 * 1024 * 1024;
 /** Truth waits five seconds for a hello. */
 const SPARE_MS = 3500;
+/** Some proxies never answer a handshake. C# gives up after five seconds; the server is asked why before that. */
+const HANDSHAKE_MS = 4000;
 
 const queue = new RecordQueue(RECORDS_MAX, BYTES_MAX);
 let socket: WebSocket | null = null;
@@ -44,7 +46,7 @@ let connection = 0;
 const counters = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, refusedSends: 0 };
 
 /**
- * Opens `url` (absolute, or a path of this origin such as `/ws`), closing an earlier connection. Returns the
+ * Opens `url` (absolute, or a path of the server such as `/ws`), closing an earlier connection. Returns the
  * connection's number.
  */
 export function socketOpen(url: string): number {
@@ -88,9 +90,18 @@ export function socketOpen(url: string): number {
     end(SocketClose.QueueFull, 'receive queue full');
     opened.close();
   };
+  const refuse = ({ code, errorCode, text }: Refused) => end(SocketClose.Refused + code, errorCode + CODE_END + text);
+  const isOpening = () => socket === opened && !open;
+  setTimeout(async () => {
+    const refused = isOpening() && (await sessionWhyNoSocket(url));
+    if (!refused || !isOpening()) return;
+    refuse(refused);
+    opened.onclose = null;
+    opened.close();
+  }, HANDSHAKE_MS);
   const close = async (event: CloseEvent) => {
     const refused = open ? null : await sessionWhyNoSocket(url);
-    if (refused) end(SocketClose.Refused + refused.code, refused.text);
+    if (refused) refuse(refused);
     else end(event.code, event.reason);
   };
   opened.onmessage = (event) => carry('in', false, () => receive(event));

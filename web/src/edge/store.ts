@@ -27,6 +27,16 @@ export function storeOnDegraded(handler: (reason: string) => void): void {
   if (degraded !== null) handler(degraded);
 }
 
+/** Reads a text that survives a reload of this tab, after writing it if given; null where storage is blocked. */
+export function tabValue(key: string, value?: string): string | null {
+  try {
+    if (value !== undefined) sessionStorage.setItem(key, value);
+    return sessionStorage.getItem(key);
+  } catch {
+    return null;
+  }
+}
+
 export async function storeLoad(key: string): Promise<number> {
   const value = await readValue(key);
   if (!(value instanceof Uint8Array)) return -1;

@@ -42,11 +42,11 @@ let readAt = -1;
 void begin();
 
 async function begin(): Promise<void> {
-  const answer = await fetch('/_egregore/game.json', { cache: 'no-cache' });
+  const answer = await fetch('_egregore/game.json', { cache: 'no-cache' });
   if (!answer.ok) {
     close('This page looks into games whose class derives from Egregore.Game. For this one, there is the ');
     const link = document.createElement('a');
-    [link.href, link.textContent] = ['/dashboard', 'dashboard'];
+    [link.href, link.textContent] = ['dashboard', 'dashboard'];
     element('why').append(link, '.');
     return;
   }
@@ -198,7 +198,7 @@ function showPlayers(): void {
 function showRooms(rooms: readonly { room: string; players: number; playersMax: number }[]): void {
   const all = room ? [null, ...rooms] : rooms;
   list('rooms', all, (item, one) => {
-    linkIn(item, one ? `/inspect?room=${one.room}` : '/inspect', one?.room ?? 'The server’s own world');
+    linkIn(item, one ? `inspect?room=${one.room}` : 'inspect', one?.room ?? 'The server’s own world');
     if (one) item.append(` ${one.players} of ${one.playersMax} `);
   });
   element('rooms-empty').hidden = all.length > 0;
@@ -270,7 +270,7 @@ async function joined(): Promise<World> {
 function playFrom(distance: Record<string, number>): string {
   const query = new URLSearchParams(Object.entries(distance).map(([name, value]) => [name, String(value)]));
   if (room) query.set('room', room);
-  return query.size > 0 ? `/?${query}` : '/';
+  return query.size > 0 ? `./?${query}` : './';
 }
 
 /** Players' ids as names. */

@@ -21,7 +21,7 @@ export class Kernels {
   private readonly compiled = new Map<string, Promise<WebAssembly.Module>>();
   private readonly get: Fetch;
 
-  constructor(get: Fetch = (path, signal) => fetch(path, { signal })) {
+  constructor(get: Fetch = (path, signal) => fetch(`.${path}`, { signal })) {
     this.get = get;
   }
 

@@ -2,7 +2,7 @@ import './lend.css';
 import { toBase64Url } from '../edge/bytes';
 import { clockTicker } from '../edge/clock';
 import { cryptoPublicKey, cryptoStart } from '../edge/crypto';
-import { sessionWorld } from '../edge/session';
+import { sessionAddress, sessionWorld } from '../edge/session';
 import { storeOnDegraded } from '../edge/store';
 import { formatDuration } from '../dashboard/model';
 import { Kernels } from './kernels';
@@ -33,10 +33,7 @@ const pool = new RunnerPool(
       name: 'kernel',
     }) as unknown as RunnerPort,
 );
-const link = new Link(
-  () =>
-    new WebSocket(`${location.protocol === 'https:' ? 'wss' : 'ws'}://${location.host}/work`) as unknown as SocketPort,
-);
+const link = new Link(() => new WebSocket(sessionAddress('/work').replace(/^http/, 'ws')) as unknown as SocketPort);
 const lender = new Lender(link, pool, new Kernels(), { ...settings, cores: 0 }, receiptHolds, () => performance.now());
 let stopTicker: (() => void) | null = null;
 let release: () => void = () => {};

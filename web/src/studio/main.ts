@@ -45,7 +45,7 @@ const drafts = element('drafts');
 const library = element('library');
 const asks = element('asks');
 /** The server's language model. */
-const PROSE = '/api/prose';
+const PROSE = 'api/prose';
 let canTell = false;
 const own = new OwnKernels();
 let kept: Promise<void> | undefined;
@@ -55,12 +55,21 @@ let putThing: ((creation: Uint8Array) => Promise<void>) | undefined;
 
 void begin();
 
+function makerName(): string {
+  try {
+    return localStorage.getItem('egregore.name') ?? 'Maker';
+  } catch {
+    // The browser blocks storage.
+    return 'Maker';
+  }
+}
+
 async function begin(): Promise<void> {
   try {
-    const client = '/egregore.js';
+    const client = new URL('egregore.js', location.href).href;
     const { join } = (await import(/* @vite-ignore */ client)) as { join: (options: object) => Promise<World> };
     const world = await join({
-      name: localStorage.getItem('egregore.name') ?? 'Maker',
+      name: makerName(),
       parts: true,
       early: true,
       onStatus: showStatus,

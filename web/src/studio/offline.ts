@@ -10,7 +10,7 @@ const FILE = /\.(js|css|wasm|dll|dat|json|svg|webmanifest)$/;
 export async function keepPage(): Promise<void> {
   // Missing on addresses that the browser does not trust, such as http in a network.
   if (!navigator.serviceWorker) return;
-  await navigator.serviceWorker.register('/studio-worker.js', { scope: '/studio' });
+  await navigator.serviceWorker.register('studio-worker.js', { scope: 'studio' });
   const loaded = performance
     .getEntriesByType('resource')
     .map(({ name }) => new URL(name))
@@ -18,7 +18,7 @@ export async function keepPage(): Promise<void> {
   const name = PREFIX + Date.now();
   const cache = await caches.open(name);
   try {
-    await cache.addAll([...new Set(['/studio', ...loaded.map(({ pathname }) => pathname)])]);
+    await cache.addAll([...new Set(['studio', ...loaded.map(({ pathname }) => pathname)])]);
   } catch (error) {
     await caches.delete(name);
     throw error;

@@ -117,7 +117,7 @@ export class Screens {
     element('fatal-text').textContent = text;
     element('fatal-reload').textContent = button;
     element('fatal-appeal').hidden = !text.includes('/appeal');
-    element('fatal-appeal').onclick = () => location.assign(`/appeal${location.search}`);
+    element('fatal-appeal').onclick = () => location.assign(`appeal${location.search}`);
     element('fatal').hidden = false;
     // Giving the pointer back does not ask for the menu any more.
     if (this.input) this.input.onLock = (locked) => locked && document.exitPointerLock();

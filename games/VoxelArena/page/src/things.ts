@@ -209,7 +209,7 @@ export class Things {
         this.call(world.putThing(creation), `${name || 'A building'} is here.`);
       },
     }));
-    choices.push({ text: 'To the workshop', aside: true, choose: () => location.assign('/studio') });
+    choices.push({ text: 'To the workshop', aside: true, choose: () => location.assign('studio') });
     panel.show({
       title: 'Library',
       lines: [things.length ? 'What is to be here?' : 'It is empty. Make something, and share it with others.'],

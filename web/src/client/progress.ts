@@ -1,0 +1,71 @@
+import { EgregoreError } from '../edge/errors';
+import { showBanner } from './banner';
+import type { StatusChange } from './world';
+
+/** A step of joining that takes longer than this is named to the player, in milliseconds. */
+const SLOW_MS = 5_000;
+/** The longest delay that `setTimeout` takes. */
+const DELAY_MS_MAX = 2 ** 31 - 1;
+
+/** Tells the player why `join` waits, by the page's `onStatus` or else by a banner, and bounds the wait. */
+export class Progress {
+  /** Rejects when the time is up. */
+  readonly timeout: Promise<never>;
+  readonly #abort = new AbortController();
+  readonly #onStatus: ((change: StatusChange) => void) | undefined;
+  #deadline: ReturnType<typeof setTimeout> | undefined;
+  #slow: ReturnType<typeof setTimeout> | undefined;
+  #text = '';
+  #isOver = false;
+
+  constructor(timeoutMs: number, onStatus?: (change: StatusChange) => void) {
+    this.#onStatus = onStatus;
+    showBanner('');
+    this.timeout = new Promise((_, reject) => {
+      const giveUp = () => {
+        const error = new EgregoreError('timeout', `Joining took too long. ${this.#text}`.trim());
+        reject(error);
+        this.#abort.abort(error);
+      };
+      this.#deadline = setTimeout(giveUp, Math.min(timeoutMs, DELAY_MS_MAX));
+    });
+  }
+
+  /** Aborted when the time is up. */
+  get signal(): AbortSignal {
+    return this.#abort.signal;
+  }
+
+  /** A step begins; the player reads `text` if it is slow. */
+  begin(text: string): void {
+    clearTimeout(this.#slow);
+    this.#slow = setTimeout(() => this.tell(text), SLOW_MS);
+  }
+
+  /** Says now why the player waits. */
+  tell(text: string): void {
+    clearTimeout(this.#slow);
+    if (this.#isOver || text === this.#text) return;
+    this.#text = text;
+    if (this.#onStatus) this.#onStatus({ status: 'connecting', text });
+    else showBanner(text);
+  }
+
+  /** The wait is over. */
+  finish(): void {
+    if (!this.#isOver) showBanner('');
+    this.#isOver = true;
+    clearTimeout(this.#slow);
+    clearTimeout(this.#deadline);
+  }
+
+  /** Tells the page that `join` has failed. A page that does not catch the error gets a banner, not a blank screen. */
+  fail(error: EgregoreError, end?: StatusChange['end']): void {
+    if (this.#isOver) return;
+    this.finish();
+    addEventListener('error', (event) => event.error === error && showBanner(error.message));
+    addEventListener('unhandledrejection', (event) => event.reason === error && showBanner(error.message));
+    end ??= { title: 'The game cannot begin', text: error.message, button: 'Try again' };
+    this.#onStatus?.({ status: 'refused', text: error.message, code: error.code, end });
+  }
+}
