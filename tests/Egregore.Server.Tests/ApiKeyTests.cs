@@ -117,7 +117,7 @@ public sealed class ApiKeyTests
     {
         using var request = new HttpRequestMessage(path == Module ? HttpMethod.Delete : HttpMethod.Get, path);
         request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", secret);
-        request.Headers.Host = "play.example";
+        request.Headers.Host = "play.internal";
         using var answer = await server.Http.SendAsync(request);
         return answer.StatusCode;
     }

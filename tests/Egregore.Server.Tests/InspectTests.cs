@@ -55,7 +55,7 @@ public sealed class InspectTests
         await using var server = await StartAsync();
         foreach (var path in new[] { "/api/inspect", "/api/inspect/secrets" })
         {
-            var from = header == "Authorization" ? ("Host", "game.example") : (header, value);
+            var from = header == "Authorization" ? ("Host", "game.internal") : (header, value);
             Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(server, path, from, (header, value)));
             Assert.Equal(
                 HttpStatusCode.OK,
