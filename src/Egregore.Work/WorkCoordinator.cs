@@ -33,15 +33,16 @@ public sealed partial class WorkCoordinator
     /// <summary>A coordinator without kernels, worlds or helpers.</summary>
     /// <param name="options">Bounds and times.</param>
     /// <param name="sink">Carries decisions out.</param>
-    /// <param name="seed">Seeds every choice, the tokens of leases among them: secret and random in a server, fixed in
-    /// a simulation.</param>
+    /// <param name="seed">Seeds every choice in a simulation. A lease's token reveals it.</param>
+    /// <param name="random">Cryptographic random bits, used instead of the seed. A server must pass them, or helpers
+    /// can predict which answers are checked.</param>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
-    public WorkCoordinator(WorkOptions options, IWorkSink sink, ulong seed)
+    public WorkCoordinator(WorkOptions options, IWorkSink sink, ulong seed, Func<ulong>? random = null)
     {
         options.Check();
         _options = options;
         _sink = sink;
-        _random = new WorkRandom(WorkRandom.Mix(seed));
+        _random = new WorkRandom(WorkRandom.Mix(seed), random);
         _leaseSecret = _random.Next();
         _blocks = new BlockStore(options.BlocksMax, options.BlockBytesMax);
         Ledger = new Ledger(options.LedgerLinesMax, options.AccountsMax);

@@ -1,14 +1,16 @@
 namespace Egregore.Work;
 
 /// <summary>
-/// SplitMix64 (Steele, Lea, Flood 2014): the coordinator's one source of chance, from the host's seed.
+/// The coordinator's randomness: the host's source, or in a simulation SplitMix64 (Steele, Lea, Flood 2014).
 /// </summary>
-internal struct WorkRandom(ulong seed)
+internal struct WorkRandom(ulong seed, Func<ulong>? source)
 {
     private ulong _state = seed;
 
     public ulong Next()
     {
+        if (source is not null)
+            return source();
         _state += 0x9E3779B97F4A7C15;
         return Mix(_state);
     }

@@ -3,10 +3,10 @@ using System.Numerics;
 namespace Egregore.World;
 
 /// <summary>
-/// A transaction's random numbers: xoshiro256** (Blackman and Vigna, 2018) seeded by SplitMix64. The same seed gives
-/// the same numbers on every machine and build; the seed stands in the journal, so a replay draws the same.
+/// Repeatable random numbers. As <see cref="ReducerContext.Random"/> on the server, they are cryptographic. Made from a
+/// seed, they come from xoshiro256** (Blackman and Vigna, 2018) and are the same on every machine and build.
 /// </summary>
-/// <remarks>Not for secrets: whoever knows the seed knows the numbers.</remarks>
+/// <remarks>A seeded generator is not for secrets: a few of its numbers reveal all the others.</remarks>
 public sealed class DeterministicRandom
 {
     private ulong _s0;
@@ -14,12 +14,16 @@ public sealed class DeterministicRandom
     private ulong _s2;
     private ulong _s3;
 
+    /// <summary>Supplies the bits instead of the seeded generator; null: none does.</summary>
+    internal Func<ulong>? Source { get; set; }
+
     /// <summary>Starts at a seed.</summary>
     public DeterministicRandom(ulong seed) => Reset(seed);
 
     /// <summary>Starts again at a seed.</summary>
     public void Reset(ulong seed)
     {
+        Source = null;
         _s0 = SplitMix(ref seed);
         _s1 = SplitMix(ref seed);
         _s2 = SplitMix(ref seed);
@@ -29,6 +33,10 @@ public sealed class DeterministicRandom
     /// <summary>64 random bits.</summary>
     public ulong NextUInt64()
     {
+        if (Source is not null)
+        {
+            return Source();
+        }
         var result = BitOperations.RotateLeft(_s1 * 5, 7) * 9;
         var t = _s1 << 17;
         _s2 ^= _s0;

@@ -31,7 +31,7 @@ public sealed record ReplayReport(
 public sealed record ReplayMismatch(ulong Transaction, string Reducer, string Reason);
 
 /// <summary>
-/// Runs a journal again: from its oldest snapshot, each reducer with its arguments, sender, time and seed as recorded.
+/// Runs a journal again: from its oldest snapshot, each reducer with its arguments, sender, time and random key.
 /// Each transaction's changes are compared with the journal's byte for byte, and at the end the hash of all tables.
 /// Reads only.
 /// </summary>
@@ -79,6 +79,7 @@ public static class JournalReplay
         private readonly TransactionLimits _limits;
         private readonly TruthOptions _options;
         private readonly JournalGroup _group = new();
+        private readonly ChaCha20 _stream = new();
         private readonly PeerStates _states;
 
         public Rerun(Database start, TruthOptions options)
@@ -136,6 +137,12 @@ public static class JournalReplay
 
         private string? Execute(in RecordView record, string name)
         {
+            _context.RandomSource = null;
+            if (!record.RandomKey.IsEmpty)
+            {
+                _stream.Reset(record.RandomKey);
+                _context.RandomSource = _stream.NextUInt64;
+            }
             _states.Load(record.States);
             _context.Begin(
                 record.Sender,
@@ -170,7 +177,6 @@ public static class JournalReplay
                         Kind = record.Kind,
                         Transaction = record.Transaction,
                         WorldTimeMs = record.WorldTimeMs,
-                        Seed = record.Seed,
                         Reducer = record.Reducer,
                         Arguments = record.Arguments,
                     },

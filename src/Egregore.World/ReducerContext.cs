@@ -112,8 +112,8 @@ public sealed class ReducerContext
     }
 
     /// <summary>
-    /// Seeded by the transaction. A prediction draws other numbers than truth will: keep what depends on them out of
-    /// predicted reducers.
+    /// Cryptographic random numbers: players cannot predict them, and a replay draws the same ones. A client-side
+    /// prediction draws other numbers than the server will, so keep what depends on them out of predicted reducers.
     /// </summary>
     public DeterministicRandom Random
     {
@@ -123,6 +123,7 @@ public sealed class ReducerContext
             {
                 _seeded = true;
                 _random.Reset(_seed);
+                _random.Source = RandomSource;
             }
             return _random;
         }
@@ -195,6 +196,9 @@ public sealed class ReducerContext
     public void NoteKnowledge(bool couldKnow) => CouldKnow = couldKnow;
 
     internal ReducerDefinition? Running { get; set; }
+
+    /// <summary>Supplies <see cref="Random"/>; null: the seed does, in predictions and for old journals.</summary>
+    internal Func<ulong>? RandomSource { get; set; }
 
     internal int? HitAfterMs { get; private set; }
 

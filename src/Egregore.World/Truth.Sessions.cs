@@ -271,7 +271,7 @@ public sealed partial class Truth
         ulong id;
         do
         {
-            id = _random.NextUInt64();
+            id = _random.NextId();
         } while (id == 0 || _sessions.ContainsKey(id));
         return id;
     }

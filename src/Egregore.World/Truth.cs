@@ -22,7 +22,7 @@ public sealed partial class Truth
     private readonly Publisher _publisher;
     private readonly ReducerContext _context;
     private readonly TransactionLimits _limits;
-    private readonly DeterministicRandom _random;
+    private readonly SecretRandom _random;
     private readonly Dictionary<ulong, SessionState> _sessions = [];
     private readonly List<SessionState> _disconnected = [];
     private readonly byte[] _answer = new byte[1024];
@@ -45,8 +45,8 @@ public sealed partial class Truth
         _options = options;
         _output = output;
         _limits = new TransactionLimits(options.RowChangesMax, options.RowSizeBytesMax);
-        _random = new DeterministicRandom(options.RandomSeed);
-        _context = new ReducerContext(db);
+        _random = new SecretRandom(options.RandomSecret);
+        _context = new ReducerContext(db) { RandomSource = _random.NextUInt64 };
         States = new PeerStates(db.Definition.Reflex);
         Transaction = state.Transaction;
         DurableTransaction = state.Transaction;
@@ -285,7 +285,7 @@ public sealed partial class Truth
     private ActionOutcome Execute(in Call call)
     {
         var transaction = Transaction + 1;
-        var seed = _random.NextUInt64();
+        _random.BeginCall();
         Db.Begin(_limits);
         _beyond = null;
         try
@@ -294,7 +294,7 @@ public sealed partial class Truth
                 call.Sender,
                 WorldTimeMs,
                 transaction,
-                seed,
+                seed: 0,
                 _options.ScheduledMax,
                 States,
                 _options.StatesAskedMax,
@@ -317,7 +317,7 @@ public sealed partial class Truth
                     Kind = call.Kind,
                     Transaction = transaction,
                     WorldTimeMs = WorldTimeMs,
-                    Seed = seed,
+                    RandomKey = _random.Key,
                     Sender = call.Sender,
                     Session = call.Kind == RecordKind.Scheduled ? call.Scheduled.Number : call.Session,
                     Request = call.Request,

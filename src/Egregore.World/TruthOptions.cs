@@ -61,10 +61,10 @@ public sealed record TruthOptions
     public int DeltaBytesMax { get; init; } = 48 * 1024;
 
     /// <summary>
-    /// A secret number that the host draws at start; transactions' seeds come from it, so that players cannot foresee
-    /// them. Default 1 (for tests).
+    /// The secret from which session ids and the keys of <see cref="ReducerContext.Random"/> are derived. A host passes
+    /// 32 new random bytes at each start, and stores them nowhere. Default empty, which is predictable: for tests only.
     /// </summary>
-    public ulong RandomSeed { get; init; } = 1;
+    public ReadOnlyMemory<byte> RandomSecret { get; init; }
 
     /// <summary>Checks all bounds.</summary>
     /// <exception cref="ArgumentException">A bound that cannot work; names it.</exception>

@@ -17,7 +17,7 @@ var world = WorldRecovery.Open(
     definition,
     store,
     output,
-    new TruthOptions { RandomSeed = (ulong)request + 1, ResumeWithinMs = 1_000_000_000 }
+    new TruthOptions { RandomSecret = BitConverter.GetBytes((ulong)request + 1), ResumeWithinMs = 1_000_000_000 }
 );
 if (world.Damage is not null)
 {

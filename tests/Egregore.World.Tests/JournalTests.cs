@@ -22,7 +22,7 @@ public sealed class JournalTests
     [Fact]
     public void Golden_bytes_of_a_group()
     {
-        var truth = new Truth(TestGame.Create().Definition, new TruthOptions { RandomSeed = 7 }, new Output());
+        var truth = new Truth(TestGame.Create().Definition, new TruthOptions(), new Output());
         truth.Run(
             "put-item",
             new PutItem
@@ -36,7 +36,7 @@ public sealed class JournalTests
             1_000_000
         );
         truth.Run("take-item", new TakeItem { Id = 1 }, default, 1_000_001);
-        var golden = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", "group-v1.hex"))
+        var golden = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", "group-v1-unseeded.hex"))
             .ReplaceLineEndings("");
         Assert.Equal(golden, Convert.ToHexStringLower(truth.TakeGroup()!.Bytes.Span));
     }

@@ -82,12 +82,12 @@ public sealed class PlaceTests : IDisposable
     [Fact]
     public void Golden_bytes_of_a_group_with_places()
     {
-        var truth = new Truth(_game, new TruthOptions { RandomSeed = 7 }, new Output());
+        var truth = new Truth(_game, new TruthOptions(), new Output());
         truth.States.Set(Ann, At(100));
         truth.States.Set(Bob, At(-7));
         Put(truth, 1);
         Put(truth, 2);
-        Assert.Equal(Golden(), Convert.ToHexStringLower(truth.TakeGroup()!.Bytes.Span));
+        Assert.Equal(Golden("group-v2-unseeded.hex"), Convert.ToHexStringLower(truth.TakeGroup()!.Bytes.Span));
     }
 
     [Fact]
@@ -102,8 +102,8 @@ public sealed class PlaceTests : IDisposable
         Assert.Equal(["100 near 2", "100 near 2"], Items(recovered.Truth.Db));
     }
 
-    private static string Golden() =>
-        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", "group-v2.hex")).ReplaceLineEndings("");
+    private static string Golden(string name = "group-v2.hex") =>
+        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", name)).ReplaceLineEndings("");
 
     private static ActionOutcome Put(Truth truth, ulong id) =>
         truth.Run("put-item", new PutItem { Id = id }, Ann, 1_000_000);

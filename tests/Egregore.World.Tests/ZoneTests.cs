@@ -316,7 +316,7 @@ public sealed partial class ZoneTests
         {
             zone.Output.Sent.Clear();
             var isNew = zone.Store.Complete.Count == 0;
-            var options = new TruthOptions { RandomSeed = _random.NextUInt64() };
+            var options = new TruthOptions { RandomSecret = BitConverter.GetBytes(_random.NextUInt64()) };
             zone.Truth = WorldRecovery.Open(_definition, zone.Store, zone.Output, options).Truth;
             zone.Truth.EnterZone(zone.At, _splits, _now);
             zone.Truth.Drawn = (_, next) =>

@@ -93,7 +93,7 @@ internal static partial class WorldStorage
         {
             SessionsMax = 2 * options.SessionsMax,
             ResumeWithinMs = options.ResumeSeconds * 1000L,
-            RandomSeed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
+            RandomSecret = RandomNumberGenerator.GetBytes(32),
         };
 
     private static Truth Recover(

@@ -13,7 +13,11 @@ internal static class Lot
     private static int _left;
 
     /// <summary>A number from 0 to just below <paramref name="count"/>.</summary>
-    public static int Next(int count)
+    public static int Next(int count) => (int)((NextUInt32() * (ulong)count) >> 32);
+
+    public static ulong NextUInt64() => ((ulong)NextUInt32() << 32) | NextUInt32();
+
+    private static uint NextUInt32()
     {
         _lots ??= new uint[256];
         if (_left == 0)
@@ -22,6 +26,6 @@ internal static class Lot
             _left = _lots.Length;
         }
 
-        return (int)((_lots[--_left] * (ulong)count) >> 32);
+        return _lots[--_left];
     }
 }

@@ -76,7 +76,8 @@ internal sealed partial class WorkHost : IHostedService, IDisposable
         _coordinator = new WorkCoordinator(
             _options.Coordinator,
             _decisions,
-            BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8))
+            seed: 0,
+            Sessions.Lot.NextUInt64
         );
         _coordinator.AddWorld(World, new WorldTerms());
         // Where answers are sampled is nobody's business.

@@ -54,7 +54,7 @@ internal ref struct GroupReader
         }
         if (
             BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..])
-            is not (JournalFormat.Version or JournalFormat.VersionWithStates)
+            is not (JournalFormat.Version or JournalFormat.VersionWithStates or JournalFormat.VersionWithRandomKeys)
         )
         {
             Damage = At(
@@ -162,7 +162,7 @@ internal readonly ref struct RecordView
         _changesAt = changesAt;
     }
 
-    public RecordKind Kind => (RecordKind)_body[0];
+    public RecordKind Kind => (RecordKind)(_body[0] & ~JournalFormat.HasRandomKey);
 
     public int ChangeCount => BinaryPrimitives.ReadInt32LittleEndian(_body[4..]);
 
@@ -170,6 +170,10 @@ internal readonly ref struct RecordView
 
     public long WorldTimeMs => BinaryPrimitives.ReadInt64LittleEndian(_body[16..]);
 
+    /// <summary>The key of the reducer's random numbers; empty: it drew none, or by <see cref="Seed"/>.</summary>
+    public ReadOnlySpan<byte> RandomKey => _body[(_statesAt - KeyBytesOf(_body)).._statesAt];
+
+    /// <summary>Seeded the reducer's random numbers before version 3.</summary>
     public ulong Seed => BinaryPrimitives.ReadUInt64LittleEndian(_body[24..]);
 
     public PeerId Sender =>
@@ -199,11 +203,11 @@ internal readonly ref struct RecordView
     {
         record = default;
         var arguments = BinaryPrimitives.ReadInt32LittleEndian(body[60..]);
-        if (arguments < 0 || arguments > body.Length - JournalFormat.BodyHeaderBytes - body[1])
+        if (arguments < 0 || arguments > body.Length - JournalFormat.BodyHeaderBytes - body[1] - KeyBytesOf(body))
         {
             return false;
         }
-        var statesAt = JournalFormat.BodyHeaderBytes + body[1] + arguments;
+        var statesAt = JournalFormat.BodyHeaderBytes + body[1] + arguments + KeyBytesOf(body);
         var rest = body[statesAt..];
         for (int states = BinaryPrimitives.ReadUInt16LittleEndian(body[2..]); states > 1; states--)
         {
@@ -227,6 +231,9 @@ internal readonly ref struct RecordView
     }
 
     public ChangeReader ReadChanges() => new(Changes);
+
+    private static int KeyBytesOf(ReadOnlySpan<byte> body) =>
+        (body[0] & JournalFormat.HasRandomKey) == 0 ? 0 : ChaCha20.KeyBytes;
 }
 
 /// <summary>

@@ -26,6 +26,12 @@ public static class JournalFormat
     /// <summary>The version of groups in which a record keeps players' states.</summary>
     public const ushort VersionWithStates = 2;
 
+    /// <summary>The version of groups in which a record has the key of its random numbers.</summary>
+    public const ushort VersionWithRandomKeys = 3;
+
+    /// <summary>Set in a record's kind if such a key follows the arguments.</summary>
+    internal const byte HasRandomKey = 0x80;
+
     /// <summary>Bytes of a group in front of its records.</summary>
     public const int GroupHeaderBytes = 64;
 

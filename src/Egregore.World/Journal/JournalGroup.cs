@@ -15,6 +15,7 @@ public sealed class JournalGroup
     private int _length = JournalFormat.GroupHeaderBytes;
     private int _lastChangesAt;
     private bool _hasStates;
+    private bool _hasRandomKeys;
 
     internal JournalGroup() { }
 
@@ -46,7 +47,7 @@ public sealed class JournalGroup
     {
         _length = JournalFormat.GroupHeaderBytes;
         Transactions = 0;
-        _hasStates = false;
+        _hasStates = _hasRandomKeys = false;
         Changes.Clear();
         Answers.Clear();
     }
@@ -59,17 +60,18 @@ public sealed class JournalGroup
         var start = _length;
         var position = start + JournalFormat.RecordHeaderBytes;
         var bodyStart = position;
-        var fixedBytes =
-            JournalFormat.BodyHeaderBytes + record.Reducer.Length + record.Arguments.Length + record.States.Length;
+        var keyAt = JournalFormat.BodyHeaderBytes + record.Reducer.Length + record.Arguments.Length;
+        var fixedBytes = keyAt + record.RandomKey.Length + record.States.Length;
         Room(position + fixedBytes - start);
         var body = _bytes.AsSpan(position);
-        body[0] = (byte)record.Kind;
+        body[0] = (byte)((byte)record.Kind | (record.RandomKey.IsEmpty ? 0 : JournalFormat.HasRandomKey));
         body[1] = (byte)record.Reducer.Length;
         BinaryPrimitives.WriteUInt16LittleEndian(body[2..], checked((ushort)record.StatesAsked));
         BinaryPrimitives.WriteInt32LittleEndian(body[4..], changes.Count);
         BinaryPrimitives.WriteUInt64LittleEndian(body[8..], record.Transaction);
         BinaryPrimitives.WriteInt64LittleEndian(body[16..], record.WorldTimeMs);
-        BinaryPrimitives.WriteUInt64LittleEndian(body[24..], record.Seed);
+        // Earlier versions had a seed here.
+        BinaryPrimitives.WriteUInt64LittleEndian(body[24..], 0);
         BinaryPrimitives.WriteUInt64LittleEndian(body[32..], record.Sender.High);
         BinaryPrimitives.WriteUInt64LittleEndian(body[40..], record.Sender.Low);
         BinaryPrimitives.WriteUInt64LittleEndian(body[48..], record.Session);
@@ -78,6 +80,7 @@ public sealed class JournalGroup
         BinaryPrimitives.WriteInt64LittleEndian(body[64..], record.ScheduledAtMs);
         record.Reducer.CopyTo(body[JournalFormat.BodyHeaderBytes..]);
         record.Arguments.CopyTo(body[(JournalFormat.BodyHeaderBytes + record.Reducer.Length)..]);
+        record.RandomKey.CopyTo(body[keyAt..]);
         record.States.CopyTo(body[(fixedBytes - record.States.Length)..]);
         position += fixedBytes;
         var changesAt = position;
@@ -98,6 +101,7 @@ public sealed class JournalGroup
         }
         Transactions++;
         _hasStates |= record.StatesAsked != 0;
+        _hasRandomKeys |= !record.RandomKey.IsEmpty;
         _lastChangesAt = changesAt;
         _length = position;
         Changes.AddRange(changes);
@@ -115,7 +119,9 @@ public sealed class JournalGroup
         BinaryPrimitives.WriteUInt32LittleEndian(header, JournalFormat.GroupMagic);
         BinaryPrimitives.WriteUInt16LittleEndian(
             header[4..],
-            _hasStates ? JournalFormat.VersionWithStates : JournalFormat.Version
+            _hasRandomKeys ? JournalFormat.VersionWithRandomKeys
+                : _hasStates ? JournalFormat.VersionWithStates
+                : JournalFormat.Version
         );
         BinaryPrimitives.WriteUInt16LittleEndian(header[6..], 0);
         BinaryPrimitives.WriteUInt64LittleEndian(header[8..], number);
@@ -145,7 +151,8 @@ internal readonly ref struct TransactionRecord
 
     public required long WorldTimeMs { get; init; }
 
-    public required ulong Seed { get; init; }
+    /// <summary>The key of <see cref="ReducerContext.Random"/>, 32 bytes; empty: the reducer drew no number.</summary>
+    public ReadOnlySpan<byte> RandomKey { get; init; }
 
     public PeerId Sender { get; init; }
 
