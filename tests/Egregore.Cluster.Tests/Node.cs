@@ -38,6 +38,9 @@ internal sealed class Node : IDisposable
     /// <summary>The address as nodes write it.</summary>
     public string Url => Address.ToString().TrimEnd('/');
 
+    /// <summary>What follows a page's address in the link that the node prints for its operator.</summary>
+    public string KeyFragment => "#key=" + File.ReadAllText(Path.Combine(_folder, "operator.key"));
+
     public bool HasEnded => _process.HasExited;
 
     /// <summary>Whether nobody is served by it any more.</summary>

@@ -32,7 +32,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         await using var eve = await browser.OpenAsync(server.Address, "Eve");
         await using var finn = await browser.OpenAsync(server.Address, "Finn");
         await using var dora = await browser.OpenAsync(server.Address, "Dora", SpeedHack);
-        await using var host = await browser.VisitAsync(server.Address + "/dashboard");
+        await using var host = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
         Player[] honest = [ada, bob, eve, finn];
         foreach (var player in honest)
             await player.UntilAsync("window.egregore.others().some(o => o.name === 'Dora' && o.direct)");

@@ -10,7 +10,9 @@ public sealed class InspectTests(BrowserFixture browser) : IClassFixture<Browser
     public async Task A_maker_watches_a_match_and_plays_in_it_by_calling_a_reducer()
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("FourInARow"));
-        await using var maker = await browser.VisitAsync(server.Address + "/inspect");
+        var link = server.Address + "/inspect" + server.KeyFragment;
+        await server.SaysAsync(link);
+        await using var maker = await browser.VisitAsync(link);
         var page = maker.Page;
 
         // A player from far away, who waits for another one.

@@ -37,7 +37,7 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
         }
 
         await CoinRushPlayer.MovesAsync(bob, ada, "Bob");
-        await using var dashboard = await browser.VisitAsync($"{left.Url}/dashboard");
+        await using var dashboard = await browser.VisitAsync($"{left.Url}/dashboard{left.KeyFragment}");
         await dashboard.UntilAsync("document.querySelector('#moves td:nth-child(2)')?.innerText === 'main world'");
         var node = $"/{left.Address.Authority}.*up.*1.*2$/m";
         await dashboard.UntilAsync($"{node}.test(document.querySelector('#nodes').innerText)");
@@ -46,9 +46,8 @@ public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFi
         await dashboard.Page.GetByText("Orleans' dashboard").ClickAsync();
         await dashboard.UntilAsync("/active silos\\s+1\\b/i.test(document.body.innerText)");
         await dashboard.PictureAsync("orleans");
-        http.DefaultRequestHeaders.Add("Forwarded", "for=203.0.113.7");
         using var stranger = await http.GetAsync(new Uri($"{left.Url}/orleans/DashboardCounters"));
-        Assert.Equal(System.Net.HttpStatusCode.Forbidden, stranger.StatusCode);
+        Assert.Equal(System.Net.HttpStatusCode.Unauthorized, stranger.StatusCode);
     }
 
     [Fact]

@@ -25,6 +25,9 @@ internal sealed class ServerProcess : IDisposable
 
     public string DataPath { get; }
 
+    /// <summary>What follows a page's address in the link that the server prints for its operator.</summary>
+    public string KeyFragment => "#key=" + File.ReadAllText(Path.Combine(DataPath, "operator.key"));
+
     public string Log
     {
         get

@@ -18,6 +18,7 @@ public sealed class InspectTests
     public async Task Makers_see_players_and_all_rows_of_a_world_or_a_room()
     {
         await using var server = await StartAsync();
+        server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret);
         await using var ada = await TestClient.JoinAsync(server, name: "Ada");
         await using var bob = await TestClient.JoinAsync(server, name: "Bob", path: "/ws/blue");
         await bob.ActAsync(1, "set_mark", new SetMark { Id = 7, Text = "in blue" }.ToArray());
@@ -42,21 +43,23 @@ public sealed class InspectTests
     }
 
     [Theory]
+    // A visitor behind a proxy that adds no header, or passes on the Host that the visitor wrote.
+    [InlineData("Accept", "*/*")]
+    [InlineData("Host", "localhost")]
+    [InlineData("Cookie", "egregore-key=" + Secret)]
     // A player who comes through a proxy on the server's machine; one that the server believes, or not.
     [InlineData("X-Forwarded-For", "203.0.113.5")]
     [InlineData("Forwarded", "for=203.0.113.5")]
     // Somebody in the proxies' own network, whose word is believed, says that it comes from the server's machine.
     [InlineData("X-Forwarded-For", "127.0.0.1")]
-    // A page of another site whose name leads to the browser's own machine.
-    [InlineData("Host", "evil.example")]
     [InlineData("Authorization", "Bearer another-secret-of-24-chars")]
     public async Task Others_need_an_api_key(string header, string value)
     {
         await using var server = await StartAsync();
-        foreach (var path in new[] { "/api/inspect", "/api/inspect/secrets" })
+        foreach (var path in new[] { "/api/inspect", "/api/inspect/secrets", "/api/audit", "/api/appeals" })
         {
-            var from = header == "Authorization" ? ("Host", "game.internal") : (header, value);
-            Assert.Equal(HttpStatusCode.Forbidden, await StatusAsync(server, path, from, (header, value)));
+            var from = header == "Authorization" ? ("Host", "localhost") : (header, value);
+            Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(server, path, from, (header, value)));
             Assert.Equal(
                 HttpStatusCode.OK,
                 await StatusAsync(server, path, from, ("Authorization", $"Bearer {Secret}"))

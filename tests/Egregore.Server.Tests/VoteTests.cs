@@ -16,6 +16,7 @@ namespace Egregore.Server.Tests;
 public sealed class VoteTests
 {
     private const int Block = 256;
+    private const string Secret = "a-secret-of-24-characters";
     private const StringComparison Ordinal = StringComparison.Ordinal;
 
     [Fact]
@@ -302,14 +303,14 @@ public sealed class VoteTests
 
         await using var server = await StartAsync(folder.Path);
         Assert.Equal(HttpStatusCode.Conflict, await AppealAsync(server, "It really was."));
+        server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret);
         var appeal = Assert.Single((await server.Http.GetFromJsonAsync<AppealInfo[]>("api/appeals"))!);
         Assert.Equal(("Bob", "It was my cat."), (appeal.Name, appeal.Text));
         var conduct = server.Server.Services.GetRequiredService<Conduct>();
         var stale = conduct.Export();
 
         using var stranger = new HttpClient { BaseAddress = server.Http.BaseAddress };
-        stranger.DefaultRequestHeaders.Add("Forwarded", "for=203.0.113.7");
-        Assert.Equal(HttpStatusCode.Forbidden, await DecideAsync(stranger));
+        Assert.Equal(HttpStatusCode.Unauthorized, await DecideAsync(stranger));
         Assert.Equal(HttpStatusCode.NoContent, await DecideAsync(server.Http));
         Assert.Equal(HttpStatusCode.NotFound, await DecideAsync(server.Http));
 
@@ -351,7 +352,7 @@ public sealed class VoteTests
     }
 
     private static Task<TestServer> StartAsync(string folder) =>
-        TestServer.StartAsync(options => options with { Authority = Authority.Hybrid }, folder);
+        TestServer.StartAsync(options => options with { Authority = Authority.Hybrid, ApiKeys = [new("operator", Secret)] }, folder);
 
     private static void Convict(TestServer server, PeerId peer, int times)
     {

@@ -258,6 +258,10 @@ internal sealed class ServeCommand : Command
             BrowserFolder = pages.Browser ?? new ServerOptions().BrowserFolder,
             Log = !result.GetValue(_quiet),
         };
+        // A server with keys of its operator prints no secret into its log.
+        var ownKey = options is { ApiKeys.Count: 0, ApiKeysFile: "" } ? OperatorKey.Load(options.DataFolder) : null;
+        if (ownKey is not null)
+            options = options with { ApiKeys = [ownKey] };
         await using var server = result.GetValue(_cluster) is { } database
             ? await JoinAsync(result, game, options, database, cancel)
             : await EgregoreServer.StartAsync(
@@ -266,7 +270,8 @@ internal sealed class ServeCommand : Command
                 result.GetValue(_prose) is { } prose ? AddProse(prose, result.GetValue(_proseModel)!) : null,
                 cancel
             );
-        Announce(server, options, inside: game is Game ? "inspect" : "dashboard");
+        var page = game is Game ? "inspect" : "dashboard";
+        Announce(server, options, inside: ownKey is null ? page : $"{page}#key={ownKey.Secret}");
         await server.WaitForShutdownAsync(cancel);
         return ExitCodes.Success;
     }
@@ -319,7 +324,7 @@ internal sealed class ServeCommand : Command
                 : address
         );
         if (options.Log)
-            Console.WriteLine($"Open it in two windows. What happens inside: {address}/{inside}. Ctrl+C stops it.");
+            Console.WriteLine($"Open it in two windows. Ctrl+C stops it. For you only: {address}/{inside}");
         if (server.LanAddresses.Count > 0)
             LanInvitation.Write(Console.Out, server.LanAddresses, options.Log, !Console.IsOutputRedirected);
     }

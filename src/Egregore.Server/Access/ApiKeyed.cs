@@ -1,4 +1,3 @@
-using System.Net;
 using Egregore.Server.Telemetry;
 using Egregore.Wire;
 
@@ -13,8 +12,11 @@ internal static class ApiKeyed
     /// </summary>
     /// <param name="endpoints">What is kept from others.</param>
     /// <param name="role">What the key must be good for.</param>
-    /// <param name="orAtTheServer">Whether requests from the server's own machine need no key.</param>
-    public static void Need(this IEndpointConventionBuilder endpoints, ApiRoles role, bool orAtTheServer = false) =>
+    /// <param name="takesCookie">
+    /// Whether a GET may carry the key in a cookie instead: for pages that are not ours, and cannot send the header.
+    /// </param>
+    /// <remarks>A request's address grants nothing: behind a proxy, every visitor comes from this machine.</remarks>
+    public static void Need(this IEndpointConventionBuilder endpoints, ApiRoles role, bool takesCookie = false) =>
         endpoints.Add(endpoint =>
         {
             var handle = endpoint.RequestDelegate!;
@@ -22,58 +24,41 @@ internal static class ApiKeyed
             endpoint.RequestDelegate = context =>
             {
                 var services = context.RequestServices;
-                var key = services.GetRequiredService<ApiKeyring>().Find(KeyOf(context.Request));
-                var isAtTheServer = orAtTheServer && key is null && IsAtTheServer(context);
-                var isAllowed = isAtTheServer || (key is not null && key.Roles.HasFlag(role));
+                var key = services.GetRequiredService<ApiKeyring>().Find(KeyOf(context.Request, takesCookie));
+                var isAllowed = key is not null && key.Roles.HasFlag(role);
                 services
                     .GetRequiredService<AuditLog>()
                     .Note(
-                        key?.Name ?? (isAtTheServer ? AuditLog.ThisMachine : null),
+                        key?.Name,
                         context.Connection.RemoteIpAddress?.ToString() ?? "",
                         // What a stranger writes into an address does not get into the log.
                         isAllowed ? $"{context.Request.Method} {context.Request.Path}" : what,
                         isAllowed
                     );
-                return isAllowed ? handle(context) : RefuseAsync(context, key, role, orAtTheServer);
+                return isAllowed ? handle(context) : RefuseAsync(context, key, role);
             };
         });
 
-    private static Task RefuseAsync(HttpContext context, ApiKey? key, ApiRoles role, bool orAtTheServer)
+    private static Task RefuseAsync(HttpContext context, ApiKey? key, ApiRoles role)
     {
-        var code = key is null && !orAtTheServer ? RefusalCode.Unauthenticated : RefusalCode.Forbidden;
-        ServerMeter.Refused(code);
+        ServerMeter.Refused(key is null ? RefusalCode.Unauthenticated : RefusalCode.Forbidden);
         context.Response.Headers.Connection = "close";
         return TypedResults
             .Problem(
-                key is not null ? $"The API key of {key.Name} is not for this: its role would be {role}."
-                    : orAtTheServer
-                        ? "To look inside, come from the server's own machine, by http://localhost, or give an API key."
-                    : "This needs an API key of this server: Authorization: Bearer KEY.",
-                statusCode: code == RefusalCode.Unauthenticated
-                    ? StatusCodes.Status401Unauthorized
-                    : StatusCodes.Status403Forbidden
+                key is not null
+                    ? $"The API key of {key.Name} is not for this: its role would be {role}."
+                    : "This needs an API key of this server: open the link that the server printed at its start, or "
+                        + "send Authorization: Bearer KEY.",
+                statusCode: key is null ? StatusCodes.Status401Unauthorized : StatusCodes.Status403Forbidden
             )
             .ExecuteAsync(context);
     }
 
-    private static string? KeyOf(HttpRequest request)
+    private static string? KeyOf(HttpRequest request, bool takesCookie)
     {
         var header = request.Headers.Authorization.ToString();
-        return header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase) ? header[7..].Trim() : null;
+        return header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase) ? header[7..].Trim()
+            : takesCookie && HttpMethods.IsGet(request.Method) ? request.Cookies["egregore-key"]
+            : null;
     }
-
-    /// <summary>
-    /// Neither a player behind a proxy on this machine, nor a page of another site whose name leads here.
-    /// </summary>
-    private static bool IsAtTheServer(HttpContext context) =>
-        context.Connection.RemoteIpAddress is { } address
-        && IPAddress.IsLoopback(address)
-        && (
-            context.Request.Host.Host == "localhost"
-            || (IPAddress.TryParse(context.Request.Host.Host, out var host) && IPAddress.IsLoopback(host))
-        )
-        && !context.Request.Headers.ContainsKey("X-Forwarded-For")
-        // Where all of that header was believed, ASP.NET Core has replaced it by this one.
-        && !context.Request.Headers.ContainsKey("X-Original-For")
-        && !context.Request.Headers.ContainsKey("Forwarded");
 }

@@ -6,7 +6,7 @@ namespace Egregore.Server.Access;
 
 /// <summary>One line of the audit log.</summary>
 /// <param name="At">When.</param>
-/// <param name="Who">The API key's name, or <c>(this machine)</c>; null: somebody without a key.</param>
+/// <param name="Who">The API key's name; null: somebody without a key.</param>
 /// <param name="From">The address.</param>
 /// <param name="What">What was asked for.</param>
 /// <param name="Allowed">Whether it was done.</param>
@@ -18,9 +18,6 @@ internal sealed record AuditEntry(DateTimeOffset At, string? Who, string From, s
 /// </summary>
 internal sealed partial class AuditLog(ServerOptions options, TimeProvider time, ILogger<AuditLog> log)
 {
-    /// <summary>Who asks from the server's own machine.</summary>
-    public const string ThisMachine = "(this machine)";
-
     private const long FileBytesMax = 8 << 20;
     private const int KnownMax = 1_024;
 

@@ -27,13 +27,13 @@ internal static class AppealApi
                 TypedResults.Ok(conduct.OpenAppeals(MsOf(time)))
             )
             .WithSummary("Appeals that wait, the oldest first")
-            .Need(ApiRoles.Auditor, orAtTheServer: true);
+            .Need(ApiRoles.Auditor);
         group
             .MapPost("/appeals/{player}", Decide)
             .WithSummary("Lifts or upholds the penalty that a player has appealed against")
             .Produces(StatusCodes.Status204NoContent)
             .ProducesProblem(StatusCodes.Status404NotFound)
-            .Need(ApiRoles.Host, orAtTheServer: true);
+            .Need(ApiRoles.Host);
     }
 
     private static IResult Ask(PenaltyRequest request, Tickets tickets, Conduct conduct, TimeProvider time)

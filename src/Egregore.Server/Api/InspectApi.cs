@@ -38,8 +38,7 @@ public sealed record InspectedTable(
 );
 
 /// <summary>
-/// For the makers of a <see cref="Game"/>: who is in a world, and all its rows. Only for requests from the server's own
-/// machine, and for those with an API key.
+/// For the makers of a <see cref="Game"/>: who is in a world, and all its rows. Needs an API key.
 /// </summary>
 internal static class InspectApi
 {
@@ -67,7 +66,7 @@ internal static class InspectApi
             .Services.GetRequiredService<WorldDefinition>()
             .Tables.ToDictionary(table => table.Name, table => new Columns(table), StringComparer.Ordinal);
         var inspect = api.MapGroup("/inspect").WithTags("inspect").WithMetadata(new RateLimited(RateOf.Api));
-        inspect.Need(ApiRoles.Auditor, orAtTheServer: true);
+        inspect.Need(ApiRoles.Auditor);
         inspect
             .MapGet("", (string? room, MainWorld main, GameRooms rooms) => LookAsync(Find(room, main, rooms), tables))
             .WithSummary("Tables and players of the server's world, or of a room")

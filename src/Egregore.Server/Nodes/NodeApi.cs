@@ -33,12 +33,12 @@ internal static class NodeApi
                 .WithTags("world")
                 .WithSummary("Nodes, the worlds that run on them, and worlds that moved; for the operator")
                 .ProducesProblem(StatusCodes.Status403Forbidden);
-            report.Need(ApiRoles.Auditor, orAtTheServer: true);
+            report.Need(ApiRoles.Auditor);
             nodes
                 .MapDashboard(app, "/orleans")
                 .WithMetadata(new RateLimited(RateOf.Api))
                 .ExcludeFromDescription()
-                .Need(ApiRoles.Host, orAtTheServer: true);
+                .Need(ApiRoles.Host, takesCookie: true);
         }
     }
 

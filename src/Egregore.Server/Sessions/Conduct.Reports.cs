@@ -39,7 +39,8 @@ internal sealed partial class Conduct
             var incident = IncidentOf(accused.Peer, accused.Name, nowMs);
             incident.Add(
                 IncidentType.Reported,
-                $"{reporter.Name}, whose word weighs {weight}, reports it: {reason}",
+                // Incidents are public, and the reported player must not learn the name.
+                $"a player whose word weighs {weight} reports it: {reason}",
                 nowMs
             );
             var jurors = Draw(couldSee.Where(peer => peer != reporter.Peer), nowMs);

@@ -1,4 +1,4 @@
-import { askAsOperator, keepKey } from './key';
+import { askAsOperator, keepKey, needsKey } from './key';
 
 /** `AppealInfo` in src/Egregore.Server/Api/AppealApi.cs. */
 interface AppealInfo {
@@ -20,7 +20,7 @@ export function offerAppeals(): void {
 
   async function ask(path: string, posted?: object): Promise<Response | null> {
     const answer = await askAsOperator(path, posted).catch(() => null);
-    key.parentElement!.hidden = answer?.status !== 403;
+    key.parentElement!.hidden = !needsKey(answer);
     if (answer?.ok) return answer;
     const problem = (await answer?.json().catch(() => null)) as { detail?: string } | null;
     note.textContent = problem?.detail ?? 'The server does not answer.';

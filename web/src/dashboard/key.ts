@@ -1,6 +1,27 @@
 const KEY = 'egregore.inspect.key';
 
-/** Asks for what only operators may see; whoever is not at the server's own machine needs a key. */
+/** Takes the key out of the link that the server printed (`#key=…`). Browsers send no fragment to any server. */
+export function takeKeyFromLink(): boolean {
+  const key = /^#key=(.+)$/.exec(location.hash)?.[1];
+  if (!key) return false;
+  keepKey(key);
+  history.replaceState(null, '', location.pathname + location.search);
+  return true;
+}
+
+/** Whether the server wants a key, or another one. */
+export function needsKey(answer: Response | null): boolean {
+  return answer?.status === 401 || answer?.status === 403;
+}
+
+/** Lets a link lead to a page that cannot send the key itself: a session cookie carries it, to that path only. */
+export function sendKeyWith(link: HTMLAnchorElement): void {
+  const key = encodeURIComponent(sessionStorage.getItem(KEY) ?? '');
+  const secure = location.protocol === 'https:' ? '; secure' : '';
+  document.cookie = `egregore-key=${key}; path=${link.pathname}; samesite=strict${secure}`;
+}
+
+/** Asks for what only operators may see. */
 export function askAsOperator(path: string, posted?: object): Promise<Response> {
   const key = sessionStorage.getItem(KEY);
   return fetch(`.${path}`, {

@@ -3,6 +3,7 @@ import { Charts } from './charts';
 import { MeshGraph } from './graph';
 import { offerAppeals } from './appeals';
 import { showIncidents } from './incidents';
+import { takeKeyFromLink } from './key';
 import {
   formatBytes,
   formatCount,
@@ -26,6 +27,7 @@ import { showZones } from './zones';
 const STALE_MS = 3500;
 const ROWS_MAX = 500;
 
+takeKeyFromLink();
 const history = new History();
 const charts = new Charts(history);
 const graph = new MeshGraph(document.querySelector<SVGSVGElement>('#mesh')!);

@@ -1,4 +1,4 @@
-import { askAsOperator, keepKey } from './key';
+import { askAsOperator, keepKey, needsKey, sendKeyWith } from './key';
 import { formatCount, formatDuration } from './model';
 import { table } from './table';
 
@@ -26,8 +26,9 @@ export async function showNodes(): Promise<void> {
 
   async function look(): Promise<void> {
     const answer = await askAsOperator('/api/nodes').catch(() => null);
-    unlock.hidden = answer?.status !== 403;
+    unlock.hidden = !needsKey(answer);
     document.getElementById('nodes-report')!.hidden = !unlock.hidden;
+    if (answer?.ok) sendKeyWith(card.querySelector<HTMLAnchorElement>('a[href*=orleans]')!);
     if (answer?.ok) show((await answer.json()) as NodesReport);
     if (unlock.hidden) setTimeout(() => void look(), LOOK_MS);
   }

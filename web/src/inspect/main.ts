@@ -1,7 +1,7 @@
 import './inspect.css';
 import { camelCase, type GameDescription } from '../client/description';
 import type { World } from '../client/main';
-import { askAsOperator, keepKey } from '../dashboard/key';
+import { askAsOperator, keepKey, needsKey, takeKeyFromLink } from '../dashboard/key';
 import type { SessionInfo } from '../dashboard/types';
 import { formatCount, formatMs } from '../dashboard/model';
 import { argumentOf, askFor, exampleOf } from './calls';
@@ -39,6 +39,7 @@ let rows = new Rows('');
 /** The transaction after which the rows were read; -1: they were not yet. */
 let readAt = -1;
 
+takeKeyFromLink();
 void begin();
 
 async function begin(): Promise<void> {
@@ -66,7 +67,7 @@ async function begin(): Promise<void> {
   });
   scroll.addEventListener('scroll', showRows);
   new ResizeObserver(showRows).observe(scroll);
-  window.addEventListener('hashchange', () => void look());
+  window.addEventListener('hashchange', () => (takeKeyFromLink() ? location.reload() : void look()));
   element('unlock').addEventListener('submit', (event) => {
     event.preventDefault();
     keepKey(element<HTMLInputElement>('key').value);
@@ -88,7 +89,7 @@ async function look(): Promise<boolean> {
   const began = performance.now();
   try {
     const answer = await ask('');
-    if (answer.status === 403) {
+    if (needsKey(answer)) {
       close(await problemOf(answer));
       element('unlock').hidden = false;
       return false;
