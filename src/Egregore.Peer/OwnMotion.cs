@@ -4,7 +4,7 @@ namespace Egregore.Peer;
 /// <remarks>The host's thread, as for <see cref="Participant"/>.</remarks>
 public sealed class OwnMotion(IMotion motion, Participant participant)
 {
-    private const int CatchUpTicksMax = 10;
+    private const int CatchUpMsMax = 500;
 
     /// <summary>
     /// Whom others show no farther off than this has nothing urgent to say: a tenth of a block, of 256 parts.
@@ -49,7 +49,7 @@ public sealed class OwnMotion(IMotion motion, Participant participant)
 
         for (var ticks = 0; _nextTickMs <= nowMs; ticks++)
         {
-            if (ticks == CatchUpTicksMax)
+            if (ticks == CatchUpMsMax * motion.TickRateHz / 1_000)
             {
                 // The program slept: the time is gone, and nobody moves faster to make up for it.
                 _nextTickMs = nowMs + _tickMs;

@@ -62,7 +62,7 @@ public sealed partial class Participant
             _mesh.Send(peer, Kind.Account, tick, Encode(account), Reliability.Reliable);
         }
 
-        var isDue = _past.Pending >= _options.CheckpointStates;
+        var isDue = _past.Pending >= _options.CheckpointStates * _rules.TickRateHz / 20;
         if (!isDue && (_askers.Count == 0 || nowMs - _signedMs < SignAgainMs))
             return;
         _signedMs = nowMs;

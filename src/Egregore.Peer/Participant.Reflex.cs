@@ -372,7 +372,7 @@ public sealed partial class Participant
     private const int StatesTogetherMax = 16;
 
     /// <summary>Whoever has not moved for so long has come to rest, ticks.</summary>
-    private const int RestTicks = 4;
+    private int RestTicks => _rules.TickRateHz / 5;
 
     /// <summary>Actions go to truth, which counts them.</summary>
     private const int ActionsPerSecond = 1_000;

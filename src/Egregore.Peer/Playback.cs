@@ -22,7 +22,7 @@ public sealed class Playback(IMotion motion, ReflexTrack track, Database world)
     /// <summary>Who is more than four blocks off was put there, and does not slide.</summary>
     private const double SlideMax = 1_024;
 
-    private const int AheadTicksMax = 15;
+    private const int AheadMsMax = 750;
 
     private readonly double _tickMs = 1000.0 / motion.TickRateHz;
     private byte[] _before = new byte[motion.StateSizeBytes];
@@ -75,7 +75,7 @@ public sealed class Playback(IMotion motion, ReflexTrack track, Database world)
         if (_ticksAhead == 0)
             track.Newest.CopyTo(_ahead);
         var ahead = tick - _newest;
-        while (_ticksAhead < Math.Min(Math.Ceiling(ahead), AheadTicksMax))
+        while (_ticksAhead < Math.Min(Math.Ceiling(ahead), AheadMsMax * motion.TickRateHz / 1_000))
         {
             _ticksAhead++;
             (_before, _ahead) = (_ahead, _before);

@@ -94,6 +94,10 @@ public sealed class WorldBuilder
         {
             throw new InvalidOperationException("A game has one set of reflex rules.");
         }
+        if (rules.TickRateHz is < 10 or > 60)
+        {
+            throw new InvalidOperationException($"The motion's TickRateHz is {rules.TickRateHz}; it must be 10 to 60.");
+        }
         _reflex = rules;
     }
 

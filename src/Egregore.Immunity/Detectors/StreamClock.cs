@@ -7,10 +7,6 @@ namespace Egregore.Immunity.Detectors;
 /// <param name="tickMs">Time of a tick, milliseconds.</param>
 public sealed class StreamClock(double tickMs)
 {
-    private const int StatesPerLook = 20;
-    private const int StatesPerBlock = 200;
-    private const int StatesToLearn = 40;
-
     /// <summary>Clocks differ: ticks may run 5 % faster than time.</summary>
     private const double HasteMax = 0.05;
 
@@ -23,6 +19,11 @@ public sealed class StreamClock(double tickMs)
     private const double HasteMsMax = 500;
 
     private const double HasteRegained = 0.01;
+
+    // The states of one, ten and two seconds.
+    private readonly int _statesPerLook = (int)Math.Round(1_000 / tickMs);
+    private readonly int _statesPerBlock = (int)Math.Round(10_000 / tickMs);
+    private readonly int _statesToLearn = (int)Math.Round(2_000 / tickMs);
 
     // The least offsets of this block of states and of the one before it. A program that paused for a moment counts
     // behind time from then on; that is its usual offset when both blocks have passed.
@@ -49,8 +50,8 @@ public sealed class StreamClock(double tickMs)
         var pace = Look.Nothing;
         // A receiver that paused as the link opened reads many states at once: they take no time, and teach nothing.
         if (_states == 0)
-            _learnedMs = nowMs + (long)(StatesToLearn * tickMs / 2);
-        if (_states >= StatesToLearn && nowMs >= _learnedMs && offsetMs < earliestMs)
+            _learnedMs = nowMs + (long)(_statesToLearn * tickMs / 2);
+        if (_states >= _statesToLearn && nowMs >= _learnedMs && offsetMs < earliestMs)
         {
             var fastestMs = earliestMs - ((nowMs - _lastMs) * HasteMax);
             var haste = fastestMs - offsetMs;
@@ -78,12 +79,12 @@ public sealed class StreamClock(double tickMs)
             _late++;
         else
             _recovered |= _late > 0;
-        if (++_states % StatesPerBlock == 0)
+        if (++_states % _statesPerBlock == 0)
             (_blockBefore, _block) = (_block, double.MaxValue);
-        if (_states % StatesPerLook != 0)
+        if (_states % _statesPerLook != 0)
             return pace;
         delay =
-            _late <= StatesPerLook / 4 ? Look.Fine
+            _late <= _statesPerLook / 4 ? Look.Fine
             : _recovered ? Look.Wrong
             : Look.Nothing;
         (_late, _recovered) = (0, false);

@@ -8,7 +8,7 @@ namespace Egregore.Server.Sessions;
 /// drawn by lot, so that nobody knows when truth looks.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class CloserLooks(ServerOptions options, SessionTable sessions)
+internal sealed class CloserLooks(ServerOptions options, int motionRateHz, SessionTable sessions)
 {
     private const int LookMs = 10_000;
 
@@ -18,9 +18,9 @@ internal sealed class CloserLooks(ServerOptions options, SessionTable sessions)
     public const int GlanceMs = 6_000;
 
     // Whom nobody accuses may send half a second at once.
-    private const int StatesTogether = 10;
+    private readonly int _together = Math.Min(motionRateHz / 2, Sockets.MessageRouter.StatesTogetherMax);
 
-    private readonly int _every = Math.Max(1, options.TickRateHz / options.HybridCrowdRateHz);
+    private readonly int _every = Math.Max(1, motionRateHz / options.HybridCrowdRateHz);
     private long _drawnMs;
     private long _watchingUntilMs;
 
@@ -60,7 +60,7 @@ internal sealed class CloserLooks(ServerOptions options, SessionTable sessions)
     }
 
     /// <summary>Asks for each step, half a second at a time.</summary>
-    public void LookAtEach(Session session, long nowMs) => LookAtEach(session, StatesTogether, nowMs);
+    public void LookAtEach(Session session, long nowMs) => LookAtEach(session, _together, nowMs);
 
     private void LookAtEach(Session session, int together, long nowMs)
     {
@@ -85,7 +85,7 @@ internal sealed class CloserLooks(ServerOptions options, SessionTable sessions)
             new Attend
             {
                 Every = (ushort)every,
-                Ticks = (uint)(lastsMs / 1000 * options.TickRateHz),
+                Ticks = (uint)(lastsMs / 1000 * motionRateHz),
                 Together = (byte)together,
             }.ToArray()
         );

@@ -43,6 +43,7 @@ internal sealed class CrowdHost
     private readonly byte[] _records = new byte[4096];
     private readonly byte[] _frame = new byte[4096 + CrowdFrameCodec.OverheadBytes];
     private long _frameNumber;
+    private long _frameTick;
     private long _nowMs;
     private long _takenMs;
 
@@ -60,13 +61,16 @@ internal sealed class CrowdHost
         _options = options;
         _sessions = sessions;
         _places = places;
-        _looks = new CloserLooks(options, sessions);
+        _looks = new CloserLooks(options, rules.TickRateHz, sessions);
         places.Asked = Look;
-        _overseer = new Overseer(options, conduct, _looks);
+        _overseer = new Overseer(options, rules.TickRateHz, conduct, _looks);
         if (options.Authority == Authority.Hybrid)
             Witnesses = new WitnessHost(rules, options, sessions, conduct, _overseer, DrawInSight);
-        FramePeriod =
-            options.Authority == Authority.Server ? 1 : Math.Max(1, options.TickRateHz / options.HybridCrowdRateHz);
+        // At most one frame for each tick of the motion.
+        FramePeriod = Math.Max(
+            (options.TickRateHz + rules.TickRateHz - 1) / rules.TickRateHz,
+            options.Authority == Authority.Server ? 1 : options.TickRateHz / options.HybridCrowdRateHz
+        );
         var rate = Math.Max(1, options.TickRateHz / FramePeriod);
         _crowd = new CrowdBroadcaster(
             options.Crowd with
@@ -375,13 +379,15 @@ internal sealed class CrowdHost
     public void Broadcast(long tick, long nowMs)
     {
         _frameNumber++;
+        // Clients play frames back at the motion's rate, and ignore one whose tick has not risen.
+        _frameTick = Math.Max(_frameTick + 1, tick * _rules.TickRateHz / _options.TickRateHz);
         IsAsked = _options.Authority == Authority.Server;
         _looks.Draw(nowMs);
         _overseer.Tick(_sessions.All, nowMs);
         foreach (var session in _byHandle)
         {
             if (session is not null && session.Connection is { } connection)
-                Broadcast(session, connection, tick, nowMs);
+                Broadcast(session, connection, _frameTick, nowMs);
         }
     }
 

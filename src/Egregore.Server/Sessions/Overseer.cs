@@ -11,7 +11,7 @@ namespace Egregore.Server.Sessions;
 /// at them as at a neighbour's. What truth is sure of needs no vote.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class Overseer(ServerOptions options, Conduct conduct, CloserLooks looks)
+internal sealed class Overseer(ServerOptions options, int motionRateHz, Conduct conduct, CloserLooks looks)
 {
     private const int AgainMs = 2_000;
     private const int CorrectionMs = 500;
@@ -158,14 +158,14 @@ internal sealed class Overseer(ServerOptions options, Conduct conduct, CloserLoo
     /// <summary>Truth judged a state.</summary>
     public void Saw(Session session, uint tick, in Verdict verdict, long nowMs)
     {
-        session.Lead.Add(tick, options.TickRateHz, nowMs);
+        session.Lead.Add(tick, motionRateHz, nowMs);
         if (options.Authority != Authority.Server && nowMs > session.WatchedUntilMs)
         {
             session.Watch = null;
             return;
         }
 
-        session.Watch ??= new Watch(options.TickRateHz, options.ActionsPerSecond, nowMs);
+        session.Watch ??= new Watch(motionRateHz, options.ActionsPerSecond, nowMs);
         // Until the player knows that it was put back, what follows is the same mistake.
         var isNews = verdict.Kind != VerdictKind.Reject || nowMs - session.DoubtedMs >= CorrectionMs;
         if (isNews && verdict.Kind == VerdictKind.Reject)
@@ -186,7 +186,7 @@ internal sealed class Overseer(ServerOptions options, Conduct conduct, CloserLoo
     /// <summary>The game's reducer tells how quickly a player hit, or whether it could know what it acted on.</summary>
     public void Noted(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
     {
-        var watch = session.ActionWatch ??= new Watch(options.TickRateHz, options.ActionsPerSecond, nowMs);
+        var watch = session.ActionWatch ??= new Watch(motionRateHz, options.ActionsPerSecond, nowMs);
         if (hitAfterMs is { } visibleMs && watch.Hit(visibleMs, nowMs) is { } suspected)
             conduct.Suspect(session, suspected, nowMs);
         if (watch.Act(couldKnow, nowMs) is { } offence)

@@ -7,13 +7,11 @@ namespace Egregore.Server.Sessions;
 /// <remarks>
 /// One writer and one reader at a time, each under the lock for the time of a small copy; no allocation.
 /// </remarks>
-internal sealed class ReflexQueue(int stateBytes)
+internal sealed class ReflexQueue(int stateBytes, int capacity)
 {
-    public const int Capacity = 32;
-
     private readonly Lock _lock = new();
-    private readonly byte[] _states = new byte[Capacity * stateBytes];
-    private readonly uint[] _ticks = new uint[Capacity];
+    private readonly byte[] _states = new byte[capacity * stateBytes];
+    private readonly uint[] _ticks = new uint[capacity];
     private int _head;
     private int _count;
 
@@ -21,9 +19,9 @@ internal sealed class ReflexQueue(int stateBytes)
     {
         lock (_lock)
         {
-            if (_count == Capacity)
+            if (_count == capacity)
                 return false;
-            var slot = (_head + _count++) % Capacity;
+            var slot = (_head + _count++) % capacity;
             _ticks[slot] = tick;
             state.CopyTo(_states.AsSpan(slot * stateBytes, stateBytes));
             return true;
@@ -42,7 +40,7 @@ internal sealed class ReflexQueue(int stateBytes)
                 return false;
             tick = _ticks[_head];
             _states.AsSpan(_head * stateBytes, stateBytes).CopyTo(state);
-            _head = (_head + 1) % Capacity;
+            _head = (_head + 1) % capacity;
             _count--;
             return true;
         }

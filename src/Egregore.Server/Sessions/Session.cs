@@ -9,7 +9,7 @@ namespace Egregore.Server.Sessions;
 /// and its place in the world.
 /// </summary>
 /// <remarks>Fields below the line belong to the world's loop; the others are set by connections.</remarks>
-internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes, long openedMs)
+internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes, long openedMs, int motionRateHz = 20)
 {
     private volatile SessionConnection? _connection;
     private volatile ushort[]? _unseen;
@@ -32,7 +32,8 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
         set => _connection = value;
     }
 
-    public ReflexQueue Reflexes { get; } = new(stateBytes);
+    /// <summary>Holds 1.6 s of movement, and at least 32 states.</summary>
+    public ReflexQueue Reflexes { get; } = new(stateBytes, Math.Max(32, motionRateHz * 8 / 5));
 
     /// <summary>Links as the peer reported them last; shown on the dashboard.</summary>
     public MeshLink[] Links { get; set; } = [];

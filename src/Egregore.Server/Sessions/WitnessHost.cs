@@ -32,6 +32,12 @@ internal sealed class WitnessHost(
     private const int NewcomerMs = 30_000;
     private const int AnswerMs = 4_000;
 
+    // A client must still have the steps when it is asked: up to a report and a checkpoint (7 s) later.
+    private readonly int _uncheckedMax = Math.Min(
+        options.AttestationSeconds * rules.TickRateHz,
+        SignedPast.StatesMax - (7 * rules.TickRateHz)
+    );
+
     private readonly List<Session> _candidates = [];
 
     /// <summary>Truth has accepted the player's newest state.</summary>
@@ -54,7 +60,7 @@ internal sealed class WitnessHost(
         if (nowMs >= witnessed.DrawMs)
             Draw(player, witnessed, nowMs);
         if (
-            (long)player.LastTick - path.End <= options.AttestationSeconds * rules.TickRateHz
+            (long)player.LastTick - path.End <= _uncheckedMax
             || nowMs - witnessed.AskedMs < AnswerMs
         )
         {
@@ -138,7 +144,7 @@ internal sealed class WitnessHost(
         var rejected = player.RejectedStates - witnessed.RejectedStates;
         witnessed.Unchecked += Math.Max(0, witnessed.Path.CountUnseen() - rejected);
         witnessed.Path.Begin(player.LastTick);
-        if (witnessed.Unchecked <= options.AttestationSeconds * rules.TickRateHz)
+        if (witnessed.Unchecked <= _uncheckedMax)
             return;
         witnessed.Unchecked = 0;
         overseer.Unaccounted(player, nowMs);

@@ -1,0 +1,108 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Client.Tests;
+
+/// <summary>Honest players of games whose motion has another rate than the server's 20 Hz.</summary>
+public sealed class TickRateTests
+{
+    public static TheoryData<int, Authority> Rates()
+    {
+        TheoryData<int, Authority> data = [];
+        foreach (var rateHz in (int[])[10, 20, 30, 60])
+        {
+            foreach (var authority in (Authority[])[Authority.Server, Authority.Hybrid, Authority.Mesh])
+                data.Add(rateHz, authority);
+        }
+
+        return data;
+    }
+
+    [Theory]
+    [MemberData(nameof(Rates))]
+    public async Task Honest_players_are_never_corrected_or_accused(int rateHz, Authority authority)
+    {
+        var time = new FastClock();
+        await using var server = await GameServer.StartAsync(
+            () => new Walk(rateHz),
+            options => options with { Authority = authority },
+            time
+        );
+        await using var ada = await server.JoinAsync("Ada", new() { Direct = false });
+        await using var bob = await server.JoinAsync("Bob", new() { Direct = false, Room = "blue" });
+        GameClient[] all = [ada, bob];
+        List<string> refusals = [];
+        foreach (var client in all)
+            client.Participant.RefusedByTruth += refusal => refusals.Add(refusal.Text);
+
+        // 40 s of play. The clock waits for the server four times a second.
+        for (var round = 0; round < 160; round++)
+        {
+            time.Advance(250);
+            foreach (var client in all)
+            {
+                client.Move(new TopDownInput(round / 8 % 2 == 0 ? (sbyte)1 : (sbyte)-1, 0));
+                client.Update();
+            }
+
+            var calls = Array.ConvertAll(all, client => client.CallAsync(Walk.Nothing));
+            await GameServer.UntilAsync(() => calls.All(call => call.IsCompleted), all);
+            await Task.WhenAll(calls);
+        }
+
+        using var http = new HttpClient { BaseAddress = server.Address };
+        Assert.Equal("[]", await http.GetStringAsync("api/incidents"));
+        Assert.Empty(refusals);
+        Assert.All(all, client => Assert.Equal((true, 0), (client.IsLive, client.Participant.Stats.Corrections)));
+    }
+
+    [Theory]
+    [InlineData(9)]
+    [InlineData(61)]
+    public void A_rate_out_of_range_is_an_error(int rateHz) =>
+        Assert.Equal(
+            $"The motion's TickRateHz is {rateHz}; it must be 10 to 60.",
+            Assert.Throws<InvalidOperationException>(() => WorldDefinition.Of(new Walk(rateHz))).Message
+        );
+
+    private sealed class Walk(int rateHz) : Game
+    {
+        public static ReducerCall Nothing => new("nothing", new Ping().ToArray());
+
+        public override int PlayersMax => 2;
+
+        protected override IMotion Motion => new Line(rateHz);
+
+        protected override void Register(WorldBuilder world) => world.Reducer<Ping>("nothing", (_, _) => { });
+    }
+
+    private sealed class Line(int rateHz) : Motion<TopDownState, TopDownInput>
+    {
+        public override int TickRateHz => rateHz;
+
+        protected override int ReachPerTick => 20;
+
+        protected override TopDownState Start(PeerId peer) => new(5_000, 5_000);
+
+        protected override TopDownState Step(TopDownState state, TopDownInput input) =>
+            state with
+            {
+                X = state.X + (20 * Math.Sign(input.X)),
+            };
+
+        protected override ReflexPosition Position(in TopDownState state) => new(state.X, state.Y, 0);
+    }
+
+    /// <summary>The system's clock, which the test moves ahead for the server and its clients alike.</summary>
+    private sealed class FastClock : TimeProvider
+    {
+        private long _aheadMs;
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddMilliseconds(Volatile.Read(ref _aheadMs));
+
+        public override long GetTimestamp() =>
+            base.GetTimestamp() + (Volatile.Read(ref _aheadMs) * TimestampFrequency / 1_000);
+
+        public void Advance(int ms) => Interlocked.Add(ref _aheadMs, ms);
+    }
+}
