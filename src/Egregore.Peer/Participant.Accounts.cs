@@ -127,7 +127,7 @@ public sealed partial class Participant
 
         // Others were told something else. If they show truth what the player signed for them, that is a proof.
         if (neighbour.IsContradicted && TruthLive)
-            SendToTruth(Kind.Checkpoint, account.Checkpoint);
+            SendReport(Kind.Checkpoint, account.Checkpoint);
         neighbour.IsContradicted = false;
         var evidence = payload.ToArray();
         Verify(signed, checkpoint, isRight =>

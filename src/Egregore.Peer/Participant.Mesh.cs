@@ -35,6 +35,9 @@ public sealed partial class Participant
         if (!TruthLive || EnvelopeCodec.TryRead(envelope, out var view) != VerifyError.None)
             return;
         var header = view.Header;
+        // The server relays no accounts or requests for them, and would count each one against this player.
+        if (header.Kind > Kind.Batch)
+            return;
         var length = EnvelopeCodec.Write(
             _scratch,
             header.Kind,
@@ -67,7 +70,7 @@ public sealed partial class Participant
                     envelope
                 );
             }
-            else if (owner._relayed.MaySend(envelope.Length, NowMs))
+            else if (owner._relayed.MaySend(peer, envelope.Length, NowMs))
             {
                 owner.RelayEnvelope(peer, envelope);
             }

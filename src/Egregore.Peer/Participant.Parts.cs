@@ -59,12 +59,21 @@ public sealed partial class Participant
             SendToTruth(Kind.Trust, Encode(new TrustSnapshot { Time = _trust?.Time ?? 0 }));
     }
 
+    /// <summary>Sends what a neighbour can provoke, within a rate that leaves the player's allowance alone.</summary>
+    private void SendReport(Kind kind, ReadOnlySpan<byte> message)
+    {
+        if (_relayed.MayReport(message.Length, _output.NowMs))
+            SendToTruth(kind, message);
+        else
+            Stats.ReportsDropped++;
+    }
+
     /// <summary>Tells truth who breaks the rules, or the parts while there is no truth.</summary>
     private void Report(Kind kind, byte[] message)
     {
         if (TruthLive)
         {
-            SendToTruth(kind, message);
+            SendReport(kind, message);
             return;
         }
 

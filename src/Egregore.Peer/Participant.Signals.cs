@@ -281,7 +281,7 @@ public sealed partial class Participant
     {
         if (TruthLive && byTruth)
         {
-            if (_relayed.MaySend(signal.Data.Length, nowMs))
+            if (_relayed.MaySend(peer, signal.Data.Length + 128, nowMs))
                 SendToTruth(Kind.Signal, Encode(signal), peer);
             return;
         }

@@ -67,7 +67,7 @@ public sealed partial class Participant
         _digestLook = new byte[_crowd.LookBytes + TickBytes];
         _signedState = new byte[_rules.StateSizeBytes];
         _gatheredStates = new byte[StatesTogetherMax * _rules.StateSizeBytes];
-        _relayed = new RelayGuard(options);
+        _relayed = new RelayGuard(options, _rules.TickRateHz);
         _output = new MeshOutput(this) { NowMs = nowMs };
         _speakers = SpeakersOf(options.SaysPerSecond, options.SayBurst, options.HeardPerSecondMax);
         _broadcasters = SpeakersOf(

@@ -42,6 +42,9 @@ public sealed class ParticipantStats
     /// <summary>Times that this participant told of somebody who breaks the rules, without a proof.</summary>
     public long Votes { get; internal set; }
 
+    /// <summary>Votes and proofs that were not sent, because neighbours provoked more than 3 a second.</summary>
+    public long ReportsDropped { get; internal set; }
+
     /// <summary>Own states that truth found against the rules.</summary>
     public long Corrections { get; internal set; }
 

@@ -101,6 +101,30 @@ public sealed class AccountTests
         Assert.InRange(ada.Signatures - signed, 10, 21);
     }
 
+    [Fact]
+    public void A_neighbour_cannot_provoke_more_votes_than_the_server_takes()
+    {
+        var (ada, bob) = Linked();
+        var walker = new Walker(_network, ada);
+        _network.Run(1_000, walker.Step);
+        var state = new byte[MoveState.SizeBytes];
+        var tick = ada.Participant.ReflexTick;
+
+        // A tick far behind makes Bob watch anew, and leaps at rising ticks make him vote.
+        _network.Run(10_000, () =>
+        {
+            for (var i = 0; i < 40; i++)
+            {
+                var leap = i % 8 == 0 ? 0 : 500 * MoveState.BlockUnits;
+                (walker.State with { X = walker.State.X + leap }).Write(state);
+                tick += i % 8 == 0 ? (uint)int.MaxValue : i % 8 == 1 ? (uint)int.MaxValue : 1;
+                ada.Participant.Mesh.SendReflex(tick, state, _network.NowMs);
+            }
+        });
+        Assert.True(bob.Participant.Stats.Votes > 100, $"{bob.Participant.Stats.Votes} votes");
+        Assert.InRange(bob.Told.Count(message => message.Kind == Kind.Vote), 1, 24 + 30);
+    }
+
     private (VirtualHost Ada, VirtualHost Bob) Linked(bool isLawless = false)
     {
         var ada = _network.Add("Ada", isLawless: isLawless);

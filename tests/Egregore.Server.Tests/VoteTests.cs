@@ -81,6 +81,23 @@ public sealed class VoteTests
     }
 
     [Fact]
+    public async Task Votes_and_relayed_times_are_not_held_against_the_sender()
+    {
+        await using var server = await TestServer.StartAsync(o => o with { ActionsPerSecond = 1, OffencesMax = 1 });
+        await using var ada = await JoinAsync(server, 0);
+        await using var eve = await JoinAsync(server, 5);
+        var ahead = (ulong)(server.Time.GetUtcNow().ToUnixTimeMilliseconds() + 25_000) << 16;
+        for (var i = 0; i < 20; i++)
+        {
+            await ada.SendAsync(Kind.Vote, new Vote { Peer = eve.Key.Id });
+            await ada.SendAsync(Kind.Gossip, new Ping(), target: eve.Key.Id, time: ahead);
+        }
+
+        await ada.ActAsync(1, "set-mark", new SetMark { Id = 1 }.ToArray());
+        Assert.Equal(RefusalCode.None, (await ada.ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
+    }
+
+    [Fact]
     public async Task Praise_for_invented_players_is_not_kept()
     {
         await using var server = await TestServer.StartAsync();

@@ -109,7 +109,9 @@ internal sealed class MessageRouter(
         }
 
         var header = envelope.Header;
-        if (envelope.Time != 0 && (long)(envelope.Time >> 16) > connection.LastReceivedMs + options.ClockSkewMaxMs)
+        // Relayed gossip has the time of its origin, which the sender did not choose. The receiver judges it.
+        var isRelayed = envelope.HasTarget && !envelope.Target.IsNone;
+        if (!isRelayed && (long)(envelope.Time >> 16) > connection.LastReceivedMs + options.ClockSkewMaxMs)
         {
             Refuse(connection, RefusalCode.BadTime, header.Sequence, "its time is ahead of truth's clock");
             return;
@@ -190,7 +192,7 @@ internal sealed class MessageRouter(
 
                 break;
             case Kind.Accusation:
-                if (!connection.Actions.TryTake(1, connection.LastReceivedMs))
+                if (!connection.Reports.TryTake(1, connection.LastReceivedMs))
                     Refuse(connection, RefusalCode.RateLimited, header.Sequence, "too many accusations");
                 else
                     Hear(connection, header, envelope.Payload);
@@ -201,7 +203,7 @@ internal sealed class MessageRouter(
                     && vote.ReasonUtf8.Length <= ReasonBytesMax;
                 if (!isVote)
                     Refuse(connection, RefusalCode.Malformed, header.Sequence, "not a vote");
-                else if (connection.Actions.TryTake(1, connection.LastReceivedMs))
+                else if (connection.Reports.TryTake(1, connection.LastReceivedMs))
                     Queue(connection, session, header, envelope.Payload);
                 else
                     Refuse(connection, RefusalCode.RateLimited, header.Sequence, "too many votes");

@@ -19,6 +19,8 @@ namespace Egregore.Server.Sockets;
 /// </summary>
 internal sealed partial class SessionConnection : IPollHandler
 {
+    private const int ReportsPerSecond = 30;
+
     // RFC 6455, section 7.4.1, and the IANA registry.
     public const ushort CloseNormal = 1000,
         CloseGoingAway = 1001,
@@ -78,6 +80,7 @@ internal sealed partial class SessionConnection : IPollHandler
             nowMs
         );
         Actions = new TokenBucket(options.ActionsPerSecond, 2 * options.ActionsPerSecond, nowMs);
+        Reports = new TokenBucket(ReportsPerSecond, 2 * ReportsPerSecond, nowMs);
         Offences = new TokenBucket(1, options.OffencesMax, nowMs);
     }
 
@@ -110,6 +113,9 @@ internal sealed partial class SessionConnection : IPollHandler
     public TokenBucket Messages;
     public TokenBucket Bytes;
     public TokenBucket Actions;
+
+    /// <summary>Votes and accusations. Neighbours provoke them, so they do not count as reducer calls.</summary>
+    public TokenBucket Reports;
     public TokenBucket Offences;
     public long RefusedMs;
     public long DroppedMs;
