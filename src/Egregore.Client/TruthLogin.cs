@@ -93,10 +93,13 @@ public sealed class TruthLogin(HttpClient http)
             LoginJson.Default.ChallengeReply,
             cancel
         );
-        var signature = Base64Url.EncodeToString(key.Sign(Base64Url.DecodeFromChars(challenge.Challenge)));
+        // The prefix keeps the signature from counting as a checkpoint, as gossip, or as a login to another server.
+        var host = _node.IdnHost;
+        var prefix = System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
+        var signature = Base64Url.EncodeToString(key.Sign([.. prefix, .. Base64Url.DecodeFromChars(challenge.Challenge)]));
         var ticket = await PostAsync(
             "api/session/ticket",
-            new TicketRequest(publicKey, challenge.Challenge, signature),
+            new TicketRequest(publicKey, challenge.Challenge, signature, host),
             LoginJson.Default.TicketRequest,
             LoginJson.Default.TicketReply,
             cancel
@@ -186,7 +189,7 @@ internal sealed record ChallengeRequest(string PublicKey);
 
 internal sealed record ChallengeReply(string Challenge);
 
-internal sealed record TicketRequest(string PublicKey, string Challenge, string Signature);
+internal sealed record TicketRequest(string PublicKey, string Challenge, string Signature, string Host);
 
 internal sealed record TicketReply(string Ticket);
 

@@ -151,6 +151,12 @@ public sealed record ServerOptions
     /// </summary>
     public ReadOnlyMemory<byte> TicketKey { get; init; }
 
+    /// <summary>
+    /// All host names under which players reach this server, in ASCII, such as <c>play.example</c>. Logins that were
+    /// signed for another name are refused. Default none: any name is accepted.
+    /// </summary>
+    public IReadOnlyList<string> HostNames { get; init; } = [];
+
     /// <summary>How long a challenge and a ticket are good, seconds, 1 to 300. Default 30.</summary>
     public int TicketSeconds { get; init; } = 30;
 

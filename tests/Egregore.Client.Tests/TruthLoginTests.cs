@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using Egregore.Wire;
 
 namespace Egregore.Client.Tests;
 
@@ -17,6 +18,34 @@ public sealed class TruthLoginTests
         {
             cluster.Up = up;
             Assert.Equal(up[^1].Host, (await login.FindAsync("/ws", CancellationToken.None)).Host);
+        }
+    }
+
+    [Theory]
+    [InlineData("play.example", "play.example", null)]
+    [InlineData("evil.example", "evil.example", HttpStatusCode.Forbidden)]
+    [InlineData("evil.example", "play.example", HttpStatusCode.Unauthorized)]
+    [InlineData("evil.example", null, HttpStatusCode.Unauthorized)]
+    public async Task A_login_counts_only_at_the_server_that_the_client_chose(string chosen, string? claimed, HttpStatusCode? refusal)
+    {
+        await using var server = await GameServer.StartAsync(change: o => o with { HostNames = ["play.example"] });
+        using var relay = new Relay(server.Address, claimed);
+        using var http = new HttpClient(relay) { BaseAddress = new Uri($"http://{chosen}") };
+        using var key = EcdsaP256.Create();
+        var error = await Record.ExceptionAsync(() => new TruthLogin(http).TicketAsync(key, CancellationToken.None));
+        Assert.Equal(refusal, ((HttpRequestException?)error)?.StatusCode);
+    }
+
+    /// <summary>Passes a login on to a server, with a host name of its own choice.</summary>
+    private sealed class Relay(Uri server, string? host) : HttpClientHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var body = (await request.Content!.ReadFromJsonAsync<Dictionary<string, string?>>(cancellationToken))!;
+            body["host"] = host;
+            request.Content = JsonContent.Create(body);
+            request.RequestUri = new Uri(server, request.RequestUri!.AbsolutePath);
+            return await base.SendAsync(request, cancellationToken);
         }
     }
 

@@ -92,6 +92,10 @@ internal sealed class ServeCommand : Command
         Description = "Most sessions at once",
         DefaultValueFactory = _ => new ServerOptions().SessionsMax,
     };
+    private readonly Option<string[]> _hostName = new("--host-name")
+    {
+        Description = "Accept only logins that were signed for this host name, such as play.example; repeat for more",
+    };
     private readonly Option<int> _perAddress = new("--per-address")
     {
         Description = "Most sessions from one address [default: as many as are still free, so half of an empty world]",
@@ -191,6 +195,7 @@ internal sealed class ServeCommand : Command
                     _sessions,
                     _perAddress,
                     _roomsPerAddress,
+                    _hostName,
                     _zonePlayers,
                     _zoneSeconds,
                     _fullRate,
@@ -247,6 +252,7 @@ internal sealed class ServeCommand : Command
                     CalmSeconds = seconds,
                 }
                 : load,
+            HostNames = result.GetValue(_hostName) ?? [],
             Proxies = result.GetValue(_proxy) ?? [],
             LanPort = result.GetValue(_lan) ? LanPort(result.GetValue(_url)!) : null,
             Crowd = result.GetValue(_fullRate) ? CrowdOptions.FullRate : new CrowdOptions(),

@@ -4,7 +4,7 @@ namespace Egregore.Server.Api;
 /// <param name="PublicKey">Raw P-256 point, 65 bytes, base64url (base64 is taken too).</param>
 public sealed record ChallengeRequest(string PublicKey);
 
-/// <summary>A challenge to sign: ECDSA P-256 with SHA-256 over its decoded bytes.</summary>
+/// <summary>A challenge to sign: ECDSA P-256 with SHA-256 over <c>egregore login 2\nHOST\n</c> and its bytes.</summary>
 /// <param name="Challenge">Base64url. The bytes start with <c>egregore ticket 1\n</c>; sign nothing else.</param>
 public sealed record ChallengeResponse(string Challenge);
 
@@ -12,7 +12,8 @@ public sealed record ChallengeResponse(string Challenge);
 /// <param name="PublicKey">As in the challenge's request.</param>
 /// <param name="Challenge">As it was given.</param>
 /// <param name="Signature">64 bytes r||s, base64url (base64 is taken too).</param>
-public sealed record TicketRequest(string PublicKey, string Challenge, string Signature);
+/// <param name="Host">The host name that the client connected to and signed; null: it signed the bare challenge.</param>
+public sealed record TicketRequest(string PublicKey, string Challenge, string Signature, string? Host = null);
 
 /// <summary>A ticket for one Hello.</summary>
 /// <param name="Ticket">Goes into the first message on <c>/ws</c> and nowhere else.</param>

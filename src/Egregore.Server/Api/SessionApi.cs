@@ -38,7 +38,7 @@ internal static class SessionApi
             : Refuse(IdentityResult.Malformed);
     }
 
-    private static IResult Ticket(TicketRequest request, Tickets tickets)
+    private static IResult Ticket(TicketRequest request, Tickets tickets, ServerOptions options)
     {
         Span<byte> key = stackalloc byte[EcdsaP256.PublicKeyBytes];
         Span<byte> challenge = stackalloc byte[Tickets.ChallengeBytes];
@@ -52,7 +52,17 @@ internal static class SessionApi
             return Refuse(IdentityResult.Malformed);
         }
 
-        var result = tickets.TryIssue(key, challenge, signature, out var ticket, out var expires);
+        // Another server could pass our challenge on to its own players, and log in here with their signatures.
+        if (request.Host is { } host && options.HostNames.Count > 0 && !options.HostNames.Contains(host, StringComparer.OrdinalIgnoreCase))
+        {
+            ServerMeter.Refused(RefusalCode.Forbidden);
+            return TypedResults.Problem(
+                $"This login is for another server. Connect to {options.HostNames[0]}.",
+                statusCode: StatusCodes.Status403Forbidden
+            );
+        }
+
+        var result = tickets.TryIssue(key, challenge, signature, request.Host, out var ticket, out var expires);
         return result == IdentityResult.Ok
             ? TypedResults.Ok(new TicketResponse(ticket, expires, PeerId.FromPublicKey(key).ToString()))
             : Refuse(result);

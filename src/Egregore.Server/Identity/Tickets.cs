@@ -25,7 +25,7 @@ internal enum IdentityResult : byte
 /// challenge: "egregore ticket 1\n" (18) | nonce 16 | expires u64 | mac 32 over these and the public key
 /// ticket:    1 | peer 16 | nonce 16 | expires u64 | mac 32
 /// </code>
-/// A client signs the challenge's bytes; the readable start keeps that signature from being good for anything else.
+/// A client signs <c>"egregore login 2\n" | host name | "\n" | challenge</c>. Older ones sign the bare challenge.
 /// </summary>
 internal sealed class Tickets
 {
@@ -82,6 +82,7 @@ internal sealed class Tickets
         ReadOnlySpan<byte> publicKey,
         ReadOnlySpan<byte> challenge,
         ReadOnlySpan<byte> signature,
+        string? host,
         out string ticket,
         out long expiresMs
     )
@@ -105,7 +106,8 @@ internal sealed class Tickets
         var challengeExpires = BinaryPrimitives.ReadInt64LittleEndian(challenge[34..]);
         if (challengeExpires < now)
             return IdentityResult.Expired;
-        if (!EcdsaP256.Verify(publicKey, challenge, signature))
+        byte[] prefix = host is null ? [] : System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
+        if (!EcdsaP256.Verify(publicKey, [.. prefix, .. challenge], signature))
             return IdentityResult.Forged;
         if (
             Use(_challenges, challenge.Slice(18, NonceBytes), challengeExpires, now)

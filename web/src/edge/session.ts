@@ -84,8 +84,11 @@ export async function sessionFind(socket: string): Promise<void> {
 export async function sessionTicket(): Promise<string> {
   const publicKey = toBase64Url(cryptoPublicKey());
   const { challenge } = await post<{ challenge: string }>('/api/session/challenge', { publicKey });
-  const signature = toBase64Url(await sign(fromBase64(challenge)));
-  const { ticket } = await post<{ ticket: string }>('/api/session/ticket', { publicKey, challenge, signature });
+  // The prefix keeps the signature from counting as a checkpoint, as gossip, or as a login to another server.
+  const host = new URL(sessionAddress('')).hostname;
+  const prefix = new TextEncoder().encode(`egregore login 2\n${host}\n`);
+  const signature = toBase64Url(await sign(new Uint8Array([...prefix, ...fromBase64(challenge)])));
+  const { ticket } = await post<{ ticket: string }>('/api/session/ticket', { publicKey, challenge, signature, host });
   return ticket;
 }
 
