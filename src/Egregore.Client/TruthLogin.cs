@@ -96,7 +96,9 @@ public sealed class TruthLogin(HttpClient http)
         // The prefix keeps the signature from counting as a checkpoint, as gossip, or as a login to another server.
         var host = _node.IdnHost;
         var prefix = System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
-        var signature = Base64Url.EncodeToString(key.Sign([.. prefix, .. Base64Url.DecodeFromChars(challenge.Challenge)]));
+        var signature = Base64Url.EncodeToString(
+            key.Sign([.. prefix, .. Base64Url.DecodeFromChars(challenge.Challenge)])
+        );
         var ticket = await PostAsync(
             "api/session/ticket",
             new TicketRequest(publicKey, challenge.Challenge, signature, host),

@@ -24,7 +24,7 @@ public sealed class TickRateTests
     {
         var time = new FastClock();
         await using var server = await GameServer.StartAsync(
-            () => new Walk(rateHz),
+            () => rateHz switch { 10 => new Walk10(), 20 => new Walk20(), 30 => new Walk30(), _ => new Walk60() },
             options => options with { Authority = authority },
             time
         );
@@ -65,7 +65,16 @@ public sealed class TickRateTests
             Assert.Throws<InvalidOperationException>(() => WorldDefinition.Of(new Walk(rateHz))).Message
         );
 
-    private sealed class Walk(int rateHz) : Game
+    // A room makes a game of its own, without arguments.
+    private sealed class Walk10() : Walk(10);
+
+    private sealed class Walk20() : Walk(20);
+
+    private sealed class Walk30() : Walk(30);
+
+    private sealed class Walk60() : Walk(60);
+
+    private class Walk(int rateHz) : Game
     {
         public static ReducerCall Nothing => new("nothing", new Ping().ToArray());
 

@@ -26,7 +26,11 @@ public sealed class TruthLoginTests
     [InlineData("evil.example", "evil.example", HttpStatusCode.Forbidden)]
     [InlineData("evil.example", "play.example", HttpStatusCode.Unauthorized)]
     [InlineData("evil.example", null, HttpStatusCode.Unauthorized)]
-    public async Task A_login_counts_only_at_the_server_that_the_client_chose(string chosen, string? claimed, HttpStatusCode? refusal)
+    public async Task A_login_counts_only_at_the_server_that_the_client_chose(
+        string chosen,
+        string? claimed,
+        HttpStatusCode? refusal
+    )
     {
         await using var server = await GameServer.StartAsync(change: o => o with { HostNames = ["play.example"] });
         using var relay = new Relay(server.Address, claimed);
@@ -39,7 +43,10 @@ public sealed class TruthLoginTests
     /// <summary>Passes a login on to a server, with a host name of its own choice.</summary>
     private sealed class Relay(Uri server, string? host) : HttpClientHandler
     {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        protected override async Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request,
+            CancellationToken cancellationToken
+        )
         {
             var body = (await request.Content!.ReadFromJsonAsync<Dictionary<string, string?>>(cancellationToken))!;
             body["host"] = host;

@@ -106,23 +106,19 @@ public sealed class AccountTests
     {
         var (ada, bob) = Linked();
         var walker = new Walker(_network, ada);
-        _network.Run(1_000, walker.Step);
-        var state = new byte[MoveState.SizeBytes];
-        var tick = ada.Participant.ReflexTick;
+        _network.Run(5_000, walker.Step);
+        var wild = new byte[MoveState.SizeBytes];
+        (walker.State with { X = walker.State.X + (500 * MoveState.BlockUnits) }).Write(wild);
 
-        // A tick far behind makes Bob watch anew, and leaps at rising ticks make him vote.
-        _network.Run(10_000, () =>
+        // Ticks wrap around to one far behind, which makes Bob watch anew; three more leaps make him vote.
+        uint[] ticks = [0x7000_0000, 0xE000_0000, 1, 101, 102, 103];
+        _network.Run(5_000, () =>
         {
-            for (var i = 0; i < 40; i++)
-            {
-                var leap = i % 8 == 0 ? 0 : 500 * MoveState.BlockUnits;
-                (walker.State with { X = walker.State.X + leap }).Write(state);
-                tick += i % 8 == 0 ? (uint)int.MaxValue : i % 8 == 1 ? (uint)int.MaxValue : 1;
-                ada.Participant.Mesh.SendReflex(tick, state, _network.NowMs);
-            }
+            for (var i = 0; i < 6 * ticks.Length; i++)
+                ada.Participant.Mesh.SendReflex(ticks[i % ticks.Length], wild, _network.NowMs);
         });
-        Assert.True(bob.Participant.Stats.Votes > 100, $"{bob.Participant.Stats.Votes} votes");
-        Assert.InRange(bob.Told.Count(message => message.Kind == Kind.Vote), 1, 24 + 30);
+        Assert.InRange(bob.Participant.Stats.Votes, 300, 2_000);
+        Assert.InRange(bob.Told.Count(message => message.Kind == Kind.Vote), 1, 24 + 15);
     }
 
     private (VirtualHost Ada, VirtualHost Bob) Linked(bool isLawless = false)

@@ -237,8 +237,8 @@ public sealed class ParticipantTests
             ada.Participant.ReceiveTruth(envelope.AsSpan(0, length), network.NowMs);
         }
 
-        // A server takes 400 at once.
-        Assert.InRange(ada.Relayed.Count, 200, 300);
+        // A server takes 400 at once, and forgives 100 for a peer that does not read them.
+        Assert.InRange(ada.Relayed.Count, areStrangers ? 200 : 80, areStrangers ? 300 : 100);
     }
 
     [Fact]

@@ -41,9 +41,10 @@ public sealed class ReportTests
         Assert.Null(conduct.PenaltyOf(ada.Key.Id, NowMs(server)));
         var steps = Assert.Single(conduct.Incidents).Steps;
         Assert.All(steps, step => Assert.Equal(IncidentType.Reported, step.Type));
+        Assert.DoesNotContain(steps, step => step.Text.Contains("Eve", Ordinal));
         var weights = steps
-            .Where(step => step.Text.StartsWith("Eve, whose word weighs ", Ordinal))
-            .Select(step => int.Parse(step.Text.Split(' ')[4], CultureInfo.InvariantCulture))
+            .Where(step => step.Text.StartsWith("a player whose word weighs ", Ordinal))
+            .Select(step => int.Parse(step.Text.Split(' ')[5], CultureInfo.InvariantCulture))
             .ToArray();
         Assert.InRange(weights[0], 60, 65);
         Assert.InRange(weights[^1], 20, 30);

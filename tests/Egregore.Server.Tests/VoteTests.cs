@@ -369,7 +369,10 @@ public sealed class VoteTests
     }
 
     private static Task<TestServer> StartAsync(string folder) =>
-        TestServer.StartAsync(options => options with { Authority = Authority.Hybrid, ApiKeys = [new("operator", Secret)] }, folder);
+        TestServer.StartAsync(
+            options => options with { Authority = Authority.Hybrid, ApiKeys = [new("operator", Secret)] },
+            folder
+        );
 
     private static void Convict(TestServer server, PeerId peer, int times)
     {

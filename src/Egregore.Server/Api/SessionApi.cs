@@ -53,7 +53,11 @@ internal static class SessionApi
         }
 
         // Another server could pass our challenge on to its own players, and log in here with their signatures.
-        if (request.Host is { } host && options.HostNames.Count > 0 && !options.HostNames.Contains(host, StringComparer.OrdinalIgnoreCase))
+        if (
+            request.Host is { } host
+            && options.HostNames.Count > 0
+            && !options.HostNames.Contains(host, StringComparer.OrdinalIgnoreCase)
+        )
         {
             ServerMeter.Refused(RefusalCode.Forbidden);
             return TypedResults.Problem(

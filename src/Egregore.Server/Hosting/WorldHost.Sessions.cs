@@ -54,7 +54,14 @@ internal sealed partial class WorldHost
         {
             if (old is not null)
                 End(old);
-            session = new Session(opening.Session, greeting.Peer, name, Definition.Reflex?.StateSizeBytes ?? 0, now, Definition.Reflex?.TickRateHz ?? 0)
+            session = new Session(
+                opening.Session,
+                greeting.Peer,
+                name,
+                Definition.Reflex?.StateSizeBytes ?? 0,
+                now,
+                Definition.Reflex?.TickRateHz ?? 0
+            )
             {
                 Address = connection.Address,
             };

@@ -59,10 +59,7 @@ internal sealed class WitnessHost(
         witnessed.RejectedStates = player.RejectedStates;
         if (nowMs >= witnessed.DrawMs)
             Draw(player, witnessed, nowMs);
-        if (
-            (long)player.LastTick - path.End <= _uncheckedMax
-            || nowMs - witnessed.AskedMs < AnswerMs
-        )
+        if ((long)player.LastTick - path.End <= _uncheckedMax || nowMs - witnessed.AskedMs < AnswerMs)
         {
             return;
         }

@@ -73,12 +73,7 @@ internal sealed partial class WorkHost : IHostedService, IDisposable
             _local,
             () => NowMs
         );
-        _coordinator = new WorkCoordinator(
-            _options.Coordinator,
-            _decisions,
-            seed: 0,
-            Sessions.Lot.NextUInt64
-        );
+        _coordinator = new WorkCoordinator(_options.Coordinator, _decisions, seed: 0, Sessions.Lot.NextUInt64);
         _coordinator.AddWorld(World, new WorldTerms());
         // Where answers are sampled is nobody's business.
         foreach (var manifest in StandardKernels.Salted(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8))))

@@ -251,7 +251,11 @@ internal sealed class FakeCoordinator : IAsyncDisposable
     {
         var key = Base64Url.DecodeFromChars(body.PublicKey);
         if (
-            !EcdsaP256.Verify(key, [.. "egregore login 2\n127.0.0.1\n"u8, .. Base64Url.DecodeFromChars(body.Challenge)], Base64Url.DecodeFromChars(body.Signature))
+            !EcdsaP256.Verify(
+                key,
+                [.. "egregore login 2\n127.0.0.1\n"u8, .. Base64Url.DecodeFromChars(body.Challenge)],
+                Base64Url.DecodeFromChars(body.Signature)
+            )
         )
         {
             return Results.StatusCode(401);
