@@ -42,7 +42,7 @@ public sealed record ParticipantOptions
     /// <summary>In how many bytes at most. Default 1,000: they travel in one packet.</summary>
     public int DigestBytesMax { get; init; } = 1_000;
 
-    /// <summary>States that a signed checkpoint covers at 20 Hz; in proportion at other rates. Default 40 (2 s).</summary>
+    /// <summary>States that a signed checkpoint covers at 20 Hz; scaled at other rates. Default 40 (2 s).</summary>
     public int CheckpointStates { get; init; } = 40;
 
     /// <summary>Accounts that a witness checks between two pings; truth checks the rest. Default 48.</summary>

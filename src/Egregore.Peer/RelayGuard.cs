@@ -22,7 +22,7 @@ internal sealed class RelayGuard(ParticipantOptions options, int motionRateHz)
     public bool MaySend(PeerId to, int bytes, long nowMs) =>
         Find(to, nowMs).Sent.TryTake(1 + (bytes / 1024), nowMs) && _sent.TryTake(Math.Max(bytes, _sentBytesMin), nowMs);
 
-    /// <summary>Whether a vote or a proof may go out: 3 a second, a large one for each KiB. Peers provoke them.</summary>
+    /// <summary>Whether a vote or a proof may go out: 3 a second, a large one for each KiB.</summary>
     public bool MayReport(int bytes, long nowMs) => _reports.TryTake(1 + (bytes / 1024), nowMs);
 
     /// <summary>Whether a message is within its sender's rates, and all within theirs.</summary>

@@ -24,7 +24,14 @@ public sealed class TickRateTests
     {
         var time = new FastClock();
         await using var server = await GameServer.StartAsync(
-            () => rateHz switch { 10 => new Walk10(), 20 => new Walk20(), 30 => new Walk30(), _ => new Walk60() },
+            () =>
+                rateHz switch
+                {
+                    10 => new Walk10(),
+                    20 => new Walk20(),
+                    30 => new Walk30(),
+                    _ => new Walk60(),
+                },
             options => options with { Authority = authority },
             time
         );
@@ -66,13 +73,25 @@ public sealed class TickRateTests
         );
 
     // A room makes a game of its own, without arguments.
-    private sealed class Walk10() : Walk(10);
+    private sealed class Walk10() : Walk(10)
+    {
+        protected override void Register(WorldBuilder world) => RegisterNothing(world);
+    }
 
-    private sealed class Walk20() : Walk(20);
+    private sealed class Walk20() : Walk(20)
+    {
+        protected override void Register(WorldBuilder world) => RegisterNothing(world);
+    }
 
-    private sealed class Walk30() : Walk(30);
+    private sealed class Walk30() : Walk(30)
+    {
+        protected override void Register(WorldBuilder world) => RegisterNothing(world);
+    }
 
-    private sealed class Walk60() : Walk(60);
+    private sealed class Walk60() : Walk(60)
+    {
+        protected override void Register(WorldBuilder world) => RegisterNothing(world);
+    }
 
     private class Walk(int rateHz) : Game
     {
@@ -82,7 +101,9 @@ public sealed class TickRateTests
 
         protected override IMotion Motion => new Line(rateHz);
 
-        protected override void Register(WorldBuilder world) => world.Reducer<Ping>("nothing", (_, _) => { });
+        protected override void Register(WorldBuilder world) => RegisterNothing(world);
+
+        protected static void RegisterNothing(WorldBuilder world) => world.Reducer<Ping>("nothing", (_, _) => { });
     }
 
     private sealed class Line(int rateHz) : Motion<TopDownState, TopDownInput>

@@ -12,7 +12,7 @@ public sealed record ChallengeResponse(string Challenge);
 /// <param name="PublicKey">As in the challenge's request.</param>
 /// <param name="Challenge">As it was given.</param>
 /// <param name="Signature">64 bytes r||s, base64url (base64 is taken too).</param>
-/// <param name="Host">The host name that the client connected to and signed; null: it signed the bare challenge.</param>
+/// <param name="Host">The server's host name as the client signed it; null: it signed the bare challenge.</param>
 public sealed record TicketRequest(string PublicKey, string Challenge, string Signature, string? Host = null);
 
 /// <summary>A ticket for one Hello.</summary>
