@@ -18,7 +18,12 @@ public sealed class TickRateTests
         return data;
     }
 
+    [Fact]
+    public Task Players_at_60_hz_are_no_speed_cheats() =>
+        Honest_players_are_never_corrected_or_accused(60, Authority.Server);
+
     [Theory]
+    [Trait("Suite", "Full")]
     [MemberData(nameof(Rates))]
     public async Task Honest_players_are_never_corrected_or_accused(int rateHz, Authority authority)
     {
