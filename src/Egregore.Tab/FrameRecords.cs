@@ -61,4 +61,5 @@ internal enum RecordType : byte
     Part = 10,
     Broadcast = 11,
     Shared = 12,
+    PredictionFailed = 13,
 }

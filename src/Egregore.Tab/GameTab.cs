@@ -60,6 +60,8 @@ internal sealed class GameTab
         _participant.PhotoTileCame += tile => Pass(RecordType.PhotoTile, tile.ToArray());
         _participant.PhotoChanged += state => Pass(RecordType.PhotoState, state.ToArray());
         _participant.Cache.Settled = OnSettled;
+        _participant.Cache.PredictionFailed = (reducer, exception) =>
+            _records.Add(RecordType.PredictionFailed, 0, $"The prediction of {reducer} failed: {exception}");
         _participant.PartSaid += (part, news) =>
             news.Span.CopyTo(_records.Add(RecordType.Part, Array.IndexOf(_parts, part), news.Length));
         _participant.PartKept += (part, state) => _ = Store.SaveAsync(KeyOf(part), state.ToArray());

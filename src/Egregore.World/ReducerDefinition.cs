@@ -43,6 +43,9 @@ public abstract class ReducerDefinition
     /// <summary>The arguments' object, or null where the bytes are not this reducer's argument table.</summary>
     internal abstract object? ReadArguments(ReadOnlySpan<byte> bytes);
 
+    /// <summary>Why a player may not send these arguments; null: they are valid.</summary>
+    internal virtual string? Validate(object arguments) => null;
+
     /// <summary>Runs it; meanwhile <see cref="ReducerContext.Current"/> is its context.</summary>
     internal void Run(ReducerContext context, object arguments)
     {
@@ -67,15 +70,22 @@ public sealed class ReducerDefinition<TArgs> : ReducerDefinition
     where TArgs : class, IFlatTable<TArgs>
 {
     private readonly Action<ReducerContext, TArgs> _body;
+    private readonly Func<TArgs, string?>? _validate;
 
-    internal ReducerDefinition(string name, Action<ReducerContext, TArgs> body)
-        : base(name) => _body = body;
+    internal ReducerDefinition(string name, Action<ReducerContext, TArgs> body, Func<TArgs, string?>? validate)
+        : base(name)
+    {
+        _body = body;
+        _validate = validate;
+    }
 
     /// <inheritdoc/>
     public override TableSchema Arguments => TArgs.Schema;
 
     internal override object? ReadArguments(ReadOnlySpan<byte> bytes) =>
         TArgs.TryRead(bytes, out var arguments) == VerifyError.None ? arguments : null;
+
+    internal override string? Validate(object arguments) => _validate?.Invoke((TArgs)arguments);
 
     private protected override void Invoke(ReducerContext context, object arguments) =>
         _body(context, (TArgs)arguments);

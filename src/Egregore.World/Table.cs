@@ -374,6 +374,11 @@ public sealed class Table<TRow, TKey> : Table
     private void Write(TKey key, TRow? before, TRow? after)
     {
         Database.CheckWrite(this, after is null ? 0 : after.SizeMax);
+        // UTF-8 stores every lone surrogate as U+FFFD, so two such keys would become one row in the journal.
+        if (typeof(TKey) == typeof(string) && after is not null && HasLoneSurrogate((string)(object)key))
+        {
+            throw new ReducerRejectedException($"{Typed.Name}: a key must not contain half of a surrogate pair");
+        }
         if (Database.Guard is { } guard)
         {
             guard(this, before ?? after!);
@@ -385,6 +390,18 @@ public sealed class Table<TRow, TKey> : Table
         }
         SetRow(key, before, after);
         Database.Log(new RowChange(this, before, after));
+    }
+
+    private static bool HasLoneSurrogate(string text)
+    {
+        for (var i = 0; i < text.Length; i++)
+        {
+            if (char.IsSurrogate(text[i]) && !char.IsSurrogatePair(text, i++))
+            {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void SetRow(TKey key, TRow? before, TRow? after)

@@ -260,8 +260,8 @@ public sealed partial class Truth
             return RefusalCode.Overloaded;
         }
         arguments = reducer.ReadArguments(view.Arguments);
-        text = arguments is null ? $"the arguments are none of {reducer.Name}" : "";
-        return arguments is null ? RefusalCode.BadArguments : RefusalCode.None;
+        text = arguments is null ? $"the arguments are none of {reducer.Name}" : reducer.Validate(arguments) ?? "";
+        return text.Length > 0 ? RefusalCode.BadArguments : RefusalCode.None;
     }
 
     /// <summary>Remembers an answer and gives it when everything it may rest on is durable.</summary>

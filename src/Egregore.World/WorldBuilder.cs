@@ -59,11 +59,17 @@ public sealed class WorldBuilder
     /// </summary>
     /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48.</param>
     /// <param name="body">Deterministic: reads its context and arguments only.</param>
-    public ReducerDefinition Reducer<TArgs>(string name, Action<ReducerContext, TArgs> body)
+    /// <param name="validate">Returns why a player's arguments are refused, or null. The server calls it before the
+    /// reducer; scheduled calls and replays skip it.</param>
+    public ReducerDefinition Reducer<TArgs>(
+        string name,
+        Action<ReducerContext, TArgs> body,
+        Func<TArgs, string?>? validate = null
+    )
         where TArgs : class, IFlatTable<TArgs>
     {
         CheckName(name, "reducer");
-        return Add(new ReducerDefinition<TArgs>(name, body));
+        return Add(new ReducerDefinition<TArgs>(name, body, validate));
     }
 
     /// <summary>Registers a query: it reads rows and gives a value, on whatever machine asks.</summary>

@@ -63,6 +63,13 @@ public sealed class ReducerAttribute : Attribute
 }
 
 /// <summary>
+/// Lets players send NaN and infinity in a reducer's parameter, also inside its structs and arrays. Without it, the
+/// server refuses such a call before the reducer runs, because NaN passes checks such as <c>distance &gt; 1.5</c>.
+/// </summary>
+[AttributeUsage(AttributeTargets.Parameter)]
+public sealed class AllowNonFiniteAttribute : Attribute;
+
+/// <summary>
 /// Makes a method of the game a query: it reads rows and gives a value. A page calls it as <c>world.winner()</c>, and
 /// it runs at once, in the page's own .NET and on the rows that the player sees. Parameters and result have the types
 /// of a row's fields.

@@ -73,13 +73,19 @@ export function load(options?: LoadOptions): Promise<void>;
  */
 export function join(options?: JoinOptions): Promise<World>;
 
+/**
+ * Where a player is, by id: `room` is a public room's name, empty in the server's own world, and null in a private room
+ * or a match. Null: the player is not here.
+ */
+export function find(player: string): Promise<{ room: string | null } | null>;
+
 /** The world as a page sees it. The game's tables, reducers and queries are members, too. */
 export interface World
   extends
     Members,
-    Omit<Tables, keyof Members>,
-    Omit<Reducers, keyof Members | keyof Tables>,
-    Omit<Queries, keyof Members | keyof Tables | keyof Reducers> {}
+    Omit<Tables, keyof Members | 'then'>,
+    Omit<Reducers, keyof Members | 'then' | keyof Tables>,
+    Omit<Queries, keyof Members | 'then' | keyof Tables | keyof Reducers> {}
 
 /** What every world has. */
 export interface Members {
@@ -128,6 +134,16 @@ export interface Members {
   say(text: string): boolean;
   /** A player says something, this one included. */
   onSay(listener: (said: Said) => void): () => void;
+  /** Sends a JSON value of at most 1 KiB to all other pages. False: too long, or more than ten a second. */
+  broadcast(value: unknown): boolean;
+  /** Another page has broadcast a value. Any player can send anything: check it. */
+  onBroadcast(listener: (message: { id: string; name: string; value: unknown }) => void): () => void;
+  /** A map that all players' pages share. */
+  readonly shared: SharedMap;
+  /** The code that another player passes to `meet`. */
+  meetingCode(): Uint8Array;
+  /** Takes another player's code, to link without a server. False: no code, the own one, or already linked. */
+  meet(code: Uint8Array): boolean;
   onStatus(listener: (change: StatusChange) => void): () => void;
   /**
    * Something for the player to know: the server refuses what is no call, such as too many messages, or the browser
@@ -162,6 +178,17 @@ export interface Members {
 export interface Part {
   ask(question: Uint8Array): Uint8Array;
   onNews(listener: (news: Uint8Array) => void): () => void;
+}
+
+/** JSON values by key. The last write wins, and any player may write any key. */
+export interface SharedMap extends Iterable<[string, unknown]> {
+  readonly size: number;
+  get(key: string): unknown;
+  /** At most 4 KiB. False: too long, or too much at once. */
+  set(key: string, value: unknown): boolean;
+  delete(key: string): boolean;
+  /** Calls back with each value that is there, then with each change; undefined: it was deleted. */
+  onChange(listener: (key: string, value: unknown) => void): () => void;
 }
 
 export type Status = 'live' | 'connecting' | 'refused';

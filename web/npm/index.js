@@ -7,6 +7,10 @@ export async function load(options) {
   return (await clientOf(options?.server)).load(options);
 }
 
+export async function find(player) {
+  return (await clientOf()).find(player);
+}
+
 export async function join(options) {
   return (await clientOf(options?.server)).join(options);
 }

@@ -104,7 +104,7 @@ describe('rows', () => {
 
 describe('a table', () => {
   it('is a collection by key', () => {
-    const table = new Table('id', true);
+    const table = new Table('id');
     table.change({ id: 2n, of: 'b' }, true);
     table.change({ id: 1n, of: 'a' }, true);
     table.change({ id: 2n, of: 'c' }, true);

@@ -27,10 +27,20 @@ internal sealed class TypesCommand : Command
         var types = PageTypes.Write(
             GameLibrary.Load(library) as Game ?? throw new EgregoreEnvironmentException($"{library} has no game")
         );
-        if (result.GetValue(_out) is { } file)
-            File.WriteAllText(file, types);
-        else
+        if (result.GetValue(_out) is not { } file)
+        {
             Console.Write(types);
+            return ExitCodes.Success;
+        }
+        try
+        {
+            new FileInfo(file).Directory?.Create();
+            File.WriteAllText(file, types);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new EgregoreEnvironmentException($"cannot write the types to {file}: {e.Message}");
+        }
         return ExitCodes.Success;
     }
 }

@@ -113,9 +113,15 @@ internal sealed record GameDescription(
                     field.Name,
                     field.Id,
                     TypeOf(PropertyOf(type, field).PropertyType),
-                    field.Default.Length > 0 ? field.Default : null
+                    DefaultOf(field, PropertyOf(type, field).PropertyType)
                 )),
         ];
+
+    /// <summary>The schema does not say whether a struct is nullable; its type in C# does.</summary>
+    private static string? DefaultOf(FieldSchema field, Type type) =>
+        Nullable.GetUnderlyingType(type) is not null ? "null"
+        : field.Default.Length > 0 ? field.Default
+        : null;
 
     /// <summary>The property of a row or of arguments that holds a field.</summary>
     public static PropertyInfo PropertyOf(Type type, FieldSchema field) =>
@@ -144,7 +150,9 @@ internal sealed record GameDescription(
         if (type.IsEnum)
         {
             return new EnumDescription(
-                type.GetEnumNames().ToDictionary(name => name, name => ValueOf(type, name)),
+                type.GetFields(BindingFlags.Public | BindingFlags.Static)
+                    .OrderBy(member => member.MetadataToken)
+                    .ToDictionary(member => member.Name, ValueOf),
                 ScalarOf(Enum.GetUnderlyingType(type))!
             );
         }
@@ -205,8 +213,12 @@ internal sealed record GameDescription(
     private static string NameOf(FieldInfo field) =>
         field.Name is ['<', .. var rest] ? rest[..rest.IndexOf('>', StringComparison.Ordinal)] : field.Name;
 
-    private static decimal ValueOf(Type type, string name) =>
-        Convert.ToDecimal(Enum.Parse(type, name), CultureInfo.InvariantCulture);
+    /// <summary>An enum member's number; as decimal text where JavaScript would round it.</summary>
+    private static object ValueOf(FieldInfo member)
+    {
+        var value = Convert.ToDecimal(member.GetRawConstantValue(), CultureInfo.InvariantCulture);
+        return Math.Abs(value) < (1L << 53) ? value : value.ToString(CultureInfo.InvariantCulture);
+    }
 
     private static string? ScalarOf(Type type) =>
         Type.GetTypeCode(type) switch
@@ -251,7 +263,7 @@ internal sealed record QueryDescription(
 /// <summary>A field of a row or an argument of a reducer; the id is its place in the FlatBuffer.</summary>
 internal sealed record FieldDescription(string Name, int Id, object Type, string? Default);
 
-internal sealed record EnumDescription(IReadOnlyDictionary<string, decimal> Enum, string Base);
+internal sealed record EnumDescription(IReadOnlyDictionary<string, object> Enum, string Base);
 
 internal sealed record VectorDescription(object Vector);
 

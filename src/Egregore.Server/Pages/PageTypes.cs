@@ -181,8 +181,11 @@ public static class PageTypes
                 return $"readonly {InList(Of(type.GenericTypeArguments[0], isKey: false, isGiven))}[]";
             if (type.IsEnum)
             {
-                _types[type.Name] =
-                    $"    type {type.Name} = {string.Join(" | ", type.GetEnumNames().Select(name => $"'{name}'"))};\n";
+                var values = type.GetEnumNames().Select(name => $"'{name}'");
+                // A combination of flags has no name.
+                if (type.IsDefined(typeof(FlagsAttribute)))
+                    values = values.Append(Read(Enum.GetUnderlyingType(type)));
+                _types[type.Name] = $"    type {type.Name} = {string.Join(" | ", values)};\n";
                 return "Game." + type.Name;
             }
 

@@ -141,9 +141,10 @@ internal static class GameEmitter
             var arguments = string.Concat(
                 tables[reducer.Arguments].LiveFields.Select(field => $", args.{field.Property}")
             );
+            var checks = reducer.Checks.Length == 0 ? "" : $", static args => {{ {reducer.Checks}return null; }}";
             code.Line(
                 $"world.Reducer<Calls.{reducer.Arguments}>({CodeWriter.Quote(reducer.Name)}, "
-                    + $"(ctx, args) => {reducer.Method}(ctx{arguments}))"
+                    + $"(ctx, args) => {reducer.Method}(ctx{arguments}){checks})"
                     + $"{(reducer.IsPredicted ? ".Predicted()" : "")}{(reducer.IsInternal ? ".Internal()" : "")};"
             );
         }

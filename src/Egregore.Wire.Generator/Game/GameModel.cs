@@ -64,6 +64,7 @@ internal sealed record IndexModel(string Name, string Member, string Type, strin
 /// <param name="IsInternal">Whether players may not call it.</param>
 /// <param name="IsPublic">Whether its call can be public: its parameters' types are.</param>
 /// <param name="Parameters">Behind the context.</param>
+/// <param name="Checks">See <see cref="ArgumentChecks.Of"/>.</param>
 internal sealed record ReducerModel(
     string Method,
     string Name,
@@ -71,7 +72,8 @@ internal sealed record ReducerModel(
     bool IsPredicted,
     bool IsInternal,
     bool IsPublic,
-    ValueList<ParameterModel> Parameters
+    ValueList<ParameterModel> Parameters,
+    string Checks
 );
 
 /// <param name="Method">The game's method.</param>

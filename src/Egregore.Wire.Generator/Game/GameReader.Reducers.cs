@@ -50,7 +50,8 @@ internal sealed partial class GameReader
                 Argument(attribute, "Predicted") is true,
                 Argument(attribute, "Internal") is true,
                 parameters.All(parameter => IsPublic(parameter.Type)),
-                ParametersOf(parameters)
+                ParametersOf(parameters),
+                ArgumentChecks.Of(parameters)
             )
         );
     }

@@ -206,7 +206,7 @@ internal sealed class GameTypes(List<GameError> errors)
     /// The parameters that make a struct, each also a property of it: those of a readonly record struct. Empty: it is
     /// none.
     /// </summary>
-    private static ImmutableArray<IParameterSymbol> FieldsOf(INamedTypeSymbol type)
+    public static ImmutableArray<IParameterSymbol> FieldsOf(INamedTypeSymbol type)
     {
         // Metadata does not say whether a struct is a record; a type with == by value and such a constructor will do.
         if (!type.IsReadOnly || type.GetMembers("op_Equality").IsEmpty)

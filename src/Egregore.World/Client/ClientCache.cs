@@ -75,6 +75,11 @@ public sealed class ClientCache
     public Action<ActionResult>? Settled { get; set; }
 
     /// <summary>
+    /// Gets the reducer's name and the exception when a prediction throws anything but a rejection; once for each call.
+    /// </summary>
+    public Action<string, Exception>? PredictionFailed { get; set; }
+
+    /// <summary>
     /// Tells of each net change of a table's visible rows: null before is an insert, null after a delete. Called after
     /// the cache is consistent.
     /// </summary>
@@ -487,10 +492,15 @@ public sealed class ClientCache
         }
         // A prediction that fails (a refusal, rows that are not here) shows nothing; truth's answer decides.
 #pragma warning disable CA1031
-        catch (Exception)
+        catch (Exception exception)
 #pragma warning restore CA1031
         {
             Db.Rollback();
+            if (exception is not ReducerRejectedException && !action.HasFailed)
+            {
+                action.HasFailed = true;
+                PredictionFailed?.Invoke(action.Reducer.Name, exception);
+            }
         }
         action.States ??= _context.AskedStates.ToArray();
     }
@@ -545,6 +555,9 @@ public sealed class ClientCache
 
         /// <summary>Players' states as the first prediction was given them; null before it.</summary>
         public byte[]? States { get; set; }
+
+        /// <summary>Whether an exception of its prediction was reported.</summary>
+        public bool HasFailed { get; set; }
 
         /// <summary>What the prediction wrote.</summary>
         public List<RowChange> Changes { get; } = [];

@@ -55,8 +55,9 @@ export interface FixedField {
 
 export type Scalar =
   'bool' | 'byte' | 'ubyte' | 'short' | 'ushort' | 'int' | 'uint' | 'long' | 'ulong' | 'float' | 'double';
+/** An enum lists its members as declared; a value beyond 53 bits is decimal text. */
 export type FixedType =
-  Scalar | 'peer' | { enum: Record<string, number>; base: Scalar } | { struct: FixedField[]; size: number };
+  Scalar | 'peer' | { enum: Record<string, number | string>; base: Scalar } | { struct: FixedField[]; size: number };
 export type FieldType = FixedType | 'string' | { vector: FixedType | 'string' };
 
 /** `kept_places` and `KeptPlaces` become `keptPlaces`. */

@@ -23,6 +23,7 @@
  * | 10 part | its place in what `takePart` gives | what one of the game's parts tells its page |
  * | 11 broadcast | 0 | 16 bytes of the player's id, the text as UTF-8 |
  * | 12 shared | 0 | i32 length of the key in UTF-16, below 0: it is gone; the key and its value as UTF-8 |
+ * | 13 prediction failed | 0 | the exception of a predicted reducer, as UTF-8 |
  */
 export const RecordType = {
   Row: 0,
@@ -38,6 +39,7 @@ export const RecordType = {
   Part: 10,
   Broadcast: 11,
   Shared: 12,
+  PredictionFailed: 13,
 } as const;
 export const TruthState = { Down: 0, Greeting: 1, Live: 2, Refused: 3 } as const;
 /** By which way another player's newest state came. */

@@ -62,7 +62,7 @@ function codecOf(type: FieldType): Codec {
   if (type === 'string') {
     return {
       empty: '',
-      read: (buffer, _, at) => buffer.__string(at),
+      read: (buffer, _, at) => readText(buffer, at),
       prepare: createText,
       add: (builder, offset) => builder.addOffset(offset as number),
     };
@@ -98,12 +98,12 @@ function listOf(type: Parameters<typeof fixedValue>[0] | 'string'): Codec {
     read(buffer, view, at) {
       const start = buffer.__vector(at);
       return Array.from({ length: buffer.__vector_len(at) }, (_, i) =>
-        value ? value.read(view, start + i * size) : buffer.__string(start + i * size),
+        value ? value.read(view, start + i * size) : readText(buffer, start + i * size),
       );
     },
     prepare(builder, given, what) {
       if (!Array.isArray(given)) throw new TypeError(`${what} is a list, not ${shown(given)}.`);
-      const offsets = value ? [] : given.map((text, i) => createText(builder, text, `${what}[${i}]`));
+      const offsets = value ? [] : Array.from(given, (text, i) => createText(builder, text, `${what}[${i}]`));
       builder.startVector(size, given.length, value?.align ?? 4);
       // A buffer is written from its end.
       for (let i = given.length - 1; i >= 0; i--) {
@@ -116,8 +116,17 @@ function listOf(type: Parameters<typeof fixedValue>[0] | 'string'): Codec {
   };
 }
 
+/** The default decoder drops a byte order mark at the start of a string. */
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+
+function readText(buffer: ByteBuffer, at: number): string {
+  const start = buffer.__vector(at);
+  return decoder.decode(buffer.bytes().subarray(start, start + buffer.__vector_len(at)));
+}
+
 function createText(builder: Builder, value: unknown, what: string): number {
   if (typeof value !== 'string') throw new TypeError(`${what} is a text, not ${shown(value)}.`);
+  if (/\p{Cs}/u.test(value)) throw new TypeError(`${what} contains half of a surrogate pair, which UTF-8 cannot hold.`);
   return builder.createString(value);
 }
 
@@ -134,5 +143,6 @@ function defaultOf({ type, default: given }: Field, empty: unknown): unknown {
   if (typeof type === 'object' && 'enum' in type) return given;
   if (typeof empty === 'boolean') return given === 'true';
   if (typeof empty === 'bigint') return BigInt(given);
-  return typeof empty === 'number' ? Number(given) : given;
+  const number = Number(given.replace(/inf(inity)?/, 'Infinity'));
+  return type === 'float' ? Math.fround(number) : number;
 }

@@ -6,14 +6,11 @@ export type ChangeListener = (now: Row | undefined, before: Row | undefined) => 
 /** A live table: the rows that the server has, with the player's own predicted changes on top. */
 export class Table implements Iterable<Row> {
   private readonly rows = new Map<unknown, Row>();
-  private readonly hasLongKey: boolean;
   private readonly keyName: string;
   private listeners: readonly ChangeListener[] = [];
 
-  /** `hasLongKey`: keys are 64-bit numbers, which JavaScript has as `bigint`. */
-  constructor(keyName: string, hasLongKey = false) {
+  constructor(keyName: string) {
     this.keyName = keyName;
-    this.hasLongKey = hasLongKey;
   }
 
   get size(): number {
@@ -25,7 +22,7 @@ export class Table implements Iterable<Row> {
   }
 
   get(key: unknown): Row | undefined {
-    return this.rows.get(this.hasLongKey && typeof key === 'number' ? BigInt(key) : key);
+    return this.rows.get(comparable(key));
   }
 
   /** The first row that passes the test. */
@@ -55,7 +52,7 @@ export class Table implements Iterable<Row> {
    * belong together are all here.
    */
   change(row: Row, isThere: boolean): () => void {
-    const key = row[this.keyName];
+    const key = comparable(row[this.keyName]);
     const before = this.rows.get(key);
     if (isThere) this.rows.set(key, row);
     else this.rows.delete(key);
@@ -66,6 +63,14 @@ export class Table implements Iterable<Row> {
         if (this.listeners.includes(listener)) call(() => listener(isThere ? row : undefined, before));
     };
   }
+}
+
+/** A key as a `Map` can compare it: a struct by its fields in any order, and `2n` as `2`. */
+function comparable(key: unknown): unknown {
+  if (typeof key === 'bigint') return Number.isSafeInteger(Number(key)) ? Number(key) : key;
+  if (typeof key !== 'object' || key === null) return key;
+  const fields = Object.entries(key).map(([name, value]) => `${name}:${String(comparable(value))}`);
+  return `{${fields.sort().join()}}`;
 }
 
 /** Runs a game's function: what goes wrong in it is shown in the console and stops nothing else. */

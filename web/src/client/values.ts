@@ -56,9 +56,13 @@ function scalar(type: Scalar): FixedValue {
       throw new TypeError(`${what} is true or false, not ${shown(value)}.`);
     }
     if (min === undefined || max === undefined) {
-      if (typeof value === 'number') return value;
-      throw new TypeError(`${what} is a number, not ${shown(value)}.`);
+      if (typeof value !== 'number') throw new TypeError(`${what} is a number, not ${shown(value)}.`);
+      if (type === 'float' && Number.isFinite(value) && !Number.isFinite(Math.fround(value)))
+        throw new TypeError(`${what} is a 32-bit float, which cannot hold ${value}.`);
+      return value;
     }
+    if (isLong && Number.isInteger(value) && !Number.isSafeInteger(value))
+      throw new TypeError(`${what} needs a bigint beyond 53 bits: the number ${shown(value)} may be rounded.`);
     const isWhole = typeof value === 'bigint' || Number.isInteger(value);
     if (isWhole && (value as number) >= min && (value as number) <= max)
       return isLong ? BigInt(value as number) : Number(value);
@@ -74,11 +78,16 @@ function scalar(type: Scalar): FixedValue {
   };
 }
 
-function enumeration(values: Record<string, number>, base: Scalar): FixedValue {
+function enumeration(values: Record<string, number | string>, base: Scalar): FixedValue {
   const number = scalar(base);
-  const names = new Map(Object.entries(values).map(([name, value]) => [Number(value), name]));
+  // Reversed, so that a value with several names keeps its first one, as in the schema.
+  const names = new Map(
+    Object.entries(values)
+      .map(([name, value]) => [String(value), name] as const)
+      .reverse(),
+  );
   // Flags that are set together have no name of their own: they stay a number.
-  const named = (value: unknown) => names.get(Number(value)) ?? value;
+  const named = (value: unknown) => names.get(String(value)) ?? value;
   return {
     ...number,
     empty: named(number.empty),
@@ -86,8 +95,7 @@ function enumeration(values: Record<string, number>, base: Scalar): FixedValue {
     write(view, at, value, what) {
       if (typeof value === 'string' && !Object.hasOwn(values, value))
         throw new TypeError(`${what} is one of ${Object.keys(values).join(', ')}, not ${shown(value)}.`);
-      const known = typeof value === 'string' ? values[value]! : value;
-      number.write(view, at, typeof number.empty === 'bigint' ? BigInt(known as number) : known, what);
+      number.write(view, at, typeof value === 'string' ? BigInt(values[value]!) : value, what);
     },
   };
 }
@@ -97,7 +105,7 @@ function struct(fields: readonly FixedField[], size: number): FixedValue {
   return {
     size,
     align: Math.max(1, ...parts.map(({ value }) => value.align)),
-    empty: null,
+    empty: Object.fromEntries(parts.map(({ name, value }) => [name, value.empty])),
     read: (view, at) =>
       Object.fromEntries(parts.map(({ name, offset, value }) => [name, value.read(view, at + offset)])),
     write(view, at, value, what) {

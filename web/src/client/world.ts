@@ -180,10 +180,7 @@ export class World {
     this.room = room;
     storeOnDegraded((reason) => this.#notice(reason));
     this.#formats = game.tables.map(({ fields }) => new RowFormat(fields));
-    this.#live = game.tables.map(({ key, fields }) => {
-      const type = fields.find((field) => field.name === key)?.type;
-      return new Table(camelCase(key), type === 'long' || type === 'ulong');
-    });
+    this.#live = game.tables.map(({ key }) => new Table(camelCase(key)));
     this.tables = Object.fromEntries(game.tables.map((table, i) => [camelCase(table.name), this.#live[i]!]));
     this.reducers = Object.fromEntries(
       game.reducers.map((reducer) => [camelCase(reducer.name), this.#reducer(reducer.name, reducer.arguments)]),
@@ -191,7 +188,8 @@ export class World {
     this.queries = Object.fromEntries(game.queries.map((query) => [camelCase(query.name), this.#query(query)]));
     for (const members of [this.tables, this.reducers, this.queries])
       for (const [member, value] of Object.entries(members))
-        if (!(member in this)) Object.defineProperty(this, member, { value, enumerable: true });
+        // A promise would take a world with `then` for another promise, and never resolve with it.
+        if (!(member in this) && member !== 'then') Object.defineProperty(this, member, { value, enumerable: true });
     this.#photos = new Photos((request) => tab.photo(request));
     this.#writeInput = inputWriter(game.motion);
     const nothing = this.#writeInput({});
@@ -497,6 +495,7 @@ export class World {
         const key = all.slice(0, Math.abs(length));
         told.push(this.shared.take(key, length < 0 ? null : all.slice(length)));
       } else if (type === RecordType.Refused) told.push(() => this.#notice(text(body, 0)));
+      else if (type === RecordType.PredictionFailed) console.error(text(body, 0));
       else if (type === RecordType.PhotoTile) told.push(() => this.#photos.readPart(body));
       else if (type === RecordType.PhotoState) told.push(() => this.#photos.readProgress(body));
       else if (type === RecordType.Part) {
@@ -627,7 +626,7 @@ export class World {
   }
 }
 
-const decoder = new TextDecoder();
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 function playerId(view: DataView, at: number): string {
   const half = (start: number) => view.getBigUint64(start, true).toString(16).padStart(16, '0');
