@@ -51,6 +51,8 @@ public sealed partial class Participant
 
     private readonly List<PeerId> _relaysToOpen = [];
     private readonly Dictionary<ushort, PeerId> _handles = [];
+    private TokenBucket _callRate;
+    private int _callsPerSecond;
     private uint _truthSequence;
     private uint _ping;
     private long _pingAtMs;
@@ -148,9 +150,18 @@ public sealed partial class Participant
 
     private uint Send(ActionRequest? action)
     {
-        if (action is not null && TruthLive)
-            SendToTruth(Kind.Action, Encode(action));
+        SendCalls(_output.NowMs);
         return action?.Request ?? 0;
+    }
+
+    /// <summary>
+    /// The server lets two seconds' worth of calls pass at once. With one second's worth as the burst and as many in
+    /// flight, no delay on the way can make more than that arrive together.
+    /// </summary>
+    private void SendCalls(long nowMs)
+    {
+        while (TruthLive && Cache.NextToSend(_callsPerSecond, ref _callRate, nowMs) is { } action)
+            SendToTruth(Kind.Action, Encode(action));
     }
 
     /// <summary>Raised with a part of a picture that was asked for.</summary>
@@ -346,6 +357,18 @@ public sealed partial class Participant
     private RefusalCode ReceiveRows(Kind kind, ReadOnlySpan<byte> payload)
     {
         var code = Cache.Receive(kind, payload);
+        if (code is RefusalCode.TooLarge or RefusalCode.Overloaded)
+        {
+            // Another attempt would fetch the same rows again.
+            Leave(_output.NowMs);
+            TruthState = TruthState.Refused;
+            TruthRefusal = new Refusal
+            {
+                Code = RefusalCode.TooLarge,
+                Text = "The world has more rows than a client can hold (1,000,000 rows, or 512 MiB).",
+            };
+        }
+
         foreach (var subscription in Cache.TakeAgain())
             SendToTruth(Kind.Subscribe, Encode(subscription));
         return code;
@@ -407,6 +430,8 @@ public sealed partial class Participant
         Session = welcome.Session;
         Authority = welcome.Authority;
         Seed = welcome.Seed;
+        _callsPerSecond = welcome.CallsPerSecond == 0 ? ushort.MaxValue : welcome.CallsPerSecond;
+        _callRate = new TokenBucket(_callsPerSecond, _callsPerSecond, nowMs);
         TruthOffsetMs = (long)welcome.Time - nowMs;
         _pingAtMs = 0;
         _toldTruth = null;
@@ -419,6 +444,7 @@ public sealed partial class Participant
             neighbour.Handle = 0;
         foreach (var (kind, payload) in Cache.Connected(sameSession, welcome.Resumed))
             SendToTruth(kind, payload);
+        SendCalls(nowMs);
         AskForTrust();
         IceServersTold?.Invoke(
             new IceServers
@@ -580,8 +606,7 @@ public sealed partial class Participant
         if (!_hasDropped)
             return;
         _hasDropped = false;
-        foreach (var action in Cache.Unanswered())
-            SendToTruth(Kind.Action, action);
+        Cache.SendAgain();
     }
 
     private ushort WireRttMs => (ushort)Math.Clamp(Math.Ceiling(_rttMs), 0, ushort.MaxValue);

@@ -121,6 +121,7 @@ public sealed partial class Participant
         OpenRelays(nowMs);
         FailDials(nowMs);
         Listen(nowMs);
+        SendCalls(nowMs);
         if (nowMs - _pingAtMs >= _options.PingMs + _options.PlaceMs)
             PingTruth(nowMs);
         foreach (var part in _parts)

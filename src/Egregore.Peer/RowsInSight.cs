@@ -50,7 +50,7 @@ public sealed class RowsInSight
 
     /// <summary>The player is there now: the area follows, one step at a time.</summary>
     /// <param name="place">As the game's motion has it.</param>
-    /// <param name="radius">Cells around the player's own, 0 to 60,000.</param>
+    /// <param name="radius">Cells around the player's own, 0 to 14; more counts as 14.</param>
     public void Follow(ReflexPosition place, int radius = RadiusDefault)
     {
         var here = Cell.Of(place, _participant.World.Reflex!.IsFlat);
@@ -69,7 +69,7 @@ public sealed class RowsInSight
                     Area = true,
                     CellX = here.X,
                     CellZ = here.Z,
-                    Radius = (ushort)(radius + SlackCells),
+                    Radius = (ushort)Math.Min(radius + SlackCells, TruthOptions.RadiusDefault),
                 }
             );
         }

@@ -301,6 +301,12 @@ public sealed record ServerOptions
     public int SendQueueBytesMax { get; init; } = 4_194_304;
 
     /// <summary>
+    /// Bytes of rows that may wait behind the send queues of one world's sessions together; above it, the session with
+    /// the most is closed. 65,536 to 2,147,483,647. Default 536,870,912.
+    /// </summary>
+    public int BacklogBytesMax { get; init; } = 536_870_912;
+
+    /// <summary>
     /// Commands (actions, subscriptions, arrivals) that may wait for the world's loop; more are refused as overload. 64
     /// to 1,000,000. Default 8,192.
     /// </summary>
@@ -426,6 +432,7 @@ public sealed record ServerOptions
             ?? Range(AttestationSeconds, 1, 15, nameof(AttestationSeconds))
             ?? Range(SpotCheckSeconds, 0, 86_400, nameof(SpotCheckSeconds))
             ?? Range(SendQueueBytesMax, 65_536, 1_073_741_824, nameof(SendQueueBytesMax))
+            ?? Range(BacklogBytesMax, 65_536, int.MaxValue, nameof(BacklogBytesMax))
             ?? Range(CommandsMax, 64, 1_000_000, nameof(CommandsMax))
             ?? Range(ClockSkewMaxMs, 100, 3_600_000, nameof(ClockSkewMaxMs))
             ?? (Crowd.Problem() is { } crowd ? "Crowd: " + crowd : null)

@@ -215,6 +215,10 @@ public sealed partial class Truth
             {
                 return;
             }
+            if (outcome.Code == RefusalCode.Rejected)
+            {
+                _output.ScheduledCallRejected(call.Reducer, outcome.Text);
+            }
         }
         // A call that is refused (or whose reducer this version lacks) is taken off the list all the same.
         Execute(new Call(RecordKind.Scheduled, null, "") { Scheduled = id });

@@ -227,6 +227,7 @@ public sealed partial class Truth
         }
         else if (known.IsGiven)
         {
+            state.Feed.Answered = true;
             Answer(state.Id, known);
         }
     }

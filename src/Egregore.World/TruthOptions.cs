@@ -47,7 +47,10 @@ public sealed record TruthOptions
     public int SubscriptionsPerSessionMax { get; init; } = 64;
 
     /// <summary>Largest radius of an area of interest, in cells. Default 16 (1,089 cells).</summary>
-    public int RadiusMax { get; init; } = 16;
+    public int RadiusMax { get; init; } = RadiusDefault;
+
+    /// <summary>The default of <see cref="RadiusMax"/>, which clients keep to.</summary>
+    public const int RadiusDefault = 16;
 
     /// <summary>
     /// Row changes kept for sessions that resume; behind it a session gets all rows again. Default 65,536.

@@ -22,7 +22,7 @@ public sealed class GameClientTests
     [Theory]
     [InlineData(200)]
     [InlineData(40)]
-    public async Task Every_call_of_a_burst_ends_also_beyond_the_rates_of_actions_and_messages(int messagesPerSecond)
+    public async Task A_burst_of_calls_is_paced_to_the_servers_rate(int messagesPerSecond)
     {
         await using var server = await GameServer.StartAsync(change: options =>
             options with
@@ -33,11 +33,10 @@ public sealed class GameClientTests
         );
         await using var ada = await server.JoinAsync("Ada");
         var far = ada.Table<CoinRush.Coin, int>().Rows.First(coin => Distance(ada.Me, coin) > 3);
-        var calls = Enumerable.Range(0, 120).Select(_ => ada.CallAsync(CoinRush.Calls.Take(far.Id))).ToArray();
+        var calls = Enumerable.Range(0, 15).Select(_ => ada.CallAsync(CoinRush.Calls.Take(far.Id))).ToArray();
         await GameServer.UntilAsync(() => calls.All(call => call.IsCompleted), [ada]);
         var reasons = calls.Select(call => call.Exception!.InnerException!.Message).ToArray();
-        Assert.Equal("Too far away.", reasons[0]);
-        Assert.Contains("too many actions", reasons);
+        Assert.All(reasons, reason => Assert.Equal("Too far away.", reason));
     }
 
     [Fact]

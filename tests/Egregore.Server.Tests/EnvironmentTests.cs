@@ -90,6 +90,7 @@ public sealed class EnvironmentTests
             if (result.Code == RefusalCode.None)
                 continue;
             Assert.Equal(RefusalCode.StorageUnavailable, result.Code);
+            Assert.Equal("the server cannot store changes at the moment", result.Text);
             break;
         }
 

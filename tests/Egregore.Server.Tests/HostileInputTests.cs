@@ -192,6 +192,29 @@ public sealed class HostileInputTests
     }
 
     [Fact]
+    public async Task First_rows_larger_than_the_send_queue_arrive()
+    {
+        await using var server = await TestServer.StartAsync(o =>
+            o with
+            {
+                SendQueueBytesMax = 262_144,
+                ActionsPerSecond = 100_000,
+                MessagesPerSecond = 100_000,
+                BytesPerSecond = 100_000_000,
+            }
+        );
+        await using var client = await TestClient.JoinAsync(server);
+        for (var id = 1u; id <= 500; id++)
+            await client.ActAsync(id, "set-mark", new SetMark { Id = id, Text = new string('x', 4_000) }.ToArray());
+        await client.ReceiveAsync(Kind.ActionResult, result => result.As<ActionResult>().Request == 500);
+        await client.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
+        var rows = 0;
+        while (rows < 500)
+            rows += (await client.ReceiveAsync(Kind.Delta)).As<Delta>().Tables.Sum(table => table.Upserts.Length);
+        Assert.Equal(500, rows);
+    }
+
+    [Fact]
     public async Task Actions_have_a_rate_of_their_own()
     {
         await using var server = await TestServer.StartAsync(o => o with { ActionsPerSecond = 2 });
@@ -205,6 +228,7 @@ public sealed class HostileInputTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Full")]
     public async Task Who_does_not_read_what_truth_says_is_cut_off_and_the_others_go_on(bool pipes)
     {
         await using var server = await TestServer.StartAsync(
@@ -230,6 +254,7 @@ public sealed class HostileInputTests
         }
 
         await actor.ReceiveAsync(Kind.ActionResult, result => result.As<ActionResult>().Request == 5_000);
+        server.Time.Advance(TimeSpan.FromSeconds(11));
         await server.WaitAsync(report =>
             report.Sessions.Any(session => session.Peer == slow.Key.Id.ToString() && !session.Connected)
         );

@@ -31,9 +31,10 @@ public sealed class ClientCacheTests
         Assert.Equal((null, new Block { Key = 1, Kind = 2 }), Assert.Single(_changes));
         Assert.True(_cache.IsProvisional(_world.Game.Blocks, 1));
         _world.Persist();
-        Assert.Equal(RefusalCode.None, Assert.Single(_settled).Code);
+        Assert.Empty(_settled);
         Assert.True(_cache.IsProvisional(_world.Game.Blocks, 1));
         _world.Truth.Flush();
+        Assert.Equal(RefusalCode.None, Assert.Single(_settled).Code);
         Assert.False(_cache.IsProvisional(_world.Game.Blocks, 1));
         Assert.Single(_changes);
         Assert.Equal(0, _cache.PendingCount);
@@ -93,17 +94,11 @@ public sealed class ClientCacheTests
         _world.Truth.Disconnected(_session, _world.Now);
         var opening = _world.Truth.Open(new PeerId(1, 1), _session, _cache.Transaction, _world.Now);
         _world.Output.Caches[_session] = _cache;
-        foreach ((var kind, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
+        foreach ((_, var payload) in _cache.Connected(opening.SameSession, opening.Resumed))
         {
-            if (kind == Kind.Subscribe)
-            {
-                _world.Truth.Subscribe(_session, payload);
-            }
-            else
-            {
-                _world.Truth.Submit(_session, payload, _world.Now);
-            }
+            _world.Truth.Subscribe(_session, payload);
         }
+        Send(Next()!);
         _world.Settle();
         Assert.Equal(RefusalCode.None, Assert.Single(_settled).Code);
         Assert.Equal(1, _world.Truth.Counters.Repeated);
@@ -171,6 +166,7 @@ public sealed class ClientCacheTests
     public void In_another_session_unanswered_actions_are_settled_as_unknown()
     {
         _cache.Act("put-block", new PutBlock { Key = 1, Kind = 2 }, _world.Now);
+        Next();
         _cache.Connected(sameSession: false, resumed: false);
         Assert.Equal(RefusalCode.Unauthenticated, Assert.Single(_settled).Code);
         Assert.Null(_cache.Db.Table(_world.Game.Blocks).Find(1));
@@ -194,6 +190,28 @@ public sealed class ClientCacheTests
         var stranger = new Delta { Transaction = 9, Tables = [new TableDelta { Name = "$scheduled" }] };
         var other = new ClientCache(_world.Definition, default);
         Assert.Equal(RefusalCode.UnknownTarget, other.Receive(Kind.Delta, stranger.ToArray()));
+    }
+
+    [Fact]
+    public void Unsent_actions_go_into_the_next_session_at_the_given_rate()
+    {
+        for (var i = 0; i < 4; i++)
+        {
+            _cache.Act("take-item", new TakeItem(), _world.Now);
+        }
+        _cache.Connected(sameSession: false, resumed: false);
+        Assert.Empty(_settled);
+        var rate = new TokenBucket(1, 1, 0);
+        Assert.Equal(1u, _cache.NextToSend(2, ref rate, 0)!.Request);
+        Assert.Null(_cache.NextToSend(2, ref rate, 999));
+        Assert.Equal(2u, _cache.NextToSend(2, ref rate, 1_000)!.Request);
+        Assert.Null(_cache.NextToSend(2, ref rate, 9_000));
+    }
+
+    private ActionRequest? Next()
+    {
+        var rate = new TokenBucket(1, 1, 0);
+        return _cache.NextToSend(1, ref rate, 0);
     }
 
     private void Send(ActionRequest request) => _world.Truth.Submit(_session, request.ToArray(), _world.Now);

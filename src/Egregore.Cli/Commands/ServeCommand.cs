@@ -96,6 +96,10 @@ internal sealed class ServeCommand : Command
     {
         Description = "Accept only logins that were signed for this host name, such as play.example; repeat for more",
     };
+    private readonly Option<int> _journalMib = new("--journal-mib")
+    {
+        Description = "Largest SQLite journal of each world and room, MiB; calls are refused above it [default: none]",
+    };
     private readonly Option<int> _perAddress = new("--per-address")
     {
         Description = "Most sessions from one address [default: as many as are still free, so half of an empty world]",
@@ -194,6 +198,7 @@ internal sealed class ServeCommand : Command
                     _proxy,
                     _sessions,
                     _perAddress,
+                    _journalMib,
                     _roomsPerAddress,
                     _hostName,
                     _zonePlayers,
@@ -242,6 +247,7 @@ internal sealed class ServeCommand : Command
             AllowedOrigins = result.GetValue(_origin) ?? [],
             FrameAncestors = result.GetValue(_frameAncestor) ?? [],
             ContentSecurityPolicy = result.GetValue(_csp) ?? [],
+            JournalBytesMax = (long)result.GetValue(_journalMib) << 20,
             SessionsMax = result.GetValue(_sessions),
             ConnectionsPerAddressMax = result.GetValue(_perAddress),
             RoomsPerAddressMax = result.GetValue(_roomsPerAddress),

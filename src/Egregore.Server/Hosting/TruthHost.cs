@@ -147,6 +147,8 @@ public sealed class TruthHost : IDisposable
             if (_clock.IsDue)
             {
                 _work.Tick(_clock.Next(), Now());
+                // What the tick has written is stored now, so that the next tick can publish it.
+                TurnJournal();
                 _clock.Rest = _work.RestTicks;
             }
             else
@@ -236,7 +238,8 @@ public sealed class TruthHost : IDisposable
         }
         else
         {
-            _truth.Failed(group, commit.Failure);
+            // Players read this text. The failure itself may name files, and is for the log.
+            _truth.Failed(group, "the server cannot store changes at the moment");
         }
         _work.Committed(commit);
     }

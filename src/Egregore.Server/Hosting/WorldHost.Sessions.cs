@@ -175,6 +175,12 @@ internal sealed partial class WorldHost
                 Time = (ulong)NowMs,
                 Transaction = _truth.DurableTransaction,
                 Resumed = resumed,
+                CallsPerSecond = (ushort)
+                    Math.Clamp(
+                        Math.Min(_options.ActionsPerSecond, _options.MessagesPerSecond / 4),
+                        1,
+                        new TruthOptions().ResultsPerSessionMax
+                    ),
                 IceServers = [.. _options.IceServers],
                 State = session.LastState,
                 Crowd = _crowd?.Id ?? 0,
@@ -215,6 +221,7 @@ internal sealed partial class WorldHost
 
     private void Detach(Session session, long nowMs)
     {
+        DropBacklog(session);
         session.Connection = null;
         session.DetachedMs = Math.Max(1, nowMs);
         session.Links = [];

@@ -86,7 +86,14 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
             _truth,
             store,
             this,
-            new TruthHostOptions { TickRateHz = options.TickRateHz, SnapshotEveryBytes = options.SnapshotEveryBytes },
+            new TruthHostOptions
+            {
+                TickRateHz = options.TickRateHz, // A bounded journal has to be compacted before it is full.
+                SnapshotEveryBytes =
+                    options.JournalBytesMax == 0
+                        ? options.SnapshotEveryBytes
+                        : Math.Min(options.SnapshotEveryBytes, options.JournalBytesMax / 8),
+            },
             time,
             threads
         );
@@ -249,6 +256,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         var updateTicks = Step >= LoadStep.FewerUpdates ? 2 : 1;
         if (IsTurn(updateTicks))
             _truth.Flush();
+        SendBacklogs(nowMs);
         if (_crowd is not null && IsTurn(updateTicks * _crowd.FramePeriod))
             _crowd.Broadcast(tick, nowMs);
         while (_crowd?.TakeRemoved() is { IsOpen: true } removed)
@@ -291,6 +299,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
             if (
                 _options.Authority == Authority.Server
                 || _crowd is null
+                || _backlogs.Count > 0
                 || _crowd.IsWatching(nowMs)
                 || _physics is { IsResting: false }
                 || _photos is { Count: > 0 }
@@ -361,11 +370,21 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
     [LoggerMessage(Level = LogLevel.Error, Message = "reducer {Reducer} failed; its transaction left no trace")]
     private static partial void LogReducer(ILogger log, string reducer, Exception exception);
 
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "scheduled reducer {Reducer} was rejected, and any call that it scheduled is undone: {Reason}"
+    )]
+    private static partial void LogRejected(ILogger log, string reducer, string reason);
+
     private sealed class TruthOutput(WorldHost host) : ITruthOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
         {
-            if (host._sessions.Find(session) is not { } found || !found.Send(kind, payload))
+            if (
+                host._sessions.Find(session) is not { } found
+                || (kind == Kind.Delta && host.TryDefer(found, payload))
+                || !found.Send(kind, payload)
+            )
                 return;
             if (host._unflushed.Count < host._options.SessionsMax)
                 host._unflushed.Add(found);
@@ -376,6 +395,8 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
             if (host._sessions.Find(session) is { } found)
                 host._crowd?.Noted(found, hitAfterMs, couldKnow, host.NowMs);
         }
+
+        public void ScheduledCallRejected(string reducer, string reason) => LogRejected(host._log, reducer, reason);
 
         public void ReducerFailed(string reducer, Exception exception) => LogReducer(host._log, reducer, exception);
     }

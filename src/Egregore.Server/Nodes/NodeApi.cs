@@ -65,6 +65,12 @@ internal static class NodeApi
         );
     }
 
+    private static readonly Action<ILogger, string, Exception?> LogNotFound = LoggerMessage.Define<string>(
+        LogLevel.Warning,
+        default,
+        "no node for a world: {Why}"
+    );
+
     /// <summary>The answer to whoever wants to enter a world that does not run here.</summary>
     public static ProblemHttpResult Elsewhere() =>
         TypedResults.Problem(
@@ -93,8 +99,9 @@ internal static class NodeApi
         }
         catch (EgregoreEnvironmentException e)
         {
+            LogNotFound(context.RequestServices.GetRequiredService<ILogger<WorldPlace>>(), e.Message, null);
             return TypedResults.Problem(
-                e.Message,
+                "no node can run this world at the moment",
                 statusCode: StatusCodes.Status503ServiceUnavailable,
                 extensions: new Dictionary<string, object?> { ["code"] = "unreachable" }
             );

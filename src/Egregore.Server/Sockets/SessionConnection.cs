@@ -230,7 +230,7 @@ internal sealed partial class SessionConnection : IPollHandler
             _transport.Input.CancelPendingRead();
     }
 
-    private bool CloseSlow()
+    public bool CloseSlow()
     {
         if (!_closing)
         {

@@ -70,7 +70,8 @@ public sealed class ClientCache
     public int PendingCount => _pending.Count;
 
     /// <summary>
-    /// Tells how each action ended: its request number, its transaction (0: refused), code and reason.
+    /// Tells how each action ended: its request number, its transaction (0: refused), code and reason. An action that
+    /// succeeded is told once its rows are in the tables.
     /// </summary>
     public Action<ActionResult>? Settled { get; set; }
 
@@ -121,7 +122,7 @@ public sealed class ClientCache
     }
 
     /// <summary>
-    /// Starts an action. A predicted one shows at once. Send the result's bytes as the payload of an Action envelope.
+    /// Starts an action. A predicted one shows at once. <see cref="NextToSend"/> gives it when its turn has come.
     /// </summary>
     /// <param name="reducer">Its name.</param>
     /// <param name="arguments">Its arguments.</param>
@@ -261,8 +262,8 @@ public sealed class ClientCache
 
     /// <summary>
     /// After a Welcome: what to send, in order. Subscriptions are asked for again; when they do not go on, the cache
-    /// waits for all first rows before it changes anything. Unanswered actions are sent again in the same session; in
-    /// another one their outcome is not known, and they are settled so.
+    /// waits for all first rows before it changes anything. Unanswered actions come from <see cref="NextToSend"/>
+    /// again. In another session the outcome of those that were sent is not known, and they are settled so.
     /// </summary>
     /// <param name="sameSession">Welcome.session is the one the Hello named.</param>
     /// <param name="resumed">Welcome.resumed.</param>
@@ -297,10 +298,7 @@ public sealed class ClientCache
         {
             ForgetPending();
         }
-        foreach (var action in Unanswered())
-        {
-            send.Add((Kind.Action, action));
-        }
+        SendAgain();
         if (_resync && _awaited.Count == 0)
         {
             ApplyBatch(Transaction);
@@ -308,21 +306,48 @@ public sealed class ClientCache
         return send;
     }
 
-    /// <summary>The ActionRequests without an answer, in order. None runs twice if they are sent again.</summary>
-    public IReadOnlyList<byte[]> Unanswered() =>
-        _pending
-            .FindAll(static action => action.Transaction == 0)
-            .ConvertAll(static action => action.Request.ToArray());
+    /// <summary>The oldest action that waits to be sent, which counts as sent from now on.</summary>
+    /// <param name="inFlightMax">Actions that may be sent and unanswered at once.</param>
+    /// <param name="rate">Each action takes one token.</param>
+    /// <param name="nowMs">The clock of <paramref name="rate"/>.</param>
+    /// <returns>Null: none waits, or it is too early.</returns>
+    public ActionRequest? NextToSend(int inFlightMax, ref TokenBucket rate, long nowMs)
+    {
+        foreach (var action in _pending)
+        {
+            if (action.Transaction != 0)
+            {
+                continue;
+            }
+            if (!action.IsInFlight)
+            {
+                if (!rate.TryTake(1, nowMs))
+                {
+                    break;
+                }
+                action.IsInFlight = action.WasSent = true;
+                return action.Request;
+            }
+            if (--inFlightMax == 0)
+            {
+                break;
+            }
+        }
+        return null;
+    }
+
+    /// <summary>Queues the actions without an answer once more. None runs twice.</summary>
+    public void SendAgain() => _pending.ForEach(static action => action.IsInFlight = false);
 
     private void ForgetPending()
     {
-        _request = 0;
-        PendingAction[] lost = [.. _pending];
+        var lost = _pending.FindAll(static action => action.WasSent && action.Transaction == 0);
         BeginChange();
         TakeBack();
-        _pending.Clear();
+        _pending.RemoveAll(lost.Contains);
+        RunPending();
         EndChange();
-        foreach (var action in lost.Where(action => action.Transaction == 0))
+        foreach (var action in lost)
         {
             Settled?.Invoke(
                 new ActionResult
@@ -350,15 +375,14 @@ public sealed class ClientCache
         {
             // Confirmed, but its rows come with a later Delta: the prediction stands in for them until then.
             _pending[at].Transaction = result.Transaction;
+            _pending[at].Result = result;
+            return RefusalCode.None;
         }
-        else
-        {
-            BeginChange();
-            TakeBack();
-            _pending.RemoveAt(at);
-            RunPending();
-            EndChange();
-        }
+        BeginChange();
+        TakeBack();
+        _pending.RemoveAt(at);
+        RunPending();
+        EndChange();
         Settled?.Invoke(result);
         return RefusalCode.None;
     }
@@ -397,6 +421,7 @@ public sealed class ClientCache
     {
         BeginChange();
         TakeBack();
+        List<PendingAction>? done = null;
         var applier = new BatchApplier(Db, _options.RowsMax);
         var code = applier.Apply(_batch, _resync);
         foreach (var table in applier.Unread)
@@ -420,10 +445,12 @@ public sealed class ClientCache
             }
             _answered.Clear();
             _resync = false;
-            _pending.RemoveAll(action => action.Transaction != 0 && action.Transaction <= Transaction);
+            done = _pending.FindAll(action => action.Transaction != 0 && action.Transaction <= Transaction);
+            _pending.RemoveAll(done.Contains);
         }
         RunPending();
         EndChange();
+        done?.ForEach(action => Settled?.Invoke(action.Result!));
         return code;
     }
 
@@ -552,6 +579,15 @@ public sealed class ClientCache
 
         /// <summary>Truth's transaction once it is confirmed.</summary>
         public ulong Transaction { get; set; }
+
+        /// <summary>The confirmation, kept until the rows are here.</summary>
+        public ActionResult? Result { get; set; }
+
+        /// <summary>Whether it ever left, and so may have run.</summary>
+        public bool WasSent { get; set; }
+
+        /// <summary>Whether it left on this connection.</summary>
+        public bool IsInFlight { get; set; }
 
         /// <summary>Players' states as the first prediction was given them; null before it.</summary>
         public byte[]? States { get; set; }

@@ -12,8 +12,8 @@ public sealed record ClientCacheOptions
     /// <summary>Rows in the cache; a batch that goes over it is refused. Default 1,000,000.</summary>
     public int RowsMax { get; init; } = 1_000_000;
 
-    /// <summary>Bytes of a batch that comes in several messages. Default 64 MiB.</summary>
-    public int BatchBytesMax { get; init; } = 64 * 1024 * 1024;
+    /// <summary>Bytes of a batch that comes in several messages. Default 512 MiB.</summary>
+    public int BatchBytesMax { get; init; } = 512 * 1024 * 1024;
 
     /// <summary>Row changes of one predicted action. Default 4,096.</summary>
     public int RowChangesMax { get; init; } = 4096;

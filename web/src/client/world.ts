@@ -283,7 +283,7 @@ export class World {
   }
 
   set view(cells: number) {
-    this.#view = Math.max(0, Math.min(64, Math.round(cells) || 0));
+    this.#view = Math.max(0, Math.min(14, Math.round(cells) || 0));
     this.#tab.view(this.#view);
   }
 

@@ -566,8 +566,13 @@ crowd():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+callsPerSecond():number {
+  const offset = this.bb!.__offset(this.bb_pos, 34);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(15);
+  builder.startObject(16);
 }
 
 static addSession(builder:flatbuffers.Builder, session:bigint) {
@@ -652,6 +657,10 @@ static addTurnPassword(builder:flatbuffers.Builder, turnPasswordOffset:flatbuffe
 
 static addCrowd(builder:flatbuffers.Builder, crowd:number) {
   builder.addFieldInt32(14, crowd, 0);
+}
+
+static addCallsPerSecond(builder:flatbuffers.Builder, callsPerSecond:number) {
+  builder.addFieldInt16(15, callsPerSecond, 0);
 }
 
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {
