@@ -243,9 +243,12 @@ internal static class SdpParser
                 section.SctpPort = port;
                 return null;
             case "max-message-size":
-                if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size))
+                // RFC 8841 allows any number of digits.
+                if (text.Length == 0 || text.ContainsAnyExceptInRange('0', '9'))
                     return "a=max-message-size is not a number";
-                section.MaxMessageSize = size;
+                section.MaxMessageSize = long.TryParse(text, CultureInfo.InvariantCulture, out var size)
+                    ? size
+                    : long.MaxValue;
                 return null;
             case "candidate":
                 if (
