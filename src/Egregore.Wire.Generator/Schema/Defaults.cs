@@ -1,12 +1,17 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace Egregore.Wire.Generator.Schema;
 
-/// <summary>The default values of fields, checked against their types and written as C#.</summary>
+/// <summary>
+/// The default values of fields, checked against their types and written as C#. A scalar's default is also respelled in
+/// the form that pages and journals read: decimal digits, <c>true</c>, <c>false</c>, <c>nan</c> or <c>inf</c>.
+/// </summary>
 internal static class Defaults
 {
     public static void Resolve(Field field, bool inStruct)
     {
+        field.DefaultText = field.DefaultText?.Trim();
         if (field.DefaultText is not null && inStruct)
         {
             throw Invalid(field.DefaultPosition, "a field of a struct has no default");
@@ -34,7 +39,9 @@ internal static class Defaults
                 field.DefaultCSharp = "default(" + field.Type.CSharp + ")";
                 break;
             case TypeKind.Scalar:
-                field.DefaultCSharp = OfScalar(field.DefaultText ?? "0", field.Type.Scalar!, field.DefaultPosition);
+                var (text, csharp) = OfScalar(field.DefaultText ?? "0", field.Type.Scalar!, field.DefaultPosition);
+                field.DefaultText = field.DefaultText is null ? null : text;
+                field.DefaultCSharp = csharp;
                 break;
             case TypeKind.Enum:
                 field.DefaultCSharp = OfEnum(field, (EnumDeclaration)field.Type.Declaration!, inStruct);
@@ -55,7 +62,7 @@ internal static class Defaults
     public static decimal ParseInteger(string text, SchemaPosition position)
     {
         var negative = text.StartsWith("-", StringComparison.Ordinal);
-        var digits = text.TrimStart('-', '+');
+        var digits = negative || text.StartsWith("+", StringComparison.Ordinal) ? text.Substring(1) : text;
         if (
             digits.StartsWith("0x", StringComparison.OrdinalIgnoreCase)
             && ulong.TryParse(
@@ -68,10 +75,7 @@ internal static class Defaults
         {
             return negative ? -(decimal)hex : hex;
         }
-        if (
-            decimal.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
-            && text.Length - digits.Length <= 1
-        )
+        if (decimal.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value))
         {
             return negative ? -value : value;
         }
@@ -89,46 +93,74 @@ internal static class Defaults
         }
     }
 
-    private static string OfScalar(string text, Scalar scalar, SchemaPosition position)
+    private static (string Text, string CSharp) OfScalar(string text, Scalar scalar, SchemaPosition position)
     {
-        if (scalar.IsBool)
-        {
-            return text switch
-            {
-                "true" or "1" => "true",
-                "false" or "0" => "false",
-                _ => throw Invalid(position, $"'{text}' is not a bool"),
-            };
-        }
         if (scalar.IsReal)
         {
             return OfReal(text, scalar, position);
         }
+        if (scalar.IsBool && text is "true" or "false")
+        {
+            return (text, text);
+        }
+        if (scalar.IsBool && !Regex.IsMatch(text, @"^\+?(0[xX])?0*[01]$"))
+        {
+            throw Invalid(position, $"'{text}' is not a bool");
+        }
         var value = ParseInteger(text, position);
         CheckRange(value, scalar, position);
-        return InCSharp(value, scalar);
+        var flag = value == 0 ? "false" : "true";
+        return scalar.IsBool ? (flag, flag) : (value.ToString(CultureInfo.InvariantCulture), InCSharp(value, scalar));
     }
 
-    private static string OfReal(string text, Scalar scalar, SchemaPosition position)
+    private static (string Text, string CSharp) OfReal(string text, Scalar scalar, SchemaPosition position)
     {
-        var name = scalar.CSharp;
-        switch (text)
+        var sign = text.StartsWith("-", StringComparison.Ordinal) ? "-" : "";
+        var digits = Regex.Replace(text, "^[-+]", "");
+        double size;
+        if (digits.Equals("nan", StringComparison.OrdinalIgnoreCase))
         {
-            case "nan" or "+nan" or "-nan":
-                return name + ".NaN";
-            case "inf" or "+inf" or "infinity" or "+infinity":
-                return name + ".PositiveInfinity";
-            case "-inf" or "-infinity":
-                return name + ".NegativeInfinity";
-            default:
-                if (!double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
-                {
-                    throw Invalid(position, $"'{text}' is not a number");
-                }
-                var number = text.TrimStart('+');
-                number = number.EndsWith(".", StringComparison.Ordinal) ? number + "0" : number;
-                return number + (name == "float" ? "f" : "d");
+            return ("nan", scalar.CSharp + ".NaN");
         }
+        if (digits.ToLowerInvariant() is "inf" or "infinity")
+        {
+            size = double.PositiveInfinity;
+        }
+        else if (Regex.IsMatch(digits, @"^([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?$"))
+        {
+            // C# wants a digit after the point. The digits stay as written, so that a float is rounded only once.
+            digits = Regex.Replace(digits[0] == '.' ? "0" + digits : digits, @"\.(?![0-9])", ".0");
+            // On .NET Framework, which runs the compiler in Visual Studio, an overflow does not parse.
+            size = double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out var parsed)
+                ? parsed
+                : double.PositiveInfinity;
+        }
+        else
+        {
+            size = ParseHexReal(digits) ?? throw Invalid(position, $"'{text}' is not a number");
+            digits = size.ToString("R", CultureInfo.InvariantCulture);
+        }
+        var isFloat = scalar.CSharp == "float";
+        return double.IsInfinity(isFloat ? (float)size : size)
+            ? (sign + "inf", scalar.CSharp + (sign.Length == 0 ? ".PositiveInfinity" : ".NegativeInfinity"))
+            : (sign + digits, sign + digits + (isFloat ? "f" : "d"));
+    }
+
+    /// <summary>As C writes it, such as <c>0x1.8p1</c> for 3; null: it is something else.</summary>
+    private static double? ParseHexReal(string text)
+    {
+        var match = Regex.Match(text.ToLowerInvariant(), @"^0x(?=\.?[0-9a-f])([0-9a-f]*)\.?([0-9a-f]*)p([-+]?[0-9]+)$");
+        if (!match.Success)
+        {
+            return null;
+        }
+        var fraction = match.Groups[2].Value;
+        var value = (match.Groups[1].Value + fraction).Aggregate(0d, (sum, digit) =>
+            (sum * 16) + Convert.ToInt32(digit.ToString(), 16)
+        );
+        var exponent = double.Parse(match.Groups[3].Value, CultureInfo.InvariantCulture) - (4 * fraction.Length);
+        // In two steps, because a power of two can be out of range where the product is not.
+        return value == 0 ? 0 : value * Math.Pow(2, Math.Floor(exponent / 2)) * Math.Pow(2, Math.Ceiling(exponent / 2));
     }
 
     private static string OfEnum(Field field, EnumDeclaration declaration, bool inStruct)
@@ -136,11 +168,13 @@ internal static class Defaults
         decimal value = 0;
         if (field.DefaultText is { } text)
         {
-            var name = text.StartsWith(declaration.Name + ".", StringComparison.Ordinal)
-                ? text.Substring(declaration.Name.Length + 1)
-                : text;
-            value = declaration.Values.FirstOrDefault(v => v.Name == name)?.Value
-                ?? ParseEnumNumber(text, declaration, field.DefaultPosition);
+            // Flags can be combined, as in "Read Write".
+            var names = declaration.IsFlags && text.Length > 0 ? Regex.Split(text, " +") : [text];
+            value =
+                names.Length == 1
+                    ? ValueOf(text, declaration, field.DefaultPosition)
+                    : names.Select(name => ValueOf(name, declaration, field.DefaultPosition)).Distinct().Sum();
+            field.DefaultText = names.Length == 1 ? text : value.ToString(CultureInfo.InvariantCulture);
             CheckRange(value, declaration.Underlying, field.DefaultPosition);
         }
         if (!inStruct && !declaration.IsFlags && declaration.Values.All(v => v.Value != value))
@@ -153,10 +187,13 @@ internal static class Defaults
         return $"(({declaration.CSharp}){InCSharp(value, declaration.Underlying)})";
     }
 
-    private static decimal ParseEnumNumber(string text, EnumDeclaration declaration, SchemaPosition position) =>
-        char.IsLetter(text[0]) || text[0] == '_'
-            ? throw Invalid(position, $"enum {declaration.Name} has no value '{text}'")
-            : ParseInteger(text, position);
+    private static decimal ValueOf(string text, EnumDeclaration declaration, SchemaPosition position) =>
+        declaration.Values.Find(v => v.Name == text || $"{declaration.Name}.{v.Name}" == text)?.Value
+        ?? (
+            text.Length == 0 || char.IsLetter(text[0]) || text[0] == '_'
+                ? throw Invalid(position, $"enum {declaration.Name} has no value '{text}'")
+                : ParseInteger(text, position)
+        );
 
     public static string InCSharp(decimal value, Scalar scalar)
     {

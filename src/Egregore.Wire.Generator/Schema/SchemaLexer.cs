@@ -61,7 +61,8 @@ internal sealed class SchemaLexer(string text)
             }
             else if (
                 char.IsDigit(c)
-                || (c is '-' or '+' or '.' && (char.IsDigit(At(1)) || At(1) == '.' || IsWordStart(At(1)))) && c != '.'
+                || (c == '.' && char.IsDigit(At(1)))
+                || (c is '-' or '+' && (char.IsDigit(At(1)) || At(1) == '.' || IsWordStart(At(1))))
             )
             {
                 tokens.Add(new Token(TokenKind.Number, ReadNumber(), position));
@@ -171,10 +172,8 @@ internal sealed class SchemaLexer(string text)
         while (_index < text.Length)
         {
             var c = text[_index];
-            var exponentSign =
-                c is '+' or '-'
-                && text[_index - 1] is 'e' or 'E'
-                && !text.Substring(start, 2).Equals("0x", StringComparison.OrdinalIgnoreCase);
+            var isHex = text.IndexOf("0x", start, _index - start, StringComparison.OrdinalIgnoreCase) >= 0;
+            var exponentSign = c is '+' or '-' && char.ToLowerInvariant(text[_index - 1]) == (isHex ? 'p' : 'e');
             if (!IsWordPart(c) && c != '.' && !exponentSign)
             {
                 break;
