@@ -25,12 +25,12 @@ internal sealed class Database : IDisposable
     private readonly Dictionary<string, SqliteCommand> _commands = new(StringComparer.Ordinal);
     private SqliteTransaction? _transaction;
 
-    public Database(string path, bool readOnly)
+    public Database(string path, bool readOnly, bool immutable = false)
     {
         _path = path;
         var settings = new SqliteConnectionStringBuilder
         {
-            DataSource = path,
+            DataSource = immutable ? $"file:{Uri.EscapeDataString(path)}?immutable=1" : path,
             Mode = readOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWriteCreate,
             DefaultTimeout = BusySeconds,
             // A pool would hold the file open after Dispose.

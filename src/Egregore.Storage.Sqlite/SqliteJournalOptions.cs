@@ -15,6 +15,12 @@ public sealed record SqliteJournalOptions
     public bool ReadOnly { get; init; }
 
     /// <summary>
+    /// With <see cref="ReadOnly"/>: the caller guarantees that no server has the journal open. SQLite then creates no
+    /// files beside it. Default false.
+    /// </summary>
+    public bool Offline { get; init; }
+
+    /// <summary>
     /// Pages of 4 KiB in the write-ahead log after which they are moved into the database. Default 2,000.
     /// </summary>
     public int CheckpointPages { get; init; } = 2000;

@@ -202,7 +202,9 @@ public sealed class SqliteJournalStore : IJournalStore
 
     private Database OpenPrepared(string path)
     {
-        var connection = new Database(path, _options.ReadOnly);
+        // SQLite would ignore the write-ahead log of an immutable file.
+        var immutable = _options is { ReadOnly: true, Offline: true } && !File.Exists(path + "-wal");
+        var connection = new Database(path, _options.ReadOnly, immutable);
         try
         {
             if (!_options.ReadOnly)

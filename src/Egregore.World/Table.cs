@@ -62,6 +62,9 @@ public abstract class Table
     /// <summary>Reads a row and puts it, logged when a transaction is open; false: the bytes are no row.</summary>
     internal abstract bool TryPutBytes(ReadOnlySpan<byte> row);
 
+    /// <summary>Puts a row of the journal; false: the bytes are no row, or the row now has another key.</summary>
+    internal abstract bool TryRestore(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row);
+
     /// <summary>
     /// Reads a key and applies the patch that <paramref name="patches"/> begins with to the bytes of its row, which
     /// stays as it is, and goes past it.
@@ -259,6 +262,24 @@ public sealed class Table<TRow, TKey> : Table
         }
         var key = _key(value!);
         ApplyRow(key, value);
+        return true;
+    }
+
+    internal override bool TryRestore(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)
+    {
+        const int stackBytes = 256;
+        if (TRow.TryRead(row, out var value) != VerifyError.None)
+        {
+            return false;
+        }
+        var own = _key(value!);
+        var size = Typed.Codec.SizeBytes(own);
+        var bytes = size <= stackBytes ? stackalloc byte[stackBytes] : new byte[size];
+        if (!key.SequenceEqual(bytes[..Typed.Codec.Write(own, bytes)]))
+        {
+            return false;
+        }
+        ApplyRow(own, value);
         return true;
     }
 

@@ -41,6 +41,9 @@ public abstract class TableDefinition
     /// <summary>The table's id in the journal: 32-bit FNV-1a of its name.</summary>
     internal uint Id { get; }
 
+    /// <summary>Whether the game allows peers to see rows that were stored as private.</summary>
+    internal bool IsDeclaredPublic { get; private protected set; }
+
     internal int Ordinal { get; }
 
     internal bool Frozen { get; set; }
@@ -162,6 +165,17 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     {
         IsHidden = true;
         return VisibleTo(static (viewer, row, db) => false);
+    }
+
+    /// <summary>
+    /// Confirms that peers may see rows that were stored while the table was hidden or private. Without it, such a
+    /// world refuses to open.
+    /// </summary>
+    public TableDefinition<TRow, TKey> WasPrivate()
+    {
+        Open();
+        IsDeclaredPublic = true;
+        return this;
     }
 
     internal override Table Create(Database database)

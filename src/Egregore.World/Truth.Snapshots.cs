@@ -36,6 +36,27 @@ public sealed partial class Truth
         return job;
     }
 
+    /// <summary>
+    /// Stores a transaction without changes, so that the next snapshot gets an unused number. A snapshot must not
+    /// overwrite the one that the world was opened from: a crash, or a part left over, would damage both.
+    /// </summary>
+    /// <exception cref="JournalStoreException">The store refused; the transaction is undone.</exception>
+    internal void AppendEmptyGroup(IJournalStore store)
+    {
+        Execute(new Call(RecordKind.Action, null, ""));
+        var group = TakeGroup()!;
+        try
+        {
+            store.Append(group.Number, group.Bytes.Span);
+        }
+        catch (JournalStoreException exception)
+        {
+            Failed(group, exception.Message);
+            throw;
+        }
+        Persisted(group);
+    }
+
     private void TakeImage(ulong number, ulong transaction, ReadOnlySpan<byte> head)
     {
         _snapshotRequested = false;

@@ -12,6 +12,7 @@ public sealed class WorldBuilder
     private readonly List<TableDefinition> _tables = [];
     private readonly List<ReducerDefinition> _reducers = [];
     private readonly List<QueryDefinition> _queries = [];
+    private string[] _removedTables = [];
     private IReflexRules? _reflex;
     private int _zoneCells;
 
@@ -53,6 +54,12 @@ public sealed class WorldBuilder
         CheckName(name, "table");
         return Add(new TableDefinition<TRow, TKey>(name, _tables.Count, key, codec ?? KeyCodec.For<TKey>()));
     }
+
+    /// <summary>
+    /// Declares that a table was removed on purpose; its rows stay in the journal. Without it, a world that has rows in
+    /// the table refuses to open.
+    /// </summary>
+    public void RemovedTable(string name) => _removedTables = [.. _removedTables, name];
 
     /// <summary>
     /// Registers a reducer: one transaction each time it runs. Whatever it throws, the tables are as before.
@@ -139,6 +146,7 @@ public sealed class WorldBuilder
         {
             Queries = [.. _queries],
             ZoneCells = _zoneCells,
+            RemovedTables = _removedTables,
         };
     }
 

@@ -71,6 +71,9 @@ public sealed class WorldDefinition
 
     internal ImmutableArray<TableDefinition> AllTables { get; }
 
+    /// <summary>The names of tables that the game declares as removed.</summary>
+    internal string[] RemovedTables { get; init; } = [];
+
     internal TableDefinition<ScheduledCall, ScheduledId> Scheduled { get; }
 
     /// <summary>Players who went to other zones or came from them; only a truth has it, and only of a zone.</summary>
@@ -99,6 +102,7 @@ public sealed class WorldDefinition
         {
             Queries = Queries,
             ZoneCells = ZoneCells,
+            RemovedTables = RemovedTables,
             Moved = Moved,
         };
 
@@ -118,6 +122,7 @@ public sealed class WorldDefinition
         {
             Queries = Queries,
             ZoneCells = ZoneCells,
+            RemovedTables = RemovedTables,
             Moved = moved,
         };
 

@@ -64,19 +64,34 @@ public static class WorldRecovery
         loading.Run();
         if (loading.Plan.IsRefused)
         {
-            throw new SchemaRefusedException(
-                "This version of the game cannot take over its world:\n  " + string.Join("\n  ", loading.Plan.Preview())
-            );
+            throw loading.Plan.ToException("its world");
         }
         var aside = loading.Damage is null ? null : store.SetAside();
         var truth = new Truth(loading.Target.Db, options, output, loading.State());
-        if (loading.Damage is not null || loading.Snapshot == 0 || !loading.Plan.IsEmpty)
+        if (loading.Damage is not null || loading.Snapshot == 0)
         {
-            truth.RequestSnapshot();
-            var job = truth.TakeSnapshot()!;
-            job.WriteAll(store);
+            WriteSnapshot(truth, store);
+        }
+        else if (!loading.Header!.Describes(definition, loading.Target.Kept))
+        {
+            try
+            {
+                // The next version is compared with this one, also after a harmless change.
+                truth.AppendEmptyGroup(store);
+                WriteSnapshot(truth, store);
+            }
+            catch (JournalStoreException exception) when (exception.Full && loading.Plan.IsEmpty)
+            {
+                // The stored schemas still fit the rows, so a full journal need not keep the world from opening.
+            }
         }
         return new RecoveredWorld(truth, loading.Plan, loading.Damage, aside, loading.Snapshot, loading.Transactions);
+    }
+
+    private static void WriteSnapshot(Truth truth, IJournalStore store)
+    {
+        truth.RequestSnapshot();
+        truth.TakeSnapshot()!.WriteAll(store);
     }
 
     /// <summary>Reads a store: the snapshot, then groups until the end or to damage.</summary>
@@ -96,6 +111,9 @@ public static class WorldRecovery
         public SnapshotTarget Target { get; private set; } = new(definition, [], false, options.ResultsPerSessionMax);
 
         public SchemaPlan Plan { get; private set; } = new([]);
+
+        /// <summary>Of the snapshot that was loaded; null for an empty store.</summary>
+        public SnapshotHeader? Header { get; private set; }
 
         public JournalDamage? Damage { get; private set; }
 
@@ -131,6 +149,19 @@ public static class WorldRecovery
             {
                 return;
             }
+            ApplyGroups();
+            if (Target.Misfit is { } misfit)
+            {
+                Plan = new SchemaPlan([misfit]);
+            }
+            else if (Header is not null && !FromOldest)
+            {
+                Plan = new SchemaComparison(Header, definition, recovery.DropRemovedTables, Target).Run();
+            }
+        }
+
+        private void ApplyGroups()
+        {
             try
             {
                 foreach (var stored in store.ReadGroups(_nextGroup))
@@ -176,7 +207,7 @@ public static class WorldRecovery
                         found =>
                         {
                             header = found;
-                            Plan = SchemaPlan.Compare(found.Tables, definition, recovery.DropRemovedTables);
+                            Plan = new SchemaComparison(found, definition, recovery.DropRemovedTables, null).Run();
                             return new SnapshotTarget(
                                 definition,
                                 found.Tables,
@@ -191,12 +222,17 @@ public static class WorldRecovery
                 {
                     wrong = exception.Message;
                 }
+                if (!Plan.IsRefused && target?.Misfit is { } misfit)
+                {
+                    Plan = new SchemaPlan([misfit]);
+                }
                 if (Plan.IsRefused)
                 {
                     return;
                 }
                 if (wrong is null)
                 {
+                    Header = header;
                     Target = target!;
                     Snapshot = number;
                     _nextGroup = header!.Number;
@@ -240,7 +276,7 @@ public static class WorldRecovery
                 Visitor?.Invoke(record);
                 if (!Target.Apply(record))
                 {
-                    Stop(new JournalDamage(_nextGroup, record.Transaction, 0, "a change is none of its table"));
+                    _stopped = true;
                     return;
                 }
                 _transaction = record.Transaction;

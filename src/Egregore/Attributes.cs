@@ -16,6 +16,35 @@ public sealed class TableAttribute : Attribute
 
     /// <summary>Whether rows stay on the server: no player is sent them.</summary>
     public bool Private { get; init; }
+
+    /// <summary>
+    /// Confirms that players may see rows that were stored while the table was private. Without it, the server refuses
+    /// to start when a table with rows becomes public.
+    /// </summary>
+    public bool WasPrivate { get; init; }
+}
+
+/// <summary>
+/// Declares the earlier names of a field, a reducer's parameter, a struct's field or an enum member. Its position (or
+/// value) and its type must stay the same. Without it, the server refuses to start after a rename, because it cannot
+/// tell a rename from a replacement. Keep it while any room or backup has the old name.
+/// </summary>
+[AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Field)]
+public sealed class RenamedFromAttribute(params string[] names) : Attribute
+{
+    /// <summary>The earlier names, as they were written in C#.</summary>
+    public IReadOnlyList<string> Names { get; } = names;
+}
+
+/// <summary>
+/// On a game's class: declares tables that were removed on purpose. Their rows stay in the journal, and return with a
+/// version that has the table again. Without it, the server refuses to start when a table with rows is missing.
+/// </summary>
+[AttributeUsage(AttributeTargets.Class, Inherited = false)]
+public sealed class RemovedTableAttribute(params string[] names) : Attribute
+{
+    /// <summary>The names of the tables' properties, such as <c>Coins</c>.</summary>
+    public IReadOnlyList<string> Names { get; } = names;
 }
 
 /// <summary>Marks the field that names a row of a table. Each table has one.</summary>

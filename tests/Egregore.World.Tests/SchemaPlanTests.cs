@@ -106,6 +106,8 @@ public sealed class SchemaPlanTests
         {
             world.Table<Two.Block, long>("block", block => block.Key);
             world.Table<Two.Chest, ulong>("chest", chest => chest.Id);
+            world.RemovedTable("item");
+            world.RemovedTable("secret");
             if (items == Items.AsBefore)
             {
                 world.Table<Item, ulong>("item", item => item.Id);

@@ -24,13 +24,8 @@ internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource d
         foreach (var world in (string[])(await command.ExecuteScalarAsync(cancel))!)
         {
             using var store = PgJournalStore.OpenToRead(data, world, options);
-            var steps = SchemaPlan.Preview(definition, store).Steps;
-            if (steps.FirstOrDefault(step => step.Kind == SchemaStepKind.Refuse) is { } step)
-            {
-                throw new SchemaRefusedException(
-                    $"This version of the game cannot take over the cluster's world {world}: {step.Table}: {step.Text}"
-                );
-            }
+            if (SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
+                throw plan.ToException($"the cluster's world {world}");
         }
     }
 }

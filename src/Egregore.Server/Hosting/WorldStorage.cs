@@ -29,9 +29,12 @@ internal static partial class WorldStorage
         var store = services.GetService<INodes>()?.OpenJournal(HostedWorlds.Main)
             ?? services.GetRequiredService<IJournalStore>();
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
+        // Before the main world takes the new schema: after a refusal, the previous version must still start.
+        if (services.GetService<INodes>() is null)
+            RoomSchemas.Check(definition, options, log);
         var world = new WorldHost(
             options,
-            output => Recover(definition, store, output, OptionsOf(options), log),
+            output => Recover(options.World, definition, store, output, OptionsOf(options), log),
             store,
             services.GetRequiredService<SessionTable>(),
             services.GetRequiredService<CommandQueue>(),
@@ -71,7 +74,7 @@ internal static partial class WorldStorage
     {
         return new WorldHost(
             options,
-            output => Recover(definition, store, output, OptionsOf(options), log),
+            output => Recover(options.World, definition, store, output, OptionsOf(options), log),
             store,
             sessions,
             commands,
@@ -97,6 +100,7 @@ internal static partial class WorldStorage
         };
 
     private static Truth Recover(
+        string name,
         WorldDefinition definition,
         IJournalStore store,
         ITruthOutput output,
@@ -108,7 +112,7 @@ internal static partial class WorldStorage
         if (world.Damage is { } damage)
             LogDamage(log, damage.ToString(), world.Truth.Transaction, world.SetAside ?? "");
         foreach (var step in world.Schema.Preview())
-            LogSchema(log, step);
+            LogSchema(log, name, step);
         return world.Truth;
     }
 
@@ -119,6 +123,6 @@ internal static partial class WorldStorage
     )]
     private static partial void LogDamage(ILogger log, string damage, ulong transaction, string aside);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "schema: {Step}")]
-    private static partial void LogSchema(ILogger log, string step);
+    [LoggerMessage(Level = LogLevel.Information, Message = "schema of {World}: {Step}")]
+    private static partial void LogSchema(ILogger log, string world, string step);
 }

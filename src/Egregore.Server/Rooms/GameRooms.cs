@@ -370,6 +370,8 @@ internal sealed partial class GameRooms(
     private static long UsedMs(string folder) =>
         new DirectoryInfo(folder)
             .EnumerateFiles()
+            // SQLite also writes its shared memory file when the schema check only reads.
+            .Where(file => !file.Name.EndsWith("-shm", StringComparison.Ordinal))
             .Select(file => file.LastWriteTimeUtc)
             .Append(Directory.GetLastWriteTimeUtc(folder))
             .Max(time => new DateTimeOffset(time).ToUnixTimeMilliseconds());

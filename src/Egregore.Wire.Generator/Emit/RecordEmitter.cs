@@ -89,7 +89,8 @@ internal static class RecordEmitter
             );
         }
         code.Line("    ],");
-        code.Line($"    0x{SchemaHash.Of(table):x16}ul);");
+        var layout = SchemaLayout.Of(table) is { Length: > 0 } text ? $" {{ Layout = {CodeWriter.Quote(text)} }}" : "";
+        code.Line($"    0x{SchemaHash.Of(table):x16}ul){layout};");
     }
 
     private static void EmitReading(CodeWriter code, TableDeclaration table, List<Field> fields)

@@ -79,6 +79,16 @@ internal static class GameEmitter
             for (var i = 0; i < fields.Count; i++)
             {
                 fields[i].Property = type.Members[i].Name;
+                fields[i].IsKey = type.Members[i].IsKey;
+                fields[i].RenamedFrom = type.Members[i].RenamedFrom;
+            }
+            if (declaration is EnumDeclaration values)
+            {
+                values.HasFlagsAttribute = type.IsFlags;
+                for (var i = 0; i < values.Values.Count; i++)
+                {
+                    values.Values[i].RenamedFrom = type.Members[i].RenamedFrom;
+                }
             }
         }
         SchemaResolver.ResolveNamed(schema);
@@ -133,8 +143,12 @@ internal static class GameEmitter
                 $"_tableOf{table.Property} = world.Table<{table.CSharp}, {table.KeyType}>("
                     + $"{CodeWriter.Quote(table.Name)}, static row => row.{table.Key}){indexes}"
                     + $"{(table.Cell.Length > 0 ? $".Cell(static row => row.{table.Cell})" : "")}"
-                    + $"{(table.IsPrivate ? ".Hidden()" : "")};"
+                    + $"{(table.IsPrivate ? ".Hidden()" : "")}{(table.WasPrivate ? ".WasPrivate()" : "")};"
             );
+        }
+        foreach (var name in game.RemovedTables)
+        {
+            code.Line($"world.RemovedTable({CodeWriter.Quote(name)});");
         }
         foreach (var reducer in game.Reducers.Where(reducer => tables.ContainsKey(reducer.Arguments)))
         {

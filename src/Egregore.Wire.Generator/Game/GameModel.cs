@@ -19,16 +19,31 @@ internal sealed record GameModel(
     ValueList<TableModel> Tables,
     ValueList<ReducerModel> Reducers,
     ValueList<QueryModel> Queries
-);
+)
+{
+    /// <summary>The names in the world of tables that the game declares as removed.</summary>
+    public ValueList<string> RemovedTables { get; init; } = new([]);
+}
 
 /// <param name="Name">In the schema.</param>
 /// <param name="CSharp">As generated code writes it.</param>
-/// <param name="Members">Of a struct or table, in the order of the schema's fields.</param>
-internal sealed record TypeModel(string Name, string CSharp, ValueList<MemberModel> Members);
+/// <param name="Members">In the order of the schema's fields, or of an enum's values.</param>
+internal sealed record TypeModel(string Name, string CSharp, ValueList<MemberModel> Members)
+{
+    /// <summary>Whether it is an enum with <c>[Flags]</c>.</summary>
+    public bool IsFlags { get; init; }
+}
 
 /// <param name="Name">In C#.</param>
 /// <param name="IsNullable">Whether it may be null.</param>
-internal sealed record MemberModel(string Name, bool IsNullable);
+internal sealed record MemberModel(string Name, bool IsNullable)
+{
+    /// <summary>Whether it is its table's key.</summary>
+    public bool IsKey { get; init; }
+
+    /// <summary>Its declared earlier names, separated by commas.</summary>
+    public string RenamedFrom { get; init; } = "";
+}
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>
 /// <param name="CSharp">The record as generated code writes it.</param>
@@ -49,7 +64,11 @@ internal sealed record TableModel(
     string Cell,
     bool IsPrivate,
     ValueList<IndexModel> Indexes
-);
+)
+{
+    /// <summary>Whether players may see rows that were stored while the table was private.</summary>
+    public bool WasPrivate { get; init; }
+}
 
 /// <param name="Name">In the world.</param>
 /// <param name="Member">The field, or what is calculated from fields.</param>

@@ -78,6 +78,9 @@ internal sealed partial class GameReader
                 Argument(attribute, "Private") is true,
                 new ValueList<IndexModel>(indexes!)
             )
+            {
+                WasPrivate = Argument(attribute, "WasPrivate") is true,
+            }
         );
     }
 
@@ -95,7 +98,7 @@ internal sealed partial class GameReader
                 ?.Parameters
             : null;
 
-    private static bool IsAutomatic(IPropertySymbol property) =>
+    public static bool IsAutomatic(IPropertySymbol property) =>
         property
             .ContainingType.GetMembers()
             .OfType<IFieldSymbol>()

@@ -29,7 +29,9 @@ internal sealed partial class GameReader
     }
 
     /// <summary>Whether a class is a game that the server can make.</summary>
-    public static bool IsGame(INamedTypeSymbol? type)
+    public static bool IsGame(INamedTypeSymbol? type) => DerivesFromGame(type) && !type!.IsAbstract;
+
+    public static bool DerivesFromGame(INamedTypeSymbol? type)
     {
         var isGame = false;
         for (var ancestor = type?.BaseType; ancestor is not null; ancestor = ancestor.BaseType)
@@ -38,7 +40,7 @@ internal sealed partial class GameReader
                 ancestor is { Name: "Game", ContainingNamespace: { Name: "Egregore" } space }
                 && space.ContainingNamespace.IsGlobalNamespace;
         }
-        return isGame && !type!.IsAbstract;
+        return isGame;
     }
 
     public static AttributeData? Find(ISymbol symbol, string attribute) =>
@@ -47,6 +49,15 @@ internal sealed partial class GameReader
             .FirstOrDefault(candidate =>
                 candidate.AttributeClass?.ToDisplayString() == $"Egregore.{attribute}Attribute"
             );
+
+    /// <summary>The names in a symbol's <c>[RenamedFrom]</c>, separated by commas.</summary>
+    public static string RenamedFrom(ISymbol symbol) => string.Join(",", Names(symbol, "RenamedFrom"));
+
+    private static IEnumerable<string> Names(ISymbol symbol, string attribute) =>
+        Find(symbol, attribute) is { ConstructorArguments.Length: 1 } found
+        && found.ConstructorArguments[0] is { Kind: TypedConstantKind.Array, IsNull: false } names
+            ? names.Values.Select(name => name.Value).OfType<string>()
+            : [];
 
     /// <summary>The game without its errors' parts; null: the build cannot add to the class.</summary>
     public static (GameModel? Game, ValueList<GameError> Errors) Read(INamedTypeSymbol game)
@@ -137,7 +148,10 @@ internal sealed partial class GameReader
             new ValueList<TableModel>(_tables),
             new ValueList<ReducerModel>(_reducers),
             new ValueList<QueryModel>(_queries)
-        );
+        )
+        {
+            RemovedTables = new ValueList<string>(Names(_game, "RemovedTable").Select(GameNames.Snake)),
+        };
     }
 
     private static readonly SymbolDisplayFormat Minimal = new(
@@ -200,7 +214,13 @@ internal sealed partial class GameReader
             var field = _types.Field(parameter, out var member);
             isGood &= field is not null;
             text.Line("  " + field, Place.Of(parameter));
-            members.Add(member);
+            members.Add(
+                member with
+                {
+                    IsKey = Find(parameter, "Key") is not null,
+                    RenamedFrom = RenamedFrom(parameter),
+                }
+            );
         }
         SkipGone();
         text.Line("}", Place.Of(owner));

@@ -166,7 +166,22 @@ internal sealed class GameTypes(List<GameError> errors)
         }
         Schema.Line("}", place);
         Schema.Line("", place);
-        Types.Add(new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>([])));
+        // An alias counts as an earlier name: either name means the same value.
+        var members = values.Select(same => new MemberModel(same.First().Name, false)
+        {
+            RenamedFrom = string.Join(
+                ",",
+                same.Select(GameReader.RenamedFrom)
+                    .Concat(same.Skip(1).Select(alias => alias.Name))
+                    .Where(names => names.Length > 0)
+            ),
+        });
+        Types.Add(
+            new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>(members))
+            {
+                IsFlags = type.GetAttributes().Any(mark => mark.AttributeClass?.Name == nameof(FlagsAttribute)),
+            }
+        );
         return _names[type] = type.Name;
     }
 
@@ -194,7 +209,10 @@ internal sealed class GameTypes(List<GameError> errors)
         }
         Schema.Line("}", place);
         Schema.Line("", place);
-        var members = fields.Select(field => new MemberModel(field.Name, false));
+        var members = fields.Select(field => new MemberModel(field.Name, false)
+        {
+            RenamedFrom = GameReader.RenamedFrom(field),
+        });
         Types.Add(new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>(members)));
         return _names[type] = type.Name;
     }

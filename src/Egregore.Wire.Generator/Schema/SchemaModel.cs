@@ -86,6 +86,9 @@ internal sealed class EnumDeclaration : Declaration
     public List<EnumValue> Values { get; } = [];
 
     public bool IsFlags => Attributes.ContainsKey("bit_flags");
+
+    /// <summary>Whether a game's code declares it with <c>[Flags]</c>.</summary>
+    public bool HasFlagsAttribute { get; set; }
 }
 
 internal sealed class EnumValue
@@ -101,6 +104,9 @@ internal sealed class EnumValue
     public string? Text { get; set; }
 
     public decimal Value { get; set; }
+
+    /// <summary>Earlier names that a game's code declares, separated by commas.</summary>
+    public string RenamedFrom { get; set; } = "";
 
     public SchemaPosition Position { get; set; }
 
@@ -259,6 +265,12 @@ internal sealed class Field
     public string DefaultCSharp { get; set; } = "";
 
     public int Id { get; set; }
+
+    /// <summary>Whether a game's code marks it as the key.</summary>
+    public bool IsKey { get; set; }
+
+    /// <summary>Earlier names that a game's code declares, separated by commas.</summary>
+    public string RenamedFrom { get; set; } = "";
 
     /// <summary>Offset within a struct.</summary>
     public int Offset { get; set; }

@@ -40,6 +40,12 @@ public interface IFlatTable<TSelf>
 /// build.</param>
 public sealed record TableSchema(string Name, ImmutableArray<FieldSchema> Fields, ulong Hash)
 {
+    /// <summary>
+    /// The key, declared renames, and the members of all enums, structs and tables that the fields use, as text
+    /// (docs/journal.md). Empty if the table has none of these.
+    /// </summary>
+    public string Layout { get; init; } = "";
+
     /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
     public override string ToString() => nameof(TableSchema);
 }

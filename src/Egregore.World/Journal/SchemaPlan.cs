@@ -21,7 +21,7 @@ public enum SchemaStepKind
     /// <summary>A field that old rows do not have; they read its default.</summary>
     AddField,
 
-    /// <summary>The same field under another name.</summary>
+    /// <summary>The same field under another name, as the game declares.</summary>
     RenameField,
 
     /// <summary>A field that is no longer read; its bytes go when its row is written next.</summary>
@@ -50,198 +50,68 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
     /// <summary>The steps as lines for a person.</summary>
     public IReadOnlyList<string> Preview() => [.. Steps.Select(step => $"{step.Kind}: {step.Table}: {step.Text}")];
 
-    /// <summary>Previews what opening a store with this version of a game will do; changes nothing.</summary>
+    /// <summary>The exception that lists the refused steps.</summary>
+    /// <param name="world">What could not be opened, such as <c>its world</c>.</param>
+    public SchemaRefusedException ToException(string world) =>
+        new(
+            $"This version of the game cannot take over {world}. Nothing was changed.\n"
+                + string.Concat(
+                    Steps
+                        .Where(step => step.Kind == SchemaStepKind.Refuse)
+                        .Select(step => $"  {step.Table}: {step.Text}\n")
+                )
+                + "If the stored data is not needed, move it away to begin anew."
+        );
+
+    /// <summary>
+    /// Previews what opening a store with this version of a game will do; changes nothing. Reads the rows only if the
+    /// result depends on them.
+    /// </summary>
     /// <exception cref="JournalStoreException">The store cannot be read.</exception>
     public static SchemaPlan Preview(WorldDefinition definition, IJournalStore store, bool dropRemovedTables = false)
     {
+        definition = definition.ForTruth();
         foreach (var number in store.Snapshots())
         {
-            foreach (var part in store.ReadSnapshot(number))
+            if (!SnapshotReader.TryReadHeader(store.ReadSnapshot(number).FirstOrDefault().Span, out var header))
             {
-                if (SnapshotReader.TryReadHeader(part.Span, out var header))
-                {
-                    return Compare(header!.Tables, definition, dropRemovedTables);
-                }
-                break;
+                continue;
             }
+            var comparison = new SchemaComparison(header!, definition, dropRemovedTables, loaded: null);
+            var plan = comparison.Run();
+            if (plan.IsRefused || !comparison.NeedsRows)
+            {
+                return plan;
+            }
+            var recovery = new RecoveryOptions { DropRemovedTables = dropRemovedTables };
+            var loading = new WorldRecovery.Loading(definition, store, new TruthOptions(), recovery);
+            loading.Run();
+            return loading.Plan;
         }
         return new SchemaPlan([]);
     }
-
-    internal static SchemaPlan Compare(
-        IReadOnlyList<StoredTable> stored,
-        WorldDefinition definition,
-        bool dropRemovedTables
-    )
-    {
-        var steps = ImmutableArray.CreateBuilder<SchemaStep>();
-        foreach (var table in definition.AllTables)
-        {
-            var old = stored.FirstOrDefault(candidate => candidate.Id == table.Id);
-            if (old is null)
-            {
-                steps.Add(new SchemaStep(SchemaStepKind.AddTable, table.Name, "begins empty"));
-                continue;
-            }
-            if (old.IsKept)
-            {
-                steps.Add(new SchemaStep(SchemaStepKind.AddTable, table.Name, "is back; its rows were kept aside"));
-            }
-            if (old.KeyType != table.KeyType)
-            {
-                Refuse(
-                    steps,
-                    table.Name,
-                    $"its key was {old.KeyType} and is {table.KeyType} now: add a table under another name and "
-                        + $"move rows in a reducer"
-                );
-            }
-            if (old.Hash != table.Schema.Hash)
-            {
-                CompareFields(steps, table.Name, old, table.Schema);
-            }
-        }
-        foreach (var old in stored)
-        {
-            // A table that was kept aside before and stays so is no step.
-            if (!definition.AllTables.Any(table => table.Id == old.Id) && (dropRemovedTables || !old.IsKept))
-            {
-                steps.Add(
-                    dropRemovedTables
-                        ? new SchemaStep(
-                            SchemaStepKind.DropTable,
-                            old.Name,
-                            "is gone from the game; its rows are dropped"
-                        )
-                        : new SchemaStep(
-                            SchemaStepKind.KeepTable,
-                            old.Name,
-                            "is gone from the game; its rows are kept aside"
-                        )
-                );
-            }
-        }
-        return new SchemaPlan(steps.ToImmutable());
-    }
-
-    private static void CompareFields(
-        ImmutableArray<SchemaStep>.Builder steps,
-        string table,
-        StoredTable old,
-        TableSchema now
-    )
-    {
-        foreach (var field in now.Fields)
-        {
-            var before = Find(old.Fields, field.Id);
-            if (before is null)
-            {
-                if (field.Required)
-                {
-                    Refuse(
-                        steps,
-                        table,
-                        $"new field {field.Name} is required, and rows kept do not have it: make it optional"
-                    );
-                }
-                else
-                {
-                    steps.Add(new SchemaStep(SchemaStepKind.AddField, table, $"{field.Name}: {field.Type}"));
-                }
-                continue;
-            }
-            var was = before.Value;
-            if (field.Deprecated)
-            {
-                // Nobody reads it: what it was does not matter.
-                if (!was.Deprecated)
-                {
-                    steps.Add(new SchemaStep(SchemaStepKind.DeprecateField, table, was.Name));
-                }
-            }
-            else if (NameOf(was.Type) != NameOf(field.Type))
-            {
-                Refuse(
-                    steps,
-                    table,
-                    $"field {field.Name} (id {field.Id}) was {was.Type} and is {field.Type} now: deprecate it and "
-                        + $"add another"
-                );
-            }
-            else if (was.Default != field.Default)
-            {
-                Refuse(
-                    steps,
-                    table,
-                    $"the default of {field.Name} was '{was.Default}' and is '{field.Default}' now: rows that "
-                        + $"left it out would read otherwise"
-                );
-            }
-            else if (field.Required && !was.Required)
-            {
-                Refuse(steps, table, $"field {field.Name} is required now, and rows kept may not have it");
-            }
-            else if (was.Name != field.Name)
-            {
-                steps.Add(new SchemaStep(SchemaStepKind.RenameField, table, $"{was.Name} to {field.Name}"));
-            }
-        }
-        foreach (var was in old.Fields)
-        {
-            if (Find(now.Fields, was.Id) is null)
-            {
-                Refuse(
-                    steps,
-                    table,
-                    $"field {was.Name} (id {was.Id}) is gone: mark it deprecated instead, so that its id is not "
-                        + $"used again"
-                );
-            }
-        }
-    }
-
-    /// <summary>Without namespaces: bytes are the same wherever a type is declared.</summary>
-    private static string NameOf(string type) =>
-        type[0] == '[' ? $"[{NameOf(type[1..^1])}]" : type[(type.LastIndexOf('.') + 1)..];
-
-    private static FieldSchema? Find(ImmutableArray<FieldSchema> fields, int id)
-    {
-        foreach (var field in fields)
-        {
-            if (field.Id == id)
-            {
-                return field;
-            }
-        }
-        return null;
-    }
-
-    private static void Refuse(ImmutableArray<SchemaStep>.Builder steps, string table, string text) =>
-        steps.Add(new SchemaStep(SchemaStepKind.Refuse, table, text));
 }
 
-/// <summary>A table as a snapshot describes it; kept: the version that wrote the snapshot did not have it.</summary>
-internal sealed record StoredTable(
-    string Name,
-    uint Id,
-    string KeyType,
-    string SchemaName,
-    ulong Hash,
-    ImmutableArray<FieldSchema> Fields,
-    bool IsKept
-)
+/// <summary>A table as a snapshot describes it.</summary>
+/// <param name="Name">In the world.</param>
+/// <param name="Id">In the journal.</param>
+/// <param name="KeyType">The name of the key's type.</param>
+/// <param name="Schema">Of its rows.</param>
+/// <param name="IsKept">Whether the version that wrote the snapshot did not have the table.</param>
+/// <param name="Privacy">0: public or not recorded, 1: players see some rows, 2: they see none.</param>
+internal sealed record StoredTable(string Name, uint Id, string KeyType, TableSchema Schema, bool IsKept, int Privacy)
 {
     public static StoredTable Of(TableDefinition table) =>
-        new(
-            table.Name,
-            table.Id,
-            table.KeyType,
-            table.Schema.Name,
-            table.Schema.Hash,
-            table.Schema.Fields,
-            IsKept: false
-        );
+        new(table.Name, table.Id, table.KeyType, table.Schema, IsKept: false, PrivacyOf(table));
+
+    public static int PrivacyOf(TableDefinition table) =>
+        table.IsHidden ? 2
+        : table.IsPrivate ? 1
+        : 0;
 }
+
+/// <summary>A reducer as a snapshot describes it: its name, and the schema of its arguments.</summary>
+internal sealed record StoredReducer(string Name, TableSchema Schema);
 
 /// <summary>Rows of tables that this version of the game lacks, as bytes by key.</summary>
 internal sealed class KeptTables

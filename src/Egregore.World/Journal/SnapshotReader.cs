@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Text;
 using Egregore.Wire;
 
 namespace Egregore.World.Journal;
@@ -15,6 +16,23 @@ internal sealed record SnapshotHeader(
     IReadOnlyList<StoredTable> Tables
 )
 {
+    /// <summary>Null in snapshots from before reducers and layouts were recorded.</summary>
+    public IReadOnlyList<StoredReducer>? Reducers { get; init; }
+
+    /// <summary>Null in the same snapshots.</summary>
+    public int? ZoneCells { get; init; }
+
+    /// <summary>The bytes of all schemas, as stored.</summary>
+    public ReadOnlyMemory<byte> Schemas { get; init; }
+
+    /// <summary>Whether a new snapshot would record the same schemas.</summary>
+    public bool Describes(WorldDefinition definition, KeptTables kept)
+    {
+        var part = new PartWriter();
+        WriteSchemas(part, definition, kept);
+        return part.Written.Span.SequenceEqual(Schemas.Span);
+    }
+
     public static byte[] Write(
         WorldDefinition definition,
         KeptTables kept,
@@ -31,6 +49,12 @@ internal sealed record SnapshotHeader(
         part.UInt64(transaction);
         part.Int64(worldTimeMs);
         part.Raw(head);
+        WriteSchemas(part, definition, kept);
+        return part.Written.ToArray();
+    }
+
+    private static void WriteSchemas(PartWriter part, WorldDefinition definition, KeptTables kept)
+    {
         StoredTable[] tables =
         [
             .. definition.AllTables.Select(StoredTable.Of),
@@ -42,26 +66,55 @@ internal sealed record SnapshotHeader(
             part.Text(table.Name);
             part.UInt32(table.Id);
             part.Text(table.KeyType);
-            part.Text(table.SchemaName);
-            part.UInt64(table.Hash);
+            part.Text(table.Schema.Name);
+            part.UInt64(table.Schema.Hash);
             part.UInt16(table.IsKept ? 1 : 0);
-            part.UInt16(table.Fields.Length);
-            foreach (var field in table.Fields)
-            {
-                part.UInt16(field.Id);
-                part.Text(field.Name);
-                part.Text(field.Type);
-                part.Text(field.Default);
-                part.UInt16((field.Required ? 1 : 0) | (field.Deprecated ? 2 : 0));
-            }
+            WriteFields(part, table.Schema);
         }
-        return part.Written.ToArray();
+        // Older snapshots end here.
+        foreach (var table in tables)
+        {
+            part.UInt16(table.Privacy);
+            WriteLayout(part, table.Schema);
+        }
+        ReducerDefinition[] reducers = [.. definition.Reducers.Where(reducer => reducer.Arguments is not null)];
+        part.UInt16(reducers.Length);
+        foreach (var reducer in reducers)
+        {
+            part.Text(reducer.Name);
+            part.Text(reducer.Arguments!.Name);
+            part.UInt64(reducer.Arguments.Hash);
+            WriteFields(part, reducer.Arguments);
+            WriteLayout(part, reducer.Arguments);
+        }
+        part.UInt32((uint)definition.ZoneCells);
+    }
+
+    private static void WriteFields(PartWriter part, TableSchema schema)
+    {
+        part.UInt16(schema.Fields.Length);
+        foreach (var field in schema.Fields)
+        {
+            part.UInt16(field.Id);
+            part.Text(field.Name);
+            part.Text(field.Type);
+            part.Text(field.Default);
+            part.UInt16((field.Required ? 1 : 0) | (field.Deprecated ? 2 : 0));
+        }
+    }
+
+    private static void WriteLayout(PartWriter part, TableSchema schema)
+    {
+        var bytes = Encoding.UTF8.GetBytes(schema.Layout);
+        part.UInt32((uint)bytes.Length);
+        part.Raw(bytes);
     }
 }
 
 /// <summary>Reads a snapshot into a database; the first part that is not as written makes all of it unusable.</summary>
 internal static class SnapshotReader
 {
+    /// <exception cref="JournalStoreException">The header is intact, but in a newer format.</exception>
     public static bool TryReadHeader(ReadOnlySpan<byte> part, out SnapshotHeader? header)
     {
         header = null;
@@ -76,6 +129,7 @@ internal static class SnapshotReader
         var transaction = reader.UInt64();
         var time = reader.Int64();
         ImmutableArray<byte> head = [.. reader.Raw(JournalFormat.HashBytes)];
+        var schemas = payload[^reader.Left..].ToArray();
         int count = reader.UInt16();
         var tables = new List<StoredTable>();
         for (var i = 0; i < count && !reader.Failed; i++)
@@ -86,22 +140,59 @@ internal static class SnapshotReader
             var schema = reader.Text();
             var hash = reader.UInt64();
             var kept = reader.UInt16() != 0;
-            int fields = reader.UInt16();
-            var list = ImmutableArray.CreateBuilder<FieldSchema>();
-            for (var f = 0; f < fields && !reader.Failed; f++)
-            {
-                int fieldId = reader.UInt16();
-                var fieldName = reader.Text();
-                var type = reader.Text();
-                var fallback = reader.Text();
-                int flags = reader.UInt16();
-                list.Add(new FieldSchema(fieldId, fieldName, type, fallback, (flags & 1) != 0, (flags & 2) != 0));
-            }
-            tables.Add(new StoredTable(name, id, key, schema, hash, list.ToImmutable(), kept));
+            tables.Add(new StoredTable(name, id, key, new TableSchema(schema, ReadFields(ref reader), hash), kept, 0));
         }
-        header = new SnapshotHeader(game, version, number, transaction, time, head, tables);
-        return !reader.Failed && reader.IsEnd;
+        header = new SnapshotHeader(game, version, number, transaction, time, head, tables) { Schemas = schemas };
+        if (!reader.IsEnd)
+        {
+            for (var i = 0; i < tables.Count; i++)
+            {
+                tables[i] = tables[i] with
+                {
+                    Privacy = reader.UInt16(),
+                    Schema = tables[i].Schema with { Layout = ReadLayout(ref reader) },
+                };
+            }
+            header = header with { Reducers = ReadReducers(ref reader), ZoneCells = (int)reader.UInt32() };
+        }
+        if (!reader.Failed && !reader.IsEnd)
+        {
+            throw new JournalStoreException("The journal was written by a newer version of Egregore.");
+        }
+        return !reader.Failed;
     }
+
+    private static List<StoredReducer> ReadReducers(ref PartReader reader)
+    {
+        var reducers = new List<StoredReducer>();
+        for (int left = reader.UInt16(); left > 0 && !reader.Failed; left--)
+        {
+            var name = reader.Text();
+            var schema = reader.Text();
+            var hash = reader.UInt64();
+            var fields = ReadFields(ref reader);
+            var arguments = new TableSchema(schema, fields, hash) { Layout = ReadLayout(ref reader) };
+            reducers.Add(new StoredReducer(name, arguments));
+        }
+        return reducers;
+    }
+
+    private static ImmutableArray<FieldSchema> ReadFields(ref PartReader reader)
+    {
+        var fields = ImmutableArray.CreateBuilder<FieldSchema>();
+        for (int left = reader.UInt16(); left > 0 && !reader.Failed; left--)
+        {
+            int id = reader.UInt16();
+            var name = reader.Text();
+            var type = reader.Text();
+            var fallback = reader.Text();
+            int flags = reader.UInt16();
+            fields.Add(new FieldSchema(id, name, type, fallback, (flags & 1) != 0, (flags & 2) != 0));
+        }
+        return fields.ToImmutable();
+    }
+
+    private static string ReadLayout(ref PartReader reader) => Encoding.UTF8.GetString(reader.Raw(reader.UInt32()));
 
     /// <summary>Reads everything; gives null, or what is wrong.</summary>
     public static string? TryRead(

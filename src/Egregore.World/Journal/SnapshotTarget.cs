@@ -40,6 +40,12 @@ internal sealed class SnapshotTarget
 
     public int ResultsPerSessionMax { get; }
 
+    /// <summary>
+    /// Why a change could not be applied, or null. Its checksum was right, so this is a misfit between the journal and
+    /// the game, and never damage.
+    /// </summary>
+    public SchemaStep? Misfit { get; private set; }
+
     public IEnumerable<SessionState> Sessions => _sessions.Values.OrderBy(session => session.Id);
 
     public void Add(SessionState session) => _sessions[session.Id] = session;
@@ -59,14 +65,32 @@ internal sealed class SnapshotTarget
     {
         if (Db.Find(tableId) is { } table)
         {
-            return delete ? table.TryDeleteBytes(key) : table.TryPutBytes(row);
+            return (delete ? table.TryDeleteBytes(key) : table.TryRestore(key, row))
+                || Refuse(
+                    table.Definition.Name,
+                    delete || table.ReadRow(row) is not null
+                        ? "stored rows would get other keys, and could overwrite each other. Put the key back on the "
+                            + "field that had it, and convert it as before"
+                        : "a stored row does not fit the types of its fields. Change them back, including the structs "
+                            + "that they use"
+                );
         }
         if (Kept.Find(tableId) is { } kept)
         {
             kept.Apply(key, row, delete);
             return true;
         }
-        return _dropped.Contains(tableId);
+        return _dropped.Contains(tableId)
+            || Refuse(
+                $"table {tableId:x8}",
+                "the journal has rows of a table that the game does not have. Put it back"
+            );
+    }
+
+    private bool Refuse(string table, string text)
+    {
+        Misfit = new SchemaStep(SchemaStepKind.Refuse, table, text);
+        return false;
     }
 
     /// <summary>

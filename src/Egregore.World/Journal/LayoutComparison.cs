@@ -1,0 +1,324 @@
+using System.Globalization;
+using Egregore.Wire;
+
+namespace Egregore.World.Journal;
+
+/// <summary>
+/// Checks that stored bytes of one table, or of one reducer's arguments, mean the same to this version of the game.
+/// Bytes are stored by position and by number, so a name has to stay with its position unless a rename is declared.
+/// </summary>
+internal sealed class LayoutComparison
+{
+    private readonly List<SchemaStep> _steps = [];
+    private readonly HashSet<(string Was, string Now)> _compared = [];
+    private readonly string _table;
+
+    private LayoutComparison(string table) => _table = table;
+
+    public static List<SchemaStep> Run(string table, TableSchema stored, TableSchema current, bool isCall)
+    {
+        var comparison = new LayoutComparison(table);
+        var now = TypeLayout.Of(current);
+        comparison.CompareHashes(stored, current, now);
+        comparison.CompareTables(
+            TypeLayout.Of(stored),
+            now,
+            SchemaWording.Of(current.Name) with
+            {
+                IsCall = isCall,
+            },
+            ""
+        );
+        return comparison._steps;
+    }
+
+    /// <summary>
+    /// Snapshots from before layouts were stored have only a hash, which covers the fields of structs and the sizes of
+    /// enums. It can be checked as long as fields were only appended.
+    /// </summary>
+    private void CompareHashes(TableSchema stored, TableSchema current, TypeLayout now)
+    {
+        var count = stored.Fields.Length;
+        if (
+            stored.Layout.Length > 0
+            || now.Note.Length == 0
+            || count == 0
+            || stored.Name != current.Name
+            || !stored.Fields.SequenceEqual(current.Fields.Take(count))
+        )
+        {
+            return;
+        }
+        var types = stored.Fields.Select(field => field.Type.Trim('[', ']')).Where(now.Types.ContainsKey).Distinct();
+        if (types.Any() && now.Note.Split(',')[count - 1] != $"{stored.Hash:x}")
+        {
+            Refuse(
+                $"one of the types {string.Join(", ", types)} has changed, and the journal is from an older Egregore "
+                    + "that did not record them. Undo the change, start the server once, and then make the change again"
+            );
+        }
+    }
+
+    private void CompareTables(TypeLayout old, TypeLayout now, SchemaWording words, string prefix)
+    {
+        foreach (var was in old.Members)
+        {
+            var name = prefix + words.Name(was.Name);
+            var field = now.At(was.Number);
+            if (field is { IsGone: true })
+            {
+                if (!was.IsGone)
+                {
+                    Add(SchemaStepKind.DeprecateField, prefix + was.Name);
+                }
+            }
+            else if (was.IsGone)
+            {
+                Refuse($"position {was.Number} belongs to a field that was removed earlier: {words.Retire(now, was)}");
+            }
+            else if (field is not null && (field.Name == was.Name || field.WasNamed(was.Name)))
+            {
+                if (field.Name != was.Name)
+                {
+                    Add(SchemaStepKind.RenameField, $"{prefix}{was.Name} to {field.Name}");
+                }
+                CompareFields(old, was, now, field, words, name);
+            }
+            else if (now.Named(was.Name) is { } moved)
+            {
+                var order = old.Members.Where(other => !other.IsGone).Select(other => words.Name(other.Name));
+                Refuse(
+                    $"field {name} moved from position {was.Number} to {moved.Number}, and values are stored by "
+                        + $"position. Keep the order ({string.Join(", ", order)}) and add new fields at the end"
+                );
+            }
+            else if (field is null || old.Named(field.Name) is not null)
+            {
+                Refuse($"field {name} (id {was.Number}) is missing. To remove it, {words.Retire(now, was)}");
+            }
+            else
+            {
+                Refuse(
+                    $"field {words.Name(field.Name)} is where {name} was, and would get its values. If it is the same "
+                        + $"field, {words.Rename(words.Name(was.Name), words.Name(field.Name))}. Otherwise "
+                        + $"{words.Retire(now, was)}, and add {words.Name(field.Name)} at the end"
+                );
+            }
+        }
+        foreach (var field in now.Members.Where(field => !field.IsGone && old.At(field.Number) is null))
+        {
+            if (field.IsRequired)
+            {
+                Refuse($"new field {prefix}{field.Name} is required, and stored rows do not have it: make it optional");
+            }
+            else
+            {
+                Add(SchemaStepKind.AddField, $"{prefix}{field.Name}: {field.Type}");
+            }
+        }
+        if (
+            old.Members.Find(field => field.IsKey) is { } oldKey
+            && now.Members.Find(field => field.IsKey) is { } key
+            && key.Number != oldKey.Number
+        )
+        {
+            Refuse(
+                $"the key was {words.Name(oldKey.Name)} (id {oldKey.Number}) and is {words.Name(key.Name)} (id "
+                    + $"{key.Number}) now, so rows could overwrite each other. Put [Key] back. To find rows by another "
+                    + "field, give it an [Index]; for another key, add a new table and move the rows in a reducer"
+            );
+        }
+    }
+
+    private void CompareFields(
+        TypeLayout old,
+        MemberLayout was,
+        TypeLayout now,
+        MemberLayout field,
+        SchemaWording words,
+        string name
+    )
+    {
+        var replace = $"or {words.Retire(now, was)} and add a new field at the end";
+        var wasOptional = was.Default == "null";
+        if (!CompareTypes(old, was.Type, now, field.Type, words))
+        {
+            Refuse(
+                $"field {name} (id {was.Number}) was {words.Type(was.Type)} and is {words.Type(field.Type)} now. "
+                    + $"Change it back, {replace}"
+            );
+        }
+        else if (wasOptional != (field.Default == "null"))
+        {
+            Refuse(
+                $"field {name} {(wasOptional ? "is no longer nullable" : "is nullable now")}, so stored nulls and "
+                    + $"default values would be confused. Change it back, {replace}"
+            );
+        }
+        else if (field.IsNeverNull && !was.IsNeverNull && old.Types.Count > 0 && SchemaWording.Of(old.Name).IsCSharp)
+        {
+            Refuse(
+                $"field {name} is no longer nullable, so stored nulls would become zeros. Change it back, {replace}"
+            );
+        }
+        else if (!IsSameDefault(old, was, now, field))
+        {
+            Refuse(
+                $"the default of {name} was {Default(was)} and is {Default(field)} now. Default values are not stored, "
+                    + $"so existing values would change. Change it back, {replace}"
+            );
+        }
+        else if (field.IsRequired && !was.IsRequired)
+        {
+            Refuse($"field {name} is required now, and stored rows may not have it: make it optional");
+        }
+
+        static string Default(MemberLayout field) =>
+            field.Default.Length > 0 ? field.Default
+            : field.Type == "bool" ? "false"
+            : "0";
+    }
+
+    /// <summary>False if these are different types; differences within one type are refused here.</summary>
+    private bool CompareTypes(TypeLayout oldOwner, string was, TypeLayout nowOwner, string type, SchemaWording words)
+    {
+        if (was[0] == '[' && type[0] == '[')
+        {
+            return CompareTypes(oldOwner, was[1..^1], nowOwner, type[1..^1], words);
+        }
+        if (!oldOwner.Types.TryGetValue(was, out var old) || !nowOwner.Types.TryGetValue(type, out var now))
+        {
+            return SchemaWording.WithoutNamespace(was) == SchemaWording.WithoutNamespace(type);
+        }
+        if (old.Kind != now.Kind && !(old.IsEnum && now.IsEnum))
+        {
+            return false;
+        }
+        if (!_compared.Add((was, type)))
+        {
+            return true;
+        }
+        words = words with { IsCall = false };
+        switch (now.Kind)
+        {
+            case "table":
+                CompareTables(old, now, words, words.Type(type) + ".");
+                break;
+            case "struct":
+                CompareStructs(old, now, words);
+                break;
+            default:
+                CompareMembers(old, now, words);
+                break;
+        }
+        return true;
+    }
+
+    private void CompareStructs(TypeLayout old, TypeLayout now, SchemaWording words)
+    {
+        var pairs = old.Members.Zip(now.Members, (was, field) => (Was: was, Now: field)).ToArray();
+        var renamed = Array.FindAll(pairs, pair => pair.Was.Name != pair.Now.Name && !pair.Now.WasNamed(pair.Was.Name));
+        var hasSameBytes =
+            old.Members.Count == now.Members.Count
+            && pairs.All(pair => CompareTypes(old, pair.Was.Type, now, pair.Now.Type, words));
+        if (hasSameBytes && renamed.Length == 0)
+        {
+            return;
+        }
+        var renames = renamed.Select(pair => words.Rename(words.Name(pair.Was.Name), words.Name(pair.Now.Name)));
+        Refuse(
+            $"struct {words.Type(now.Name)} was ({Fields(old)}) and is ({Fields(now)}) now. A stored struct cannot "
+                + "change: change it back, and add a field with a new struct at the end of the record"
+                + (
+                    hasSameBytes && renamed.All(pair => now.Named(pair.Was.Name) is null)
+                        ? $". If only names changed, {string.Join(", and ", renames)}"
+                        : ""
+                )
+        );
+
+        string Fields(TypeLayout type) =>
+            string.Join(", ", type.Members.Select(field => $"{words.Type(field.Type)} {words.Name(field.Name)}"));
+    }
+
+    /// <summary>Of an enum or a union.</summary>
+    private void CompareMembers(TypeLayout old, TypeLayout now, SchemaWording words)
+    {
+        var name = words.Type(now.Name);
+        if (old.Note != now.Note)
+        {
+            Refuse(
+                $"enum {name} was stored as {words.Type(old.Note)} and is {words.Type(now.Note)} now: write "
+                    + $"'enum {name} : {words.Type(old.Note)}'"
+            );
+        }
+        if (old.Kind == "flags" && now.Kind != "flags")
+        {
+            Refuse(
+                $"stored values of enum {name} can be combinations: put {(words.IsCSharp ? "[Flags]" : "(bit_flags)")} "
+                    + "back"
+            );
+        }
+        foreach (var was in old.Members.Where(member => !old.IsCombination(member)))
+        {
+            var member = now.At(was.Number);
+            if (member is not null && (member.Name == was.Name || member.WasNamed(was.Name)))
+            {
+                if (!now.IsEnum && !CompareTypes(old, was.Type, now, member.Type, words))
+                {
+                    Refuse($"{name}.{was.Name} was {was.Type} and is {member.Type} now: change it back");
+                }
+            }
+            else if (now.Named(was.Name) is { } moved)
+            {
+                Refuse(
+                    $"{name}.{was.Name} was {was.Number} and is {moved.Number} now, and members are stored by number. "
+                        + $"Write '{was.Name} = {was.Number}', and add new members at the end"
+                );
+            }
+            else
+            {
+                Refuse(
+                    $"{name}.{was.Name} is missing, and stored values may still be {was.Number}. Keep "
+                        + $"'{was.Name} = {was.Number}'"
+                        + (
+                            words.IsCSharp && member is not null && old.Named(member.Name) is null
+                                ? $"; if {member.Name} is its new name, {words.Rename(was.Name, member.Name)}"
+                                : ""
+                        )
+                );
+            }
+        }
+    }
+
+    private static bool IsSameDefault(TypeLayout old, MemberLayout was, TypeLayout now, MemberLayout field) =>
+        was.Default == field.Default || ValueOfDefault(old, was) == ValueOfDefault(now, field);
+
+    /// <summary>One spelling for each value: <c>16</c>, <c>0x10</c> and <c>16.0</c> are the same default.</summary>
+    private static string ValueOfDefault(TypeLayout owner, MemberLayout field)
+    {
+        var culture = CultureInfo.InvariantCulture;
+        var text = field.Default.TrimStart('+');
+        if (owner.Types.GetValueOrDefault(field.Type)?.Named(text[(text.LastIndexOf('.') + 1)..]) is { } member)
+        {
+            return member.Number.ToString(culture);
+        }
+        var digits = text.TrimStart('-');
+        var sign = text[..^digits.Length];
+        return digits switch
+        {
+            "" or "false" => "0",
+            "true" => "1",
+            "nan" => "nan",
+            "infinity" => sign + "inf",
+            ['0', 'x' or 'X', .. var hex] when ulong.TryParse(hex, NumberStyles.HexNumber, culture, out var whole) =>
+                sign + whole.ToString(culture),
+            _ when ulong.TryParse(digits, culture, out var whole) => sign + whole.ToString(culture),
+            _ when double.TryParse(text, culture, out var real) => real.ToString(culture),
+            _ => text,
+        };
+    }
+
+    private void Refuse(string text) => Add(SchemaStepKind.Refuse, text);
+
+    private void Add(SchemaStepKind kind, string text) => _steps.Add(new SchemaStep(kind, _table, text));
+}

@@ -1,0 +1,194 @@
+namespace Egregore.World.Journal;
+
+/// <summary>
+/// Compares a snapshot's header with this version of the game. Some changes matter only if a table has rows or a
+/// reducer has scheduled calls, so recovery compares twice: before it reads any row, and after the last one.
+/// </summary>
+/// <param name="stored">The header of the snapshot.</param>
+/// <param name="definition">This version of the game.</param>
+/// <param name="dropRemovedTables">Whether the host asked to delete the rows of removed tables.</param>
+/// <param name="loaded">The world after its last transaction; null: assume that it is empty.</param>
+internal sealed class SchemaComparison(
+    SnapshotHeader stored,
+    WorldDefinition definition,
+    bool dropRemovedTables,
+    SnapshotTarget? loaded
+)
+{
+    private const string Missing =
+        "the game no longer has it. Keep it until the calls have run; its body can call the new reducer, or be empty "
+        + "to discard them";
+
+    private readonly List<SchemaStep> _steps = [];
+
+    /// <summary>After <see cref="Run"/>: whether the plan depends on the world's rows.</summary>
+    public bool NeedsRows { get; private set; }
+
+    public SchemaPlan Run()
+    {
+        foreach (var table in definition.AllTables)
+        {
+            if (stored.Tables.FirstOrDefault(candidate => candidate.Id == table.Id) is { } old)
+            {
+                CompareTable(old, table);
+            }
+            else
+            {
+                Add(SchemaStepKind.AddTable, table.Name, "begins empty");
+            }
+        }
+        foreach (var old in stored.Tables.Where(old => !definition.AllTables.Any(table => table.Id == old.Id)))
+        {
+            RemoveTable(old);
+        }
+        CompareReducers();
+        if (
+            stored.ZoneCells is { } cells
+            && cells != definition.ZoneCells
+            && definition.Tables.Any(table => Rows(table.Id) > 0)
+        )
+        {
+            Add(
+                SchemaStepKind.Refuse,
+                "zones",
+                $"ZoneCells was {cells} and is {definition.ZoneCells} now, so stored rows would be in the wrong zones. "
+                    + $"Write 'public override int ZoneCells => {cells};'"
+            );
+        }
+        return new SchemaPlan([.. _steps]);
+    }
+
+    private void CompareTable(StoredTable old, TableDefinition table)
+    {
+        var isCSharp = SchemaWording.Of(table.Schema.Name).IsCSharp;
+        if (old.IsKept)
+        {
+            Add(SchemaStepKind.AddTable, table.Name, "is back; its rows were kept aside");
+        }
+        if (old.KeyType != table.KeyType)
+        {
+            Add(
+                SchemaStepKind.Refuse,
+                table.Name,
+                $"its key was {old.KeyType} and is {table.KeyType} now. Change it back, or add a new table and move "
+                    + "the rows in a reducer"
+            );
+        }
+        _steps.AddRange(LayoutComparison.Run(table.Name, old.Schema, table.Schema, isCall: false));
+        if (StoredTable.PrivacyOf(table) < old.Privacy && !table.IsDeclaredPublic && Rows(table.Id) is > 0 and var rows)
+        {
+            Add(
+                SchemaStepKind.Refuse,
+                table.Name,
+                $"the table was private, and players would now see its {Count(rows, "row")}. "
+                    + (
+                        isCSharp
+                            ? "Write [Table(Private = true)], or [Table(WasPrivate = true)] if they may"
+                            : "Hide it again, or call WasPrivate() on it if they may"
+                    )
+            );
+        }
+    }
+
+    private void RemoveTable(StoredTable old)
+    {
+        if (dropRemovedTables)
+        {
+            Add(SchemaStepKind.DropTable, old.Name, "is gone from the game; its rows are dropped");
+            return;
+        }
+        // A table that was kept aside before and stays so is no step.
+        if (old.IsKept)
+        {
+            return;
+        }
+        if (old.Name[0] == '$' || definition.RemovedTables.Contains(old.Name) || Rows(old.Id) == 0)
+        {
+            Add(SchemaStepKind.KeepTable, old.Name, "is gone from the game; its rows are kept aside");
+            return;
+        }
+        var property = SchemaWording.Pascal(old.Name);
+        Add(
+            SchemaStepKind.Refuse,
+            old.Name,
+            $"the table has {Count(Rows(old.Id), "row")}, and the game no longer has it. "
+                + (
+                    SchemaWording.Of(old.Schema.Name).IsCSharp
+                        ? $"If its record was renamed, write [Table(Name = \"{property}\")] on the record. To remove "
+                            + $"the table, write [RemovedTable(\"{property}\")] on the game's class"
+                        : $"Register it under this name, or call world.RemovedTable(\"{old.Name}\") to remove it"
+                )
+        );
+    }
+
+    private void CompareReducers()
+    {
+        if (stored.Reducers is null)
+        {
+            CheckCallsWithoutSchemas();
+            return;
+        }
+        foreach (var old in stored.Reducers)
+        {
+            var changes = definition.FindReducer(old.Name)?.Arguments is { } arguments
+                ? LayoutComparison
+                    .Run(old.Name, old.Schema, arguments, isCall: true)
+                    .FindAll(step => step.Kind == SchemaStepKind.Refuse)
+                : null;
+            if (changes is { Count: 0 } || Calls().Count(call => call.Reducer == old.Name) is not (> 0 and var calls))
+            {
+                continue;
+            }
+            if (changes is null)
+            {
+                var words = SchemaWording.Of(old.Schema.Name) with { IsCall = true };
+                var declaration = words.IsCSharp ? ": " + words.Reducer(old.Name, TypeLayout.Of(old.Schema)) : "";
+                RefuseCalls(old.Name, calls, Missing + declaration);
+            }
+            changes?.ForEach(change => RefuseCalls(old.Name, calls, change.Text));
+        }
+    }
+
+    /// <summary>For snapshots from before reducers were recorded: each call must at least be readable.</summary>
+    private void CheckCallsWithoutSchemas()
+    {
+        foreach (var calls in Calls().GroupBy(call => call.Reducer))
+        {
+            if (definition.FindReducer(calls.Key) is not { } reducer)
+            {
+                RefuseCalls(calls.Key, calls.Count(), Missing);
+            }
+            else if (calls.Any(call => reducer.ReadArguments(call.Arguments.Span) is null))
+            {
+                RefuseCalls(
+                    calls.Key,
+                    calls.Count(),
+                    "its parameters do not fit the stored arguments. Change them back"
+                );
+            }
+        }
+    }
+
+    private void RefuseCalls(string reducer, int calls, string text) =>
+        Add(
+            SchemaStepKind.Refuse,
+            reducer,
+            $"reducer {SchemaWording.Pascal(reducer)} has {Count(calls, "scheduled call")}, and {text}"
+        );
+
+    private int Rows(uint table)
+    {
+        NeedsRows = true;
+        return loaded?.Db.Find(table)?.Count ?? loaded?.Kept.Find(table)?.Rows.Count ?? 0;
+    }
+
+    private IEnumerable<ScheduledCall> Calls()
+    {
+        NeedsRows = true;
+        return loaded?.Db.Find(definition.Scheduled.Id)!.Objects.Cast<ScheduledCall>() ?? [];
+    }
+
+    private static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+
+    private void Add(SchemaStepKind kind, string table, string text) => _steps.Add(new SchemaStep(kind, table, text));
+}

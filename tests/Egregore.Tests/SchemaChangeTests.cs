@@ -1,0 +1,292 @@
+using System.Runtime.Loader;
+using System.Security.Cryptography;
+using System.Text;
+using Egregore.Storage.Sqlite;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Tests;
+
+/// <summary>Stored data keeps its meaning in a new version of the game, or the world refuses to open.</summary>
+public sealed class SchemaChangeTests : IDisposable
+{
+    /// <summary>The first version. Each test edits its text, as in <c>old -> new &amp;&amp; old -> new</c>.</summary>
+    private const string First = """
+        public partial class G : Game
+        {
+            public enum Kind { Stick, Sword, Crown }
+            [Flags] public enum Mark { None = 0, Wet = 1, Hot = 2, All = 3 }
+            public readonly record struct Spot(int X, int Y);
+            public readonly record struct Leg(Spot From, Mark Mark);
+            public readonly record struct Code(int High, int Low)
+            {
+                public static implicit operator int(Code code) => code.High;
+            }
+            [Table] public partial record Purse([Key] int Id, int Gold, int Gems);
+            [Table] public partial record Item([Key] Code Code, Spot? At, int? Luck, Kind Kind = Kind.Sword);
+            [Table] public partial record Route([Key] int Number, ImmutableArray<Leg> Legs);
+            [Table(Private = true)] public partial record Secret([Key] int Card, string Text);
+            [Table] public partial record Unused([Key] int Nothing);
+            [Reducer(Internal = true)] private void Grow(ReducerContext ctx, int crop, int height) { }
+            [Reducer] private void Wave(ReducerContext ctx, int hand) { }
+            //members
+        }
+        """;
+
+    private const string Fill = """
+        protected override void OnJoin(ReducerContext ctx)
+        {
+            Purses.Put(new(1, 5000, 2));
+            Purses.Put(new(2, 800, 2));
+            Items.Put(new(new Code(1, 2), null, 0, Kind.Crown));
+            Routes.Put(new(1, [new(new(3, 4), Mark.Hot), new(new(5, 6), Mark.Wet)]));
+            Secrets.Put(new(1, "ace"));
+            ctx.Schedule(Calls.Grow(1, 2), ctx.WorldTimeMs + 1000);
+        }
+        """;
+
+    private static readonly Lazy<Type> Filling = new(() => Compile($"//members -> {Fill}").GetType());
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("egregore-schemas-");
+
+    private string Journal => Path.Combine(_folder.FullName, "world.db");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("Stick, Sword -> Stick, Dagger, Sword", "Write 'Sword = 1'")]
+    [InlineData("Sword, Crown -> Sword", "Keep 'Crown = 2'")]
+    [InlineData("Crown } -> Hat }", "[RenamedFrom(\"Crown\")] before Hat")]
+    [InlineData("enum Kind -> enum Kind : byte", "'enum Kind : int'")]
+    [InlineData("Wet = 1, Hot = 2 -> Wet = 2, Hot = 1", "Write 'Wet = 1'")]
+    [InlineData("[Flags] public -> public", "put [Flags] back")]
+    [InlineData("int X, int Y -> float X, float Y", "struct Spot was (int X, int Y) and is (float X, float Y)")]
+    [InlineData("int X, int Y -> int X, int Y, int Z", "routes: struct Spot was (int X, int Y)")]
+    [InlineData("int X, int Y -> int Y, int X", "struct Spot was (int X, int Y) and is (int Y, int X)")]
+    [InlineData("int X, int Y -> int X, int Z", "[RenamedFrom(\"Y\")] before Z")]
+    [InlineData("int High, int Low -> int Low, int High", "struct Code was")]
+    [InlineData("code.High -> code.Low", "items: stored rows would get other keys")]
+    [InlineData("int Gold, int Gems -> int Gems, int Gold", "Keep the order (Id, Gold, Gems)")]
+    [InlineData("int Gold, -> int Level, int Gold,", "field Gold moved from position 1 to 2")]
+    [InlineData("int Gold, -> ", "write [Gone(1)] on the record")]
+    [InlineData("int Gold -> int Level", "[RenamedFrom(\"Gold\")] before Level")]
+    [InlineData("int Gold -> long Gold", "was int and is long now. Change it back, or write [Gone(1)]")]
+    [InlineData("[Key] int Id -> int Id && int Gems -> [Key] int Gems", "the key was Id (id 0) and is Gems (id 2)")]
+    [InlineData("int Gems -> int Gems = 3", "the default of Gems was 0 and is 3")]
+    [InlineData("= Kind.Sword -> = Kind.Crown", "the default of Kind was Sword and is Crown")]
+    [InlineData("int Gems -> int? Gems", "Gems is nullable now")]
+    [InlineData("int? Luck -> int Luck", "Luck is no longer nullable")]
+    [InlineData("Spot? At -> Spot At", "At is no longer nullable")]
+    [InlineData("record Purse -> record Wallet", "has 2 rows, and the game no longer has it")]
+    [InlineData("(Private = true) -> ", "[Table(WasPrivate = true)]")]
+    [InlineData("void Grow -> void Ripen", "private void Grow(ReducerContext ctx, int crop, int height) { }")]
+    [InlineData("int crop, int height -> int height, int crop", "Grow has 1 scheduled call, and field crop moved")]
+    [InlineData("int height -> float height", "write [Gone(1)] on the reducer")]
+    [InlineData("//members -> public override int ZoneCells => 32;", "ZoneCells was 0 and is 32")]
+    public void A_change_of_meaning_is_refused_with_advice_and_changes_nothing(string edit, string advice)
+    {
+        var next = Compile(edit);
+        foreach (var fromSnapshot in new[] { false, true })
+        {
+            File.Delete(Journal);
+            var state = Play(fromSnapshot);
+            var bytes = File.ReadAllBytes(Journal);
+            var refusal = Assert.Throws<SchemaRefusedException>(() => Open(next));
+            Assert.Contains(advice, refusal.Message, StringComparison.Ordinal);
+            Assert.DoesNotContain("deprecate", refusal.Message, StringComparison.Ordinal);
+            Assert.Equal(bytes, File.ReadAllBytes(Journal));
+            Assert.Equal(state, Open(FirstGame()).Truth.Db.StateHash());
+        }
+    }
+
+    [Theory]
+    [InlineData("int Gems -> [Index] int Gems, int Level = 5")]
+    [InlineData("Crown } -> Crown, Dagger }")]
+    [InlineData("Stick, Sword, Crown -> Dagger = 3, Stick = 0, Sword, Crown")]
+    [InlineData("All = 3 -> Cold = 4, All = 7")]
+    [InlineData("Sword, -> [RenamedFrom(\"Sword\")] Blade, && Kind.Sword -> Kind.Blade")]
+    [InlineData("Spot -> Point")]
+    [InlineData("int Y -> [RenamedFrom(\"Y\")] int Z")]
+    [InlineData("int Gold -> [RenamedFrom(\"Silver\", \"Gold\")] int Coins")]
+    [InlineData("[Table] public partial record Purse -> [Table(Name = \"Purses\")] public partial record Wallet")]
+    [InlineData("Private = true -> WasPrivate = true")]
+    [InlineData("record Unused -> record Other")]
+    [InlineData("Wave(ReducerContext ctx, int hand) -> Bow(ReducerContext ctx)")]
+    [InlineData("int hand -> string hand")]
+    [InlineData("int height -> [RenamedFrom(\"height\")] int size, int water = 1")]
+    public void A_harmless_or_declared_change_keeps_all_rows_and_calls(string edit)
+    {
+        Play(snapshot: false);
+        var next = Compile(edit);
+        // The second start finds what the first one wrote.
+        foreach (var world in new[] { Open(next), Open(next) })
+        {
+            Assert.Null(world.Damage);
+            Assert.Equal([1, 2, 1, 1, 1], Counts(world, "$scheduled", "purses", "items", "routes", "secrets"));
+        }
+    }
+
+    [Fact]
+    public void A_removed_table_is_kept_aside_and_returns()
+    {
+        var state = Play(snapshot: false);
+        var world = Open(
+            Compile(
+                "record Purse -> record Wallet && "
+                    + "public partial class -> [RemovedTable(\"Purses\")] public partial class"
+            )
+        );
+        Assert.Contains(world.Schema.Steps, step => step is { Kind: SchemaStepKind.KeepTable, Table: "purses" });
+        Assert.Equal(state, Open(FirstGame()).Truth.Db.StateHash());
+    }
+
+    [Fact]
+    public void A_version_is_compared_with_the_one_before_also_after_a_harmless_change()
+    {
+        Play(snapshot: true);
+        Assert.True(Open(Compile("Crown } -> Crown, Dagger }")).Schema.IsEmpty);
+        var refusal = Assert.Throws<SchemaRefusedException>(() => Open(Compile("Crown } -> Crown, Axe, Dagger }")));
+        Assert.Contains("Kind.Dagger was 3 and is 4", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_position_of_a_removed_field_is_not_used_again()
+    {
+        Play(snapshot: true);
+        Open(
+            Compile(
+                "[Table] public partial record Purse -> [Table, Gone(2)] public partial record Purse && , int Gems -> "
+            )
+        );
+        var refusal = Assert.Throws<SchemaRefusedException>(() => Open(Compile("int Gems -> byte Level")));
+        Assert.Contains("write [Gone(2)]", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_smaller_snapshot_after_a_change_is_not_mixed_with_the_one_before()
+    {
+        Play(snapshot: true);
+        var next = Compile("[Table] public partial record Unused([Key] int Nothing); -> ");
+        using (var store = new SqliteJournalStore(Journal))
+        {
+            var recovery = new RecoveryOptions { DropRemovedTables = true };
+            WorldRecovery.Open(WorldDefinition.Of(next), store, new GameRun(next), recovery: recovery);
+        }
+        Assert.Null(Open(next).Damage);
+    }
+
+    [Theory]
+    [InlineData("Legs) -> Legs)", false)]
+    [InlineData("Legs) -> Legs, int Length = 1)", false)]
+    [InlineData("int X, int Y -> float X, float Y", true)]
+    [InlineData("int X, int Y -> float X, float Y && Legs) -> Legs, int Length = 1)", true)]
+    public void A_snapshot_without_layouts_is_checked_by_its_hash(string edit, bool isRefused)
+    {
+        WriteSnapshotWithoutLayouts();
+        var next = Compile(edit);
+        if (isRefused)
+        {
+            var refusal = Assert.Throws<SchemaRefusedException>(() => Open(next));
+            Assert.Contains("routes: one of the types Leg has changed", refusal.Message, StringComparison.Ordinal);
+        }
+        else
+        {
+            Assert.Null(Open(next).Damage);
+        }
+    }
+
+    /// <summary>An empty world with the table of routes, as Egregore wrote it before it recorded layouts.</summary>
+    private void WriteSnapshotWithoutLayouts()
+    {
+        const string Hashed =
+            "table Route\n0 0 number:int=0\n1 0 legs:[Leg]=\n"
+            + "struct Leg\n0 0 from:Spot=\n0 8 mark:Mark=((global::G.Mark)0)\n"
+            + "struct Spot\n0 0 x:int=0\n0 4 y:int=0\nenum Mark:int\n";
+        var hash = Hashed.Aggregate(14695981039346656037, (sum, c) => unchecked((sum ^ c) * 1099511628211));
+        var id = "routes".Aggregate(2166136261, (sum, c) => unchecked((sum ^ c) * 16777619));
+        byte[] header =
+        [
+            .. Text("g"),
+            .. BitConverter.GetBytes(1),
+            .. BitConverter.GetBytes(1L),
+            .. new byte[8 + 8 + 32],
+            1,
+            0,
+            .. Text("routes"),
+            .. BitConverter.GetBytes(id),
+            .. Text("Int32"),
+            .. Text("Route"),
+            .. BitConverter.GetBytes(hash),
+            .. BitConverter.GetBytes(2 << 16),
+            .. Field(0, "number", "int"),
+            .. Field(1, "legs", "[Leg]"),
+        ];
+        var first = Part(1, header);
+        using var store = new SqliteJournalStore(Journal);
+        store.WriteSnapshotPart(1, 0, first);
+        store.WriteSnapshotPart(
+            1,
+            1,
+            Part(4, [.. new byte[8], .. SHA256.HashData([.. new byte[32], .. SHA256.HashData(first)])])
+        );
+        store.CompleteSnapshot(1, 1, 1);
+
+        static byte[] Text(string text) => [(byte)text.Length, 0, .. Encoding.UTF8.GetBytes(text)];
+
+        static byte[] Field(byte id, string name, string type) => [id, 0, .. Text(name), .. Text(type), 0, 0, 0, 0];
+
+        static byte[] Part(int kind, byte[] payload) =>
+            [
+                .. "EGS1"u8,
+                .. BitConverter.GetBytes(1 | (kind << 16)),
+                .. BitConverter.GetBytes(payload.Length),
+                .. BitConverter.GetBytes(JournalFormat.Crc32C(payload)),
+                .. payload,
+            ];
+    }
+
+    private static IEnumerable<int> Counts(RecoveredWorld world, params string[] tables) =>
+        tables.Select(name => world.Truth.Db.Find(name)!.Count);
+
+    private static IGame FirstGame() => (IGame)Activator.CreateInstance(Filling.Value)!;
+
+    /// <summary>Fills a new world with the first version, and returns the hash of its state.</summary>
+    private byte[] Play(bool snapshot)
+    {
+        using var store = new SqliteJournalStore(Journal);
+        var run = new GameRun(FirstGame(), store);
+        run.Join(new PeerId(1, 1));
+        if (snapshot)
+        {
+            run.TakeSnapshot();
+        }
+        return run.Db.StateHash();
+    }
+
+    private RecoveredWorld Open(IGame game)
+    {
+        using var store = new SqliteJournalStore(Journal);
+        var output = new GameRun(game);
+        return WorldRecovery.Open(WorldDefinition.Of(game), store, output);
+    }
+
+    private static IGame Compile(string edits)
+    {
+        var code = First;
+        foreach (var edit in edits.Split(" && ").Select(edit => edit.Split(" -> ")))
+        {
+            Assert.Contains(edit[0], code, StringComparison.Ordinal);
+            code = code.Replace(edit[0], edit[1], StringComparison.Ordinal);
+        }
+        GameCompilation
+            .Driver()
+            .RunGeneratorsAndUpdateCompilation(GameCompilation.Of(code), out var built, out var said);
+        Assert.Empty(said);
+        using var library = new MemoryStream();
+        var result = built.Emit(library);
+        Assert.True(result.Success, string.Join('\n', result.Diagnostics));
+        library.Position = 0;
+        return (IGame)new AssemblyLoadContext("game").LoadFromStream(library).CreateInstance("G")!;
+    }
+}
