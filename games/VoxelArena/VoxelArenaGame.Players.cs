@@ -36,7 +36,9 @@ public sealed partial class VoxelArenaGame
         if (Players.Find(ctx.Sender) is { } player)
             Players.Put(player with { Online = false });
         Paces.Delete(ctx.Sender);
+#pragma warning disable EGGAME105 // A rate limit that has to survive rejections.
         _looksUntil.Remove(ctx.Sender);
+#pragma warning restore EGGAME105
     }
 
     [Reducer(Predicted = true)]

@@ -80,7 +80,9 @@ public sealed partial class VoxelArenaGame
     {
         var body = BodyOf(ctx);
         CheckInWorld(ctx, body.X >> 12, 1, body.Z >> 12);
+#pragma warning disable EGGAME105 // A rate limit that has to survive rejections.
         _looksUntil[ctx.Sender] = BusyUntil(ctx, _looksUntil.GetValueOrDefault(ctx.Sender), LookTakesMs, LookBurstMs);
+#pragma warning restore EGGAME105
         if (PlainContent.Check(creation.Span, out var type, out var name) is { } wrong)
             throw ctx.Reject(wrong);
 

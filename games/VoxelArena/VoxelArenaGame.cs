@@ -124,7 +124,9 @@ public sealed partial class VoxelArenaGame : Game, IPhysicsGame, IPhotoGame
 
     /// <summary>The land.</summary>
     public TerrainCache Terrain =>
+#pragma warning disable EGGAME105 // A cache of what the seed determines.
         _terrain ??= new TerrainCache(new TerrainGenerator(Options.Seed), Options.CacheBytesMax);
+#pragma warning restore EGGAME105
 
     /// <inheritdoc/>
     public IPhotoSource Photos { get; }
