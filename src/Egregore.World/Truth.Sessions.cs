@@ -7,7 +7,11 @@ namespace Egregore.World;
 /// <content>Sessions, subscriptions and the tick.</content>
 public sealed partial class Truth
 {
+    // A call that is later than this sees the present, so that a loop does not make up for a pause.
+    private const int CatchUpMsMax = 250;
+
     private readonly List<RowChange> _inFlight = [];
+    private int _scheduledLeft;
 
     /// <summary>
     /// Opens a session for a peer whose identity the host has proved, or resumes one of the same peer. With
@@ -160,7 +164,8 @@ public sealed partial class Truth
     /// <summary>Runs scheduled reducers that are due and ends sessions that were not resumed.</summary>
     public void Tick(long nowMs)
     {
-        Advance(nowMs);
+        _scheduledLeft = _options.ScheduledPerTickMax;
+        RunDue(nowMs);
         for (var i = 0; i < _disconnected.Count; i++)
         {
             var state = _disconnected[i];
@@ -170,16 +175,26 @@ public sealed partial class Truth
                 End(state);
             }
         }
-        var calls = Db.Table(Definition.Scheduled);
-        var left = _options.ScheduledPerTickMax;
-        foreach (var call in calls.Rows)
+    }
+
+    /// <summary>
+    /// Advances the world's time, and runs each call on the way at the time for which it was scheduled. A reducer that
+    /// schedules itself therefore keeps its period, however the ticks fall.
+    /// </summary>
+    private void RunDue(long nowMs)
+    {
+        var untilMs = Math.Max(WorldTimeMs, nowMs - LagMs);
+        foreach (var call in Db.Table(Definition.Scheduled).Rows)
         {
-            if (call.At > WorldTimeMs || left-- == 0 || _open.Length > _options.GroupBytesMax)
+            if (call.At > untilMs || _scheduledLeft == 0 || _open.Length > _options.GroupBytesMax)
             {
                 break;
             }
+            _scheduledLeft--;
+            WorldTimeMs = call.At < untilMs - CatchUpMsMax ? untilMs : Math.Max(WorldTimeMs, call.At);
             RunScheduled(call);
         }
+        WorldTimeMs = untilMs;
     }
 
     /// <summary>

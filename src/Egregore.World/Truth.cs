@@ -135,7 +135,7 @@ public sealed partial class Truth
     /// </summary>
     public void Submit(ulong session, ReadOnlySpan<byte> actionRequest, long nowMs)
     {
-        Advance(nowMs);
+        RunDue(nowMs);
         if (!_sessions.TryGetValue(session, out var state) || state.HasEnded)
         {
             Answer(session, new Answer(0, 0, RefusalCode.Unauthenticated, "no such session", true));

@@ -20,7 +20,7 @@ public sealed record TruthOptions
     /// <summary>Most scheduled calls that wait in the world. Default 100,000.</summary>
     public int ScheduledMax { get; init; } = 100_000;
 
-    /// <summary>Most scheduled calls run by one tick; the rest waits for the next. Default 1,000.</summary>
+    /// <summary>Most scheduled calls run from one tick to the next; the rest waits. Default 1,000.</summary>
     public int ScheduledPerTickMax { get; init; } = 1000;
 
     /// <summary>

@@ -210,6 +210,59 @@ public sealed class TruthTests
     }
 
     [Fact]
+    public void A_loop_does_not_make_up_for_a_pause()
+    {
+        var world = new World();
+        world.Act(
+            world.Open(1),
+            1,
+            "later",
+            new Later
+            {
+                Id = 50,
+                At = world.Now + 100,
+                Times = 1_000,
+            }
+        );
+        world.Truth.Tick(world.Now + 60_000);
+        Assert.Equal(1, world.Truth.Db.Table(world.Game.Items).Find(50)!.Count);
+    }
+
+    [Theory]
+    [InlineData(100, false)]
+    [InlineData(100, true)]
+    [InlineData(30, true)]
+    public void A_loop_keeps_its_period_when_ticks_are_late(int tickMs, bool withActions)
+    {
+        var world = new World();
+        var session = world.Open(1);
+        var startMs = world.Now;
+        world.Act(
+            session,
+            1,
+            "later",
+            new Later
+            {
+                Id = 50,
+                At = startMs + 100,
+                Times = 1_000,
+            }
+        );
+        for (var tick = 1u; tick <= 30_000 / tickMs; tick++)
+        {
+            world.Now = startMs + (tick * tickMs) + (tick * 7 % 11);
+            if (withActions)
+            {
+                world.Act(session, tick + 1, "roll", new Roll { Id = 1, Sides = 6 });
+            }
+            world.Truth.Tick(world.Now);
+            world.Persist();
+        }
+        Assert.Equal(300, world.Truth.Db.Table(world.Game.Items).Find(50)!.Count);
+        Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
+    }
+
+    [Fact]
     public void Scheduled_reducers_run_in_order_and_survive_a_restart()
     {
         var world = new World();

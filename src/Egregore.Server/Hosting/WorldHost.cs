@@ -42,6 +42,8 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
 
     // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
     private readonly Queue<(SessionConnection Connection, Greeting Greeting)> _onTheWay = [];
+    private TokenBucket _rejectionLines = new(1, 10, 0);
+    private int _rejectionsUnlogged;
     private long _tick;
     private long _tickBefore;
 
@@ -88,7 +90,8 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
             this,
             new TruthHostOptions
             {
-                TickRateHz = options.TickRateHz, // A bounded journal has to be compacted before it is full.
+                TickRateHz = options.TickRateHz,
+                // A bounded journal has to be compacted before it is full.
                 SnapshotEveryBytes =
                     options.JournalBytesMax == 0
                         ? options.SnapshotEveryBytes
@@ -372,9 +375,10 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "scheduled reducer {Reducer} was rejected, and any call that it scheduled is undone: {Reason}"
+        Message = "scheduled reducer {Reducer} was rejected, and any call that it scheduled is undone: {Reason} "
+            + "({Unlogged} earlier rejections were not logged)"
     )]
-    private static partial void LogRejected(ILogger log, string reducer, string reason);
+    private static partial void LogRejected(ILogger log, string reducer, string reason, int unlogged);
 
     private sealed class TruthOutput(WorldHost host) : ITruthOutput
     {
@@ -396,7 +400,17 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
                 host._crowd?.Noted(found, hitAfterMs, couldKnow, host.NowMs);
         }
 
-        public void ScheduledCallRejected(string reducer, string reason) => LogRejected(host._log, reducer, reason);
+        public void ScheduledCallRejected(string reducer, string reason)
+        {
+            if (!host._rejectionLines.TryTake(1, host.NowMs))
+            {
+                host._rejectionsUnlogged++;
+                return;
+            }
+
+            LogRejected(host._log, reducer, reason, host._rejectionsUnlogged);
+            host._rejectionsUnlogged = 0;
+        }
 
         public void ReducerFailed(string reducer, Exception exception) => LogReducer(host._log, reducer, exception);
     }
