@@ -67,7 +67,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
             key.PublicKey,
             options.Name,
             world,
-            new ParticipantOptions(),
+            new ParticipantOptions { Cache = options.Cache },
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
             _host,
             (long)NowMs
@@ -151,7 +151,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
             client = new GameClient(server, game, http, key, seed, room, options, time ?? TimeProvider.System);
             client._kept?.Attach(client.Participant, (long)client.NowMs);
             await client._host.ConnectAsync((long)client.NowMs, limit.Token);
-            await client.EnterAsync(limit.Token);
+            await client.EnterAsync(limit);
             return client;
         }
         catch (Exception e)
@@ -311,8 +311,9 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         }
     }
 
-    private async Task EnterAsync(CancellationToken cancel)
+    private async Task EnterAsync(CancellationTokenSource limit)
     {
+        var receivedBytes = 0L;
         while (true)
         {
             Update();
@@ -327,7 +328,11 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
 
             if (Players.Count > 0 && _rows.AreHere)
                 return;
-            await Task.Delay(JoinPollMs, cancel);
+            // The timeout bounds the wait for the next rows, not the time that all of them take.
+            if (Participant.Cache.ReceivedBytes > receivedBytes)
+                limit.CancelAfter(JoinTimeoutMs);
+            receivedBytes = Participant.Cache.ReceivedBytes;
+            await Task.Delay(JoinPollMs, limit.Token);
         }
     }
 

@@ -1,3 +1,5 @@
+using Egregore.World.Client;
+
 namespace Egregore.Client;
 
 /// <summary>How a native program joins a world.</summary>
@@ -41,4 +43,10 @@ public sealed record GameClientOptions
     /// server, and where it has none, the server relays. Default false.
     /// </summary>
     public bool HideAddress { get; init; }
+
+    /// <summary>
+    /// Bounds of the rows and of the calls that wait. A world with more rows ends the session, or the join, with an
+    /// error that names the bound.
+    /// </summary>
+    public ClientCacheOptions Cache { get; init; } = new();
 }

@@ -51,7 +51,12 @@ public sealed partial class Participant
 
     private readonly List<PeerId> _relaysToOpen = [];
     private readonly Dictionary<ushort, PeerId> _handles = [];
+
+    // Subscriptions that wait for their turn, in order. Those of a reconnect have the id 0.
+    private readonly List<(uint Id, byte[] Payload)> _subscribes = [];
+    private TokenBucket _subscribeRate;
     private TokenBucket _callRate;
+    private TokenBucket _callBytes;
     private int _callsPerSecond;
     private uint _truthSequence;
     private uint _ping;
@@ -60,7 +65,7 @@ public sealed partial class Participant
     private long _silenceMs;
     private bool _isPingOpen;
 
-    // Truth has dropped a message unread, which may have been an action.
+    // Truth has dropped a message unread, which may have been an action or a subscription.
     private bool _hasDropped;
     private double _rttMs = -1;
 
@@ -150,7 +155,7 @@ public sealed partial class Participant
 
     private uint Send(ActionRequest? action)
     {
-        SendCalls(_output.NowMs);
+        SendPaced(_output.NowMs);
         return action?.Request ?? 0;
     }
 
@@ -158,9 +163,15 @@ public sealed partial class Participant
     /// The server lets two seconds' worth of calls pass at once. With one second's worth as the burst and as many in
     /// flight, no delay on the way can make more than that arrive together.
     /// </summary>
-    private void SendCalls(long nowMs)
+    private void SendPaced(long nowMs)
     {
-        while (TruthLive && Cache.NextToSend(_callsPerSecond, ref _callRate, nowMs) is { } action)
+        while (TruthLive && _subscribes.Count > 0 && _subscribeRate.TryTake(1, nowMs))
+        {
+            SendToTruth(Kind.Subscribe, _subscribes[0].Payload);
+            _subscribes.RemoveAt(0);
+        }
+
+        while (TruthLive && Cache.NextToSend(_callsPerSecond, ref _callRate, ref _callBytes, nowMs) is { } action)
             SendToTruth(Kind.Action, Encode(action));
     }
 
@@ -183,11 +194,21 @@ public sealed partial class Participant
     }
 
     /// <summary>Subscribes to rows; kept over reconnects. The same id again replaces it.</summary>
-    public void Subscribe(Subscribe subscription)
+    public void Subscribe(Subscribe subscription) => Send(Cache.Subscribed(subscription));
+
+    private void Send(Subscribe subscription)
     {
-        subscription = Cache.Subscribed(subscription);
-        if (TruthLive)
-            SendToTruth(Kind.Subscribe, Encode(subscription));
+        _subscribes.RemoveAll(waiting => waiting.Id == subscription.Id);
+        _subscribes.Add((subscription.Id, Encode(subscription)));
+        SendPaced(_output.NowMs);
+    }
+
+    /// <summary>Ends the session for a reason that another attempt would meet again.</summary>
+    internal void GiveUp(RefusalCode code, string text)
+    {
+        Leave(_output.NowMs);
+        TruthState = TruthState.Refused;
+        TruthRefusal = new Refusal { Code = code, Text = text };
     }
 
     /// <summary>The socket to truth is open; the ticket goes in the first message.</summary>
@@ -359,18 +380,15 @@ public sealed partial class Participant
         var code = Cache.Receive(kind, payload);
         if (code is RefusalCode.TooLarge or RefusalCode.Overloaded)
         {
-            // Another attempt would fetch the same rows again.
-            Leave(_output.NowMs);
-            TruthState = TruthState.Refused;
-            TruthRefusal = new Refusal
-            {
-                Code = RefusalCode.TooLarge,
-                Text = "The world has more rows than a client can hold (1,000,000 rows, or 512 MiB).",
-            };
+            GiveUp(
+                RefusalCode.TooLarge,
+                $"The world has more rows than this client can hold ({_options.Cache.RowsMax} rows, or "
+                    + $"{_options.Cache.BatchBytesMax >> 20} MiB)."
+            );
         }
 
         foreach (var subscription in Cache.TakeAgain())
-            SendToTruth(Kind.Subscribe, Encode(subscription));
+            Send(subscription);
         return code;
     }
 
@@ -432,6 +450,10 @@ public sealed partial class Participant
         Seed = welcome.Seed;
         _callsPerSecond = welcome.CallsPerSecond == 0 ? ushort.MaxValue : welcome.CallsPerSecond;
         _callRate = new TokenBucket(_callsPerSecond, _callsPerSecond, nowMs);
+        var (messages, bytes) = (LimitOf(welcome.MessagesPerSecond), LimitOf(welcome.BytesPerSecond));
+        _subscribeRate = new TokenBucket(Math.Max(1, messages / 4), Math.Max(1, messages / 2), nowMs);
+        _callBytes = new TokenBucket(Math.Max(1, bytes / 4), bytes, nowMs);
+        Cache.ArgumentBytesMax = Math.Min(LimitOf(welcome.ArgumentBytesMax), MessageBytesMax - 1_024);
         TruthOffsetMs = (long)welcome.Time - nowMs;
         _pingAtMs = 0;
         _toldTruth = null;
@@ -442,9 +464,10 @@ public sealed partial class Participant
         _witnesses = null;
         foreach (var neighbour in _order)
             neighbour.Handle = 0;
-        foreach (var (kind, payload) in Cache.Connected(sameSession, welcome.Resumed))
-            SendToTruth(kind, payload);
-        SendCalls(nowMs);
+        _subscribes.Clear();
+        foreach (var (_, payload) in Cache.Connected(sameSession, welcome.Resumed))
+            _subscribes.Add((0, payload));
+        SendPaced(nowMs);
         AskForTrust();
         IceServersTold?.Invoke(
             new IceServers
@@ -457,6 +480,8 @@ public sealed partial class Participant
         Welcomed?.Invoke(welcome);
         return VerifyError.None;
     }
+
+    private static int LimitOf(uint told) => told is 0 or > int.MaxValue ? int.MaxValue : (int)told;
 
     private static VerifyError Told<T>(Action<T>? listener, T what)
     {
@@ -474,6 +499,9 @@ public sealed partial class Participant
 
     private VerifyError Refused(Refusal refusal, long nowMs)
     {
+        // The first final reason stands.
+        if (TruthState == TruthState.Refused)
+            return VerifyError.None;
         if (refusal is { Code: RefusalCode.UnknownTarget, Target: { } gone })
         {
             // Whoever left truth and has no direct link to us is no longer near.
@@ -607,6 +635,8 @@ public sealed partial class Participant
             return;
         _hasDropped = false;
         Cache.SendAgain();
+        foreach (var subscription in Cache.Incomplete())
+            Send(subscription);
     }
 
     private ushort WireRttMs => (ushort)Math.Clamp(Math.Ceiling(_rttMs), 0, ushort.MaxValue);

@@ -59,7 +59,7 @@ public sealed partial class Participant
         Self = PeerId.FromPublicKey(publicKey.Span);
         Name = name;
         World = world;
-        Cache = new ClientCache(world, Self);
+        Cache = new ClientCache(world, Self, options.Cache);
         _crowd = WholeCrowdStates.Of(_rules);
         _crowdReader = new CrowdReader(_crowd.LookBytes);
         _crowdState = new byte[_rules.StateSizeBytes];
@@ -121,7 +121,9 @@ public sealed partial class Participant
         OpenRelays(nowMs);
         FailDials(nowMs);
         Listen(nowMs);
-        SendCalls(nowMs);
+        // Not in Act: the caller must know the request's number before it is settled.
+        Cache.RejectTooLarge();
+        SendPaced(nowMs);
         if (nowMs - _pingAtMs >= _options.PingMs + _options.PlaceMs)
             PingTruth(nowMs);
         foreach (var part in _parts)

@@ -1,4 +1,5 @@
 using Egregore.Mesh;
+using Egregore.World.Client;
 
 namespace Egregore.Peer;
 
@@ -10,6 +11,9 @@ public sealed record ParticipantOptions
 
     /// <summary>The mesh's own parameters.</summary>
     public MeshOptions Mesh { get; init; } = new();
+
+    /// <summary>Bounds of the rows and of the calls that wait.</summary>
+    public ClientCacheOptions Cache { get; init; } = new();
 
     /// <summary>How often truth is pinged, with the next place it is told. Milliseconds, default 5,000.</summary>
     public int PingMs { get; init; } = 5_000;

@@ -472,6 +472,18 @@ public sealed class ParticipantTests
     }
 
     [Fact]
+    public void A_subscription_that_may_have_been_dropped_is_sent_again()
+    {
+        var network = new VirtualNetwork();
+        var ada = network.Add("Ada");
+        network.Welcome(ada);
+        ada.Participant.Subscribe(new Subscribe { Id = 2, TableName = "blocks" });
+        VirtualNetwork.Tell(ada, Kind.Refusal, new Refusal { Code = RefusalCode.RateLimited }.ToArray());
+        network.Run(11_000);
+        Assert.Equal([2u, 2u], ada.Subscribes.Select(subscribe => subscribe.Id));
+    }
+
+    [Fact]
     public void Whoever_left_truths_sight_and_has_no_link_is_gone()
     {
         var network = new VirtualNetwork();

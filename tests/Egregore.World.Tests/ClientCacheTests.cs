@@ -202,16 +202,30 @@ public sealed class ClientCacheTests
         _cache.Connected(sameSession: false, resumed: false);
         Assert.Empty(_settled);
         var rate = new TokenBucket(1, 1, 0);
-        Assert.Equal(1u, _cache.NextToSend(2, ref rate, 0)!.Request);
-        Assert.Null(_cache.NextToSend(2, ref rate, 999));
-        Assert.Equal(2u, _cache.NextToSend(2, ref rate, 1_000)!.Request);
-        Assert.Null(_cache.NextToSend(2, ref rate, 9_000));
+        var bytes = new TokenBucket(65_536, 65_536, 0);
+        Assert.Equal(1u, _cache.NextToSend(2, ref rate, ref bytes, 0)!.Request);
+        Assert.Null(_cache.NextToSend(2, ref rate, ref bytes, 999));
+        Assert.Equal(2u, _cache.NextToSend(2, ref rate, ref bytes, 1_000)!.Request);
+        Assert.Null(_cache.NextToSend(2, ref rate, ref bytes, 9_000));
+    }
+
+    [Fact]
+    public void Actions_are_paced_by_their_bytes()
+    {
+        var size = _cache.Act("take-item", new TakeItem(), _world.Now)!.Arguments.Length;
+        _cache.Act("take-item", new TakeItem(), _world.Now);
+        var rate = new TokenBucket(0, 2, 0);
+        var bytes = new TokenBucket(size, size, 0);
+        Assert.Equal(1u, _cache.NextToSend(9, ref rate, ref bytes, 0)!.Request);
+        Assert.Null(_cache.NextToSend(9, ref rate, ref bytes, 999));
+        Assert.Equal(2u, _cache.NextToSend(9, ref rate, ref bytes, 1_000)!.Request);
     }
 
     private ActionRequest? Next()
     {
         var rate = new TokenBucket(1, 1, 0);
-        return _cache.NextToSend(1, ref rate, 0);
+        var bytes = new TokenBucket(65_536, 65_536, 0);
+        return _cache.NextToSend(1, ref rate, ref bytes, 0);
     }
 
     private void Send(ActionRequest request) => _world.Truth.Submit(_session, request.ToArray(), _world.Now);

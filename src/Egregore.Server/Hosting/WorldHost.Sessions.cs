@@ -181,6 +181,10 @@ internal sealed partial class WorldHost
                         1,
                         new TruthOptions().ResultsPerSessionMax
                     ),
+                MessagesPerSecond = (uint)_options.MessagesPerSecond,
+                BytesPerSecond = (uint)_options.BytesPerSecond,
+                // The rest of a message is for the envelope, the reducer's name and the player's state.
+                ArgumentBytesMax = (uint)Math.Min(new TruthOptions().ArgumentBytesMax, _options.MessageBytesMax / 2),
                 IceServers = [.. _options.IceServers],
                 State = session.LastState,
                 Crowd = _crowd?.Id ?? 0,

@@ -34,7 +34,7 @@ internal static partial class WorldStorage
             RoomSchemas.Check(definition, options, log);
         var world = new WorldHost(
             options,
-            output => Recover(options.World, definition, store, output, OptionsOf(options), log),
+            output => Recover(options.World, definition, store, output, OptionsOf(options, definition), log),
             store,
             services.GetRequiredService<SessionTable>(),
             services.GetRequiredService<CommandQueue>(),
@@ -74,7 +74,7 @@ internal static partial class WorldStorage
     {
         return new WorldHost(
             options,
-            output => Recover(options.World, definition, store, output, OptionsOf(options), log),
+            output => Recover(options.World, definition, store, output, OptionsOf(options, definition), log),
             store,
             sessions,
             commands,
@@ -91,10 +91,12 @@ internal static partial class WorldStorage
         );
     }
 
-    private static TruthOptions OptionsOf(ServerOptions options) =>
+    private static TruthOptions OptionsOf(ServerOptions options, WorldDefinition definition) =>
         new()
         {
             SessionsMax = 2 * options.SessionsMax,
+            // Clients subscribe to every table. A subscription that is being changed counts twice.
+            SubscriptionsPerSessionMax = Math.Min(ushort.MaxValue, 64 + (2 * definition.Tables.Count())),
             ResumeWithinMs = options.ResumeSeconds * 1000L,
             RandomSecret = RandomNumberGenerator.GetBytes(32),
         };

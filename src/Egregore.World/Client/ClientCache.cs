@@ -66,6 +66,12 @@ public sealed class ClientCache
     /// <summary>The last transaction of truth in the cache (for Hello.last_transaction).</summary>
     public ulong Transaction { get; private set; }
 
+    /// <summary>Bytes of all Deltas so far, applied or not. It grows while a large batch arrives.</summary>
+    public long ReceivedBytes { get; private set; }
+
+    /// <summary>Longest arguments that the server takes, in bytes. A longer call is never sent.</summary>
+    public int ArgumentBytesMax { get; set; } = int.MaxValue;
+
     /// <summary>Actions without an answer, or whose rows have not come yet.</summary>
     public int PendingCount => _pending.Count;
 
@@ -145,14 +151,18 @@ public sealed class ClientCache
     public ActionRequest? Act(ReducerCall call, long worldTimeMs, uint tick = 0)
     {
         var definition = Db.Definition.FindReducer(call.Reducer);
-        var arguments = definition?.ReadArguments(call.Arguments.Span)
-            ?? throw new ArgumentException($"No reducer {call.Reducer} with such arguments.", nameof(call));
-        return Begin(definition!, arguments, call.Arguments, worldTimeMs, tick);
+        var arguments = definition?.ReadArguments(call.Arguments.Span);
+        // Arguments that are too long to be read are rejected like any others over the limit.
+        if (definition is null || (arguments is null && call.Arguments.Length <= ushort.MaxValue))
+        {
+            throw new ArgumentException($"No reducer {call.Reducer} with such arguments.", nameof(call));
+        }
+        return Begin(definition, arguments, call.Arguments, worldTimeMs, tick);
     }
 
     private ActionRequest? Begin(
         ReducerDefinition definition,
-        object arguments,
+        object? arguments,
         ReadOnlyMemory<byte> bytes,
         long worldTimeMs,
         uint tick
@@ -220,6 +230,10 @@ public sealed class ClientCache
     /// </summary>
     public bool IsComplete(uint subscription) =>
         !_unanswered.Contains(subscription) && _subscriptions.Exists(known => known.Id == subscription);
+
+    /// <summary>The subscriptions whose rows have not arrived, to send again after a message was dropped.</summary>
+    public List<Subscribe> Incomplete() =>
+        _subscriptions.FindAll(known => _unanswered.Contains(known.Id) || _awaited.Contains(known.Id));
 
     /// <summary>
     /// After <see cref="Receive"/>: what to send because patches did not fit, or nothing. All rows of these tables come
@@ -309,22 +323,25 @@ public sealed class ClientCache
     /// <summary>The oldest action that waits to be sent, which counts as sent from now on.</summary>
     /// <param name="inFlightMax">Actions that may be sent and unanswered at once.</param>
     /// <param name="rate">Each action takes one token.</param>
-    /// <param name="nowMs">The clock of <paramref name="rate"/>.</param>
+    /// <param name="bytes">Each action takes a token for each byte of its arguments.</param>
+    /// <param name="nowMs">The clock of both buckets.</param>
     /// <returns>Null: none waits, or it is too early.</returns>
-    public ActionRequest? NextToSend(int inFlightMax, ref TokenBucket rate, long nowMs)
+    public ActionRequest? NextToSend(int inFlightMax, ref TokenBucket rate, ref TokenBucket bytes, long nowMs)
     {
         foreach (var action in _pending)
         {
-            if (action.Transaction != 0)
+            if (action.Transaction != 0 || IsTooLarge(action))
             {
                 continue;
             }
             if (!action.IsInFlight)
             {
-                if (!rate.TryTake(1, nowMs))
+                var left = rate;
+                if (!left.TryTake(1, nowMs) || !bytes.TryTake(action.Request.Arguments.Length, nowMs))
                 {
                     break;
                 }
+                rate = left;
                 action.IsInFlight = action.WasSent = true;
                 return action.Request;
             }
@@ -338,6 +355,30 @@ public sealed class ClientCache
 
     /// <summary>Queues the actions without an answer once more. None runs twice.</summary>
     public void SendAgain() => _pending.ForEach(static action => action.IsInFlight = false);
+
+    /// <summary>Settles the calls whose arguments exceed <see cref="ArgumentBytesMax"/> as refused.</summary>
+    public void RejectTooLarge()
+    {
+        for (var i = 0; i < _pending.Count; i++)
+        {
+            if (_pending[i] is { Transaction: 0, Request: var call } action && IsTooLarge(action))
+            {
+                Settle(
+                    i--,
+                    new ActionResult
+                    {
+                        Request = call.Request,
+                        Code = RefusalCode.TooLarge,
+                        Text =
+                            $"The arguments of {call.Reducer} take {call.Arguments.Length} bytes; the limit is "
+                            + $"{ArgumentBytesMax}. Send the data in several calls.",
+                    }
+                );
+            }
+        }
+    }
+
+    private bool IsTooLarge(PendingAction action) => action.Request.Arguments.Length > ArgumentBytesMax;
 
     private void ForgetPending()
     {
@@ -378,13 +419,18 @@ public sealed class ClientCache
             _pending[at].Result = result;
             return RefusalCode.None;
         }
+        Settle(at, result);
+        return RefusalCode.None;
+    }
+
+    private void Settle(int at, ActionResult result)
+    {
         BeginChange();
         TakeBack();
         _pending.RemoveAt(at);
         RunPending();
         EndChange();
         Settled?.Invoke(result);
-        return RefusalCode.None;
     }
 
     private RefusalCode ReceiveDelta(ReadOnlySpan<byte> payload)
@@ -399,6 +445,7 @@ public sealed class ClientCache
         }
         _batch.Add(payload.ToArray());
         _batchBytes += payload.Length;
+        ReceivedBytes += payload.Length;
         _batchIsOpen = delta.More;
         if (delta.More)
         {
@@ -491,7 +538,7 @@ public sealed class ClientCache
     private void Predict(PendingAction action)
     {
         action.Changes.Clear();
-        if (!action.Reducer.IsPredicted)
+        if (!action.Reducer.IsPredicted || action.Arguments is null)
         {
             return;
         }
@@ -569,13 +616,13 @@ public sealed class ClientCache
         }
     }
 
-    private sealed class PendingAction(ActionRequest request, ReducerDefinition reducer, object arguments)
+    private sealed class PendingAction(ActionRequest request, ReducerDefinition reducer, object? arguments)
     {
         public ActionRequest Request { get; } = request;
 
         public ReducerDefinition Reducer { get; } = reducer;
 
-        public object Arguments { get; } = arguments;
+        public object? Arguments { get; } = arguments;
 
         /// <summary>Truth's transaction once it is confirmed.</summary>
         public ulong Transaction { get; set; }

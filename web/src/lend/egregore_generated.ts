@@ -571,8 +571,23 @@ callsPerSecond():number {
   return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
 }
 
+messagesPerSecond():number {
+  const offset = this.bb!.__offset(this.bb_pos, 36);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+bytesPerSecond():number {
+  const offset = this.bb!.__offset(this.bb_pos, 38);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+argumentBytesMax():number {
+  const offset = this.bb!.__offset(this.bb_pos, 40);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(16);
+  builder.startObject(19);
 }
 
 static addSession(builder:flatbuffers.Builder, session:bigint) {
@@ -661,6 +676,18 @@ static addCrowd(builder:flatbuffers.Builder, crowd:number) {
 
 static addCallsPerSecond(builder:flatbuffers.Builder, callsPerSecond:number) {
   builder.addFieldInt16(15, callsPerSecond, 0);
+}
+
+static addMessagesPerSecond(builder:flatbuffers.Builder, messagesPerSecond:number) {
+  builder.addFieldInt32(16, messagesPerSecond, 0);
+}
+
+static addBytesPerSecond(builder:flatbuffers.Builder, bytesPerSecond:number) {
+  builder.addFieldInt32(17, bytesPerSecond, 0);
+}
+
+static addArgumentBytesMax(builder:flatbuffers.Builder, argumentBytesMax:number) {
+  builder.addFieldInt32(18, argumentBytesMax, 0);
 }
 
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {

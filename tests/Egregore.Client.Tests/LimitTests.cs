@@ -1,0 +1,136 @@
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Client;
+
+namespace Egregore.Client.Tests;
+
+/// <summary>Games at and beyond the limits of tables, arguments and rows.</summary>
+public sealed class LimitTests
+{
+    private static readonly GameClientOptions Relayed = new() { Direct = false };
+
+    [Fact]
+    public Task A_game_with_65_tables_is_joined() => A_game_with_many_tables_is_joined(65, 200);
+
+    // More subscriptions than the server's burst of messages.
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(45, 20)]
+    [InlineData(450, 200)]
+    public async Task A_game_with_many_tables_is_joined(int tables, int messagesPerSecond)
+    {
+        await using var server = await GameServer.StartAsync(
+            () => new Notes(tables),
+            options => options with { MessagesPerSecond = messagesPerSecond }
+        );
+        await using var ada = await server.JoinAsync("Ada", Relayed);
+        Assert.True(ada.IsLive);
+    }
+
+    [Fact]
+    public async Task A_refused_table_ends_the_join_with_its_name()
+    {
+        await using var server = await GameServer.StartAsync(() => new Notes(1));
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() =>
+            GameClient.JoinAsync(server.Address, new Notes(3), Relayed)
+        );
+        Assert.Equal("The server does not send the table notes1: no such table.", error.Message);
+    }
+
+    [Theory]
+    [InlineData(4_095, true)]
+    [InlineData(4_096, true)]
+    [InlineData(4_097, false)]
+    [InlineData(65_536, false)]
+    [InlineData(300_000, false)]
+    public async Task Arguments_over_the_limit_are_rejected_and_the_session_goes_on(int bytes, bool fits)
+    {
+        await using var server = await GameServer.StartAsync(() => new Notes(1));
+        await using var ada = await server.JoinAsync("Ada", Relayed);
+        var welcomes = 0;
+        ada.Participant.Welcomed += _ => welcomes++;
+        var arguments = new Refusal { Text = new string('x', bytes - 100) }.ToArray();
+        Array.Resize(ref arguments, bytes);
+
+        var call = ada.CallAsync(new ReducerCall("nothing", arguments));
+        var next = ada.CallAsync(new ReducerCall("nothing", new Refusal().ToArray()));
+        await GameServer.UntilAsync(() => call.IsCompleted && next.IsCompleted, [ada]);
+        await next;
+        Assert.Equal(
+            fits
+                ? null
+                : $"The arguments of nothing take {bytes} bytes; the limit is 4096. Send the data in several calls.",
+            call.Exception?.InnerException!.Message
+        );
+        Assert.Equal(0, welcomes);
+    }
+
+    [Theory]
+    [InlineData(99, true)]
+    [InlineData(100, true)]
+    [InlineData(101, false)]
+    public async Task Rows_over_the_clients_bound_end_the_join(int rows, bool fits)
+    {
+        // The player's name is a row, too.
+        var game = new Notes(1, rows - 1);
+        await using var server = await GameServer.StartAsync(() => game);
+        var options = Relayed with { Cache = new ClientCacheOptions { RowsMax = 100 } };
+        var joining = GameClient.JoinAsync(server.Address, new Notes(1), options);
+        if (fits)
+        {
+            await using var ada = await joining;
+            Assert.Equal(rows - 1, ada.Table<Refusal, uint>().Count);
+            return;
+        }
+
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => joining);
+        Assert.Equal("The world has more rows than this client can hold (100 rows, or 512 MiB).", error.Message);
+    }
+
+    // The server's pace makes these rows take longer than the join's timeout of 20 s.
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_million_rows_arrive()
+    {
+        var game = new Notes(1, 1_000_000);
+        await using var server = await GameServer.StartAsync(() => game);
+        await (await GameClient.JoinAsync(server.Address, new Notes(1), Relayed)).DisposeAsync();
+        await game.Filled.Task.WaitAsync(TimeSpan.FromMinutes(5));
+
+        await using var ada = await GameClient.JoinAsync(server.Address, new Notes(1), Relayed);
+        Assert.Equal(1_000_000, ada.Table<Refusal, uint>().Count);
+    }
+
+    /// <summary>Tables of numbered texts. The first player's arrival fills the first table.</summary>
+    private sealed class Notes(int tables, int rows = 0) : Game
+    {
+        private const int RowsPerCall = 4_000;
+        private static readonly string Text = new('x', 72);
+
+        public TaskCompletionSource Filled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        private TableDefinition<Refusal, uint> First { get; set; } = null!;
+
+        protected override void Register(WorldBuilder world)
+        {
+            First = world.Table<Refusal, uint>("notes0", row => row.Sequence);
+            for (var i = 1; i < tables; i++)
+                world.Table<Refusal, uint>($"notes{i}", row => row.Sequence);
+            world.Reducer<Refusal>("nothing", (_, _) => { });
+            world.Reducer<Ping>("fill", (ctx, _) => Fill(ctx)).Internal();
+        }
+
+        protected override void OnJoin(ReducerContext ctx) => Fill(ctx);
+
+        private void Fill(ReducerContext ctx)
+        {
+            var table = ctx.Table(First);
+            for (var i = 0; i < RowsPerCall && table.Count < rows; i++)
+                table.Insert(new Refusal { Sequence = (uint)table.Count, Text = Text });
+            if (table.Count < rows)
+                ctx.Schedule("fill", new Ping(), ctx.WorldTimeMs + 25);
+            else
+                Filled.TrySetResult();
+        }
+    }
+}
