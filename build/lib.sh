@@ -9,25 +9,27 @@ need_sdk() {
   command -v npm >/dev/null || die "Node (20 or later) with npm is not on PATH; install it from https://nodejs.org and run this again"
 }
 
-# Debian packages that only the tests need.
+# Debian packages that only the tests need; with --full, those of ./test --full as well.
 need_debian() {
   local missing=()
   command -v chromium >/dev/null || missing+=(chromium)
   command -v flatc >/dev/null || missing+=(flatbuffers-compiler)
-  # Peers that the WebRTC library is tested against; its tests say so where one is missing.
-  command -v turnserver >/dev/null || missing+=(coturn)
-  command -v firefox-esr >/dev/null || missing+=(firefox-esr)
-  command -v go >/dev/null || missing+=(golang-go)
-  [ -d /usr/share/gocode/src/github.com/pion/webrtc ] || missing+=(golang-github-pion-webrtc.v3-dev)
   command -v bwrap >/dev/null || missing+=(bubblewrap)
-  # A screen and a keyboard for the desktop window.
-  command -v Xvfb >/dev/null || missing+=(xvfb)
-  command -v xdotool >/dev/null || missing+=(xdotool)
-  # The proxies of docs/operations.md.
-  [ -x /usr/sbin/nginx ] || missing+=(nginx)
-  command -v caddy >/dev/null || missing+=(caddy)
   # The database of a cluster.
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
+  if [ "${1:-}" = --full ]; then
+    # Peers that the WebRTC library is tested against.
+    command -v turnserver >/dev/null || missing+=(coturn)
+    command -v firefox-esr >/dev/null || missing+=(firefox-esr)
+    command -v go >/dev/null || missing+=(golang-go)
+    [ -d /usr/share/gocode/src/github.com/pion/webrtc ] || missing+=(golang-github-pion-webrtc.v3-dev)
+    # A screen and a keyboard for the desktop window.
+    command -v Xvfb >/dev/null || missing+=(xvfb)
+    command -v xdotool >/dev/null || missing+=(xdotool)
+    # The proxies of docs/operations.md.
+    [ -x /usr/sbin/nginx ] || missing+=(nginx)
+    command -v caddy >/dev/null || missing+=(caddy)
+  fi
   [ ${#missing[@]} -eq 0 ] && return 0
   command -v apt-get >/dev/null || die "the tests need ${missing[*]} (Debian's package names); install them and run this again"
   local sudo=""
@@ -78,7 +80,11 @@ build_arena() {
     say "building the arena's page"
     npm run --prefix $arena/page --silent build >&2 || return 1
   fi
-  # .NET for the tab without what the arena does not use. Where the rules are newer, the server takes that of any game.
+}
+
+# .NET for the tab, trimmed to what the arena uses. Without it, or if the rules are newer, the server takes build_tab's.
+build_arena_tab() {
+  local arena=games/VoxelArena dll=$PWD/games/VoxelArena/bin/Release/net10.0/VoxelArena.dll
   local tab=$arena/wwwroot/_egregore engine=$PWD/src/Egregore.Tab/bin/Release/net10.0/
   local hash; hash=$(sha256sum "$dll" | cut -d ' ' -f 1)
   if [ "$(cat $tab/game.sha256 2>/dev/null)" != "$hash" ] || [ "$engine/Egregore.Tab.dll" -nt $tab/game.sha256 ]; then

@@ -13,6 +13,7 @@ using Npgsql;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>Nodes tell each other who broke the rules.</summary>
+[Trait("Suite", "Full")]
 public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, IAsyncLifetime, IDisposable
 {
     private const long NowMs = 1_800_000_000_000;

@@ -10,12 +10,13 @@ public sealed class Alone;
 /// <summary>Whatever ends, players go on by themselves, and nothing that was acknowledged is lost.</summary>
 /// <remarks>Thirty worlds, 300 players and ten rounds, or as many as <c>EGREGORE_SOAK_ROUNDS</c> says.</remarks>
 [Collection(nameof(Alone))]
+[Trait("Suite", "Full")]
 public sealed class FailoverTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>
 {
-    // It takes 3 to 5, 10 to 12, and 1 to 3 seconds; the rest is for machines that are busy with something else.
-    private const int KilledSecondsMax = 10;
-    private const int HungSecondsMax = 25;
-    internal const int StoppedSecondsMax = 10;
+    // The promises of docs/cluster.md, "When a node ends".
+    private const int KilledSecondsMax = 5;
+    private const int HungSecondsMax = 15;
+    internal const int StoppedSecondsMax = 3;
 
     // A database that was killed reads all its files first: 6 to 8 seconds here.
     private const int DatabaseSecondsMax = 20;

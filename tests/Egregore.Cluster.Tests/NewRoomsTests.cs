@@ -5,6 +5,7 @@ using Egregore.Server;
 
 namespace Egregore.Cluster.Tests;
 
+[Trait("Suite", "Full")]
 public sealed class NewRoomsTests(Postgres postgres) : IClassFixture<Postgres>
 {
     [Fact]

@@ -5,6 +5,7 @@ using Egregore.Server.Nodes;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>Rooms in which nobody was for a long time.</summary>
+[Trait("Suite", "Full")]
 public sealed class OldRoomsTests(Postgres postgres) : IClassFixture<Postgres>
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace Egregore.Cluster.Tests;
 
 /// <summary>The commands with which docs/operations.md takes a cluster back to a point in time.</summary>
 [Collection(nameof(Alone))]
+[Trait("Suite", "Full")]
 public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres>
 {
     /// <summary>Only ends a test that hangs.</summary>

@@ -12,6 +12,7 @@ using Xunit.Abstractions;
 namespace Egregore.Cluster.Tests;
 
 /// <summary>A zone splits and merges on real nodes, which are killed while its land is on the way.</summary>
+[Trait("Suite", "Full")]
 public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>, IAsyncLifetime
 {
     // The zone from x = 256 to 768, and its quarter up to x = 512, in which players begin.

@@ -8,6 +8,7 @@ namespace Egregore.Cluster.Tests;
 
 /// <summary>What docs/operations.md says of a cluster's new versions and of its backups.</summary>
 [Collection(nameof(Alone))]
+[Trait("Suite", "Full")]
 public sealed class UpgradeTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>
 {
     [Fact]

@@ -11,13 +11,13 @@ public sealed class ZoneTests(Postgres postgres, ITestOutputHelper output) : ICl
     public async Task Players_walk_from_one_node_to_another_also_when_one_is_killed()
     {
         await using var trial = await Trial.StartAsync(postgres, output, [null], playersPerWorld: 6, pauseMs: 100);
-        await trial.PlayAsync(TimeSpan.FromSeconds(10));
-        Assert.All(trial.Players, player => Assert.NotEmpty(player.Crossings));
+        await trial.PlayUntilAsync(() => trial.Players.TrueForAll(player => player.Crossings.Count > 0));
         output.WriteLine(
             $"players had no session for {trial.Players.Max(player => player.Crossings.Max()):0} ms at most"
         );
         await trial.LoseAsync(node => node.Kill());
-        await trial.PlayAsync(TimeSpan.FromSeconds(5));
+        var before = trial.Players.ConvertAll(player => player.Crossings.Count);
+        await trial.PlayUntilAsync(() => trial.Players.Zip(before).All(one => one.First.Crossings.Count > one.Second));
         await trial.CheckAsync();
     }
 }

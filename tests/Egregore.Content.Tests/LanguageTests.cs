@@ -73,6 +73,7 @@ public sealed class LanguageTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Any_text_is_judged_quickly()
     {
         string[] pieces =

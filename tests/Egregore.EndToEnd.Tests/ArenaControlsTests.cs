@@ -3,6 +3,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The arena's controls: keys that lie over one another, panels, touch; a browser that cannot draw.</summary>
+[Trait("Suite", "Full")]
 public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fixture)
     : IClassFixture<BrowserFixture>,
         IClassFixture<ServerFixture>

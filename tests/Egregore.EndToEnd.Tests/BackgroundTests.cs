@@ -1,6 +1,7 @@
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A page that nobody looks at, beside one that somebody does.</summary>
+[Trait("Suite", "Full")]
 public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     // What a browser does to a tab in the background: it is hidden, and no frame is asked for until it is seen again.

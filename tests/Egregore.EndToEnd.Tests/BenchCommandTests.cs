@@ -7,6 +7,7 @@ using Egregore.Cli.Commands;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary><c>egregore bench</c> as a person or a script calls it, without measuring anything.</summary>
+[Trait("Suite", "Full")]
 public sealed class BenchCommandTests
 {
     [Fact]

@@ -27,33 +27,27 @@ internal static class CoinRushPlayer
         await mover.Page.Keyboard.UpAsync(key);
     }
 
-    /// <summary>Walks for a moment; gives how fast, in units a second.</summary>
+    /// <summary>Walks for eight ticks; gives the speed in units per 20 ticks, which is a second of game time.</summary>
     public static Task<double> SpeedAsync(Player player) =>
         player.EvaluateAsync<double>(
             $$"""
             (async () => {
-              const { me } = await {{World}};
-              const now = () => new Promise((drawn) => requestAnimationFrame(() => drawn([me.x, performance.now()])));
-              for (let tries = 0; tries < 20; tries++) {
-                // The page presses the key itself: the wall is only a second away.
-                const [start, key] = [me.x, me.x < 20 ? 'ArrowRight' : 'ArrowLeft'];
-                dispatchEvent(new KeyboardEvent('keydown', { key }));
-                let [begin, end, hasSlept] = [null, await now(), false];
-                for (const last = end[1] + 2000; !hasSlept && end[1] < (begin ? begin[1] + 600 : last); ) {
-                  const next = await now();
-                  // A page that slept makes up for half a second at most: that says nothing of its speed.
-                  hasSlept = next[1] - end[1] > 200;
-                  end = next;
-                  if (end[0] !== start) begin ??= end;
-                }
-                dispatchEvent(new KeyboardEvent('keyup', { key }));
-                if (begin && !hasSlept) return (1000 * Math.abs(end[0] - begin[0])) / (end[1] - begin[1]);
-                await new Promise((stands) => setTimeout(stands, 300));
-              }
-              throw new Error('the page never walks without a pause');
+              const world = await {{World}};
+              const until = async (isDone) => {
+                do await new Promise(requestAnimationFrame);
+                while (!isDone());
+                return { x: world.me.x, tick: world.figures().tick };
+              };
+              // The page presses the key itself: the wall is only a second away.
+              const [start, key] = [world.me.x, world.me.x < 20 ? 'ArrowRight' : 'ArrowLeft'];
+              dispatchEvent(new KeyboardEvent('keydown', { key }));
+              const begin = await until(() => world.me.x !== start);
+              const end = await until(() => world.figures().tick >= begin.tick + 8);
+              dispatchEvent(new KeyboardEvent('keyup', { key }));
+              return (20 * Math.abs(end.x - begin.x)) / (end.tick - begin.tick);
             })()
             """
-        );
+        ).WaitAsync(TimeSpan.FromMinutes(1));
 
     /// <summary>Walks to the nearest coin, one key at a time, until there is a score.</summary>
     public static async Task CollectAsync(Player player)

@@ -1,7 +1,8 @@
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A game of one class and one page, played with the arrow keys.</summary>
-public sealed class CoinRushTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+[Collection(nameof(Journeys))]
+public sealed class CoinRushTests(BrowserFixture browser)
 {
     [Fact]
     public async Task Players_see_each_other_move_and_a_score_outlives_a_killed_server()
@@ -48,6 +49,7 @@ public sealed class CoinRushTests(BrowserFixture browser) : IClassFixture<Browse
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_page_that_loads_while_the_server_restarts_begins_when_it_is_back()
     {
         var game = ServerProcess.Game("CoinRush");

@@ -3,6 +3,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Players who come and go on one server: goodbyes, a second tab, a clock that is wrong.</summary>
+[Trait("Suite", "Full")]
 public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture)
     : IClassFixture<BrowserFixture>,
         IClassFixture<ServerFixture>

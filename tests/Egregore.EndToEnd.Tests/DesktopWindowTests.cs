@@ -5,6 +5,7 @@ using System.Text.Json;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A native program with a window, in one world with a tab.</summary>
+[Trait("Suite", "Full")]
 public sealed class DesktopWindowTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const int Gold = 0xffd700;

@@ -3,6 +3,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A board game for two, in rooms that a match fills, played by clicks.</summary>
+[Trait("Suite", "Full")]
 public sealed class FourInARowTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]

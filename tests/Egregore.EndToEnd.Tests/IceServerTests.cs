@@ -1,5 +1,6 @@
 namespace Egregore.EndToEnd.Tests;
 
+[Trait("Suite", "Full")]
 public sealed class IceServerTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string KeepLinks = """

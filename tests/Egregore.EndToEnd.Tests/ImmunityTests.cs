@@ -5,12 +5,13 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Somebody's clock runs twice as fast, and everything that their page does with it.</summary>
+[Trait("Suite", "Full")]
 public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Incidents = "section:has(#incidents)";
 
     /// <summary>What speed hacks do to a program: the page and its rules are as they were.</summary>
-    private const string SpeedHack = """
+    internal const string SpeedHack = """
         const clock = performance.now.bind(performance);
         let last = clock(), told = last;
         window.speed = 1;

@@ -4,6 +4,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The maker of a game looks into it, with clicks and keys alone.</summary>
+[Trait("Suite", "Full")]
 public sealed class InspectTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]

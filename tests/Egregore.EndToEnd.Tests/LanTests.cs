@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary><c>egregore serve --lan</c>, seen from another device.</summary>
+[Trait("Suite", "Full")]
 public sealed partial class LanTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]

@@ -5,6 +5,7 @@ using Egregore.Cluster.Tests;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Pages of one world, each from another node.</summary>
+[Trait("Suite", "Full")]
 public sealed class NodesTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]

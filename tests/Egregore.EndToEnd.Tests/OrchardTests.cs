@@ -1,6 +1,7 @@
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A world of several zones, in the browser: its border is at 256.</summary>
+[Trait("Suite", "Full")]
 public sealed class OrchardTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string World = CoinRushPlayer.World;

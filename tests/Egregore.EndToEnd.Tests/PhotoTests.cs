@@ -4,6 +4,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Photo mode: a page asks, a second page that lends its cores traces, on a real server.</summary>
+[Trait("Suite", "Full")]
 public sealed class PhotoTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     /// <summary>Mean colours of the parts of a picture, from a page's screenshot or from its canvas.</summary>

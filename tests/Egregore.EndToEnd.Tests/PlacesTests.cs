@@ -3,6 +3,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Truth knows where players are when it judges what they do, whoever decides movement.</summary>
+[Trait("Suite", "Full")]
 public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     /// <summary>The ground of the plaza, on which players come in.</summary>

@@ -6,6 +6,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>Players make things in the workshop, judge them and spread them, also while no server is there.</summary>
+[Trait("Suite", "Full")]
 public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Self = "async () => (await (await import('/egregore.js')).join()).self";
@@ -389,7 +390,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         }
     }
 
-    private static async Task ShareAsync(Player maker, string kind, params Player[] others)
+    internal static async Task ShareAsync(Player maker, string kind, params Player[] others)
     {
         await maker.Page.Locator("#kinds").GetByText(kind).ClickAsync();
         await maker.Page.GetByText("Make four").ClickAsync();

@@ -5,6 +5,7 @@ using System.Text;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>What the server measures reaches a collector that speaks OTLP.</summary>
+[Trait("Suite", "Full")]
 public sealed class TelemetryTests
 {
     [Fact]

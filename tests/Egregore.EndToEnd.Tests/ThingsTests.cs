@@ -3,6 +3,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>What players make in their workshop is in the arena: by keys, clicks and links alone.</summary>
+[Trait("Suite", "Full")]
 public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string HasBag = "document.querySelector('#open-bag:not([hidden])') !== null";

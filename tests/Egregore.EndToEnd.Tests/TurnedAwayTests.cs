@@ -6,6 +6,7 @@ using VoxelArena;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>What a player reads, and an operator too, when the server gives no session.</summary>
+[Trait("Suite", "Full")]
 public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Fatal = "document.getElementById('fatal').innerText";

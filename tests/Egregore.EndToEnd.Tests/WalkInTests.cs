@@ -3,6 +3,7 @@ namespace Egregore.EndToEnd.Tests;
 /// <summary>
 /// Two real pages in a real browser on a real server: what a stranger does in the first five minutes.
 /// </summary>
+[Trait("Suite", "Full")]
 public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     [Fact]

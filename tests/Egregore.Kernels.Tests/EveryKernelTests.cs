@@ -151,6 +151,7 @@ public sealed class EveryKernelTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_committed_modules_are_what_their_sources_compile_to()
     {
         var folder = Directory.CreateTempSubdirectory("egregore-kernels-").FullName;

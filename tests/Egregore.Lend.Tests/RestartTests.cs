@@ -12,6 +12,7 @@ namespace Egregore.Lend.Tests;
 /// A real server process, killed and started again: whom it trusted it trusts, whom it banned stays banned, and
 /// nobody's credits are gone or made of nothing.
 /// </summary>
+[Trait("Suite", "Full")]
 public sealed class RestartTests
 {
     private const string Secret = "a-secret-of-the-tests-of-restarts";

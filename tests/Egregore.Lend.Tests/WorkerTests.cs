@@ -31,6 +31,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_task_over_its_time_is_given_up_and_its_worker_made_anew()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();

@@ -13,6 +13,7 @@ public sealed class ManyRoomsCollection;
 
 /// <summary>1,000 rooms in one process, in 100 of which somebody plays.</summary>
 [Collection(nameof(ManyRoomsTests))]
+[Trait("Suite", "Full")]
 public sealed class ManyRoomsTests
 {
     private const int Rooms = 1_000;

@@ -12,6 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Egregore.Server.Tests;
 
 /// <summary>Behind nginx, as docs/operations.md sets it up: limits count players, not the proxy.</summary>
+[Trait("Suite", "Full")]
 public sealed class ProxyTests
 {
     private const string School = "203.0.113.1";

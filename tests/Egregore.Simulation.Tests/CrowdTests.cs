@@ -4,6 +4,7 @@ namespace Egregore.Simulation.Tests;
 public sealed class CrowdTests
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public void A_thousand_peers_run_too()
     {
         var report = SimulationRunner.Run(

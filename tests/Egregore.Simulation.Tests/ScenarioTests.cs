@@ -22,6 +22,7 @@ public sealed class ScenarioTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Gossip_keeps_its_targets_over_two_hundred_seeds()
     {
         var failed = new List<string>();

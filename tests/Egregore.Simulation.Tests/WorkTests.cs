@@ -21,6 +21,7 @@ public sealed class WorkTests
     [InlineData(19)]
     [InlineData(149)]
     [InlineData(179)]
+    [Trait("Suite", "Full")]
     public void A_thousand_helpers_of_whom_a_third_lie_or_stall(ulong seed)
     {
         var report = WorkSimulation.Run(new WorkSettings { Seed = seed });

@@ -34,6 +34,7 @@ public sealed class PgJournalStoreTests(Postgres postgres) : JournalStoreTests, 
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void A_takeover_ends_the_session_of_an_owner_that_was_stopped_in_the_middle_of_a_write()
     {
         using var before = Open();

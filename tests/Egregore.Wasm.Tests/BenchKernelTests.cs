@@ -6,6 +6,7 @@ namespace Egregore.Wasm.Tests;
 public sealed class BenchKernelTests
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_committed_modules_are_what_their_sources_compile_to()
     {
         var start = new ProcessStartInfo("node", ["kernels.mjs", "--check"])

@@ -307,6 +307,7 @@ public sealed class PhysicsKernelTests
     }
 
     [PhysicsSourcesFact]
+    [Trait("Suite", "Full")]
     public async Task The_committed_module_is_what_its_sources_link_to()
     {
         var linked = Path.Combine(Path.GetTempPath(), $"egregore-physics-{Guid.NewGuid():N}.wasm");

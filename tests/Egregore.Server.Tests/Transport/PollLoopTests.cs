@@ -80,6 +80,7 @@ public sealed class PollLoopTests : IDisposable
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task The_prompt_loop_does_not_wait_for_a_crowd()
     {
         var (client, connection) = await ConnectAsync();

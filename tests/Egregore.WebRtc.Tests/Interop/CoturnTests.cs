@@ -5,6 +5,7 @@ using Egregore.WebRtc.Stun;
 namespace Egregore.WebRtc.Tests.Interop;
 
 /// <summary>Our TURN client against coturn, and browsers through it.</summary>
+[Trait("Suite", "Full")]
 public sealed class CoturnTests(CoturnFixture coturn, ChromiumFixture chromium, FirefoxFixture firefox)
     : IClassFixture<CoturnFixture>,
         IClassFixture<ChromiumFixture>,

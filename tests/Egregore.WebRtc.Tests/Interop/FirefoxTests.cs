@@ -1,6 +1,7 @@
 namespace Egregore.WebRtc.Tests.Interop;
 
 /// <summary>Against a real Firefox, in both roles.</summary>
+[Trait("Suite", "Full")]
 public sealed class FirefoxTests(FirefoxFixture firefox) : BrowserTests, IClassFixture<FirefoxFixture>
 {
     [FirefoxFact]

@@ -4,6 +4,7 @@ using System.Text;
 namespace Egregore.WebRtc.Tests.Interop;
 
 /// <summary>Against libdatachannel (by node-datachannel) and pion, in both roles.</summary>
+[Trait("Suite", "Full")]
 public sealed class OtherPeersTests
 {
     // The channel is closed by ours: node-datachannel's own close() blocks its process now and then, before anything is

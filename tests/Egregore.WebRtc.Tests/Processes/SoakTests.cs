@@ -6,6 +6,7 @@ namespace Egregore.WebRtc.Tests.Processes;
 /// Long life. An hour: <c>EGREGORE_SOAK_MINUTES=60 dotnet test tests/Egregore.WebRtc.Tests -c Release --filter
 /// SoakTests</c>.
 /// </summary>
+[Trait("Suite", "Full")]
 public sealed class SoakTests(ITestOutputHelper output)
 {
     [SoakFact]

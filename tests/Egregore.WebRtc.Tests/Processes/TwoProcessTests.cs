@@ -49,6 +49,7 @@ public sealed class TwoProcessTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Suite", "Full")]
     public async Task A_process_that_is_killed_is_noticed_by_the_end_of_consent(bool weOffer)
     {
         var ice = new IceSettings

@@ -213,6 +213,7 @@ public sealed class SctpHostileTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Tiny_fragments_and_every_second_tsn_are_bounded_in_gaps_and_in_work()
     {
         var started = System.Diagnostics.Stopwatch.GetTimestamp();

@@ -141,6 +141,7 @@ public sealed class SctpThroughputTests(ITestOutputHelper output)
     [InlineData(1_250_000, 50_000, 125_000, 0.2)]
     [InlineData(2_500_000, 10_000, 50_000, 0.2)]
     [InlineData(6_000_000, 5_000, 60_000, 0.2)]
+    [Trait("Suite", "Full")]
     public void Two_flows_share_a_bottleneck_and_Reno_is_not_starved(
         long bandwidth,
         long delay,

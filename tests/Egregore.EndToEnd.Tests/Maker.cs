@@ -1,0 +1,172 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>
+/// A person with a folder, the SDK and the packages: nothing of this checkout, and no cache. What the SDK itself
+/// gets from NuGet comes from where this checkout's build has put it.
+/// </summary>
+internal sealed class Maker : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("egregore-maker-").FullName;
+
+    public Maker()
+    {
+        File.WriteAllText(
+            Path.Combine(_folder, "nuget.config"),
+            $"""
+            <configuration>
+              <packageSources>
+                <clear /><add key="feed" value="{Feed}" /><add key="sdk" value="{SdkPackages}" />
+              </packageSources>
+              <packageSourceMapping>
+                <packageSource key="feed"><package pattern="Egregore*" /></packageSource>
+                <packageSource key="sdk"><package pattern="Microsoft.*" /></packageSource>
+              </packageSourceMapping>
+            </configuration>
+            """
+        );
+        using var socket = new TcpListener(IPAddress.Loopback, 0);
+        socket.Start();
+        Address = $"http://127.0.0.1:{((IPEndPoint)socket.LocalEndpoint).Port}";
+    }
+
+    /// <summary>Where the game is played.</summary>
+    public string Address { get; }
+
+    private static string Feed => Path.Combine(ServerProcess.Root(), "artifacts/packages");
+
+    private static string SdkPackages =>
+        Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+        ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget/packages");
+
+    private string Game => Path.Combine(_folder, "MyGame");
+
+    private string Published => Path.Combine(_folder, "published");
+
+    private string Desktop => Path.Combine(_folder, "Desktop");
+
+    public static string Package(string name) =>
+        Directory.Exists(Feed) && Directory.GetFiles(Feed, name + ".*.nupkg") is [var package]
+            ? package
+            : throw new InvalidOperationException("there are no packages: run ./pack first");
+
+    public int Lines() =>
+        Directory.EnumerateFiles(Game, "*", SearchOption.AllDirectories).Sum(file => File.ReadLines(file).Count());
+
+    public async Task RunAsync(params string[] arguments)
+    {
+        using var command = new MakerCommand(_folder, _folder, arguments);
+        await command.EndsAsync();
+    }
+
+    public MakerCommand Start(params string[] arguments) => new(_folder, Game, arguments);
+
+    /// <summary>Publishes the game, and leaves nothing else of it.</summary>
+    public async Task PublishAsync(string folder)
+    {
+        using (var publish = Start("publish", "-o", folder))
+            await publish.EndsAsync();
+        Directory.Move(Path.Combine(Game, folder), Published);
+        Directory.Delete(Game, recursive: true);
+        Directory.Delete(Path.Combine(_folder, "packages"), recursive: true);
+    }
+
+    public MakerCommand StartPublished(params string[] arguments) => new(_folder, Published, arguments);
+
+    /// <summary>
+    /// Builds a program for .NET 8 that plays the game. It runs on a newer .NET where there is no .NET 8.
+    /// </summary>
+    public async Task BuildDesktopAsync()
+    {
+        Directory.CreateDirectory(Desktop);
+        await File.WriteAllTextAsync(
+            Path.Combine(Desktop, "Desktop.csproj"),
+            """
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup>
+                <OutputType>Exe</OutputType>
+                <TargetFramework>net8.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <RollForward>Major</RollForward>
+                <UseAppHost>false</UseAppHost>
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="Egregore.Client" Version="0.1.0" />
+                <ProjectReference Include="../MyGame/MyGame.csproj" />
+              </ItemGroup>
+            </Project>
+            """
+        );
+        await File.WriteAllTextAsync(
+            Path.Combine(Desktop, "Program.cs"),
+            """
+            using Egregore.Client;
+
+            var options = new GameClientOptions { Name = "Kim" };
+            await using var world = await GameClient.JoinAsync(new Uri(args[0]), new MyGame(), options);
+            for (var isAlone = true; ; await Task.Delay(20))
+            {
+                world.Update();
+                if (isAlone && world.Players.Any(player => player.Name == "Eve"))
+                {
+                    isAlone = false;
+                    Console.WriteLine($"Kim sees Eve and {world.Table<MyGame.Coin, int>().Count} coins");
+                }
+            }
+            """
+        );
+        await RunAsync("build", "Desktop");
+    }
+
+    public MakerCommand StartDesktop(string address) =>
+        new(_folder, _folder, ["Desktop/bin/Debug/net8.0/Desktop.dll", address]);
+
+    /// <summary>Adds a page to the published game that a bundler builds, with the package from npm.</summary>
+    public async Task BundleAsync()
+    {
+        var page = Directory.CreateDirectory(Path.Combine(_folder, "page")).FullName;
+        await File.WriteAllTextAsync(
+            Path.Combine(page, "index.html"),
+            """<!doctype html><body></body><script type="module" src="main.js"></script>"""
+        );
+        await File.WriteAllTextAsync(
+            Path.Combine(page, "main.js"),
+            """
+            import { join } from 'egregore';
+            const world = await join({ name: 'Max' });
+            world.onFrame(() => {
+              document.body.innerText = world.players.map((player) => player.name).join(' ');
+            });
+            """
+        );
+        var vite = Path.Combine(ServerProcess.Root(), "web/node_modules/vite/bin/vite.js");
+        var bundled = Path.Combine(Published, "wwwroot/bundled");
+        using var install = new MakerCommand(
+            _folder,
+            page,
+            ["install", "--offline", Path.Combine(Feed, "egregore-0.1.0.tgz")],
+            "npm"
+        );
+        await install.EndsAsync();
+        using var build = new MakerCommand(
+            _folder,
+            page,
+            [vite, "build", "--base", "./", "--outDir", bundled],
+            "node"
+        );
+        await build.EndsAsync();
+    }
+
+    public async Task ChangeAsync(string file, Func<string, string> change)
+    {
+        var path = Path.Combine(Game, file);
+        var before = await File.ReadAllTextAsync(path);
+        var after = change(before);
+        Assert.NotEqual(before, after);
+        await File.WriteAllTextAsync(path, after);
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+}

@@ -1,0 +1,96 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>A command, most often <c>dotnet</c>, with a home of its own.</summary>
+internal sealed class MakerCommand : IDisposable
+{
+    // Half a minute on an idle machine.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(400);
+
+    private readonly Process _process;
+    private readonly StringBuilder _said = new();
+    private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public MakerCommand(string home, string folder, string[] arguments, string program = "dotnet")
+    {
+        var start = new ProcessStartInfo(program, arguments)
+        {
+            WorkingDirectory = folder,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        start.Environment["DOTNET_CLI_HOME"] = Path.Combine(home, "home");
+        start.Environment["NUGET_PACKAGES"] = Path.Combine(home, "packages");
+        start.Environment["DOTNET_NOLOGO"] = "1";
+        // Builds leave no process behind that would keep the output open.
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
+        start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
+        start.Environment["DOTNET_WATCH_SUPPRESS_LAUNCH_BROWSER"] = "1";
+        _process = new Process { StartInfo = start };
+        _process.OutputDataReceived += (_, line) => Hear(line.Data);
+        _process.ErrorDataReceived += (_, line) => Hear(line.Data);
+        _process.Start();
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
+    }
+
+    public async Task EndsAsync()
+    {
+        await _process.WaitForExitAsync().WaitAsync(Patience);
+        Assert.True(_process.ExitCode == 0, _said.ToString());
+    }
+
+    /// <summary>Waits until it has said something, so many times.</summary>
+    public async Task SaysAsync(string text, int times = 1)
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        while (true)
+        {
+            Task more;
+            lock (_said)
+            {
+                if (Regex.Count(_said.ToString(), Regex.Escape(text)) >= times)
+                    return;
+                more = _more.Task;
+            }
+
+            try
+            {
+                await more.WaitAsync(patience.Token);
+            }
+            catch (OperationCanceledException)
+            {
+                Assert.Fail($"it did not say '{text}' {times} times:\n{_said}");
+            }
+        }
+    }
+
+    /// <summary>SIGKILL to it and all that it started.</summary>
+    public void Kill()
+    {
+        _process.Kill(entireProcessTree: true);
+        _process.WaitForExit();
+    }
+
+    public void Dispose()
+    {
+        if (!_process.HasExited)
+            Kill();
+        _process.Dispose();
+    }
+
+    private void Hear(string? line)
+    {
+        if (line is null)
+            return;
+        lock (_said)
+        {
+            _said.AppendLine(line);
+            _more.SetResult();
+            _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+    }
+}
