@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Egregore.Content;
 using Egregore.Content.Agents;
-using Egregore.Content.Maps.Levels;
 using Egregore.Content.Sharing;
 using Egregore.Content.Taste;
 using Egregore.Wire;
@@ -15,7 +14,6 @@ public sealed class ContentArea : IBenchArea
 {
     private const int Things = 10_000;
     private const int Hits = 100_000;
-    private const int Levels = 100;
     private const int Agents = 200;
     private const int TabThings = 200;
 
@@ -75,20 +73,6 @@ public sealed class ContentArea : IBenchArea
             $"by name and text, or by tiles, of {Things} of the worst kind"
         );
 
-        var scores = new List<LevelScore>();
-        foreach (var problem in LevelProblem.CreateAll())
-        {
-            cancellation.ThrowIfCancellationRequested();
-            var score = LevelScore.Of(problem, [.. problem.Make(1, Levels)]);
-            context.Log(
-                $"{problem.Name}: quality {score.Quality}, diversity {score.Diversity}, control {score.Control}"
-            );
-            scores.Add(score);
-        }
-        var note = $"by the PCG Benchmark's measure, the mean of {scores.Count} problems with {Levels} levels each";
-        yield return Measure.Alone("content.map_quality", "of 1", scores.Average(score => score.Quality), note);
-        yield return Measure.Alone("content.map_diversity", "of 1", scores.Average(score => score.Diversity), note);
-        yield return Measure.Alone("content.map_control", "of 1", scores.Average(score => score.Control), note);
         yield return Measure.Alone(
             "content.agent_ms",
             "ms",

@@ -222,8 +222,7 @@ public sealed class ReferenceTests
                     wrong.AddRange(
                         File.ReadLines(file)
                             .Where(line => !line.TrimStart().StartsWith("///", StringComparison.Ordinal))
-                            // The PCG Benchmark asks for crates by this name.
-                            .Where(line => names.IsMatch(line.Replace("\"crates\"", "", StringComparison.Ordinal)))
+                            .Where(line => names.IsMatch(line))
                             .Select(line => $"{file} names a game: {line.Trim()}")
                     );
                 }

@@ -6,9 +6,8 @@ namespace Egregore.Cli.Commands;
 internal sealed class ContentCommand : Command
 {
     public ContentCommand()
-        : base("content", "Make content for games")
+        : base("content", "Try content generators and validators")
     {
-        Add(new ContentExportCommand());
         Add(new ContentTryCommand());
     }
 }
