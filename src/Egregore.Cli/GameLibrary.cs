@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using Egregore.Server;
 using Egregore.World;
@@ -9,6 +10,8 @@ internal static class GameLibrary
 {
     /// <summary>The environment variable that names a library for commands that are told none.</summary>
     private const string Variable = "EGREGORE_GAME";
+
+    private static readonly ConcurrentDictionary<string, Assembly> Loaded = new(StringComparer.Ordinal);
 
     /// <summary>The library that a command was told, or else the environment's.</summary>
     /// <exception cref="EgregoreEnvironmentException">Neither names one.</exception>
@@ -35,8 +38,8 @@ internal static class GameLibrary
         {
             games =
             [
-                .. Assembly
-                    .LoadFrom(path)
+                .. Loaded
+                    .GetOrAdd(path, file => new GameLoadContext(Path.GetDirectoryName(file)!).LoadFromAssemblyPath(file))
                     .GetExportedTypes()
                     .Where(type => type.IsSubclassOf(typeof(Game)) && !type.IsAbstract),
             ];
@@ -48,7 +51,7 @@ internal static class GameLibrary
 
         return games switch
         {
-            [var game] when game.GetConstructor([]) is { } constructor => (Game)constructor.Invoke(null),
+            [var game] when game.GetConstructor([]) is { } constructor => Construct(constructor),
             [var game] => throw new EgregoreEnvironmentException(
                 $"{game.Name} needs a public constructor without parameters"
             ),
@@ -60,6 +63,21 @@ internal static class GameLibrary
                     + "library of its own"
             ),
         };
+    }
+
+    private static Game Construct(ConstructorInfo constructor)
+    {
+        try
+        {
+            return (Game)constructor.Invoke(null);
+        }
+        catch (TargetInvocationException e)
+        {
+            throw new EgregoreEnvironmentException(
+                $"the constructor of {constructor.DeclaringType!.Name} failed: {e.InnerException}",
+                e
+            );
+        }
     }
 
     /// <summary>The <c>wwwroot</c> beside the library, or beside the project that it was built from; empty:

@@ -48,7 +48,7 @@ try
         }
     );
 }
-catch (EgregoreEnvironmentException e)
+catch (Exception e) when (e is EgregoreEnvironmentException or DllNotFoundException)
 {
     Console.Error.WriteLine($"error: {e.Message}");
     return ExitCodes.Environment;

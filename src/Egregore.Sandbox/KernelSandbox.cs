@@ -55,11 +55,14 @@ public sealed class KernelSandbox : IDisposable
     /// <summary>Loads a kernel, once; a second time does nothing.</summary>
     /// <param name="kernel">Its name.</param>
     /// <param name="metered">Its bytes.</param>
-    /// <exception cref="KernelRefusedException">The bytes are not those of that name, or are no kernel.</exception>
+    /// <exception cref="KernelRefusedException">The bytes are not those of that name or are no kernel, or Wasmtime's
+    /// native library is missing.</exception>
     public void Load(KernelHash kernel, ReadOnlySpan<byte> metered)
     {
         if (Holds(kernel))
             return;
+        if (WasmtimeEngine.LoadError is { } error)
+            throw new KernelRefusedException(error);
         if (KernelHash.Of(metered) != kernel)
             throw new KernelRefusedException($"the bytes are not those of kernel {kernel}");
         KernelModule.Check(metered, _options);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Wasmtime;
 
 namespace Egregore.Sandbox;
@@ -18,12 +19,30 @@ public static class WasmtimeEngine
 
     private static readonly Lazy<Engine> Validating = new(() => Create());
 
+    private static readonly Lazy<bool> IsLoaded = new(() =>
+        NativeLibrary.TryLoad("wasmtime", typeof(Engine).Assembly, searchPath: null, out _)
+    );
+
+    /// <summary>
+    /// Why no WebAssembly can run in this process and what to do about it, in one line; null if it can. The first use
+    /// loads Wasmtime's native library.
+    /// </summary>
+    public static string? LoadError =>
+        IsLoaded.Value
+            ? null
+            : "Wasmtime's native library is missing, so no kernel can run here. The Egregore package does not include "
+                + $"it: copy the file from runtimes/{RuntimeInformation.RuntimeIdentifier}/native of the NuGet package "
+                + $"Wasmtime {typeof(Engine).Assembly.GetName().Version!.ToString(3)} next to egregore.dll, and restart";
+
     /// <summary>
     /// A new engine. What runs in it can be ended by <see cref="Engine.IncrementEpoch"/>, so each store needs an epoch
     /// deadline.
     /// </summary>
+    /// <exception cref="DllNotFoundException">The native library is missing; see <see cref="LoadError"/>.</exception>
     public static Engine Create(OptimizationLevel optimization = OptimizationLevel.Speed)
     {
+        if (LoadError is { } error)
+            throw new DllNotFoundException(error);
         using var config = new Config()
             .WithOptimizationLevel(optimization)
             .WithEpochInterruption(true)

@@ -35,6 +35,9 @@ internal sealed class Maker : IDisposable
     /// <summary>Where the game is played.</summary>
     public string Address { get; }
 
+    /// <summary>Environment variables for the commands that <see cref="Start"/> runs.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
     private static string Feed => Path.Combine(ServerProcess.Root(), "artifacts/packages");
 
     private static string SdkPackages =>
@@ -61,7 +64,7 @@ internal sealed class Maker : IDisposable
         await command.EndsAsync();
     }
 
-    public MakerCommand Start(params string[] arguments) => new(_folder, Game, arguments);
+    public MakerCommand Start(params string[] arguments) => new(_folder, Game, arguments, variables: Variables);
 
     /// <summary>Publishes the game, and leaves nothing else of it.</summary>
     public async Task PublishAsync(string folder)

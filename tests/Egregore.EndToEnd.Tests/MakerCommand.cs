@@ -14,7 +14,7 @@ internal sealed class MakerCommand : IDisposable
     private readonly StringBuilder _said = new();
     private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public MakerCommand(string home, string folder, string[] arguments, string program = "dotnet")
+    public MakerCommand(string home, string folder, string[] arguments, string program = "dotnet", Dictionary<string, string>? variables = null)
     {
         var start = new ProcessStartInfo(program, arguments)
         {
@@ -29,6 +29,8 @@ internal sealed class MakerCommand : IDisposable
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1";
         start.Environment["DOTNET_WATCH_SUPPRESS_LAUNCH_BROWSER"] = "1";
+        foreach (var (name, value) in variables ?? [])
+            start.Environment[name] = value;
         _process = new Process { StartInfo = start };
         _process.OutputDataReceived += (_, line) => Hear(line.Data);
         _process.ErrorDataReceived += (_, line) => Hear(line.Data);

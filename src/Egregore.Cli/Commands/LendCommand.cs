@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Egregore.Cli.Lend;
+using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Wire;
 using Spectre.Console;
@@ -142,6 +143,9 @@ internal sealed class LendCommand : Command
         var apiKey = result.GetValue(_apiKey) ?? Environment.GetEnvironmentVariable(KeyVariable);
         if (result.GetValue(_tier) == HelperTier.Cloud && string.IsNullOrEmpty(apiKey))
             return Usage($"--tier cloud needs an API key, in the environment as {KeyVariable}");
+
+        if (WasmtimeEngine.LoadError is { } error)
+            throw new EgregoreEnvironmentException(error);
 
         var workerBytes = ((long)memory << 20) / cores;
         var pages = (int)Math.Min(PagesMax, workerBytes / 2 / 65_536);

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.Loader;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Egregore.World;
@@ -36,7 +37,7 @@ internal sealed class GameFiles
         if (game is not Game)
             return;
         var assembly = game.GetType().Assembly;
-        Collect(assembly);
+        Collect(assembly, assembly);
         var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach ((_, var file) in _assemblies.OrderBy(pair => pair.Key, StringComparer.Ordinal))
             hash.AppendData(File.ReadAllBytes(file.FullName));
@@ -91,19 +92,19 @@ internal sealed class GameFiles
     }
 
     /// <summary>The game's assembly, and those it refers to that lie beside it and are not the engine's.</summary>
-    private void Collect(Assembly assembly)
+    private void Collect(Assembly assembly, Assembly game)
     {
         var path = assembly.Location;
         if (path.Length == 0 || !_assemblies.TryAdd(Path.GetFileName(path), new FileInfo(path)))
             return;
         foreach (var name in assembly.GetReferencedAssemblies())
         {
-            var beside = Path.Combine(Path.GetDirectoryName(path)!, name.Name + ".dll");
+            var beside = Path.Combine(Path.GetDirectoryName(game.Location)!, name.Name + ".dll");
             var isOwn =
                 name.Name is Content or Judges or Physics
                 || !name.Name!.StartsWith("Egregore", StringComparison.Ordinal);
             if (isOwn && File.Exists(beside))
-                Collect(Assembly.LoadFrom(beside));
+                Collect(AssemblyLoadContext.GetLoadContext(game)!.LoadFromAssemblyName(name), game);
         }
     }
 }

@@ -126,6 +126,8 @@ internal static class WorkApi
         int? input
     )
     {
+        if (WasmtimeEngine.LoadError is { } error)
+            return TypedResults.Problem(error, statusCode: StatusCodes.Status503ServiceUnavailable);
         if (name.Length is 0 or > 32 || !name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'))
             return Bad("name has 1 to 32 lower-case letters, digits and dashes");
         if (
@@ -197,6 +199,8 @@ internal static class WorkApi
         TaskSubmitted request
     )
     {
+        if (WasmtimeEngine.LoadError is { } error)
+            return TypedResults.Problem(error, statusCode: StatusCodes.Status503ServiceUnavailable);
         if (!KernelHash.TryParse(request.Kernel, out var kernel))
             return Bad("kernel is a hash of 64 hexadecimal digits");
         VerificationClass? kind = null;
