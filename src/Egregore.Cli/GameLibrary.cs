@@ -39,7 +39,9 @@ internal static class GameLibrary
             games =
             [
                 .. Loaded
-                    .GetOrAdd(path, file => new GameLoadContext(Path.GetDirectoryName(file)!).LoadFromAssemblyPath(file))
+                    .GetOrAdd(path, file =>
+                        new GameLoadContext(Path.GetDirectoryName(file)!).LoadFromAssemblyPath(file)
+                    )
                     .GetExportedTypes()
                     .Where(type => type.IsSubclassOf(typeof(Game)) && !type.IsAbstract),
             ];

@@ -29,25 +29,27 @@ internal static class CoinRushPlayer
 
     /// <summary>Walks for eight ticks; gives the speed in units per 20 ticks, which is a second of game time.</summary>
     public static Task<double> SpeedAsync(Player player) =>
-        player.EvaluateAsync<double>(
-            $$"""
-            (async () => {
-              const world = await {{World}};
-              const until = async (isDone) => {
-                do await new Promise(requestAnimationFrame);
-                while (!isDone());
-                return { x: world.me.x, tick: world.figures().tick };
-              };
-              // The page presses the key itself: the wall is only a second away.
-              const [start, key] = [world.me.x, world.me.x < 20 ? 'ArrowRight' : 'ArrowLeft'];
-              dispatchEvent(new KeyboardEvent('keydown', { key }));
-              const begin = await until(() => world.me.x !== start);
-              const end = await until(() => world.figures().tick >= begin.tick + 8);
-              dispatchEvent(new KeyboardEvent('keyup', { key }));
-              return (20 * Math.abs(end.x - begin.x)) / (end.tick - begin.tick);
-            })()
-            """
-        ).WaitAsync(TimeSpan.FromMinutes(1));
+        player
+            .EvaluateAsync<double>(
+                $$"""
+                (async () => {
+                  const world = await {{World}};
+                  const until = async (isDone) => {
+                    do await new Promise(requestAnimationFrame);
+                    while (!isDone());
+                    return { x: world.me.x, tick: world.figures().tick };
+                  };
+                  // The page presses the key itself: the wall is only a second away.
+                  const [start, key] = [world.me.x, world.me.x < 20 ? 'ArrowRight' : 'ArrowLeft'];
+                  dispatchEvent(new KeyboardEvent('keydown', { key }));
+                  const begin = await until(() => world.me.x !== start);
+                  const end = await until(() => world.figures().tick >= begin.tick + 8);
+                  dispatchEvent(new KeyboardEvent('keyup', { key }));
+                  return (20 * Math.abs(end.x - begin.x)) / (end.tick - begin.tick);
+                })()
+                """
+            )
+            .WaitAsync(TimeSpan.FromMinutes(1));
 
     /// <summary>Walks to the nearest coin, one key at a time, until there is a score.</summary>
     public static async Task CollectAsync(Player player)

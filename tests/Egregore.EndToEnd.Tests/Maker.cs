@@ -153,12 +153,7 @@ internal sealed class Maker : IDisposable
             "npm"
         );
         await install.EndsAsync();
-        using var build = new MakerCommand(
-            _folder,
-            page,
-            [vite, "build", "--base", "./", "--outDir", bundled],
-            "node"
-        );
+        using var build = new MakerCommand(_folder, page, [vite, "build", "--base", "./", "--outDir", bundled], "node");
         await build.EndsAsync();
     }
 

@@ -14,7 +14,13 @@ internal sealed class MakerCommand : IDisposable
     private readonly StringBuilder _said = new();
     private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public MakerCommand(string home, string folder, string[] arguments, string program = "dotnet", Dictionary<string, string>? variables = null)
+    public MakerCommand(
+        string home,
+        string folder,
+        string[] arguments,
+        string program = "dotnet",
+        Dictionary<string, string>? variables = null
+    )
     {
         var start = new ProcessStartInfo(program, arguments)
         {
