@@ -106,7 +106,7 @@ internal sealed class Tickets
         var challengeExpires = BinaryPrimitives.ReadInt64LittleEndian(challenge[34..]);
         if (challengeExpires < now)
             return IdentityResult.Expired;
-        byte[] prefix = host is null ? [] : System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
+        var prefix = host is null ? [] : System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
         if (!EcdsaP256.Verify(publicKey, [.. prefix, .. challenge], signature))
             return IdentityResult.Forged;
         if (

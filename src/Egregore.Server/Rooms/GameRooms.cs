@@ -105,12 +105,14 @@ internal sealed partial class GameRooms(
     public IReadOnlyList<(string Room, Occupancy Seats)> Matches()
     {
         lock (_gate)
+        {
             return
             [
                 .. _rooms
                     .Values.Where(room => IsForMatch(room.Name) && room.IsAwake)
                     .Select(room => (room.Name, room.Seats.Occupancy!)),
             ];
+        }
     }
 
     /// <summary>The public room of that name, made where it is missing, or a private one by its code.</summary>

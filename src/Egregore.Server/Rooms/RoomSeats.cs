@@ -92,7 +92,9 @@ internal sealed class RoomSeats(ServerOptions options, SessionTable sessions, Ac
             && options.SessionsMax > 1
             && nowMs >= _reopensFromMs
         )
+        {
             Matchmaking.Set(_truth, MatchState.Open, nowMs);
+        }
         if (left != others || _published != sessions.All || _state != State)
             Publish();
     }
