@@ -67,7 +67,9 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
                 !request.Url.StartsWith(address, StringComparison.Ordinal)
                 && !request.Url.StartsWith("blob:", StringComparison.Ordinal)
             )
+            {
                 outside.Add(request.Url);
+            }
         };
         foreach (
             var (page, asks) in new[]

@@ -389,7 +389,10 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
                 || (kind == Kind.Delta && host.TryDefer(found, payload))
                 || !found.Send(kind, payload)
             )
+            {
                 return;
+            }
+
             if (host._unflushed.Count < host._options.SessionsMax)
                 host._unflushed.Add(found);
         }
