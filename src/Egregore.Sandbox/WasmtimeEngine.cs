@@ -32,7 +32,7 @@ public static class WasmtimeEngine
             ? null
             : "Wasmtime's native library is missing, so no kernel can run here. The Egregore package does not include "
                 + $"it: copy the file from runtimes/{RuntimeInformation.RuntimeIdentifier}/native of the NuGet package "
-                + $"Wasmtime {typeof(Engine).Assembly.GetName().Version!.ToString(3)} next to egregore.dll, and restart";
+                + $"Wasmtime {typeof(Engine).Assembly.GetName().Version!.ToString(3)} next to egregore.dll";
 
     /// <summary>
     /// A new engine. What runs in it can be ended by <see cref="Engine.IncrementEpoch"/>, so each store needs an epoch

@@ -49,7 +49,7 @@ public sealed class JourneyTests(BrowserFixture browser)
         await ada.EvaluateAsync<JsonElement?>("window.egregore.look(0, -0.5)");
         await ada.UntilAsync("window.egregore.target()?.face === 2");
         var at = await ada.EvaluateAsync<string>(
-            "{ const { x, y, z } = window.egregore.target(); window.egregore.act('place'); return `${x},${y + 1},${z}` }"
+            "{ const { x, y, z } = window.egregore.target(); window.egregore.act('place'); return `${[x, y + 1, z]}` }"
         );
         await bob.UntilAsync($"window.egregore.block({at}) !== 0");
 

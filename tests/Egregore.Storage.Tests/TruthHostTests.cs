@@ -63,7 +63,8 @@ public sealed class TruthHostTests
             );
         } while (result.Code == RefusalCode.None && request < 1000);
         Assert.Equal(RefusalCode.StorageUnavailable, result.Code);
-        Assert.Contains("no space left", result.Text, StringComparison.Ordinal);
+        // The cause may name files, so only the log has it.
+        Assert.Equal("the server cannot store changes at the moment", result.Text);
         Assert.Equal(
             request - 1,
             await inbox.InvokeAsync((t, _) => (uint)t.Db.Table(journal.Game.Counters).Find(1)!.Value)
