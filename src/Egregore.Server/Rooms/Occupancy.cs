@@ -5,7 +5,7 @@ namespace Egregore.Server.Rooms;
 /// <summary>A snapshot of a room's seats.</summary>
 /// <param name="Players">Players who have a seat, connected or not.</param>
 /// <param name="Addresses">The address of each of them; empty where it is not known.</param>
-/// <param name="Members">The only players whom a closed match admits; null: the room is open.</param>
+/// <param name="Members">The only players that a closed match admits; null: the room is open.</param>
 internal sealed record Occupancy(PeerId[] Players, string[] Addresses, PeerId[]? Members)
 {
     /// <summary>Seats that one address can always take, so that a household or a team fills a small room.</summary>
