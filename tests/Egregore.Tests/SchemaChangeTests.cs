@@ -56,6 +56,7 @@ public sealed class SchemaChangeTests : IDisposable
 
     [Theory]
     [InlineData("Stick, Sword -> Stick, Dagger, Sword", "Write 'Sword = 1'")]
+    [InlineData("Sword, Crown -> Dagger, Sword = 1, Crown", "give Dagger another number")]
     [InlineData("Sword, Crown -> Sword", "Keep 'Crown = 2'")]
     [InlineData("Crown } -> Hat }", "[RenamedFrom(\"Crown\")] before Hat")]
     [InlineData("enum Kind -> enum Kind : byte", "'enum Kind : int'")]
@@ -103,6 +104,7 @@ public sealed class SchemaChangeTests : IDisposable
     [Theory]
     [InlineData("int Gems -> [Index] int Gems, int Level = 5")]
     [InlineData("Crown } -> Crown, Dagger }")]
+    [InlineData("Crown } -> Crown, Blade = 1 }")]
     [InlineData("Stick, Sword, Crown -> Dagger = 3, Stick = 0, Sword, Crown")]
     [InlineData("All = 3 -> Cold = 4, All = 7")]
     [InlineData("Sword, -> [RenamedFrom(\"Sword\")] Blade, && Kind.Sword -> Kind.Blade")]

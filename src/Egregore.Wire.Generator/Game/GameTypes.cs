@@ -166,15 +166,10 @@ internal sealed class GameTypes(List<GameError> errors)
         }
         Schema.Line("}", place);
         Schema.Line("", place);
-        // An alias counts as an earlier name: either name means the same value.
+        // Stored values read as the first name of their number, so a later alias does not excuse a new first name.
         var members = values.Select(same => new MemberModel(same.First().Name, false)
         {
-            RenamedFrom = string.Join(
-                ",",
-                same.Select(GameReader.RenamedFrom)
-                    .Concat(same.Skip(1).Select(alias => alias.Name))
-                    .Where(names => names.Length > 0)
-            ),
+            RenamedFrom = string.Join(",", same.Select(GameReader.RenamedFrom).Where(names => names.Length > 0)),
         });
         Types.Add(
             new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>(members))

@@ -282,7 +282,8 @@ internal sealed class LayoutComparison
                         + $"'{was.Name} = {was.Number}'"
                         + (
                             words.IsCSharp && member is not null && old.Named(member.Name) is null
-                                ? $"; if {member.Name} is its new name, {words.Rename(was.Name, member.Name)}"
+                                ? $", and give {member.Name} another number; if {member.Name} is its new name, "
+                                    + words.Rename(was.Name, member.Name)
                                 : ""
                         )
                 );
