@@ -115,6 +115,17 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
+    public async Task A_private_code_that_was_typed_without_its_prefix_is_not_listed()
+    {
+        await using var server = await StartAsync();
+        var room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
+        await using var mistaken = await EnterAsync(server, room["p-".Length..]);
+        await using var other = await EnterAsync(server, "headstream");
+        var listed = await server.Http.GetFromJsonAsync<RoomInfo[]>("/api/rooms");
+        Assert.Equal("headstream", Assert.Single(listed!).Room);
+    }
+
+    [Fact]
     public async Task A_restart_gives_an_address_no_new_share_of_rooms()
     {
         using var folder = new TestFolder();

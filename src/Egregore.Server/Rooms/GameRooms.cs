@@ -63,7 +63,8 @@ internal sealed partial class GameRooms(
     private const long DayMs = 24 * 60 * 60 * 1000;
 
     // No two that look alike.
-    private const string CodeLetters = "23456789abcdefghjkmnpqrstuvwxyz";
+    private const string CodeDigits = "23456789";
+    private const string CodeLetters = CodeDigits + "abcdefghjkmnpqrstuvwxyz";
 
     private readonly Lock _gate = new();
     private TaskCompletionSource _swept = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -84,7 +85,7 @@ internal sealed partial class GameRooms(
     public IReadOnlyList<GameRoom> Lobby()
     {
         lock (_gate)
-            return [.. _rooms.Values.Where(room => !IsMadeByServer(room.Name) && room.Players > 0)];
+            return [.. _rooms.Values.Where(room => IsListed(room.Name) && room.Players > 0)];
     }
 
     /// <summary>Players of each room in which somebody is, private or not.</summary>
@@ -205,6 +206,14 @@ internal sealed partial class GameRooms(
 
     /// <summary>Whether only the server makes rooms of such a name.</summary>
     public static bool IsMadeByServer(string name) => IsPrivate(name) || IsForMatch(name) || IsZone(name);
+
+    /// <summary>
+    /// Whether a room's name may be shown to strangers. A name with the form of a code may not: a player who leaves out
+    /// the prefix of a private code creates a public room of that name.
+    /// </summary>
+    public static bool IsListed(string name) =>
+        !IsMadeByServer(name)
+        && !(name.Length == CodeLength && char.IsAsciiDigit(name[0]) && name.All(CodeLetters.Contains));
 
     /// <summary>A code that nobody can guess.</summary>
     public static string NewPrivateName() => Code(PrivatePrefix);
@@ -392,7 +401,10 @@ internal sealed partial class GameRooms(
 
     public static bool IsForMatch(string name) => name.StartsWith(MatchPrefix, StringComparison.Ordinal);
 
-    private static string Code(string prefix) => prefix + RandomNumberGenerator.GetString(CodeLetters, CodeLength);
+    private static string Code(string prefix) =>
+        prefix
+        + RandomNumberGenerator.GetString(CodeDigits, 1)
+        + RandomNumberGenerator.GetString(CodeLetters, CodeLength - 1);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "room {Room} could not be put to sleep")]
     private static partial void LogTrouble(ILogger log, string room, Exception exception);

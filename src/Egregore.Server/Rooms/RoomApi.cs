@@ -70,11 +70,9 @@ internal static class RoomApi
     ) =>
         TypedResults.Ok(
             context.RequestServices.GetService<INodes>() is { } nodes
-                ? (await nodes.RoomsAsync(cancel)).Select(room => new RoomInfo(
-                    room.Room,
-                    room.Players,
-                    rooms.PlayersMax
-                ))
+                ? (await nodes.RoomsAsync(cancel))
+                    .Where(room => GameRooms.IsListed(room.Room))
+                    .Select(room => new RoomInfo(room.Room, room.Players, rooms.PlayersMax))
                 : rooms.Lobby().Select(room => Describe(rooms, room))
         );
 
@@ -93,7 +91,7 @@ internal static class RoomApi
         {
             null => TypedResults.Problem("that player is not here", statusCode: StatusCodes.Status404NotFound),
             _ when world == HostedWorlds.Main || GameRooms.IsZone(world) => TypedResults.Ok(new PlayerPlace("")),
-            _ => TypedResults.Ok(new PlayerPlace(GameRooms.IsMadeByServer(world) ? null : world)),
+            _ => TypedResults.Ok(new PlayerPlace(GameRooms.IsListed(world) ? world : null)),
         };
     }
 
