@@ -37,7 +37,9 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
         Assert.Equal("joined red", await JoinAsync(ada, $"{options}, room: 'red'", "/npm.js"));
         Assert.Equal("already-joined", await JoinAsync(ada, "room: 'blue'", "/npm.js"));
         Assert.Equal("rejected", await ada.EvaluateAsync<string>("world.drop(99).catch((error) => error.code)"));
-        await ada.Page.EvaluateAsync("() => (window.old = world).leave()");
+        const string LeavesDuringACall =
+            "Promise.all([world.drop(1), (window.old = world).leave()]).catch((error) => error.code)";
+        Assert.Equal("outcome-unknown", await ada.EvaluateAsync<string>(LeavesDuringACall));
         Assert.Equal("joined blue", await JoinAsync(ada, "room: 'blue'", "/npm.js"));
         Assert.Equal("left", await ada.EvaluateAsync<string>("old.drop(1).catch((error) => error.code)"));
         await ada.UntilAsync("world.status === 'live' && world.seats.get(world.self)");

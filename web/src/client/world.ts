@@ -585,7 +585,8 @@ export class World {
     // In this order: a listener may join again at once.
     this.#change = change;
     this.#options.onEnd(code);
-    for (const { reject } of this.#calls.values()) reject(error);
+    // These calls may have run, whatever ended the world.
+    for (const { reject } of this.#calls.values()) reject(new EgregoreError('outcome-unknown', error.message));
     this.#calls.clear();
     if (this.#entering) {
       this.#entering.reject(error);
