@@ -35,7 +35,7 @@ public sealed class InspectTests(BrowserFixture browser) : IClassFixture<Browser
         await Assertions.Expect(history).ToHaveTextAsync("drop(3) It is not your turn.");
 
         // Two may play. Others can still look, and are told why they cannot call.
-        await using var third = await browser.VisitAsync(page.Url);
+        await using var third = await browser.VisitAsync(page.Url.Split('#')[0] + server.KeyFragment);
         await Assertions.Expect(third.Page.Locator("#players tbody tr")).ToHaveCountAsync(2);
         await third.Page.GetByLabel("column").FillAsync("3");
         await third.Page.Keyboard.PressAsync("Enter");
