@@ -4,6 +4,7 @@ using Egregore.Work;
 namespace Egregore.Kernels.Tests;
 
 /// <summary>The kernel that docs/kernels.md shows compiles, is metered and runs as it says.</summary>
+[Trait("Suite", "Full")]
 public sealed class DocumentedKernelTests
 {
     [Fact]

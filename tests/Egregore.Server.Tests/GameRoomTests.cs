@@ -116,6 +116,8 @@ public sealed partial class GameRoomTests
             await PassAsync(server, TimeSpan.FromDays(2));
             Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, new RoomRequest(room)));
             Assert.Equal(["blue"], RoomFolders(folder));
+            // A room that is awake when the server stops is woken at the next start, which counts as a use.
+            await SleepAsync(server, "blue");
         }
 
         // The next run of the server knows from the journal's files when somebody was there.
