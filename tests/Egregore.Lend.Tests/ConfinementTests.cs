@@ -69,7 +69,9 @@ public sealed class ConfinementTests
     {
         var assembly = Path.Combine(AppContext.BaseDirectory, "Egregore.Lend.Probe.dll");
         Environment.SetEnvironmentVariable("EGREGORE_API_KEY", "key");
-        using var process = Process.Start(Confinement.Program(bubblewrap, assembly, 128 << 20, arguments))!;
+        // Bubblewrap ends with the thread that started it, and a test's thread may end at any time.
+        var start = Confinement.Program(bubblewrap, assembly, 128 << 20, arguments);
+        using var process = await WorkerStarter.StartAsync(start);
         var lines = await process.StandardOutput.ReadToEndAsync().WaitAsync(FakeCoordinator.Patience);
         await process.WaitForExitAsync();
         return lines
