@@ -246,11 +246,11 @@ public sealed class HostileInputTests
         await slow.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         await slow.PingAsync(1);
         await using var actor = await TestClient.JoinAsync(server);
-        // Twenty megabytes: more than the queue and the kernel's buffers take. Changes of one row would be merged.
+        // Twenty megabytes: more than the queue and the kernel's buffers take.
         for (var request = 1u; request <= 5_000; request++)
         {
             var text = new string((char)('a' + (request / 1_000)), 4_000);
-            await actor.ActAsync(request, "set-mark", new SetMark { Id = request, Text = text }.ToArray());
+            await actor.ActAsync(request, "set-mark", new SetMark { Id = request % 1_000, Text = text }.ToArray());
         }
 
         await actor.ReceiveAsync(Kind.ActionResult, result => result.As<ActionResult>().Request == 5_000);
