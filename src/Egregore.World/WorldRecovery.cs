@@ -108,6 +108,9 @@ public static class WorldRecovery
         private long _worldTimeMs;
         private bool _stopped;
 
+        // The first header that could be read. If the rest of its snapshot is damaged, it still describes later groups.
+        private SnapshotHeader? _schemas;
+
         public SnapshotTarget Target { get; private set; } = new(definition, [], false, options.ResultsPerSessionMax);
 
         public SchemaPlan Plan { get; private set; } = new([]);
@@ -141,23 +144,34 @@ public static class WorldRecovery
                 Sessions = [.. Target.Sessions],
             };
 
+        /// <summary>Reads on after a refusal, so that the plan lists everything that has to change.</summary>
         public void Run()
         {
             LoadSnapshot();
             Loaded?.Invoke(Target);
-            if (Plan.IsRefused)
+            if (FromOldest)
             {
-                return;
+                // A replay runs reducers, which must not see rows of another version.
+                Compare(loaded: null);
+                if (Plan.IsRefused)
+                {
+                    return;
+                }
             }
             ApplyGroups();
-            if (Target.Misfit is { } misfit)
-            {
-                Plan = new SchemaPlan([misfit]);
-            }
-            else if (Header is not null && !FromOldest)
-            {
-                Plan = new SchemaComparison(Header, definition, recovery.DropRemovedTables, Target).Run();
-            }
+            Compare(FromOldest ? null : Target);
+        }
+
+        private void Compare(SnapshotTarget? loaded)
+        {
+            var steps = _schemas is null
+                ? []
+                : new SchemaComparison(_schemas, definition, recovery.DropRemovedTables, loaded).Run().Steps;
+            // Where the schemas explain a misfit, their advice is the better one.
+            var unexplained = Target.Misfits.Where(misfit =>
+                !steps.Any(step => step.Kind == SchemaStepKind.Refuse && step.Table == misfit.Table)
+            );
+            Plan = new SchemaPlan([.. steps, .. unexplained]);
         }
 
         private void ApplyGroups()
@@ -207,7 +221,7 @@ public static class WorldRecovery
                         found =>
                         {
                             header = found;
-                            Plan = new SchemaComparison(found, definition, recovery.DropRemovedTables, null).Run();
+                            _schemas ??= found;
                             return new SnapshotTarget(
                                 definition,
                                 found.Tables,
@@ -222,14 +236,6 @@ public static class WorldRecovery
                 {
                     wrong = exception.Message;
                 }
-                if (!Plan.IsRefused && target?.Misfit is { } misfit)
-                {
-                    Plan = new SchemaPlan([misfit]);
-                }
-                if (Plan.IsRefused)
-                {
-                    return;
-                }
                 if (wrong is null)
                 {
                     Header = header;
@@ -242,7 +248,6 @@ public static class WorldRecovery
                     return;
                 }
                 Damage ??= new JournalDamage(number, 0, -1, $"snapshot {number}: {wrong}");
-                Plan = new SchemaPlan([]);
             }
             if (numbers.Count > 0)
             {
@@ -274,11 +279,7 @@ public static class WorldRecovery
             {
                 var record = reader.Current;
                 Visitor?.Invoke(record);
-                if (!Target.Apply(record))
-                {
-                    _stopped = true;
-                    return;
-                }
+                Target.Apply(record);
                 _transaction = record.Transaction;
                 _worldTimeMs = record.WorldTimeMs;
                 Transactions++;

@@ -31,6 +31,27 @@ public sealed class RoomSchemaTests
         }
     }
 
+    [Fact]
+    public async Task One_refusal_covers_the_main_world_and_all_rooms_and_gives_its_advice_once()
+    {
+        using var folder = new TestFolder();
+        await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new MarkGame()))
+        {
+            foreach (var (path, marks) in new[] { ("/ws", 1u), ("/ws/blue", 2u), ("/ws/red", 3u) })
+            {
+                await using var ada = await TestClient.JoinAsync(server, path: path);
+                for (var id = 1u; id <= marks; id++)
+                    await ada.MarkAsync(id, "kept");
+            }
+        }
+
+        var refusal = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
+            TestServer.StartAsync(folder: folder.Path, game: new GameWithoutMarks())
+        );
+        Assert.Matches("its world, nor these rooms .*: blue, red\\. ", refusal.Message);
+        Assert.Single(refusal.Message.Split('\n'), line => line.StartsWith("  marks:", StringComparison.Ordinal));
+    }
+
     private static string[] Journals(TestFolder folder) =>
         [
             .. Directory

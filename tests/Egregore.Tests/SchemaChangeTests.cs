@@ -101,6 +101,17 @@ public sealed class SchemaChangeTests : IDisposable
         }
     }
 
+    [Fact]
+    public void One_refusal_lists_everything_that_has_to_change()
+    {
+        Play(snapshot: true);
+        var next = Compile(
+            "int Gold -> long Gold && void Grow -> void Ripen && (Private = true) ->  && code.High -> code.Low"
+        );
+        var lines = Assert.Throws<SchemaRefusedException>(() => Open(next)).Message.Split('\n')[1..^1];
+        Assert.Equal(["grow", "items", "purses", "secrets"], lines.Select(line => line.Trim().Split(':')[0]).Order());
+    }
+
     [Theory]
     [InlineData("int Gems -> [Index] int Gems, int Level = 5")]
     [InlineData("Crown } -> Crown, Dagger }")]

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Egregore.Wire;
 using Egregore.World.Journal;
 using Egregore.World.Tests.One;
@@ -115,6 +116,44 @@ public sealed class JournalTests
         Assert.Equal(10ul, again.Recovered.Damage!.Transaction);
         Assert.True(again.Recovered.Damage.Byte > 64);
         Assert.Contains("checksum", again.Recovered.Damage.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_group_of_a_newer_engine_is_refused_and_not_taken_for_damage()
+    {
+        var world = new World();
+        world.Act(world.Open(1), 1, "put-item", World.Item(1, 1));
+        world.Persist();
+        var group = world.Store.Groups[1];
+        group[4] = JournalFormat.VersionWithRandomKeys + 1;
+        SHA256.HashData(group.AsSpan(..^JournalFormat.HashBytes), group.AsSpan(^JournalFormat.HashBytes..));
+        AssertRefusedAsNewer(world);
+    }
+
+    [Fact]
+    public void A_snapshot_of_a_newer_engine_is_refused_and_one_wrong_version_is_damage()
+    {
+        var world = new World();
+        world.Act(world.Open(1), 1, "put-item", World.Item(1, 1));
+        world.Persist();
+        world.Truth.RequestSnapshot();
+        world.Truth.TakeSnapshot()!.WriteAll(world.Store);
+        var parts = world.Store.Parts[world.Store.Snapshots()[0]];
+        parts[0][4]++;
+        Assert.NotNull(WorldRecovery.Open(world.Definition, world.Store.Copy(), new Output()).Damage);
+        foreach (var part in parts.Skip(1))
+        {
+            part[4]++;
+        }
+        AssertRefusedAsNewer(world);
+    }
+
+    private static void AssertRefusedAsNewer(World world)
+    {
+        var snapshots = world.Store.Snapshots();
+        var refusal = Assert.Throws<JournalStoreException>(() => world.Restart());
+        Assert.Contains("a newer version of Egregore", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(snapshots, world.Store.Snapshots());
     }
 
     [Fact]

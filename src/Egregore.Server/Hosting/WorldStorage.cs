@@ -31,7 +31,7 @@ internal static partial class WorldStorage
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
         // Before the main world takes the new schema: after a refusal, the previous version must still start.
         if (services.GetService<INodes>() is null)
-            RoomSchemas.Check(definition, options, log);
+            RoomSchemas.Check(definition, store, options, log);
         var world = new WorldHost(
             options,
             output => Recover(options.World, definition, store, output, OptionsOf(options, definition), log),

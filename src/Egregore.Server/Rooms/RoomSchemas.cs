@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Egregore.Storage.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -12,9 +13,9 @@ internal static partial class RoomSchemas
 {
     private const int ListedMax = 5;
 
-    /// <summary>Reads only. The caller holds the lock of the data folder's main journal.</summary>
+    /// <summary>Reads only. The caller holds the lock of <paramref name="main"/>, the main world's journal.</summary>
     /// <exception cref="SchemaRefusedException">This version of the game cannot take over a room or zone.</exception>
-    public static void Check(WorldDefinition definition, ServerOptions options, ILogger log)
+    public static void Check(WorldDefinition definition, IJournalStore main, ServerOptions options, ILogger log)
     {
         var rooms = Path.Combine(options.DataFolder, "rooms");
         if (!Directory.Exists(rooms))
@@ -45,10 +46,18 @@ internal static partial class RoomSchemas
             return;
         var names = string.Join(", ", refused.Take(ListedMax).Select(room => Path.GetFileName(room.Folder)));
         var more = refused.Count > ListedMax ? $" and {refused.Count - ListedMax} more" : "";
-        throw new SchemaPlan([.. refused.SelectMany(room => room.Plan.Steps).Distinct()]).ToException(
-            $"these rooms or zones in {rooms}: {names}{more}"
+        var world = $"these rooms or zones in {rooms}: {names}{more}";
+        var steps = refused.SelectMany(room => room.Plan.Steps);
+        if (SchemaPlan.Preview(definition, main) is { IsRefused: true } own)
+            (world, steps) = ($"its world, nor {world}", own.Steps.Concat(steps));
+        // Rooms differ in their numbers of rows and calls, but need the same change.
+        throw new SchemaPlan([.. steps.DistinctBy(step => (step.Table, Counts().Replace(step.Text, "")))]).ToException(
+            world
         );
     }
+
+    [GeneratedRegex(@"\d+ (row|scheduled call)s?")]
+    private static partial Regex Counts();
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "the schema of {Journal} could not be checked: {Reason}")]
     private static partial void LogUnreadable(ILogger log, string journal, string reason);

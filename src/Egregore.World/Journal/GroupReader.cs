@@ -36,6 +36,7 @@ internal ref struct GroupReader
     /// <param name="number">The group that must stand here.</param>
     /// <param name="firstTransaction">The transaction that must come first.</param>
     /// <param name="previousHead">The head of the group before.</param>
+    /// <exception cref="JournalStoreException">The group is intact, but in a newer format.</exception>
     public GroupReader(ReadOnlySpan<byte> bytes, ulong number, ulong firstTransaction, ReadOnlySpan<byte> previousHead)
     {
         _bytes = bytes;
@@ -52,15 +53,13 @@ internal ref struct GroupReader
             Damage = At(0, "no group begins here");
             return;
         }
-        if (
-            BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..])
-            is not (JournalFormat.Version or JournalFormat.VersionWithStates or JournalFormat.VersionWithRandomKeys)
-        )
+        _end = bytes.Length - JournalFormat.HashBytes;
+        Span<byte> hash = stackalloc byte[JournalFormat.HashBytes];
+        SHA256.HashData(bytes[.._end], hash);
+        var isIntact = hash.SequenceEqual(bytes[_end..]);
+        if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]) is 0 or > JournalFormat.VersionWithRandomKeys)
         {
-            Damage = At(
-                4,
-                $"version {BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..])} of the format is not known here"
-            );
+            Damage = isIntact ? throw JournalFormat.Newer() : At(4, "the group's version is wrong");
             return;
         }
         if (BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]) != number)
@@ -79,14 +78,11 @@ internal ref struct GroupReader
             return;
         }
         _records = BinaryPrimitives.ReadInt32LittleEndian(bytes[24..]);
-        _end = bytes.Length - JournalFormat.HashBytes;
         if (BinaryPrimitives.ReadInt32LittleEndian(bytes[28..]) != _end - JournalFormat.GroupHeaderBytes)
         {
             _sealBroken = "the group's length is wrong";
         }
-        Span<byte> hash = stackalloc byte[JournalFormat.HashBytes];
-        SHA256.HashData(bytes[.._end], hash);
-        if (!hash.SequenceEqual(bytes[_end..]))
+        if (!isIntact)
         {
             // Records in front of the damage are still good: each has its own checksum.
             _sealBroken ??= "the group's hash is wrong";

@@ -76,6 +76,13 @@ public static class JournalFormat
     /// <summary>Where <see cref="CrcMore"/> begins.</summary>
     internal const uint CrcStart = uint.MaxValue;
 
+    /// <summary>For intact bytes in an unknown format. Recovery must not treat them as damage and skip them.</summary>
+    internal static JournalStoreException Newer() =>
+        new(
+            "The journal was written by a newer version of Egregore. Nothing was changed. Run that version, or restore "
+                + "a backup from before the upgrade."
+        );
+
     internal static void WriteUInt32(Span<byte> destination, uint value) =>
         BinaryPrimitives.WriteUInt32LittleEndian(destination, value);
 }

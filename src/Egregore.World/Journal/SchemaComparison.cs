@@ -2,7 +2,7 @@ namespace Egregore.World.Journal;
 
 /// <summary>
 /// Compares a snapshot's header with this version of the game. Some changes matter only if a table has rows or a
-/// reducer has scheduled calls, so recovery compares twice: before it reads any row, and after the last one.
+/// reducer has scheduled calls; <see cref="NeedsRows"/> tells whether the header alone was enough.
 /// </summary>
 /// <param name="stored">The header of the snapshot.</param>
 /// <param name="definition">This version of the game.</param>

@@ -79,7 +79,7 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
             }
             var comparison = new SchemaComparison(header!, definition, dropRemovedTables, loaded: null);
             var plan = comparison.Run();
-            if (plan.IsRefused || !comparison.NeedsRows)
+            if (!comparison.NeedsRows)
             {
                 return plan;
             }

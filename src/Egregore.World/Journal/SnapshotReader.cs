@@ -157,7 +157,7 @@ internal static class SnapshotReader
         }
         if (!reader.Failed && !reader.IsEnd)
         {
-            throw new JournalStoreException("The journal was written by a newer version of Egregore.");
+            throw JournalFormat.Newer();
         }
         return !reader.Failed;
     }
@@ -206,8 +206,17 @@ internal static class SnapshotReader
         var ended = false;
         ulong rows = 0;
         var number = 0;
-        foreach (var part in parts)
+        using var next = parts.GetEnumerator();
+        while (next.MoveNext())
         {
+            var part = next.Current;
+            // No checksum covers the version, so one part with a higher version may be damage. Two are not.
+            if (IsNewer(part.Span))
+            {
+                return next.MoveNext() && IsNewer(next.Current.Span)
+                    ? throw JournalFormat.Newer()
+                    : $"part {number} has a wrong version";
+            }
             if (ended || !TryPart(part.Span, out var kind, out var payload))
             {
                 return $"part {number} is not as written";
@@ -246,6 +255,11 @@ internal static class SnapshotReader
         return ended ? null : "its end is missing";
     }
 
+    private static bool IsNewer(ReadOnlySpan<byte> part) =>
+        part.Length >= SnapshotJob.PartHeaderBytes
+        && BinaryPrimitives.ReadUInt32LittleEndian(part) == JournalFormat.SnapshotMagic
+        && BinaryPrimitives.ReadUInt16LittleEndian(part[4..]) > JournalFormat.Version;
+
     private static bool ReadRows(ReadOnlySpan<byte> payload, SnapshotTarget target, ref ulong rows)
     {
         var reader = new PartReader(payload);
@@ -255,10 +269,11 @@ internal static class SnapshotReader
         {
             var key = reader.Raw(reader.UInt16());
             var row = reader.Raw(reader.UInt32());
-            if (reader.Failed || !target.Apply(id, key, row, delete: false))
+            if (reader.Failed)
             {
                 return false;
             }
+            target.Apply(id, key, row, delete: false);
             rows++;
         }
         return reader.IsEnd;

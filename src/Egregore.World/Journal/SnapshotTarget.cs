@@ -41,10 +41,10 @@ internal sealed class SnapshotTarget
     public int ResultsPerSessionMax { get; }
 
     /// <summary>
-    /// Why a change could not be applied, or null. Its checksum was right, so this is a misfit between the journal and
-    /// the game, and never damage.
+    /// Why changes could not be applied, once for each table. Their checksums were right, so these are mismatches
+    /// between the journal and the game, and never damage.
     /// </summary>
-    public SchemaStep? Misfit { get; private set; }
+    public List<SchemaStep> Misfits { get; } = [];
 
     public IEnumerable<SessionState> Sessions => _sessions.Values.OrderBy(session => session.Id);
 
@@ -60,13 +60,14 @@ internal sealed class SnapshotTarget
         return session;
     }
 
-    /// <summary>Applies one change; false when its table is not known or its bytes are none of that table.</summary>
-    public bool Apply(uint tableId, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, bool delete)
+    /// <summary>Applies one change, or adds to <see cref="Misfits"/>.</summary>
+    public void Apply(uint tableId, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, bool delete)
     {
         if (Db.Find(tableId) is { } table)
         {
-            return (delete ? table.TryDeleteBytes(key) : table.TryRestore(key, row))
-                || Refuse(
+            if (!(delete ? table.TryDeleteBytes(key) : table.TryRestore(key, row)))
+            {
+                Refuse(
                     table.Definition.Name,
                     delete || table.ReadRow(row) is not null
                         ? "stored rows would get other keys, and could overwrite each other. Put the key back on the "
@@ -74,37 +75,33 @@ internal sealed class SnapshotTarget
                         : "a stored row does not fit the types of its fields. Change them back, including the structs "
                             + "that they use"
                 );
+            }
         }
-        if (Kept.Find(tableId) is { } kept)
+        else if (Kept.Find(tableId) is { } kept)
         {
             kept.Apply(key, row, delete);
-            return true;
         }
-        return _dropped.Contains(tableId)
-            || Refuse(
-                $"table {tableId:x8}",
-                "the journal has rows of a table that the game does not have. Put it back"
-            );
+        else if (!_dropped.Contains(tableId))
+        {
+            Refuse($"table {tableId:x8}", "the journal has rows of a table that the game does not have. Put it back");
+        }
     }
 
-    private bool Refuse(string table, string text)
+    private void Refuse(string table, string text)
     {
-        Misfit = new SchemaStep(SchemaStepKind.Refuse, table, text);
-        return false;
+        if (!Misfits.Exists(misfit => misfit.Table == table))
+        {
+            Misfits.Add(new SchemaStep(SchemaStepKind.Refuse, table, text));
+        }
     }
 
-    /// <summary>
-    /// Applies a transaction without running its reducer; false when one of its changes cannot be applied.
-    /// </summary>
-    public bool Apply(in RecordView record)
+    /// <summary>Applies a transaction without running its reducer.</summary>
+    public void Apply(in RecordView record)
     {
         var changes = record.ReadChanges();
         while (changes.MoveNext())
         {
-            if (!Apply(changes.Table, changes.Key, changes.Row, changes.IsDelete))
-            {
-                return false;
-            }
+            Apply(changes.Table, changes.Key, changes.Row, changes.IsDelete);
         }
         switch (record.Kind)
         {
@@ -129,7 +126,6 @@ internal sealed class SnapshotTarget
             default:
                 break;
         }
-        return true;
     }
 }
 
