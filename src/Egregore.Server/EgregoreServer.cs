@@ -22,6 +22,7 @@ namespace Egregore.Server;
 public sealed class EgregoreServer : IAsyncDisposable
 {
     private readonly WebApplication _app;
+    private bool _isAbandoned;
 
     private EgregoreServer(WebApplication app)
     {
@@ -128,13 +129,38 @@ public sealed class EgregoreServer : IAsyncDisposable
         await server.WaitForShutdownAsync(cancellationToken);
     }
 
-    /// <summary>Ends when the server was asked to end.</summary>
-    public Task WaitForShutdownAsync(CancellationToken cancellationToken = default) =>
-        _app.WaitForShutdownAsync(cancellationToken);
+    /// <summary>Completes when the server was asked to stop, and has stopped.</summary>
+    /// <exception cref="EgregoreEnvironmentException">
+    /// A world is stuck, for example in an endless reducer. Its thread cannot be stopped, so the process has to exit.
+    /// </exception>
+    public async Task WaitForShutdownAsync(CancellationToken cancellationToken = default)
+    {
+        var watchdog = Services.GetRequiredService<WorldWatchdog>();
+        var logs = Services.GetServices<ILoggerProvider>();
+        var stopping = Task.Delay(Timeout.Infinite, _app.Lifetime.ApplicationStopping);
+        var stopped = Task.Run(() => _app.WaitForShutdownAsync(cancellationToken), CancellationToken.None);
+        await Task.WhenAny(stopped, stopping);
+        while (await Task.WhenAny(stopped, Task.Delay(WorldHost.StuckMs, CancellationToken.None)) != stopped)
+        {
+            if (watchdog.Check() is not { } problem)
+                continue;
+            _isAbandoned = true;
+            // Flushes the line that names the world and the reducer.
+            foreach (var log in logs)
+                log.Dispose();
+            throw new EgregoreEnvironmentException(
+                $"the server cannot stop in order: {problem}. Every acknowledged call is in the journal"
+            );
+        }
+
+        await stopped;
+    }
 
     /// <summary>Tells sessions, keeps what is not kept yet, and stops.</summary>
     public async ValueTask DisposeAsync()
     {
+        if (_isAbandoned)
+            return;
         await _app.StopAsync();
         await _app.DisposeAsync();
     }
