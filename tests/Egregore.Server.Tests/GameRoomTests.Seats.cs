@@ -115,11 +115,16 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task A_private_code_that_was_typed_without_its_prefix_is_not_listed()
+    public async Task A_private_code_works_without_its_prefix_and_a_mistyped_one_is_not_listed()
     {
-        await using var server = await StartAsync();
+        await using var server = await StartAsync(change: options => options with { WrongCodesPerMinute = 1 });
         var room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
-        await using var mistaken = await EnterAsync(server, room["p-".Length..]);
+        Assert.Equal(room, (await AskAsync(server, new RoomRequest(room["p-".Length..]))).Room);
+        Assert.Equal("2222222222", (await AskAsync(server, new RoomRequest("2222222222"))).Room);
+        await AskAsync(server, new RoomRequest("2222222223"));
+        Assert.Equal(HttpStatusCode.TooManyRequests, await StatusAsync(server, new RoomRequest("2222222224")));
+
+        await using var mistaken = await EnterAsync(server, "2222222222");
         await using var other = await EnterAsync(server, "headstream");
         var listed = await server.Http.GetFromJsonAsync<RoomInfo[]>("/api/rooms");
         Assert.Equal("headstream", Assert.Single(listed!).Room);

@@ -207,13 +207,14 @@ internal sealed partial class GameRooms(
     /// <summary>Whether only the server makes rooms of such a name.</summary>
     public static bool IsMadeByServer(string name) => IsPrivate(name) || IsForMatch(name) || IsZone(name);
 
-    /// <summary>
-    /// Whether a room's name may be shown to strangers. A name with the form of a code may not: a player who leaves out
-    /// the prefix of a private code creates a public room of that name.
-    /// </summary>
-    public static bool IsListed(string name) =>
-        !IsMadeByServer(name)
-        && !(name.Length == CodeLength && char.IsAsciiDigit(name[0]) && name.All(CodeLetters.Contains));
+    /// <summary>Whether a room's name may be shown to strangers. A mistyped private code may not.</summary>
+    public static bool IsListed(string name) => !IsMadeByServer(name) && AsPrivateCode(name) is null;
+
+    /// <summary>The private code that a name would be if the player left out its prefix; null: none.</summary>
+    public static string? AsPrivateCode(string name) =>
+        name.Length == CodeLength && char.IsAsciiDigit(name[0]) && name.All(CodeLetters.Contains)
+            ? PrivatePrefix + name
+            : null;
 
     /// <summary>A code that nobody can guess.</summary>
     public static string NewPrivateName() => Code(PrivatePrefix);

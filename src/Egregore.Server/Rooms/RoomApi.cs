@@ -111,9 +111,13 @@ internal static class RoomApi
         RoomRefusal refusal;
         if (request.Match ? GameRooms.IsForMatch(name) : !request.Private)
         {
-            refusal = await LookUpAsync(name, context, async () =>
-                shared is null ? rooms.Find(name, address, out room) : await shared.CheckAsync(name, address, cancel)
-            );
+            // A game may give its own rooms names that look like codes, so a name without such a room stays a name.
+            var code = GameRooms.AsPrivateCode(name);
+            refusal = code is null ? RoomRefusal.Unknown : await FindRoomAsync(code);
+            if (refusal == RoomRefusal.Unknown)
+                refusal = await FindRoomAsync(name);
+            else
+                name = code!;
             if (refusal == RoomRefusal.None && player is { } asker)
             {
                 var isAdmitted = shared is null
@@ -138,6 +142,13 @@ internal static class RoomApi
 
         refusal = request.Match ? rooms.Match(address, out room) : rooms.Invite(address, out room);
         return refusal == RoomRefusal.None ? TypedResults.Ok(Describe(rooms, room!)) : Refuse(refusal);
+
+        Task<RoomRefusal> FindRoomAsync(string wanted) =>
+            LookUpAsync(wanted, context, async () =>
+                shared is null
+                    ? rooms.Find(wanted, address, out room)
+                    : await shared.CheckAsync(wanted, address, cancel)
+            );
     }
 
     /// <summary>Looks a room up, and limits the wrong codes that an address tries. Every route has to use it.</summary>

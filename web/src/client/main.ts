@@ -72,6 +72,9 @@ const DESCRIPTION = '/_egregore/game.json';
 /** In `sessionStorage`: the room in which a match put this tab. */
 const MATCH = 'match';
 
+/** In `sessionStorage`: the private room that this tab has created. */
+const PRIVATE = 'private';
+
 /** Not written into `new URL`, where the bundler would take the result for a file to bundle. */
 const SCRIPT = import.meta.url;
 
@@ -186,6 +189,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
       if (code === 'left') {
         invited = null;
         tabValue(MATCH, '');
+        tabValue(PRIVATE, '');
       }
       forget();
     },
@@ -199,7 +203,9 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
 async function findRoom(wanted: RoomRequest, progress: Progress, waitsForSeat: boolean): Promise<RoomInfo | null> {
   for (;;) {
     try {
-      return wanted.room || wanted.private ? await sessionRoom(wanted) : wanted.match ? await matchRoom() : null;
+      if (wanted.room) return await sessionRoom(wanted);
+      if (wanted.private) return await rejoin(PRIVATE, privateRoom);
+      return wanted.match ? await rejoin(MATCH, sessionMatch) : null;
     } catch (error) {
       const { code, message } = startError(error);
       if (code === 'unreachable') progress.tell('Server unreachable. Trying again…');
@@ -260,13 +266,20 @@ async function startWhenBack(progress: Progress): NonNullable<typeof loaded> {
   }
 }
 
-/** A page that is loaded again goes on in its match, unless somebody has taken its place. */
-async function matchRoom(): Promise<RoomInfo> {
+/** Asks for a room and remembers it, so that a reloaded page can ask for the same one. */
+async function rejoin(kind: string, ask: (previous: string | null) => Promise<RoomInfo>): Promise<RoomInfo> {
   const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
-  const room = page?.type === 'navigate' ? null : tabValue(MATCH) || null;
-  const found = await sessionMatch(room);
-  tabValue(MATCH, found.room);
+  const found = await ask(page?.type === 'navigate' ? null : tabValue(kind) || null);
+  tabValue(kind, found.room);
   return found;
+}
+
+/** The previous private room if it still exists, or else a new one. */
+function privateRoom(previous: string | null): Promise<RoomInfo> {
+  if (!previous) return sessionRoom({ private: true });
+  return sessionRoom({ room: previous }).catch((error: unknown) =>
+    startError(error).code === 'room-not-found' ? privateRoom(null) : Promise.reject(error),
+  );
 }
 
 /** A world that has ended meanwhile gets no ticket: its socket would replace that of the next world. */
