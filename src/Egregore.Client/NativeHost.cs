@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.Net;
 using System.Net.WebSockets;
 using Egregore.Peer;
 using Egregore.WebRtc;
@@ -156,13 +157,24 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         }
         else
         {
-            Participant.TruthMissed(null);
+            Participant.TruthMissed(FinalRefusal(_reconnecting.Exception?.InnerException));
             _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);
-            _retryAtMs = nowMs + _retryMs;
+            _retryAtMs = Participant.TruthState == TruthState.Refused ? 0 : nowMs + _retryMs;
         }
 
         _reconnecting = null;
     }
+
+    /// <summary>An answer that another attempt would get as well, such as a deleted room; else null.</summary>
+    private static Refusal? FinalRefusal(Exception? failure) =>
+        failure is not HttpRequestException { HttpRequestError: not HttpRequestError.InvalidResponse } answer
+            ? null
+            : answer.StatusCode switch
+            {
+                HttpStatusCode.Forbidden => new Refusal { Code = RefusalCode.Forbidden, Text = answer.Message },
+                HttpStatusCode.NotFound => new Refusal { Code = RefusalCode.Rejected, Text = answer.Message },
+                _ => null,
+            };
 
     private async Task<(ClientWebSocket Socket, string Ticket)> OpenAsync(CancellationToken cancel)
     {
@@ -185,13 +197,15 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         {
             return await DialAsync(socketUri, cancel);
         }
+        // A reconnect asks only a server that has answered: one that hangs would delay the next attempt.
         catch (Exception e)
-            when (_socket is null
-                && !cancel.IsCancellationRequested
-                && e is WebSocketException or OperationCanceledException
+            when (!cancel.IsCancellationRequested
+                && (
+                    e is WebSocketException { WebSocketErrorCode: WebSocketError.NotAWebSocket }
+                    || (_socket is null && e is WebSocketException or OperationCanceledException)
+                )
             )
         {
-            // Only the first connection has a caller to tell; later ones must not delay the next attempt.
             throw await login.WhyNoSocketAsync(socketUri, cancel);
         }
     }

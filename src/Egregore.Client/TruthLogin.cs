@@ -79,7 +79,7 @@ public sealed class TruthLogin(HttpClient http)
         using var reply = await http.GetAsync(address.Uri, cancel);
         return reply.IsSuccessStatusCode || reply.StatusCode == System.Net.HttpStatusCode.UpgradeRequired
             ? new HttpRequestException($"the server answers, but WebSockets to {socket} do not get through to it")
-            : new HttpRequestException(await ReasonAsync(reply, cancel), null, reply.StatusCode);
+            : await FailureAsync(reply, cancel);
     }
 
     /// <exception cref="HttpRequestException">The server is not there, or refused; the message says why.</exception>
@@ -154,7 +154,7 @@ public sealed class TruthLogin(HttpClient http)
     )
     {
         if (!reply.IsSuccessStatusCode)
-            throw new HttpRequestException(await ReasonAsync(reply, cancel), null, reply.StatusCode);
+            throw await FailureAsync(reply, cancel);
         try
         {
             return await reply.Content.ReadFromJsonAsync(replyType, cancel) ?? throw new JsonException();
@@ -169,21 +169,22 @@ public sealed class TruthLogin(HttpClient http)
         }
     }
 
-    /// <summary>RFC 9457 problem details where the server sent them, the status otherwise.</summary>
-    private static async Task<string> ReasonAsync(HttpResponseMessage reply, CancellationToken cancel)
+    /// <summary>RFC 9457 problem details where the server sent them; else an invalid response.</summary>
+    private static async Task<HttpRequestException> FailureAsync(HttpResponseMessage reply, CancellationToken cancel)
     {
         try
         {
             var problem = await reply.Content.ReadFromJsonAsync(LoginJson.Default.ProblemReply, cancel);
             if ((problem?.Detail ?? problem?.Title) is { } reason)
-                return reason;
+                return new HttpRequestException(reason, null, reply.StatusCode);
         }
         catch (JsonException)
         {
             // Something else than the server answered, such as a proxy.
         }
 
-        return $"{(int)reply.StatusCode} {reply.ReasonPhrase}";
+        var status = $"{(int)reply.StatusCode} {reply.ReasonPhrase}";
+        return new HttpRequestException(HttpRequestError.InvalidResponse, status, null, reply.StatusCode);
     }
 }
 

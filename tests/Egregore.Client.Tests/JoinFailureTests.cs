@@ -31,6 +31,21 @@ public sealed partial class JoinFailureTests
     }
 
     [Fact]
+    public async Task A_room_that_was_deleted_during_an_outage_ends_the_session_and_its_calls()
+    {
+        await using var server = await GameServer.StartAsync();
+        await using var ada = await server.JoinAsync("Ada", new GameClientOptions { Private = true, Direct = false });
+        await server.StopAsync();
+        Directory.Delete(server.FileOf($"data/rooms/{ada.Room}"), recursive: true);
+        var call = ada.CallAsync(CoinRush.Calls.Take(0));
+        await server.StartAgainAsync();
+
+        await GameServer.UntilAsync(() => call.IsCompleted, [ada]);
+        Assert.Equal("there is no such room (any more)", ada.Refusal);
+        await Assert.ThrowsAsync<ReducerRejectedException>(() => call);
+    }
+
+    [Fact]
     public async Task Addresses_keep_a_path_prefix_and_html_is_reported_with_its_address()
     {
         using var site = new Site();
