@@ -105,6 +105,18 @@ public sealed class ValueTests
         Assert.Equal(["initial ArgumentOutOfRangeException"], failures);
     }
 
+    [Fact]
+    public void A_change_from_zero_to_negative_zero_reaches_listeners_and_the_same_value_does_not()
+    {
+        var cache = new ClientCache(WorldDefinition.Of(new ValuesGame()), Ann);
+        var signs = new List<bool>();
+        var reals = (TableDefinition<Real, Cell>)cache.Db.Table<Real, Cell>().Definition;
+        cache.Watch(reals, (_, now) => signs.Add(double.IsNegative(now!.Best)));
+        foreach (var zero in new[] { 0.0, -0.0, -0.0 })
+            cache.Act(Calls.PutReals(default, null, zero, 0, 0), 0);
+        Assert.Equal([false, true], signs);
+    }
+
     private static GameRun Joined(SqliteJournalStore? store = null)
     {
         var run = new GameRun(new ValuesGame(), store);

@@ -23,6 +23,13 @@ describe('rows', () => {
     expect(changed(101 + SHOWN_MS)).toEqual([]);
   });
 
+  it('are recognised by a key that is a struct', () => {
+    const rows = new Rows('at');
+    rows.update([{ at: { x: 1, z: 2 }, gold: 5, gems: 1 }], 0);
+    rows.update([{ at: { x: 1, z: 2 }, gold: 6, gems: 1 }], 100);
+    expect(['at', 'gold', 'gems'].filter((column) => rows.hasChanged(rows.all[0]!, column, 100))).toEqual(['gold']);
+  });
+
   it('are new where the table was empty at first', () => {
     const rows = new Rows('id');
     rows.update([], 0);

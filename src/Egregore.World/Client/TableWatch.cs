@@ -44,13 +44,18 @@ internal sealed class TableWatch<TRow, TKey>(Table<TRow, TKey> table) : TableWat
         {
             var before = _touched[key];
             var after = table.Find(key);
-            if (!ReferenceEquals(before, after) && (before is null || !before.Equals(after)))
+            if (!IsSame(before, after))
             {
                 _changes.Enqueue((before, after));
             }
         }
         _touched.Clear();
     }
+
+    /// <summary>Equal rows can still differ: 0 equals -0, and a struct may define its own equality.</summary>
+    private static bool IsSame(TRow? before, TRow? after) =>
+        ReferenceEquals(before, after)
+        || (before?.Equals(after) == true && before.ToArray().AsSpan().SequenceEqual(after!.ToArray()));
 
     public override void Tell()
     {

@@ -60,7 +60,7 @@ internal sealed partial class ValuesGame : Game
         bool h
     ) => Wholes.Put(new(id, a, b, c, d, e, f, g, h));
 
-    [Reducer]
+    [Reducer(Predicted = true)]
     private void PutReals(
         ReducerContext ctx,
         Cell id,

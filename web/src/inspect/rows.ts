@@ -8,15 +8,15 @@ export const SHOWN_MS = 2000;
 export class Rows {
   all: readonly Row[] = [];
   private readonly key: string;
-  private known: ReadonlyMap<unknown, Row> | null = null;
-  private readonly changes = new Map<unknown, Map<string, number>>();
+  private known: ReadonlyMap<string, Row> | null = null;
+  private readonly changes = new Map<string, Map<string, number>>();
 
   constructor(key: string) {
     this.key = key;
   }
 
   update(rows: readonly Row[], nowMs: number): void {
-    const known = new Map(rows.map((row) => [row[this.key], row]));
+    const known = new Map(rows.map((row) => [textOf(row[this.key]), row]));
     for (const [key, row] of this.known ? known : []) {
       const before = this.known!.get(key);
       for (const column of Object.keys(row)) {
@@ -32,7 +32,7 @@ export class Rows {
   }
 
   hasChanged(row: Row, column: string, nowMs: number): boolean {
-    return nowMs - (this.changes.get(row[this.key])?.get(column) ?? -Infinity) <= SHOWN_MS;
+    return nowMs - (this.changes.get(textOf(row[this.key]))?.get(column) ?? -Infinity) <= SHOWN_MS;
   }
 }
 
