@@ -32,6 +32,7 @@ services:
     command: >-
       MyGame.dll --url http://0.0.0.0:5170 --data /data --proxy 10.77.0.0/24 --origin https://${DOMAIN:?}
       --cluster "Host=db;Database=egregore;Username=egregore"
+      --host-name ${DOMAIN} --host-name a.${DOMAIN}
       --node-url https://a.${DOMAIN} --node-endpoint 10.77.0.11:15170
       --turn turn:${DOMAIN} --turn-secret /run/secrets/turn.secret --api-keys /keys/api-keys
     volumes: ['node-a:/data', *keys]
@@ -42,6 +43,7 @@ services:
     command: >-
       MyGame.dll --url http://0.0.0.0:5170 --data /data --proxy 10.77.0.0/24 --origin https://${DOMAIN}
       --cluster "Host=db;Database=egregore;Username=egregore"
+      --host-name ${DOMAIN} --host-name b.${DOMAIN}
       --node-url https://b.${DOMAIN} --node-endpoint 10.77.0.12:15170
       --turn turn:${DOMAIN} --turn-secret /run/secrets/turn.secret --api-keys /keys/api-keys
     volumes: ['node-b:/data', *keys]

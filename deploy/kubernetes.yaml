@@ -37,6 +37,8 @@ spec:
             - --proxy=10.0.0.0/8
             - --origin=https://play.example
             - --cluster=Host=db;Database=egregore;Username=egregore
+            - --host-name=play.example
+            - --host-name=$(POD_NAME).play.example
             - --node-url=https://$(POD_NAME).play.example
             - --node-endpoint=$(POD_IP):15170
             - --api-keys=/run/egregore/api-keys
