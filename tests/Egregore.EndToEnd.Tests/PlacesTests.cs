@@ -74,13 +74,11 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
           window.pillar = async (height) => {
             e.look(0, -1.56);
             const top = Math.round(e.position().y) + height;
-            for (let tries = 0; e.position().y !== top; tries++) {
-              if (tries === 20) throw new Error(`no pillar to ${top}: ${JSON.stringify(e.position())}`);
-              const base = e.position().y;
-              for (; e.position().y === base; await wait(10)) e.press(['jump'], 50);
-              await until(() => e.position().y >= base + 1.05 || e.position().y === base);
-              if (e.position().y > base) e.act('place');
-              await until(() => e.position().y === base || e.position().y === base + 1);
+            for (let base = e.position().y; base < top; base++) {
+              await until(() => e.position().y > base || e.press(['jump'], 50));
+              await until(() => e.position().y >= base + 1.05);
+              e.act('place');
+              await until(() => e.position().y === base + 1);
               await answered();
             }
             return [Math.floor(e.position().x), top - 1, Math.floor(e.position().z)];

@@ -55,7 +55,7 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
     private static Task SeesAsync(Player viewer, string name) =>
         viewer.UntilAsync($"window.egregore.others().some(o => o.name === '{name}' && o.direct)");
 
-    /// <summary>One walks a few steps; the other sees a different place than before.</summary>
+    /// <summary>One walks towards the middle of the plaza; the other sees a different place than before.</summary>
     private static async Task MovesAsync(Player walker, Player viewer, string name)
     {
         const string seen =
@@ -65,56 +65,33 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
         await viewer.UntilAsync($"{seen}('{name}') !== null");
         var before = await viewer.EvaluateAsync<double[]?>($"{seen}('{name}')");
         Assert.NotNull(before);
-        for (var turn = 0; turn < 8; turn++)
-        {
-            // In case something stands in the way, another direction each time.
-            await walker.Page.EvaluateAsync(
-                $"() => {{ window.egregore.look({turn} * 1.1, 0); window.egregore.press(['forward'], 1500); }}"
-            );
-            try
-            {
-                await viewer.Page.WaitForFunctionAsync(
-                    $"() => {{ const at = {seen}('{name}'); return at && Math.hypot(at[0] - {before[0]}, at[1] - "
-                        + $"{before[1]}) > 0.7; }}",
-                    null,
-                    new() { Timeout = 5_000 }
-                );
-                return;
-            }
-            catch (TimeoutException) { }
-        }
-
-        Assert.Fail($"{name} was never seen to move from {before[0]}, {before[1]}");
+        await LookAsync(walker, "p.x, p.z", pitch: 0);
+        await walker.HoldAsync(
+            "w",
+            $"(p => Math.hypot(p.x - {before[0]}, p.z - {before[1]}) > 2)(window.egregore.position())"
+        );
+        await viewer.UntilAsync(
+            $"(at => at && Math.hypot(at[0] - {before[0]}, at[1] - {before[1]}) > 0.7)({seen}('{name}'))"
+        );
     }
 
-    /// <summary>Looks down at the ground some blocks ahead and places a block on it; gives where.</summary>
+    /// <summary>Places a block towards the edge of the plaza, where nobody stands or walks; gives where.</summary>
     private static async Task<(int X, int Y, int Z)> PlaceAsync(Player player)
     {
-        for (var turn = 0; turn < 8; turn++)
-        {
-            await player.Page.EvaluateAsync($"() => window.egregore.look({turn} * 0.8, -0.6)");
-            // The target is of a frame; two movement ticks later it is of one that looked this way.
-            var tick = await player.EvaluateAsync<int>("window.egregore.stats().tick");
-            await player.UntilAsync($"window.egregore.stats().tick > {tick + 2}");
-            var target = await player.EvaluateAsync<int[]?>(
-                "(() => { const t = window.egregore.target(); return t && t.face === 2 ? [t.x, t.y + 1, t.z] : "
-                    + "null; })()"
-            );
-            if (target is not [var x, var y, var z])
-                continue;
-            await player.Page.EvaluateAsync("() => window.egregore.act('place')");
-            try
-            {
-                await player.Page.WaitForFunctionAsync(
-                    $"() => window.egregore.block({x}, {y}, {z}) !== 0",
-                    null,
-                    new() { Timeout = 5_000 }
-                );
-                return (x, y, z);
-            }
-            catch (TimeoutException) { }
-        }
-
-        throw new InvalidOperationException("no place for a block was found");
+        await LookAsync(player, "-p.x, -p.z", pitch: -0.5);
+        // The target is of a frame; two movement ticks later it is of one that looked this way.
+        var tick = await player.EvaluateAsync<int>("window.egregore.stats().tick");
+        await player.UntilAsync($"window.egregore.stats().tick > {tick + 2}");
+        var at = await player.EvaluateAsync<int[]>(
+            "(t => (window.egregore.act('place'), [t.x, t.y + 1, t.z]))(window.egregore.target())"
+        );
+        await player.UntilAsync($"window.egregore.block({string.Join(", ", at)}) !== 0");
+        return (at[0], at[1], at[2]);
     }
+
+    private static Task LookAsync(Player player, string backwards, double pitch) =>
+        player.Page.EvaluateAsync(
+            $"pitch => (p => window.egregore.look(Math.atan2({backwards}), pitch))(window.egregore.position())",
+            pitch
+        );
 }

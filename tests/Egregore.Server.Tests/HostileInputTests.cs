@@ -229,7 +229,7 @@ public sealed class HostileInputTests
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Suite", "Full")]
-    public async Task Who_does_not_read_what_truth_says_is_cut_off_and_the_others_go_on(bool pipes)
+    public async Task A_client_that_does_not_read_is_cut_off_and_the_others_go_on(bool pipes)
     {
         await using var server = await TestServer.StartAsync(
             o =>
@@ -246,14 +246,18 @@ public sealed class HostileInputTests
         await slow.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         await slow.PingAsync(1);
         await using var actor = await TestClient.JoinAsync(server);
-        // Twenty megabytes: more than the queue and the kernel's buffers take.
-        for (var request = 1u; request <= 5_000; request++)
+        await actor.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
+        // Twenty megabytes: more than the queue and the kernel's buffers take. Writes to one row within a tick are
+        // merged, so each round waits until its rows were published.
+        for (uint round = 0, request = 1; round < 20; round++)
         {
-            var text = new string((char)('a' + (request / 1_000)), 4_000);
-            await actor.ActAsync(request, "set-mark", new SetMark { Id = request % 1_000, Text = text }.ToArray());
+            var text = new string((char)('a' + round), 4_000);
+            for (var id = 0u; id < 250; id++)
+                await actor.ActAsync(request++, "set-mark", new SetMark { Id = id, Text = text }.ToArray());
+            for (var rows = 0; rows < 250; )
+                rows += (await actor.ReceiveAsync(Kind.Delta)).As<Delta>().Tables.Sum(table => table.Upserts.Length);
         }
 
-        await actor.ReceiveAsync(Kind.ActionResult, result => result.As<ActionResult>().Request == 5_000);
         server.Time.Advance(TimeSpan.FromSeconds(11));
         await server.WaitAsync(report =>
             report.Sessions.Any(session => session.Peer == slow.Key.Id.ToString() && !session.Connected)
