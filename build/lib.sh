@@ -86,7 +86,7 @@ build_arena() {
 build_arena_tab() {
   local arena=games/VoxelArena dll=$PWD/games/VoxelArena/bin/Release/net10.0/VoxelArena.dll
   local tab=$arena/wwwroot/_egregore engine=$PWD/src/Egregore.Tab/bin/Release/net10.0/
-  local hash; hash=$(sha256sum "$dll" | cut -d ' ' -f 1)
+  local hash; hash=$(cd "$(dirname "$dll")" && sha256sum VoxelArena.dll)
   if [ "$(cat $tab/game.sha256 2>/dev/null)" != "$hash" ] || [ "$engine/Egregore.Tab.dll" -nt $tab/game.sha256 ]; then
     say "making .NET for the tab as small as the arena allows"
     rm -rf $arena/obj/tab/publish

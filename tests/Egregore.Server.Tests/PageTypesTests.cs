@@ -44,7 +44,8 @@ public sealed class PageTypesTests
     public async Task Right_pages_pass_and_each_wrong_line_is_an_error()
     {
         using var folder = new TestFolder();
-        await WriteAsync("egregore.d.ts", PageTypes.Write(new EveryKindGame()));
+        await WriteAsync("egregore-types.d.ts", PageTypes.Write(new EveryKindGame()));
+        await WriteAsync("relative.js", "import { join } from './egregore.js';\n(await join()).leave();");
         await WriteAsync("right.js", Right);
         await WriteAsync("wrong.js", Wrong);
         await WriteAsync(

@@ -73,22 +73,31 @@ internal sealed class GameFiles
             : null;
 
     /// <summary>
-    /// Whether .NET for the tab has this build of the game in it: whoever publishes it says so in a file beside it.
+    /// Whether the published browser runtime contains these builds of the game and its libraries. Their hashes are in
+    /// <c>game.sha256</c>, in the format of <c>sha256sum</c>.
     /// </summary>
-    private static bool IsIn(string folder, Assembly assembly, string otherwise)
+    private bool IsIn(string folder, Assembly assembly, string otherwise)
     {
         var published = Path.Combine(folder, "game.sha256");
         if (!File.Exists(published))
             return false;
-        var hash = Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(assembly.Location)));
-        if (File.ReadAllText(published).Trim().Equals(hash, StringComparison.OrdinalIgnoreCase))
+        var hashes = File.ReadLines(published).Select(line => line.Split("  ", 2)).ToLookup(line => line[^1]);
+        var other = hashes.Contains(Path.GetFileName(assembly.Location))
+            ? _assemblies.Values.FirstOrDefault(file => hashes[file.Name].Any(line => !IsHashOf(file, line[0])))?.Name
+            : Path.GetFileName(assembly.Location);
+        if (other is null)
             return true;
         return Directory.Exists(otherwise)
             ? false
             : throw new EgregoreEnvironmentException(
-                $"{Path.GetFullPath(folder)} was published with another build of {assembly.GetName().Name}: "
+                $"{Path.GetFullPath(folder)} was published with another build of {other[..^".dll".Length]}: "
                     + "publish the game again, and copy the whole folder"
             );
+
+        static bool IsHashOf(FileInfo file, string hash) =>
+            Convert
+                .ToHexString(SHA256.HashData(File.ReadAllBytes(file.FullName)))
+                .Equals(hash, StringComparison.OrdinalIgnoreCase);
     }
 
     /// <summary>The game's assembly, and those it refers to that lie beside it and are not the engine's.</summary>
