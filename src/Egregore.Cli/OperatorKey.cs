@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Egregore.Server;
 using Egregore.Server.Access;
+using Egregore.Storage.Sqlite;
 
 namespace Egregore.Cli;
 
@@ -17,7 +18,7 @@ internal static class OperatorKey
         {
             if (new FileInfo(path) is not { Exists: true, Length: > 0 })
             {
-                Directory.CreateDirectory(folder);
+                PrivateFolder.Create(folder);
                 var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
                 if (!OperatingSystem.IsWindows())
                     options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Egregore.Server;
+using Egregore.Storage.Sqlite;
 
 namespace Egregore.Cli;
 
@@ -30,7 +31,7 @@ internal static class WorldSeed
 
         try
         {
-            Directory.CreateDirectory(folder);
+            PrivateFolder.Create(folder);
             File.WriteAllText(
                 Path.Combine(folder, FileName),
                 (asked ?? Default).ToString(CultureInfo.InvariantCulture)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Egregore.Server.Access;
 using Egregore.Server.Hosting;
 using Egregore.Server.Security;
 using Egregore.Server.Transport;
@@ -95,10 +96,21 @@ public sealed class EgregoreServer : IAsyncDisposable
         var app = builder.Build();
         try
         {
-            // The world first: a server that cannot keep anything does not listen.
-            if (app.Services.GetRequiredService<MainWorld>().IsAlone)
-                app.Services.GetRequiredService<WorldHost>();
+            var isAlone = app.Services.GetRequiredService<MainWorld>().IsAlone;
+            // Takes the data folder's lock.
+            if (isAlone)
+                app.Services.GetRequiredService<IJournalStore>();
             app.MapEgregore();
+            // Opening the world migrates its data, and the previous version may not start after that. So everything
+            // else that can fail comes first. Listening comes last: a server that cannot keep anything has no players.
+            if (isAlone)
+            {
+                app.Services.GetRequiredService<ApiKeyring>();
+                app.Services.GetRequiredService<IServer>();
+                ProbePorts(options);
+                app.Services.GetRequiredService<WorldHost>();
+            }
+
             await app.StartAsync(cancellationToken);
             return new EgregoreServer(app);
         }
@@ -223,6 +235,31 @@ public sealed class EgregoreServer : IAsyncDisposable
         }
     }
 
+    /// <summary>Fails as listening would, if a port is taken or not allowed.</summary>
+    private static void ProbePorts(ServerOptions options)
+    {
+        var url = new Uri(options.Url);
+        Probe(IPAddress.TryParse(url.Host.Trim('[', ']'), out var address) ? address : IPAddress.Loopback, url.Port);
+        if (options.LanPort is { } lanPort)
+            Probe(IPAddress.Any, lanPort);
+
+        void Probe(IPAddress at, int port)
+        {
+            using var socket = new Socket(at.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            try
+            {
+                socket.Bind(new IPEndPoint(at, port));
+            }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
+            {
+                throw new EgregoreEnvironmentException(Taken(port == url.Port ? options.Url : $"port {port}"), e);
+            }
+        }
+    }
+
+    private static string Taken(string address) =>
+        $"{address} is taken: another program listens there; choose another port with --url";
+
     /// <summary>TLS for the server's own address, where the operator has a certificate.</summary>
     private static Action<ListenOptions> Certify(KestrelServerOptions kestrel, ServerOptions options)
     {
@@ -250,9 +287,9 @@ public sealed class EgregoreServer : IAsyncDisposable
         exception switch
         {
             EgregoreEnvironmentException e => e.Message,
-            IOException { InnerException: AddressInUseException } e =>
-                $"{(e.Message.Contains("https:", StringComparison.Ordinal) ? $"port {options.LanPort}" : options.Url)} "
-                    + "is taken: another program listens there; choose another port with --url",
+            IOException { InnerException: AddressInUseException } e => Taken(
+                e.Message.Contains("https:", StringComparison.Ordinal) ? $"port {options.LanPort}" : options.Url
+            ),
             SocketException { SocketErrorCode: SocketError.AccessDenied }
             or IOException { InnerException: SocketException { SocketErrorCode: SocketError.AccessDenied } } =>
                 $"{options.Url} may not be listened on by this user; choose a port above 1023",

@@ -15,7 +15,10 @@ public static class WorldBackup
     /// <param name="from">The data folder, or an earlier copy.</param>
     /// <param name="to">The new folder; it is there once it is complete.</param>
     /// <param name="until">Leaves out what happened later. Default null: nothing.</param>
-    /// <returns>Rooms whose journals do not reach back that far: they are as they were at the end.</returns>
+    /// <returns>
+    /// One sentence for each journal that is damaged, and for each room whose journal does not reach back that far.
+    /// Both are copied as they are.
+    /// </returns>
     /// <exception cref="EgregoreEnvironmentException">There is no world, the new folder exists, the disk is full, or
     /// the journal of the main world or of one of its zones does not reach back that far.</exception>
     public static IReadOnlyList<string> Copy(string from, string to, DateTimeOffset? until = null)
@@ -28,10 +31,11 @@ public static class WorldBackup
         try
         {
             Clear(part);
-            var rooms = new List<string>();
+            List<string> rooms = [];
+            List<(string Journal, string Problem)> damaged = [];
             // Players and land move between zones: copies of different moments would lose or double them.
             var ends = SqliteBackup.FindEnds(() => ZoneJournals(from));
-            CopyFolder(from, part, until, rooms);
+            CopyFolder(from, part, until, rooms, damaged);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(GameRooms.IsZone))
             {
                 throw new EgregoreEnvironmentException(
@@ -42,12 +46,20 @@ public static class WorldBackup
             foreach (var journal in ZoneJournals(part))
             {
                 var original = Path.Combine(from, Path.GetRelativePath(part, journal));
+                if (damaged.Exists(one => one.Journal == original))
+                    continue;
                 if (!SqliteBackup.Rewind(journal, ends.GetValueOrDefault(original, 1)))
                     throw new EgregoreEnvironmentException($"{original} changed too much meanwhile; try again");
             }
 
             Directory.Move(part, to);
-            return rooms;
+            return
+            [
+                .. damaged.Select(one => $"{one.Journal} is damaged, and so is its copy: {one.Problem}"),
+                .. rooms.Select(room =>
+                    $"Room {room} is as it was at the end: its journal does not reach back that far."
+                ),
+            ];
         }
         catch (Exception e) when (e is JournalStoreException or IOException or UnauthorizedAccessException)
         {
@@ -75,19 +87,22 @@ public static class WorldBackup
             Directory.Delete(folder, recursive: true);
     }
 
-    private static void CopyFolder(string from, string to, DateTimeOffset? until, List<string> tooLate)
+    private static void CopyFolder(
+        string from,
+        string to,
+        DateTimeOffset? until,
+        List<string> tooLate,
+        List<(string Journal, string Problem)> damaged
+    )
     {
-        if (OperatingSystem.IsWindows())
-            Directory.CreateDirectory(to);
-        else
-            Directory.CreateDirectory(to, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        PrivateFolder.Create(to);
         // Zones first, while their journals still reach back to the beginning of the copy.
         foreach (var folder in Directory.EnumerateDirectories(from).OrderByDescending(IsZone))
         {
             var copy = Path.Combine(to, Path.GetFileName(folder));
             try
             {
-                CopyFolder(folder, copy, until, tooLate);
+                CopyFolder(folder, copy, until, tooLate, damaged);
             }
             catch (DirectoryNotFoundException) when (!Directory.Exists(folder))
             {
@@ -103,10 +118,13 @@ public static class WorldBackup
                 continue;
             try
             {
-                if (name.EndsWith(".db", StringComparison.Ordinal))
-                    SqliteBackup.Copy(file, Path.Combine(to, name));
-                else
-                    File.Copy(file, Path.Combine(to, name));
+                var copy = Path.Combine(to, name);
+                if (!name.EndsWith(".db", StringComparison.Ordinal))
+                    File.Copy(file, copy);
+                else if (name != "world.db")
+                    SqliteBackup.Copy(file, copy);
+                else if (SqliteBackup.CopyJournal(file, copy) is { } problem)
+                    damaged.Add((file, problem));
             }
             catch (Exception e) when (e is JournalStoreException or IOException && !File.Exists(file))
             {
@@ -115,7 +133,18 @@ public static class WorldBackup
         }
 
         var journal = Path.Combine(to, "world.db");
-        if (until is { } time && File.Exists(journal) && !SqliteBackup.Rewind(journal, time))
+        try
+        {
+            if (
+                until is { } time
+                && new FileInfo(journal) is { Exists: true, Length: > 0 }
+                && !SqliteBackup.Rewind(journal, time)
+            )
+                tooLate.Add(Path.GetFileName(to));
+        }
+        catch (JournalStoreException e) when (e.Damaged)
+        {
             tooLate.Add(Path.GetFileName(to));
+        }
     }
 }

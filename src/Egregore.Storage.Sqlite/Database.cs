@@ -20,14 +20,13 @@ internal sealed class Database : IDisposable
         CantOpen = 14,
         NotADatabase = 26;
 
-    private readonly string _path;
     private readonly SqliteConnection _connection;
     private readonly Dictionary<string, SqliteCommand> _commands = new(StringComparer.Ordinal);
     private SqliteTransaction? _transaction;
 
     public Database(string path, bool readOnly, bool immutable = false)
     {
-        _path = path;
+        Path = path;
         var settings = new SqliteConnectionStringBuilder
         {
             DataSource = immutable ? $"file:{Uri.EscapeDataString(path)}?immutable=1" : path,
@@ -39,7 +38,13 @@ internal sealed class Database : IDisposable
         _connection = new SqliteConnection(settings.ToString());
         try
         {
+            var isNew = !readOnly && !File.Exists(path);
             _connection.Open();
+            // SQLite gives the write-ahead log the same mode.
+            if (isNew && !OperatingSystem.IsWindows())
+            {
+                File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            }
             // SQLite's own reserve for small allocations, 120 KB for each connection: the system's are fast enough.
             raw.sqlite3_db_config(_connection.Handle, raw.SQLITE_DBCONFIG_LOOKASIDE, IntPtr.Zero, 0, 0);
         }
@@ -49,6 +54,8 @@ internal sealed class Database : IDisposable
             throw Translate(exception);
         }
     }
+
+    public string Path { get; }
 
     /// <summary>Runs a statement to its end, once.</summary>
     public void Execute(string sql)
@@ -119,6 +126,9 @@ internal sealed class Database : IDisposable
         }
     }
 
+    /// <summary>Leaves the write-ahead log as it is when the connection closes.</summary>
+    public void KeepLog() => raw.sqlite3_db_config(_connection.Handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
+
     public void Dispose()
     {
         foreach (var command in _commands.Values)
@@ -170,12 +180,12 @@ internal sealed class Database : IDisposable
         var code = exception.SqliteErrorCode;
         var text = code switch
         {
-            Full => $"no space left for the journal {_path}",
-            Corrupt or NotADatabase => $"the journal file {_path} is damaged: {exception.Message}",
-            CantOpen => $"the journal file {_path} cannot be opened",
-            ReadOnly => $"the journal file {_path} cannot be written",
-            Busy => $"another process holds the journal {_path}",
-            _ => $"the journal {_path}: {exception.Message}",
+            Full => $"no space left for the journal {Path}",
+            Corrupt or NotADatabase => $"the journal file {Path} is damaged: {exception.Message}",
+            CantOpen => $"the journal file {Path} cannot be opened",
+            ReadOnly => $"the journal file {Path} cannot be written",
+            Busy => $"another process holds the journal {Path}",
+            _ => $"the journal {Path}: {exception.Message}",
         };
         return new JournalStoreException(text, code is Corrupt or NotADatabase, code == Full, exception);
     }

@@ -8,6 +8,8 @@ public static class SqliteBackup
 {
     private const int AttemptsMax = 10_000;
 
+    private static readonly SqliteJournalOptions Offline = new() { ReadOnly = true, Offline = true };
+
     /// <summary>Copies a database as it is now. The new file must not exist yet.</summary>
     /// <exception cref="JournalStoreException">The old one cannot be read, or the new one not be written.</exception>
     public static void Copy(string from, string to)
@@ -16,11 +18,50 @@ public static class SqliteBackup
         database.Execute("VACUUM INTO ?1", to);
     }
 
+    /// <summary>Copies a journal and verifies the copy. A file that SQLite cannot read is copied as it is.</summary>
+    /// <returns>What is wrong with the journal; null: nothing.</returns>
+    /// <exception cref="JournalStoreException">As of <see cref="Copy"/>, for another reason than damage.</exception>
+    public static string? CopyJournal(string from, string to)
+    {
+        var problem = "the file is empty";
+        // Without a lock file it is a copy, which no server is about to fill.
+        if (!SqliteJournalStore.IsEmptied(from) && (new FileInfo(from).Length > 0 || File.Exists(from + ".lock")))
+        {
+            try
+            {
+                Copy(from, to);
+                using var store = new SqliteJournalStore(to, Offline);
+                return HasTables(to) ? JournalCheck.FindDamage(store)?.ToString() : null;
+            }
+            catch (JournalStoreException exception) when (exception.Damaged)
+            {
+                problem = exception.Message.Replace(to, from, StringComparison.Ordinal);
+            }
+        }
+
+        File.Copy(from, to, overwrite: true);
+        if (File.Exists(from + "-wal"))
+            File.Copy(from + "-wal", to + "-wal");
+        return problem;
+
+        static bool HasTables(string path)
+        {
+            using var database = new Database(path, readOnly: true, immutable: true);
+            return SqliteBackup.HasTables(database);
+        }
+    }
+
     /// <summary>Removes what a journal has from a time on. No server may have it open.</summary>
     /// <returns>False: it does not reach back that far, and nothing was changed.</returns>
     /// <exception cref="JournalStoreException">It cannot be read or written.</exception>
     public static bool Rewind(string path, DateTimeOffset until)
     {
+        using (var store = new SqliteJournalStore(path, Offline))
+        {
+            if (JournalCheck.EarliestTimeMs(store) > until.ToUnixTimeMilliseconds())
+                return false;
+        }
+
         using var database = new Database(path, readOnly: false);
         return FirstGroupAfter(database, until.ToUnixTimeMilliseconds()) is not { } from || Rewind(database, from);
     }
@@ -51,7 +92,10 @@ public static class SqliteBackup
                 ends = open.ToDictionary(one => one.Key, one => NextGroup(one.Value));
                 if (!ends.SequenceEqual(before))
                     continue;
-                foreach (var path in paths().Where(path => !open.ContainsKey(path)))
+                // SQLite would delete the write-ahead log of an emptied file.
+                foreach (
+                    var path in paths().Where(path => !open.ContainsKey(path) && !SqliteJournalStore.IsEmptied(path))
+                )
                     open.Add(path, new Database(path, readOnly: true));
                 if (open.Count == ends.Count)
                     return ends;
@@ -67,10 +111,11 @@ public static class SqliteBackup
     }
 
     // A journal that is just being made has no tables yet.
+    private static bool HasTables(Database database) =>
+        database.Scalar("SELECT 1 FROM sqlite_schema WHERE name = 'groups'") != 0;
+
     private static long NextGroup(Database database) =>
-        database.Scalar("SELECT 1 FROM sqlite_schema WHERE name = 'groups'") == 0
-            ? 1
-            : database.Scalar("SELECT max(number) FROM groups") + 1;
+        HasTables(database) ? database.Scalar("SELECT max(number) FROM groups") + 1 : 1;
 
     private static bool Rewind(Database database, long from)
     {

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Egregore.World.Journal;
 using Microsoft.Data.Sqlite;
 
@@ -5,7 +6,8 @@ namespace Egregore.Storage.Sqlite;
 
 /// <summary>
 /// A journal in one SQLite file: one row a group, one commit a group, WAL with synchronous=FULL, statements prepared
-/// once. A lock file beside it keeps a second server out.
+/// once. A lock file beside it keeps a second server out. That file also holds the number of the last group, because
+/// SQLite takes an emptied file for a new one, and a damaged write-ahead log for a shorter one.
 /// </summary>
 /// <remarks>
 /// One thread at a time. A commit took 187 us on the machine the benchmarks ran on (WAL; 700 us with SQLite's default
@@ -19,6 +21,8 @@ public sealed class SqliteJournalStore : IJournalStore
     private const string InsertPart = "INSERT OR REPLACE INTO snapshot_parts(snapshot, part, bytes) VALUES(?1, ?2, ?3)";
     private const string SelectParts = "SELECT bytes FROM snapshot_parts WHERE snapshot = ?1 ORDER BY part";
     private const string SelectSnapshots = "SELECT number FROM snapshots ORDER BY number DESC";
+    private const string SelectLast =
+        "SELECT max((SELECT coalesce(max(number), 0) FROM groups), (SELECT coalesce(max(number), 1) - 1 FROM snapshots))";
     private const int PageBytes = 4096;
     private const int FormatVersion = 1;
 
@@ -29,6 +33,7 @@ public sealed class SqliteJournalStore : IJournalStore
     private readonly SqliteJournalOptions _options;
     private readonly FileStream? _lock;
     private Database? _connection;
+    private ulong _lastGroup;
     private bool _uncertain;
     private string? _salvaged;
 
@@ -45,8 +50,13 @@ public sealed class SqliteJournalStore : IJournalStore
         }
         try
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
+            PrivateFolder.Create(Path.GetDirectoryName(_path)!);
             _lock = new FileStream(_path + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            Span<byte> last = stackalloc byte[sizeof(ulong)];
+            if (RandomAccess.Read(_lock.SafeFileHandle, last, 0) == last.Length)
+            {
+                _lastGroup = BinaryPrimitives.ReadUInt64LittleEndian(last);
+            }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -80,6 +90,17 @@ public sealed class SqliteJournalStore : IJournalStore
             connection.Execute(Insert, group, bytes.ToArray());
             done = true;
             _uncertain = false;
+            NoteLastGroup(group);
+        }
+        catch (JournalStoreException exception) when (exception.Full && _options.JournalSizeBytesMax > 0)
+        {
+            throw new JournalStoreException(
+                $"{exception.Message}, which is limited to {_options.JournalSizeBytesMax} bytes (--journal-mib). It "
+                    + "needs about four times the size of its rows",
+                damaged: false,
+                full: true,
+                exception
+            );
         }
         finally
         {
@@ -101,6 +122,17 @@ public sealed class SqliteJournalStore : IJournalStore
         if (_salvaged is not null)
         {
             throw new JournalStoreException(_salvaged, damaged: true, full: false, new InvalidDataException());
+        }
+        if (_lastGroup > 0 && (ulong)Connection().Scalar(SelectLast) is var last && last < _lastGroup)
+        {
+            Connection().KeepLog();
+            throw new JournalStoreException(
+                $"{_path} ends at group {last}, but had {_lastGroup}. Its write-ahead log is damaged or missing, or "
+                    + "the file was replaced by an older one",
+                damaged: true,
+                full: false,
+                new InvalidDataException()
+            );
         }
     }
 
@@ -149,6 +181,8 @@ public sealed class SqliteJournalStore : IJournalStore
         Move(_path + "-wal", aside + "-wal");
         Move(_path, aside);
         File.Delete(_path + "-shm");
+        _lock?.SetLength(0);
+        _lastGroup = 0;
         return aside;
     }
 
@@ -178,11 +212,41 @@ public sealed class SqliteJournalStore : IJournalStore
         return file.Exists ? file.Length : 0;
     }
 
+    /// <summary>Not flushed: after a power cut the number may be too low, which only weakens the check.</summary>
+    private void NoteLastGroup(ulong group)
+    {
+        _lastGroup = group;
+        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes, group);
+        try
+        {
+            RandomAccess.Write(_lock!.SafeFileHandle, bytes, 0);
+        }
+        catch (IOException)
+        {
+            // A full disk. The group itself is stored.
+        }
+    }
+
+    internal static bool IsEmptied(string path) =>
+        Length(path) == 0 && Length(path + "-wal") + Length(path + ".lock") > 0;
+
+    private JournalStoreException Emptied() =>
+        new(
+            $"the journal {_path} is missing or empty, but it had data. Restore a backup. To begin a new world, "
+                + $"delete {_path}.lock and {_path}-wal"
+        );
+
     private Database Connection()
     {
         if (_connection is not null)
         {
             return _connection;
+        }
+        // Before SQLite sees it: it deletes the write-ahead log of an empty file.
+        if (IsEmptied(_path))
+        {
+            throw Emptied();
         }
         try
         {
@@ -245,6 +309,11 @@ public sealed class SqliteJournalStore : IJournalStore
                 $"the journal {_path} was written by a newer version of Egregore (format {version}, this one "
                     + $"knows {FormatVersion})"
             );
+        }
+        if (version == 0 && _lastGroup > 0 && connection.Path == _path)
+        {
+            connection.KeepLog();
+            throw Emptied();
         }
         if (version == 0)
         {

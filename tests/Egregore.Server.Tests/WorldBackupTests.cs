@@ -1,5 +1,9 @@
+using System.Text;
+using System.Text.RegularExpressions;
 using Egregore.Server.Tests.Support;
 using Egregore.Storage.Sqlite;
+using Egregore.Tests;
+using Egregore.Wire;
 
 namespace Egregore.Server.Tests;
 
@@ -23,7 +27,7 @@ public sealed class WorldBackupTests
             server.Time.Advance(TimeSpan.FromSeconds(10));
             await world.MarkAsync(2, "late");
             await room.MarkAsync(2, "late too");
-            WorldBackup.Copy(data, copy);
+            Assert.Empty(WorldBackup.Copy(data, copy));
             await world.MarkAsync(3, "too late");
         }
 
@@ -33,7 +37,11 @@ public sealed class WorldBackupTests
         Assert.Contains("is there already", error.Message, StringComparison.Ordinal);
 
         Forget(Path.Combine(copy, "rooms", "blue", "world.db"));
-        Assert.Equal(["blue"], WorldBackup.Copy(copy, data + "1", between));
+        Assert.StartsWith(
+            "Room blue is as it was at the end",
+            Assert.Single(WorldBackup.Copy(copy, data + "1", between)),
+            StringComparison.Ordinal
+        );
         var zone = Path.Combine(copy, "rooms", "z-1-0");
         Directory.Move(Path.Combine(copy, "rooms", "blue"), zone);
         Assert.Throws<EgregoreEnvironmentException>(() => WorldBackup.Copy(copy, data + "2", between));
@@ -59,18 +67,18 @@ public sealed class WorldBackupTests
         using var folder = new TestFolder();
         using SqliteJournalStore main = Open("data"),
             zone = Open("data/rooms/z-1-0");
-        main.CompleteSnapshot(1, 1, 1);
-        zone.CompleteSnapshot(1, 1, 1);
+        GameRun from = new(new MarkGame(), main),
+            to = new(new MarkGame(), zone);
         var copying = Task.Run(() =>
         {
             for (var i = 0; i < 20; i++)
-                WorldBackup.Copy(Path.Combine(folder.Path, "data"), Path.Combine(folder.Path, $"{i}"));
+                Assert.Empty(WorldBackup.Copy(Path.Combine(folder.Path, "data"), Path.Combine(folder.Path, $"{i}")));
         });
         // One player after the other leaves the main world, and arrives in the zone.
-        for (ulong group = 1; !copying.IsCompleted; group++)
+        while (!copying.IsCompleted)
         {
-            main.Append(group, [1]);
-            zone.Append(group, [1]);
+            from.Join(new PeerId(1, 1));
+            to.Join(new PeerId(1, 1));
             Thread.Sleep(1);
         }
 
@@ -85,10 +93,53 @@ public sealed class WorldBackupTests
         SqliteJournalStore Open(string world) => new(Path.Combine(folder.Path, world, "world.db"));
     }
 
-    /// <summary>As after many changes, when the older snapshots are gone.</summary>
+    [Fact]
+    public async Task Damaged_journals_are_named_and_do_not_keep_the_others_from_being_copied()
+    {
+        using var folder = new TestFolder();
+        var data = Path.Combine(folder.Path, "data");
+        string[] rooms = ["changed", "emptied", "intact", "unreadable"];
+        await using (var server = await TestServer.StartAsync(folder: data, game: new MarkGame()))
+        {
+            foreach (var room in rooms)
+            {
+                await using var ada = await TestClient.JoinAsync(server, path: $"/ws/{room}");
+                await ada.MarkAsync(1, "a needle");
+            }
+        }
+
+        var bytes = File.ReadAllBytes(JournalOf(data, "changed"));
+        foreach (Match needle in Regex.Matches(Encoding.Latin1.GetString(bytes), "a needle"))
+            bytes[needle.Index] ^= 1;
+        File.WriteAllBytes(JournalOf(data, "changed"), bytes);
+        File.WriteAllBytes(JournalOf(data, "emptied"), []);
+        File.WriteAllText(JournalOf(data, "unreadable"), new string('x', 10_000));
+
+        // The backup, and then its restore.
+        foreach (var (from, to) in new[] { (data, data + "1"), (data + "1", data + "2") })
+        {
+            Assert.Equal(
+                rooms.Where(room => room != "intact").Select(room => JournalOf(from, room)),
+                WorldBackup.Copy(from, to).Select(line => line.Split(" is damaged, and so")[0]).Order()
+            );
+        }
+
+        await using var restored = await TestServer.StartAsync(folder: data + "2", game: new MarkGame());
+        await using var bob = await TestClient.JoinAsync(restored, path: "/ws/intact");
+        Assert.Equal(["a needle"], await bob.MarksAsync());
+
+        static string JournalOf(string data, string room) => Path.Combine(data, "rooms", room, "world.db");
+    }
+
+    /// <summary>As after many changes: two more snapshots, and the older ones are gone.</summary>
     private static void Forget(string journal)
     {
         using var store = new SqliteJournalStore(journal);
-        store.CompleteSnapshot(snapshot: 1_000, keepGroupsFrom: 0, keepSnapshotsFrom: 1_000);
+        var run = new GameRun(new MarkGame(), store);
+        for (var i = 1ul; i <= 2; i++)
+        {
+            run.Join(new PeerId(1, i));
+            run.TakeSnapshot();
+        }
     }
 }

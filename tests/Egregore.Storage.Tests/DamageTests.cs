@@ -117,6 +117,66 @@ public sealed class DamageTests
         Assert.Equal(text, File.ReadAllBytes(journal.File));
     }
 
+    [Fact]
+    public void A_damaged_write_ahead_log_is_reported_and_kept()
+    {
+        using var journal = Killed();
+        var log = File.ReadAllBytes(journal.File + "-wal");
+        log[log.Length / 2] ^= 1;
+        File.WriteAllBytes(journal.File + "-wal", log);
+        using var store = journal.Store();
+        var world = WorldRecovery.Open(journal.Definition, store, new Nobody());
+        Assert.Contains("but had 50", world.Damage!.Reason, StringComparison.Ordinal);
+        Assert.InRange(world.Truth.Transaction, 1ul, 49ul);
+        Assert.Equal(log, File.ReadAllBytes(world.SetAside + "-wal"));
+        Assert.Null(WorldRecovery.Open(journal.Definition, store, new Nobody()).Damage);
+    }
+
+    [Theory]
+    [InlineData("emptied")]
+    [InlineData("deleted")]
+    [InlineData("without its log")]
+    public void A_lost_file_does_not_begin_a_new_world_until_the_operator_says_so(string loss)
+    {
+        using var journal = Killed();
+        if (loss == "emptied")
+        {
+            File.WriteAllBytes(journal.File, []);
+        }
+        else
+        {
+            File.Delete(loss == "deleted" ? journal.File : journal.File + "-wal");
+        }
+        using (var store = journal.Store())
+        {
+            var refusal = Assert.Throws<JournalStoreException>(() =>
+                WorldRecovery.Open(journal.Definition, store, new Nobody())
+            );
+            Assert.Contains("is missing or empty, but it had data", refusal.Message, StringComparison.Ordinal);
+        }
+        Assert.True(loss == "without its log" || new FileInfo(journal.File + "-wal").Length > 0);
+
+        File.Delete(journal.File + ".lock");
+        File.Delete(journal.File + "-wal");
+        using var anew = journal.Store();
+        Assert.Equal(0ul, WorldRecovery.Open(journal.Definition, anew, new Nobody()).Truth.Transaction);
+    }
+
+    /// <summary>The files that a killed server leaves: 50 groups, all still in the write-ahead log.</summary>
+    private static Journal Killed()
+    {
+        using var running = new Journal();
+        var killed = new Journal();
+        using (var store = running.Store())
+        {
+            running.Fill(store, 50, 300);
+            File.Copy(running.File, killed.File);
+            File.Copy(running.File + "-wal", killed.File + "-wal");
+        }
+        File.Copy(running.File + ".lock", killed.File + ".lock");
+        return killed;
+    }
+
     private static void Delete(Journal journal)
     {
         foreach (var file in Directory.GetFiles(journal.Folder))

@@ -18,10 +18,15 @@ internal sealed class BackupCommand : Command
     {
         Add(_to);
         Add(_data);
-        SetAction(result =>
-        {
-            WorldBackup.Copy(result.GetValue(_data)!, result.GetValue(_to)!);
-            return ExitCodes.Success;
-        });
+        SetAction(result => Copy(result.GetValue(_data)!, result.GetValue(_to)!, until: null));
+    }
+
+    /// <summary>Makes the copy, and fails if it is not what was asked for. The copy stays in that case.</summary>
+    public static int Copy(string from, string to, DateTimeOffset? until)
+    {
+        var problems = WorldBackup.Copy(from, to, until);
+        foreach (var problem in problems)
+            Console.Error.WriteLine($"warning: {problem}");
+        return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 }

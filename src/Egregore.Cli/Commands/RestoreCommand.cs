@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Egregore.Server;
 
 namespace Egregore.Cli.Commands;
 
@@ -24,11 +23,7 @@ internal sealed class RestoreCommand : Command
         Add(_data);
         Add(_until);
         SetAction(result =>
-        {
-            var rooms = WorldBackup.Copy(result.GetValue(_from)!, result.GetValue(_data)!, result.GetValue(_until));
-            foreach (var room in rooms)
-                Console.WriteLine($"Room {room} is as it was at the end: its journal does not reach back that far.");
-            return ExitCodes.Success;
-        });
+            BackupCommand.Copy(result.GetValue(_from)!, result.GetValue(_data)!, result.GetValue(_until))
+        );
     }
 }

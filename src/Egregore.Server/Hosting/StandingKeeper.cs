@@ -57,7 +57,7 @@ internal sealed partial class StandingKeeper : IDisposable
         _thread = new Thread(Run) { IsBackground = true, Name = "standing" };
         try
         {
-            Directory.CreateDirectory(folder);
+            PrivateFolder.Create(folder);
             _store = new SqliteValueStore(_path);
         }
         catch (JournalStoreException e)

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 
 namespace Egregore.Server.Identity;
@@ -18,7 +19,7 @@ internal static class TruthKey
     private static EcdsaP256 Load(string folder)
     {
         var path = Path.Combine(folder, FileName);
-        Directory.CreateDirectory(folder);
+        PrivateFolder.Create(folder);
         try
         {
             if (File.Exists(path))

@@ -3,6 +3,7 @@ using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Egregore.Storage.Sqlite;
 
 namespace Egregore.Server.Security;
 
@@ -74,7 +75,7 @@ internal sealed class LanCertificate(string folder, TimeProvider time) : IDispos
             }
 
             var made = Make();
-            Directory.CreateDirectory(folder);
+            PrivateFolder.Create(folder);
             var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
             if (!OperatingSystem.IsWindows())
                 options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;

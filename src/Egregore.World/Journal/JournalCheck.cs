@@ -1,0 +1,41 @@
+namespace Egregore.World.Journal;
+
+/// <summary>Inspects a journal without its game, as a backup has to. Changes nothing.</summary>
+public static class JournalCheck
+{
+    /// <summary>Verifies the checksums of everything that recovery would read; null: it is intact.</summary>
+    /// <exception cref="JournalStoreException">The store cannot be read, or none of its snapshots can.</exception>
+    public static JournalDamage? FindDamage(IJournalStore store)
+    {
+        var loading = new WorldRecovery.Loading(
+            WorldDefinition.Of(new NoGame()),
+            store,
+            new TruthOptions(),
+            new RecoveryOptions { DropRemovedTables = true }
+        );
+        loading.Run();
+        return loading.Damage;
+    }
+
+    /// <summary>The earliest world time that the journal can return to, in milliseconds since the Unix epoch.</summary>
+    /// <exception cref="JournalStoreException">The store cannot be read.</exception>
+    public static long EarliestTimeMs(IJournalStore store) =>
+        store
+            .Snapshots()
+            .Select(number =>
+                SnapshotReader.TryReadHeader(store.ReadSnapshot(number).FirstOrDefault().Span, out var header)
+                    ? header!.WorldTimeMs
+                    : long.MaxValue
+            )
+            .DefaultIfEmpty()
+            .Min();
+
+    private sealed class NoGame : IGame
+    {
+        public string Name => "none";
+
+        public int Version => 1;
+
+        public void Define(WorldBuilder world) { }
+    }
+}
