@@ -22,19 +22,17 @@ public sealed record ApiKey(string Name, string Secret, ApiRoles Roles = ApiRole
         var (name, secret) = (text[..at].Trim(), text[(at + 1)..].Trim());
         var colon = name.IndexOf(':', StringComparison.Ordinal);
         var key =
-            colon < 0
-                ? new ApiKey(name, secret)
-                : new ApiKey(name[..colon], secret, RolesOf(name[..colon], name[(colon + 1)..]));
+            colon < 0 ? new ApiKey(name, secret) : new ApiKey(name[..colon], secret, RolesOf(name[(colon + 1)..]));
         return key.Problem() is { } problem ? throw new EgregoreEnvironmentException(problem) : key;
     }
 
-    /// <summary>What is wrong with it, or null.</summary>
+    /// <summary>What is wrong with it, or null. It quotes nothing: in a malformed key, any part may be secret.</summary>
     public string? Problem() =>
         Name.Length is 0 or > 64 || Secret.Length is < 24 or > 256
-            ? $"the API key named '{Name}' needs a name of 1 to 64 characters and a secret of 24 to 256"
+            ? "an API key needs a name of 1 to 64 characters and a secret of 24 to 256"
             : null;
 
-    private static ApiRoles RolesOf(string name, string text)
+    private static ApiRoles RolesOf(string text)
     {
         var roles = ApiRoles.None;
         foreach (var word in text.Split('+'))
@@ -46,7 +44,7 @@ public sealed record ApiKey(string Name, string Secret, ApiRoles Roles = ApiRole
                 "publisher" => ApiRoles.Publisher,
                 "worker" => ApiRoles.Worker,
                 _ => throw new EgregoreEnvironmentException(
-                    $"the API key named '{name}' has the role '{word}'; there are host, auditor, publisher and worker"
+                    "an API key has an unknown role; there are host, auditor, publisher and worker"
                 ),
             };
         }

@@ -38,14 +38,26 @@ internal sealed class ApiKeyring
         return found;
     }
 
+    private static ApiKey Parse(string text, string place)
+    {
+        try
+        {
+            return ApiKey.Parse(text);
+        }
+        catch (EgregoreEnvironmentException e)
+        {
+            throw new EgregoreEnvironmentException($"{place}: {e.Message}", e);
+        }
+    }
+
     private static ApiKey[] Read(string path)
     {
         ApiKey[] keys =
         [
             .. File.ReadLines(path)
-                .Select(line => line.Trim())
-                .Where(line => line.Length > 0 && line[0] != '#')
-                .Select(ApiKey.Parse),
+                .Select((line, index) => (Text: line.Trim(), Number: index + 1))
+                .Where(line => line.Text.Length > 0 && line.Text[0] != '#')
+                .Select(line => Parse(line.Text, $"{path}, line {line.Number}")),
         ];
         return keys.Length <= ApiKey.CountMax
             ? keys
