@@ -19,6 +19,9 @@ internal sealed class PgJournalStore : IJournalStore
     private const string Owned = "FROM world WHERE name = $1 AND epoch = $2 FOR SHARE";
     private const int RetryMs = 100;
 
+    [ThreadStatic]
+    private static long t_gaveUpAt;
+
     private readonly NpgsqlDataSource _data;
     private readonly string _world;
     private readonly ClusterOptions _options;
@@ -183,6 +186,9 @@ internal sealed class PgJournalStore : IJournalStore
     /// </summary>
     private T Try<T>(Func<T> action)
     {
+        // Worlds share threads. One that has waited behind another's write has had its share of the patience.
+        var hasWaited = t_gaveUpAt != 0 && Stopwatch.GetElapsedTime(t_gaveUpAt).TotalMilliseconds < RetryMs;
+        var patienceSeconds = hasWaited ? 0 : _options.DatabasePatienceSeconds;
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
@@ -202,8 +208,14 @@ internal sealed class PgJournalStore : IJournalStore
             catch (NpgsqlException e)
             {
                 _uncertain = _epoch > 0;
-                if (!e.IsTransient || Stopwatch.GetElapsedTime(started).TotalSeconds > _options.DatabasePatienceSeconds)
+                if (!e.IsTransient)
                     throw Translate(e);
+                if (Stopwatch.GetElapsedTime(started).TotalSeconds > patienceSeconds)
+                {
+                    t_gaveUpAt = Stopwatch.GetTimestamp();
+                    throw Translate(e);
+                }
+
                 Thread.Sleep(RetryMs);
             }
         }

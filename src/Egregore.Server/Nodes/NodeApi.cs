@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
@@ -24,6 +25,7 @@ internal static class NodeApi
     public static void Map(IEndpointRouteBuilder app)
     {
         var where = app.MapGroup("/where").WithMetadata(new RateLimited(RateOf.Way)).ExcludeFromDescription();
+        where.AddEndpointFilter(AnswerOutageAsync);
         where.MapGet("", (HttpContext context, CancellationToken cancel) => FindAsync(null, context, cancel));
         where.MapGet("/{room}", FindAsync);
         if (app.ServiceProvider.GetService<INodes>() is { } nodes)
@@ -82,23 +84,33 @@ internal static class NodeApi
     {
         if (context.RequestServices.GetService<INodes>() is not { } nodes)
             return TypedResults.Ok(new WorldPlace(null, []));
+        var rooms = context.RequestServices.GetRequiredService<SharedRooms>();
+        var address = RateLimits.AddressOf(context);
+        if (room is not null)
+        {
+            room = GameRooms.Normalize(room);
+            var refusal = await RoomApi.LookUpAsync(room, context, () => rooms.CheckAsync(room, address, cancel));
+            if (refusal != RoomRefusal.None)
+                return RoomApi.Refuse(refusal);
+        }
+
+        var node = await nodes.FindAsync(room ?? HostedWorlds.Main, cancel);
+        return TypedResults.Ok(new WorldPlace(node, nodes.All));
+    }
+
+    /// <summary>An endpoint filter: while the database or the other nodes are away, clients are told to retry.</summary>
+    public static async ValueTask<object?> AnswerOutageAsync(
+        EndpointFilterInvocationContext invocation,
+        EndpointFilterDelegate next
+    )
+    {
         try
         {
-            var rooms = context.RequestServices.GetRequiredService<SharedRooms>();
-            var address = RateLimits.AddressOf(context);
-            if (room is not null)
-            {
-                room = GameRooms.Normalize(room);
-                var refusal = await RoomApi.LookUpAsync(room, context, () => rooms.CheckAsync(room, address, cancel));
-                if (refusal != RoomRefusal.None)
-                    return RoomApi.Refuse(refusal);
-            }
-
-            var node = await nodes.FindAsync(room ?? HostedWorlds.Main, cancel);
-            return TypedResults.Ok(new WorldPlace(node, nodes.All));
+            return await next(invocation);
         }
-        catch (EgregoreEnvironmentException e)
+        catch (Exception e) when (e is EgregoreEnvironmentException or DbException)
         {
+            var context = invocation.HttpContext;
             LogNotFound(context.RequestServices.GetRequiredService<ILogger<WorldPlace>>(), e.Message, null);
             return TypedResults.Problem(
                 "no node can run this world at the moment",

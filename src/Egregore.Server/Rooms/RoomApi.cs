@@ -38,7 +38,7 @@ internal static class RoomApi
 {
     public static void Map(WebApplication app, RouteGroupBuilder api)
     {
-        var rooms = api.MapGroup("/rooms").WithTags("rooms");
+        var rooms = api.MapGroup("/rooms").WithTags("rooms").AddEndpointFilter(NodeApi.AnswerOutageAsync);
         rooms
             .MapGet("", ListAsync)
             .WithSummary("Public rooms in which somebody is")
