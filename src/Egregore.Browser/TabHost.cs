@@ -330,7 +330,11 @@ public sealed class TabHost : IParticipantHost
                     break;
                 case Socket.Message:
                     Participant.ReceiveTruth(records.Body, NowMs);
-                    break;
+                    if (Participant.TruthState != TruthState.Down)
+                        break;
+                    // A refusal ends the attempt. The server's close would arrive later, and count as another failure.
+                    Socket.Close();
+                    goto default;
                 default:
                     _socket = -1;
                     Discard();

@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Egregore.Peer;
 using Egregore.WebRtc;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Journal;
 
 namespace Egregore.Client;
 
@@ -21,6 +23,10 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     private const int JoinPollMs = 10;
     private const int JoinTimeoutMs = 20_000;
 
+    // Several checks in a row, so that a debugger or a suspended process does not count.
+    private const int IdleCheckSeconds = 5;
+    private const int IdleChecksMax = 4;
+
     private readonly NativeHost _host;
     private readonly HttpClient _http;
     private readonly EcdsaP256 _key;
@@ -32,10 +38,12 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     private readonly long _startStamp;
     private readonly IMotion _motion;
     private readonly RowsInSight _rows;
-    private readonly Dictionary<uint, TaskCompletionSource> _calls = [];
+    private readonly ConcurrentDictionary<uint, TaskCompletionSource> _calls = [];
     private readonly Queue<(TaskCompletionSource Call, string? Refusal)> _answered = new();
     private readonly byte[] _input;
     private readonly KeptParts? _kept;
+    private readonly ITimer _idleTimer;
+    private int _idleChecks;
     private bool _hasLeft;
 
     private GameClient(
@@ -67,7 +75,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
             key.PublicKey,
             options.Name,
             world,
-            new ParticipantOptions { Cache = options.Cache },
+            new ParticipantOptions { Cache = options.Cache, Schemas = SchemaDigest.Of(world) },
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
             _host,
             (long)NowMs
@@ -84,6 +92,8 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         Participant.Cache.Settled = Settled;
         Participant.Heard += (speaker, text) => Said?.Invoke(speaker, text);
         _rows = new RowsInSight(Participant, world.Tables.Where(table => !table.IsHidden));
+        var period = TimeSpan.FromSeconds(IdleCheckSeconds);
+        _idleTimer = time.CreateTimer(_ => CheckIdle(), null, period, period);
     }
 
     /// <summary>The member itself, for what this class does not show: mesh, figures, events.</summary>
@@ -199,7 +209,9 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     /// server has done it and kept it, so what awaits it goes on in the program's own thread.
     /// </summary>
     /// <exception cref="ReducerRejectedException">From the task: the server said no, and why.</exception>
-    /// <exception cref="InvalidOperationException">Too many calls wait for an answer.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// Too many calls wait for an answer. From the task: <see cref="Update"/> was not called for 15 to 20 seconds.
+    /// </exception>
     public Task CallAsync(ReducerCall call)
     {
         if (Refusal is { } refusal)
@@ -249,6 +261,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     public void Update()
     {
         var now = NowMs;
+        Volatile.Write(ref _idleChecks, 0);
         _host.Pump((long)now);
         Participant.Tick((long)now);
         _own.Advance(now, _input);
@@ -283,6 +296,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         if (_hasLeft)
             return;
         _hasLeft = true;
+        _idleTimer.Dispose();
         await _host.LeaveAsync((long)NowMs);
         await _host.DisposeAsync();
         _rtc?.Dispose();
@@ -336,6 +350,22 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         }
     }
 
+    /// <summary>A loop that awaits a call before its next update would wait for ever. On a timer's thread.</summary>
+    private void CheckIdle()
+    {
+        if (Interlocked.Increment(ref _idleChecks) < IdleChecksMax)
+            return;
+        foreach (var call in _calls.Values)
+        {
+            call.TrySetException(
+                new InvalidOperationException(
+                    "A call completes in GameClient.Update, which is not being called. Keep calling it while you await "
+                        + "a call. This call may have run."
+                )
+            );
+        }
+    }
+
     private void Welcomed(Welcome welcome)
     {
         if (!_own.HasBegun)
@@ -344,7 +374,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
 
     private void Settled(ActionResult result)
     {
-        if (_calls.Remove(result.Request, out var call))
+        if (_calls.TryRemove(result.Request, out var call))
             _answered.Enqueue((call, result.Code == RefusalCode.None ? null : result.Text));
     }
 }

@@ -234,6 +234,7 @@ public sealed partial class Participant
                     LastTransaction = Cache.Transaction,
                     Name = Name,
                     Motion = _rules.Fingerprint,
+                    Schemas = _options.Schemas,
                 }
             )
         );

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Egregore.Mesh;
 using Egregore.World.Client;
 
@@ -14,6 +15,12 @@ public sealed record ParticipantOptions
 
     /// <summary>Bounds of the rows and of the calls that wait.</summary>
     public ClientCacheOptions Cache { get; init; } = new();
+
+    /// <summary>
+    /// The game's <see cref="World.Journal.SchemaDigest"/>, by which the server refuses an outdated program. Default
+    /// empty, for pages: they load their rules from the server.
+    /// </summary>
+    public ImmutableArray<ulong> Schemas { get; init; } = [];
 
     /// <summary>How often truth is pinged, with the next place it is told. Milliseconds, default 5,000.</summary>
     public int PingMs { get; init; } = 5_000;

@@ -65,6 +65,7 @@ public static class EgregoreServices
         services.TryAddSingleton(_ => new CommandQueue(options.CommandsMax));
         services.TryAddSingleton<Conduct>();
         services.TryAddSingleton<TrustSigner>();
+        services.TryAddSingleton<SchemaDigest>();
         services.TryAddSingleton<MessageRouter>();
         services.TryAddSingleton<SocketEndpoint>();
         services.TryAddSingleton<GameFiles>();

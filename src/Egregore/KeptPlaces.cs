@@ -24,16 +24,14 @@ internal static class KeptPlaces
     /// <summary>Writes where a player was seen last, or else where the game lets players begin.</summary>
     public static void Begin(IMotion motion, PeerId player, Database world, Span<byte> state)
     {
-        if (Find(world, player) is { } kept && kept.Length == motion.StateSizeBytes)
-            kept.CopyTo(state);
+        var kept = world.Table<KeptPlace, PeerId>().Find(player);
+        if (kept?.State.Length == motion.StateSizeBytes && (kept.Layout == 0 || kept.Layout == LayoutOf(motion)))
+            kept.State.Span.CopyTo(state);
         else
             motion.Start(player, state);
     }
 
-    public static byte[]? Find(Database world, PeerId player) =>
-        world.Table<KeptPlace, PeerId>().Find(player)?.State.ToArray();
-
-    public static void Keep(Truth truth, PeerId player, ReadOnlySpan<byte> state, long nowMs) =>
+    public static void Keep(IMotion motion, Truth truth, PeerId player, ReadOnlySpan<byte> state, long nowMs) =>
         truth.Run(
             ReducerName,
             new KeptPlace
@@ -41,10 +39,23 @@ internal static class KeptPlaces
                 Player = new PlayerRef(player.High, player.Low),
                 State = state.ToArray(),
                 Seen = nowMs,
+                Layout = LayoutOf(motion),
             },
             player,
             nowMs
         );
+
+    /// <summary>A state is stored as bytes, which mean something else after its fields have changed.</summary>
+    private static uint LayoutOf(IMotion motion)
+    {
+        var hash = 2166136261;
+        foreach (var field in motion.StateFields)
+        {
+            foreach (var letter in field.Name + field.Type)
+                hash = (hash ^ letter) * 16777619;
+        }
+        return hash;
+    }
 
     private static PeerId PlayerOf(KeptPlace place) => new(place.Player.High, place.Player.Low);
 

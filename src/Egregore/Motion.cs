@@ -111,7 +111,7 @@ public abstract class Motion<TState, TInput> : IMotion
 
     /// <inheritdoc/>
     void IReflexKeeper.Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
-        KeptPlaces.Keep(truth, peer, state, nowMs);
+        KeptPlaces.Keep(this, truth, peer, state, nowMs);
 
     /// <summary>FNV-1a of all states of a walk whose inputs are drawn from that same hash.</summary>
     private ushort HashTrialWalk()

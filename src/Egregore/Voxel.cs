@@ -138,7 +138,7 @@ public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
 
     /// <inheritdoc/>
     public virtual void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
-        KeptPlaces.Keep(truth, peer, state, nowMs);
+        KeptPlaces.Keep(this, truth, peer, state, nowMs);
 
     // In a look, in this order behind the flags.
     private const MoveButtons Going = MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;

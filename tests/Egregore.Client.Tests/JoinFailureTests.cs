@@ -46,6 +46,58 @@ public sealed partial class JoinFailureTests
     }
 
     [Fact]
+    public async Task A_program_with_swapped_parameters_is_told_to_update()
+    {
+        await using var server = await GameServer.StartAsync(() => new Market());
+        await (await server.JoinAsync("Ada")).DisposeAsync();
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() =>
+            GameClient.JoinAsync(server.Address, new OldMarket())
+        );
+        Assert.Equal("reducer offer of market/1 has changed: update the program", error.Message);
+    }
+
+    [Fact]
+    public async Task A_call_that_is_awaited_without_updates_says_so()
+    {
+        await using var server = await GameServer.StartAsync(() => new Market());
+        var time = new HandTimers();
+        await using var ada = await GameClient.JoinAsync(server.Address, new Market(), time: time);
+        var call = ada.CallAsync(Market.Calls.Offer(1, 2));
+        for (var seconds = 0; seconds < 20; seconds += 5)
+        {
+            Assert.False(call.IsCompleted);
+            time.Fire(null);
+        }
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => call);
+        Assert.Contains("GameClient.Update", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_server_that_stops_in_order_keeps_the_newest_places()
+    {
+        await using var server = await GameServer.StartAsync(() => new Market());
+        var options = new GameClientOptions { KeyFile = server.FileOf("ada.key"), Direct = false };
+        double x;
+        await using (var ada = await server.JoinAsync("Ada", options))
+        {
+            var start = ada.Me.X;
+            ada.Move(new TopDownInput(start < 500 ? (sbyte)127 : (sbyte)-127, 0));
+            await GameServer.UntilAsync(() => Math.Abs(ada.Me.X - start) > 3, [ada]);
+            // A call brings the player's place along.
+            x = ada.Me.X;
+            ada.Move(new TopDownInput(0, 0));
+            var call = ada.CallAsync(Market.Calls.Offer(1, 2));
+            await GameServer.UntilAsync(() => call.IsCompleted, [ada]);
+            await server.StopAsync();
+        }
+
+        await server.StartAgainAsync();
+        await using var back = await server.JoinAsync("Ada", options);
+        Assert.InRange(back.Me.X, x - 1, x + 1);
+    }
+
+    [Fact]
     public async Task Addresses_keep_a_path_prefix_and_html_is_reported_with_its_address()
     {
         using var site = new Site();
@@ -59,6 +111,36 @@ public sealed partial class JoinFailureTests
     private sealed partial class BrokenGame : Game
     {
         protected override void OnJoin(ReducerContext ctx) => throw new InvalidOperationException("no rows");
+    }
+
+    private sealed partial class Market : Game
+    {
+        protected override IMotion Motion => new TopDown { Width = 1_000 };
+
+        [Reducer]
+        private void Offer(ReducerContext ctx, int take, int give) => _ = Name;
+    }
+
+    private sealed partial class OldMarket : Game
+    {
+        public override string Name => "market";
+
+        protected override IMotion Motion => new TopDown { Width = 1_000 };
+
+        [Reducer]
+        private void Offer(ReducerContext ctx, int give, int take) => _ = Name;
+    }
+
+    /// <summary>The system's clock, whose timer fires when the test says so.</summary>
+    private sealed class HandTimers : TimeProvider
+    {
+        public TimerCallback Fire { get; private set; } = null!;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Fire = callback;
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+        }
     }
 
     /// <summary>Answers every request with its start page.</summary>

@@ -90,16 +90,35 @@ public sealed class SchemaChangeTests : IDisposable
         var next = Compile(edit);
         foreach (var fromSnapshot in new[] { false, true })
         {
-            File.Delete(Journal);
+            Array.ForEach(_folder.GetFiles(), file => file.Delete());
             var state = Play(fromSnapshot);
             var bytes = File.ReadAllBytes(Journal);
             var refusal = Assert.Throws<SchemaRefusedException>(() => Open(next));
+            using (var store = new SqliteJournalStore(Journal))
+            {
+                Assert.True(SchemaPlan.Preview(WorldDefinition.Of(next), store).IsRefused);
+            }
             Assert.Contains(advice, refusal.Message, StringComparison.Ordinal);
             Assert.DoesNotContain("deprecate", refusal.Message, StringComparison.Ordinal);
             Assert.Equal(bytes, File.ReadAllBytes(Journal));
             Assert.Equal(state, Open(FirstGame()).Truth.Db.StateHash());
         }
     }
+
+    [Theory]
+    [InlineData("int Gold, int Gems -> int Gems, int Gold", "table purses")]
+    [InlineData("int hand -> float hand", "reducer wave")]
+    [InlineData("Stick, Sword -> Stick, Dagger, Sword", "type Kind")]
+    [InlineData("int X, int Y -> int X, int Y, int Z", "type Spot")]
+    [InlineData("int hand -> int hand, int times && Crown } -> Crown, Dagger } && int Gems -> int Gems, int L", null)]
+    [InlineData("int Gold -> [RenamedFrom(\"Gold\")] int Coins && int crop, int height -> int height, int crop", null)]
+    public void An_older_native_client_is_refused_only_if_it_would_misread_values(string edit, string? mismatch) =>
+        Assert.Equal(
+            mismatch,
+            new SchemaDigest(WorldDefinition.Of(Compile(edit))).FindMismatch(
+                SchemaDigest.Of(WorldDefinition.Of(FirstGame()))
+            )
+        );
 
     [Fact]
     public void One_refusal_lists_everything_that_has_to_change()
@@ -114,6 +133,7 @@ public sealed class SchemaChangeTests : IDisposable
 
     [Theory]
     [InlineData("int Gems -> [Index] int Gems, int Level = 5")]
+    [InlineData("int Gems -> int Gems, ulong A = 0, byte B = 255, long C = long.MinValue, uint D = uint.MaxValue")]
     [InlineData("Crown } -> Crown, Dagger }")]
     [InlineData("Crown } -> Crown, Blade = 1 }")]
     [InlineData("Stick, Sword, Crown -> Dagger = 3, Stick = 0, Sword, Crown")]

@@ -2,6 +2,7 @@ using Egregore.Client;
 using Egregore.Peer;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Journal;
 
 namespace Egregore.Cli.Bots;
 
@@ -56,7 +57,7 @@ internal sealed class BotPlayer : IAsyncDisposable
             key.PublicKey,
             name,
             world,
-            new ParticipantOptions(),
+            new ParticipantOptions { Schemas = SchemaDigest.Of(world) },
             seed,
             _cheatingHost ?? (IParticipantHost)host,
             nowMs

@@ -14,6 +14,9 @@ namespace Egregore.Server.Hosting;
 /// </remarks>
 public sealed class TruthHost : IDisposable
 {
+    /// <summary>What players read. The failure itself may name files, and is for the log.</summary>
+    internal const string CannotStore = "the server cannot store changes at the moment";
+
     private readonly Truth _truth;
     private readonly ITruthWork _work;
     private readonly TruthHostOptions _options;
@@ -26,7 +29,6 @@ public sealed class TruthHost : IDisposable
     private long _snapshotDueBytes;
     private long _turnSinceMs;
     private bool _isStarted;
-    private bool _isFinishing;
     private volatile bool _stop;
 
     /// <summary>Ready to <see cref="Start"/>, on two threads of its own.</summary>
@@ -69,7 +71,7 @@ public sealed class TruthHost : IDisposable
         _snapshotDueBytes = _options.SnapshotEveryBytes;
         _clock = new TickClock(_options.TickRateHz);
         threads ??= _own = HostThreads.New();
-        _seat = new TurnThread.Seat(threads.Truth, Turn, () => _isFinishing ? Timeout.Infinite : _clock.WaitMs);
+        _seat = new TurnThread.Seat(threads.Truth, Turn, () => IsFinishing ? Timeout.Infinite : _clock.WaitMs);
         _writer = new GroupWriter(threads.Journal, store, _time, Wake);
     }
 
@@ -93,6 +95,9 @@ public sealed class TruthHost : IDisposable
 
     /// <summary>The same for the write to the journal that is under way.</summary>
     internal long WritingSinceMs => _writer.WritingSinceMs;
+
+    /// <summary>Whether the last work is being taken, or has been. Truth's thread only.</summary>
+    internal bool IsFinishing { get; private set; }
 
     /// <summary>Begins.</summary>
     public void Start()
@@ -179,9 +184,9 @@ public sealed class TruthHost : IDisposable
     /// </summary>
     private void Finish()
     {
-        if (!_isFinishing)
+        if (!IsFinishing)
         {
-            _isFinishing = true;
+            IsFinishing = true;
             _work.Take(Now());
         }
         TurnJournal();
@@ -238,8 +243,7 @@ public sealed class TruthHost : IDisposable
         }
         else
         {
-            // Players read this text. The failure itself may name files, and is for the log.
-            _truth.Failed(group, "the server cannot store changes at the moment");
+            _truth.Failed(group, CannotStore);
         }
         _work.Committed(commit);
     }

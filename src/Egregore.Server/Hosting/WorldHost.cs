@@ -43,6 +43,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
     // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
     private readonly Queue<(SessionConnection Connection, Greeting Greeting)> _onTheWay = [];
     private TokenBucket _rejectionLines = new(1, 10, 0);
+    private TokenBucket _failureLines = new(1, 1, 0);
     private int _rejectionsUnlogged;
     private long _tick;
     private long _tickBefore;
@@ -189,6 +190,16 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         _physics?.Take(_truth, nowMs);
         _photos?.ApplyAnswers(nowMs);
         AnswerReads();
+        if (!_host.IsFinishing)
+            return;
+        _crowd?.TakeStates(_truth.Db, nowMs);
+        KeepPlaces(nowMs);
+    }
+
+    private void KeepPlaces(long nowMs)
+    {
+        foreach (var session in _sessions.All)
+            _crowd?.Keep(session, _truth, nowMs);
     }
 
     private void Run(Session session, in Command command, long nowMs)
@@ -243,8 +254,24 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
             startTime: commit.StartedAt
         );
         activity?.SetEndTime((commit.StartedAt + commit.Elapsed).UtcDateTime);
-        if (commit.Failure is not null)
+        if (commit.Failure is null)
+            return;
+        if (_failureLines.TryTake(1, NowMs))
             LogJournal(_log, commit.Failure);
+        // A join that was undone with the group has no session behind its connection.
+        foreach (var session in _sessions.All)
+        {
+            if (session is { Connection: not null, IsMoving: false } && _truth.PeerOf(session.Id) is null)
+            {
+                EndNow(
+                    session,
+                    RefusalCode.StorageUnavailable,
+                    TruthHost.CannotStore,
+                    SessionConnection.CloseTryAgainLater,
+                    NowMs
+                );
+            }
+        }
     }
 
     public void Tick(long tick, long nowMs)
@@ -273,11 +300,8 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         _unflushed.Clear();
         if (IsTurn(Math.Max(1, _options.TickRateHz / 4)))
             Sweep(nowMs);
-        if (_crowd is not null && IsTurn(KeepSeconds * _options.TickRateHz))
-        {
-            foreach (var session in _sessions.All)
-                _crowd.Keep(session, _truth, nowMs);
-        }
+        if (IsTurn(KeepSeconds * _options.TickRateHz))
+            KeepPlaces(nowMs);
 
         var elapsed = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
         ServerMeter.TickMs.Record(elapsed);
@@ -361,7 +385,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
     private void Refresh() =>
         Statistics?.Refresh(_truth, _sessions, _crowd, _physics, Zone?.Load.Zones ?? [], _commands.Count, NowMs);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "journal: {Failure}; actions of this group were refused")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "journal: {Failure}; calls and joins are refused")]
     private static partial void LogJournal(ILogger log, string failure);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "world {World}: {Why}")]

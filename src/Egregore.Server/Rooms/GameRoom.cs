@@ -49,6 +49,9 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>Whether the last attempt to open its journal failed.</summary>
     public bool IsUnavailable => _isUnavailable;
 
+    /// <summary>Whether a player was in it before it last fell asleep.</summary>
+    public bool WasUsed => _wasUsed;
+
     /// <summary>Its seats, as matchmaking sees them.</summary>
     public SeatReservations Seats { get; } = new();
 

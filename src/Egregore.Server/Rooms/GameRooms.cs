@@ -362,6 +362,8 @@ internal sealed partial class GameRooms(
                     IsForMatch(room.Name) && waker.IsAlone && !room.IsUnavailable ? 0 : options.RoomKeepDays * DayMs;
                 if (!room.Rest(options.RoomSleepSeconds * 1000L, endAfterMs, NowMs))
                     continue;
+                if (endAfterMs > 0 && room.WasUsed)
+                    LogDeleted(log, room.Name, options.RoomKeepDays);
                 Delete(room.Name);
                 lock (_gate)
                     Forget(room.Name);
@@ -406,6 +408,9 @@ internal sealed partial class GameRooms(
         prefix
         + RandomNumberGenerator.GetString(CodeDigits, 1)
         + RandomNumberGenerator.GetString(CodeLetters, CodeLength - 1);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "room {Room} is deleted after {Days} days without players")]
+    private static partial void LogDeleted(ILogger log, string room, int days);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "room {Room} could not be put to sleep")]
     private static partial void LogTrouble(ILogger log, string room, Exception exception);

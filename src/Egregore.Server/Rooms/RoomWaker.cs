@@ -82,7 +82,7 @@ internal sealed class RoomWaker(
                 host,
                 store,
                 sessions,
-                new MessageRouter(own, definition, sessions, commands, main.Conduct, trust, tickets, time)
+                new MessageRouter(own, definition, sessions, commands, main.Conduct, trust, tickets, main.Schemas, time)
                 {
                     Places = main.Places,
                     Guests = host.Zone?.Guests,

@@ -8,6 +8,7 @@ using Egregore.Server.Telemetry;
 using Egregore.Server.Zones;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Journal;
 
 namespace Egregore.Server.Sockets;
 
@@ -23,6 +24,7 @@ internal sealed class MessageRouter(
     Conduct conduct,
     TrustSigner trust,
     Tickets tickets,
+    SchemaDigest schemas,
     TimeProvider time
 ) : ISocketHost
 {
@@ -52,6 +54,9 @@ internal sealed class MessageRouter(
     public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public ServerOptions Limits => options;
+
+    /// <summary>The same for all worlds of a game, so rooms share the main world's.</summary>
+    public SchemaDigest Schemas { get; } = schemas;
 
     // Some more than sessions: a connection that is being replaced, or has not said hello yet.
     public AddressPlaces Places { get; init; } =
@@ -297,6 +302,12 @@ internal sealed class MessageRouter(
         if (hello.Motion != 0 && hello.Motion != game.Reflex?.Fingerprint)
         {
             Turn(connection, RefusalCode.VersionMismatch, $"players of {_gameId} move by other rules now: update it");
+            return;
+        }
+
+        if (Schemas.FindMismatch(hello.Schemas) is { } changed)
+        {
+            Turn(connection, RefusalCode.VersionMismatch, $"{changed} of {_gameId} has changed: update the program");
             return;
         }
 

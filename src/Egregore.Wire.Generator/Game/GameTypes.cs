@@ -267,7 +267,10 @@ internal sealed class GameTypes(List<GameError> errors)
             bool flag => flag ? "true" : "false",
             float number => Real(number, number.ToString("R", CultureInfo.InvariantCulture)),
             double number => Real(number, number.ToString("R", CultureInfo.InvariantCulture)),
-            _ => type.GetMembers().OfType<IFieldSymbol>().FirstOrDefault(name => value.Equals(name.ConstantValue))?.Name
+            _ => type.GetMembers()
+                .OfType<IFieldSymbol>()
+                .FirstOrDefault(name => type.TypeKind == TypeKind.Enum && value.Equals(name.ConstantValue))
+                ?.Name
                 ?? Convert.ToString(value, CultureInfo.InvariantCulture)!,
         };
         text = written is "0" or "false" ? "" : " = " + written;

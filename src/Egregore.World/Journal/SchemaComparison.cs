@@ -74,6 +74,12 @@ internal sealed class SchemaComparison(
                     + "the rows in a reducer"
             );
         }
+        // How a struct converts to its key is code, which only the stored rows can check.
+        var layout = TypeLayout.Of(table.Schema);
+        NeedsRows |=
+            layout.Members.Find(field => field.IsKey) is { } key
+            && layout.Types.GetValueOrDefault(key.Type)?.Kind == "struct"
+            && SchemaWording.WithoutNamespace(key.Type) != table.KeyType;
         _steps.AddRange(LayoutComparison.Run(table.Name, old.Schema, table.Schema, isCall: false));
         if (StoredTable.PrivacyOf(table) < old.Privacy && !table.IsDeclaredPublic && Rows(table.Id) is > 0 and var rows)
         {

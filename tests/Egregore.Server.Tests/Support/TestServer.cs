@@ -41,7 +41,8 @@ internal sealed class TestServer : IAsyncDisposable
         Func<ServerOptions, ServerOptions>? change = null,
         string? folder = null,
         bool pipes = false,
-        World.IGame? game = null
+        World.IGame? game = null,
+        World.Journal.IJournalStore? store = null
     )
     {
         var own = folder is null ? new TestFolder() : null;
@@ -63,6 +64,8 @@ internal sealed class TestServer : IAsyncDisposable
                 services =>
                 {
                     services.AddSingleton<TimeProvider>(time);
+                    if (store is not null)
+                        services.AddSingleton(store);
                     // As behind TLS and on systems without epoll: Kestrel's own sockets and pipes.
                     if (pipes)
                         services.AddSingleton<IConnectionListenerFactory, SocketTransportFactory>();

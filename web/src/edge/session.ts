@@ -146,7 +146,8 @@ export async function sessionWhyNoSocket(path: string): Promise<Refused | null> 
   const answer = await request(path, {}).catch((error: unknown) => error);
   if (!(answer instanceof Refused)) return null;
   const text = `The server answers, but WebSockets to ${sessionAddress(path)} do not get through to it`;
-  return answer.code === RefusalCode.Malformed ? new Refused(answer.code, text, 'no-websocket') : answer;
+  const isBlocked = answer.code === RefusalCode.Malformed && answer.errorCode !== 'room-unavailable';
+  return isBlocked ? new Refused(answer.code, text, 'no-websocket') : answer;
 }
 
 /** Sends JSON, and resolves to the answer. Rejects as {@link sessionTicket} does. */

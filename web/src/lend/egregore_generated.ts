@@ -397,8 +397,18 @@ motion():number {
   return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
 }
 
+schemas(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+schemasLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
 static startHello(builder:flatbuffers.Builder) {
-  builder.startObject(7);
+  builder.startObject(8);
 }
 
 static addTicket(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset) {
@@ -429,13 +439,29 @@ static addMotion(builder:flatbuffers.Builder, motion:number) {
   builder.addFieldInt16(6, motion, 0);
 }
 
+static addSchemas(builder:flatbuffers.Builder, schemasOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(7, schemasOffset, 0);
+}
+
+static createSchemasVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startSchemasVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
 static endHello(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // ticket
   return offset;
 }
 
-static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset, protocol:number, gameOffset:flatbuffers.Offset, session:bigint, lastTransaction:bigint, nameOffset:flatbuffers.Offset, motion:number):flatbuffers.Offset {
+static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset, protocol:number, gameOffset:flatbuffers.Offset, session:bigint, lastTransaction:bigint, nameOffset:flatbuffers.Offset, motion:number, schemasOffset:flatbuffers.Offset):flatbuffers.Offset {
   Hello.startHello(builder);
   Hello.addTicket(builder, ticketOffset);
   Hello.addProtocol(builder, protocol);
@@ -444,6 +470,7 @@ static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset,
   Hello.addLastTransaction(builder, lastTransaction);
   Hello.addName(builder, nameOffset);
   Hello.addMotion(builder, motion);
+  Hello.addSchemas(builder, schemasOffset);
   return Hello.endHello(builder);
 }
 }

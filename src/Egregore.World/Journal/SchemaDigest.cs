@@ -1,0 +1,80 @@
+using System.Collections.Immutable;
+using System.Text;
+using Egregore.Wire;
+
+namespace Egregore.World.Journal;
+
+/// <summary>
+/// Detects a native client that was built with other tables, reducers or enums than the server has. Values travel by
+/// position, so such a client would send and read them with another meaning.
+/// </summary>
+/// <remarks>
+/// A digest has one entry for each field and enum member: the hash of its owner and position in the high 32 bits, and
+/// the hash of its name, type and default in the low 32. Positions that only one side has are compatible.
+/// </remarks>
+public sealed class SchemaDigest
+{
+    /// <summary>Entries of a digest, at 8 bytes each. Those of reducers come first.</summary>
+    private const int EntriesMax = 4_096;
+
+    private readonly HashSet<ulong> _accepted = [];
+    private readonly Dictionary<uint, string> _owners = [];
+
+    /// <summary>Prepares the server's side of the comparison.</summary>
+    public SchemaDigest(WorldDefinition world)
+    {
+        foreach (var (owner, member) in MembersOf(world))
+        {
+            _owners[(uint)(Entry(owner, member, member.Name) >> 32)] = owner;
+            _accepted.UnionWith(member.RenamedFrom.Append(member.Name).Select(name => Entry(owner, member, name)));
+        }
+    }
+
+    /// <summary>The digest that a client sends in <see cref="Hello.Schemas"/>.</summary>
+    public static ImmutableArray<ulong> Of(WorldDefinition world) =>
+        [.. MembersOf(world).Select(one => Entry(one.Owner, one.Member, one.Member.Name)).Distinct().Take(EntriesMax)];
+
+    /// <summary>What the client declares differently, such as <c>reducer offer</c>; null: nothing.</summary>
+    public string? FindMismatch(ImmutableArray<ulong> digest) =>
+        digest
+            .Where(entry => !_accepted.Contains(entry))
+            .Select(entry => _owners.GetValueOrDefault((uint)(entry >> 32)))
+            .FirstOrDefault(owner => owner is not null);
+
+    private static IEnumerable<(string Owner, MemberLayout Member)> MembersOf(WorldDefinition world)
+    {
+        var reducers = world
+            .Reducers.Where(reducer => reducer is { IsInternal: false, Arguments: not null })
+            .Select(reducer => ($"reducer {reducer.Name}", reducer.Arguments!));
+        var tables = world
+            .Tables.Where(table => !table.IsHidden)
+            .Select(table => ($"table {table.Name}", table.Schema));
+        foreach (var (name, schema) in reducers.Concat(tables))
+        {
+            var root = TypeLayout.Of(schema);
+            foreach (var type in root.Types.Values.Where(type => type.Name != root.Name).Prepend(root))
+            {
+                var owner = type.Name == root.Name ? name : $"type {type.Name}";
+                // The sizes of structs and enums cannot change.
+                var size =
+                    type.Kind == "struct" ? $"{type.Members.Count}"
+                    : type.IsEnum ? type.Note
+                    : "";
+                if (size.Length > 0)
+                {
+                    yield return (owner, new MemberLayout(Int128.MinValue, "", size, "", "", []));
+                }
+                foreach (var member in type.Members.Where(member => !member.IsGone))
+                {
+                    yield return (owner, member);
+                }
+            }
+        }
+    }
+
+    private static ulong Entry(string owner, MemberLayout member, string name) =>
+        ((ulong)Hash(FormattableString.Invariant($"{owner}|{member.Number}")) << 32)
+        | Hash($"{name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant()}|{member.Type}|{member.Default}");
+
+    private static uint Hash(string text) => JournalFormat.Crc32C(Encoding.UTF8.GetBytes(text));
+}
