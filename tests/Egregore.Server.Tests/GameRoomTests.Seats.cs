@@ -145,9 +145,10 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task Health_fails_while_a_reducer_is_stuck_in_a_room()
+    public async Task Health_fails_and_the_log_names_the_reducer_while_it_is_stuck_in_a_room()
     {
-        await using var server = await TestServer.StartAsync(game: new SeatGame());
+        using var log = new TestLog();
+        await using var server = await TestServer.StartAsync(game: new SeatGame(), log: log);
         await using var ada = await EnterAsync(server, "blue");
         try
         {
@@ -159,6 +160,9 @@ public sealed partial class GameRoomTests
             using var health = await server.Http.GetAsync("/health");
             Assert.Equal(HttpStatusCode.ServiceUnavailable, health.StatusCode);
             Assert.Contains("in a room or zone", await health.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            using var again = await server.Http.GetAsync("/health");
+            var line = Assert.Single(log.Lines, line => line.Contains("world blue", StringComparison.Ordinal));
+            Assert.StartsWith("room blue: world blue has been stuck in reducer hang", line, StringComparison.Ordinal);
         }
         finally
         {

@@ -91,6 +91,7 @@ public sealed partial class GameRoomTests
     {
         await using var server = await StartAsync();
         var room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
+        Assert.Matches("^p-[0-9a-z]{10}$", room);
         await using var ada = await EnterAsync(server, room);
         Assert.Empty(await LobbyAsync(server));
         Assert.Equal(room, (await AskAsync(server, new RoomRequest(room))).Room);

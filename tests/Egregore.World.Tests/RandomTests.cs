@@ -28,6 +28,27 @@ public sealed class RandomTests
         Assert.InRange(LinearComplexity([.. game.Drawn.Select(number => (Unscramble(number) & 1) != 0)]), 280, 330);
     }
 
+    /// <summary>A player sees one number of each call, and can step ahead with calls that are rejected.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void First_numbers_do_not_reveal_the_seeds_of_later_calls(bool areRejected)
+    {
+        var game = new DiceGame();
+        var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Output());
+        for (var i = 0; i < 600; i++)
+            Roll(truth, count: 1, areRejected);
+        Assert.InRange(
+            LinearComplexity([.. game.Drawn.Select(first => (Unscramble(SeedOf(first)) & 1) != 0)]),
+            280,
+            330
+        );
+    }
+
+    [Fact]
+    public void The_first_number_reveals_the_seed_of_a_seeded_generator() =>
+        Assert.Equal(0xDEADBEEFul, SeedOf(new DeterministicRandom(0xDEADBEEF).NextUInt64()));
+
     [Fact]
     public void A_rejected_call_shows_numbers_that_no_other_call_gets()
     {
@@ -74,6 +95,16 @@ public sealed class RandomTests
     /// <summary>Undoes the output function of xoshiro256**: the factors are the inverses of 9 and 5.</summary>
     private static ulong Unscramble(ulong output) =>
         BitOperations.RotateRight(output * 0x8E38E38E38E38E39, 7) * 0xCCCCCCCCCCCCCCCD;
+
+    /// <summary>Undoes the seeding: the first output comes from the second step of SplitMix64.</summary>
+    private static ulong SeedOf(ulong first)
+    {
+        var z = Unshift(Unscramble(first), 31) * 0x319642B2D24D8EC3;
+        z = Unshift(z, 27) * 0x96DE1B173F119089;
+        return Unshift(z, 30) - unchecked(2 * 0x9E3779B97F4A7C15);
+
+        static ulong Unshift(ulong value, int bits) => value ^ (value >> bits) ^ (value >> (2 * bits));
+    }
 
     /// <summary>
     /// Length of the shortest linear recurrence that predicts the bits (Berlekamp-Massey): about half their number if

@@ -263,6 +263,20 @@ public sealed class TruthTests
     }
 
     [Fact]
+    public void A_loop_of_50_ms_runs_every_50_ms_on_ticks_that_jitter()
+    {
+        const long StartMs = 1_000_000;
+        var game = new LoopGame();
+        var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Output());
+        truth.Run("step", new Later(), default, StartMs);
+        for (var tick = 1; tick <= 200; tick++)
+        {
+            truth.Tick(StartMs + (tick * 50) + (tick * 7 % 11));
+        }
+        Assert.Equal(Enumerable.Range(0, 201).Select(step => StartMs + (step * 50)), game.Times);
+    }
+
+    [Fact]
     public void Scheduled_reducers_run_in_order_and_survive_a_restart()
     {
         var world = new World();
@@ -468,5 +482,20 @@ public sealed class TruthTests
         var replay = JournalReplay.Run(world.Definition, world.Store);
         Assert.True(replay.IsEqual);
         Assert.Equal(Convert.ToHexStringLower(world.Truth.Db.StateHash()), replay.StateHash);
+    }
+
+    private sealed class LoopGame : IGame
+    {
+        public string Name => "loop";
+
+        public int Version => 1;
+
+        public List<long> Times { get; } = [];
+
+        public void Define(WorldBuilder world) => world.Reducer<Later>("step", (ctx, args) =>
+            {
+                Times.Add(ctx.WorldTimeMs);
+                ctx.Schedule("step", args, ctx.WorldTimeMs + 50);
+            });
     }
 }

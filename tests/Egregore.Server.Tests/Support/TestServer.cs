@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Egregore.Server.Tests.Support;
 
@@ -42,7 +43,8 @@ internal sealed class TestServer : IAsyncDisposable
         string? folder = null,
         bool pipes = false,
         World.IGame? game = null,
-        World.Journal.IJournalStore? store = null
+        World.Journal.IJournalStore? store = null,
+        TestLog? log = null
     )
     {
         var own = folder is null ? new TestFolder() : null;
@@ -66,6 +68,8 @@ internal sealed class TestServer : IAsyncDisposable
                     services.AddSingleton<TimeProvider>(time);
                     if (store is not null)
                         services.AddSingleton(store);
+                    if (log is not null)
+                        services.AddSingleton<ILoggerProvider>(log);
                     // As behind TLS and on systems without epoll: Kestrel's own sockets and pipes.
                     if (pipes)
                         services.AddSingleton<IConnectionListenerFactory, SocketTransportFactory>();
