@@ -139,6 +139,21 @@ public sealed class TruthHostTests
         await rested.WaitAsync(TimeSpan.FromSeconds(20));
     }
 
+    [Fact]
+    public async Task What_a_tick_writes_is_stored_without_waiting_for_the_next_turn()
+    {
+        using var journal = new Journal();
+        using var store = journal.Store();
+        var truth = WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth;
+        using var work = new WritesInTick(truth);
+        using var host = new TruthHost(truth, store, work, new TruthHostOptions());
+        host.Start();
+        await work.TurnEnds.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        var isStored = SpinWait.SpinUntil(() => host.Statistics.Groups == 1, TimeSpan.FromSeconds(20));
+        work.Released.Set();
+        Assert.True(isStored);
+    }
+
     private static async Task Call(Inbox inbox, Waiters output, ulong caller, int count)
     {
         var session = await inbox.InvokeAsync((truth, now) => truth.Open(new PeerId(2, caller), 0, 0, now).Session);
@@ -157,6 +172,40 @@ public sealed class TruthHostTests
             );
             Assert.Equal(RefusalCode.None, result.Code);
         }
+    }
+
+    /// <summary>Runs a reducer in each tick, and holds up the end of the first such turn.</summary>
+    private sealed class WritesInTick(Truth truth) : ITruthWork, IDisposable
+    {
+        private bool _hasWritten;
+
+        public TaskCompletionSource TurnEnds { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ManualResetEventSlim Released { get; } = new();
+
+        public void Take(long nowMs) { }
+
+        public void Tick(long tick, long nowMs)
+        {
+            truth.Run("add", new Add { Amount = 1, Note = "" }, new PeerId(1, 1), nowMs);
+            _hasWritten = true;
+        }
+
+        public void EndTurn()
+        {
+            if (_hasWritten && TurnEnds.TrySetResult())
+            {
+                Released.Wait();
+            }
+        }
+
+        public void Committed(GroupCommit commit) { }
+
+        public void Stopped() { }
+
+        public void Faulted(Exception exception) => TurnEnds.TrySetException(exception);
+
+        public void Dispose() => Released.Dispose();
     }
 
     /// <summary>Gives each answer to the caller that waits for it.</summary>

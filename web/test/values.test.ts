@@ -22,6 +22,11 @@ describe('values', () => {
     expect([absent(SPOT), absent(SPOT, 'null')]).toEqual([{ x: 0 }, null]);
   });
 
+  it('have the first name of an enum value with two', () => {
+    const mood = format({ enum: { Calm: 0, Angry: 1, Cross: 1 }, base: 'int' });
+    expect(['Angry', 'Cross'].map((name) => mood.read(mood.write([name]))['value'])).toEqual(['Angry', 'Angry']);
+  });
+
   it('keep NaN', () => {
     expect(format('double').read(format('double').write([NaN]))).toEqual({ value: NaN });
   });
