@@ -38,13 +38,16 @@ internal sealed class Maker : IDisposable
     /// <summary>Environment variables for the commands that <see cref="Start"/> runs.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
+    /// <summary>The folder of the game's project.</summary>
+    public string Game => Path.Combine(_folder, "MyGame");
+
+    private static string Vite => Path.Combine(ServerProcess.Root(), "web/node_modules/vite/bin/vite.js");
+
     private static string Feed => Path.Combine(ServerProcess.Root(), "artifacts/packages");
 
     private static string SdkPackages =>
         Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget/packages");
-
-    private string Game => Path.Combine(_folder, "MyGame");
 
     private string Published => Path.Combine(_folder, "published");
 
@@ -129,6 +132,26 @@ internal sealed class Maker : IDisposable
     /// <summary>Adds a page to the published game that a bundler builds, with the package from npm.</summary>
     public async Task BundleAsync()
     {
+        var page = await CreatePageAsync();
+        var bundled = Path.Combine(Published, "wwwroot/bundled");
+        using var build = new MakerCommand(_folder, page, [Vite, "build", "--base", "./", "--outDir", bundled], "node");
+        await build.EndsAsync();
+    }
+
+    /// <summary>Serves that page at <see cref="Address"/> with Vite's development server.</summary>
+    public async Task<MakerCommand> StartViteAsync(string settings)
+    {
+        var page = await CreatePageAsync();
+        await File.WriteAllTextAsync(Path.Combine(page, "vite.config.mjs"), settings);
+        string[] arguments = [Vite, "--host", "127.0.0.1", "--port", $"{new Uri(Address).Port}", "--strictPort"];
+        var vite = new MakerCommand(_folder, page, arguments, "node");
+        await vite.SaysAsync("ready in");
+        return vite;
+    }
+
+    /// <summary>A page on which Max joins and sees the players' names; gives its folder.</summary>
+    private async Task<string> CreatePageAsync()
+    {
         var page = Directory.CreateDirectory(Path.Combine(_folder, "page")).FullName;
         await File.WriteAllTextAsync(
             Path.Combine(page, "index.html"),
@@ -144,8 +167,6 @@ internal sealed class Maker : IDisposable
             });
             """
         );
-        var vite = Path.Combine(ServerProcess.Root(), "web/node_modules/vite/bin/vite.js");
-        var bundled = Path.Combine(Published, "wwwroot/bundled");
         using var install = new MakerCommand(
             _folder,
             page,
@@ -153,8 +174,7 @@ internal sealed class Maker : IDisposable
             "npm"
         );
         await install.EndsAsync();
-        using var build = new MakerCommand(_folder, page, [vite, "build", "--base", "./", "--outDir", bundled], "node");
-        await build.EndsAsync();
+        return page;
     }
 
     public async Task ChangeAsync(string file, Func<string, string> change)

@@ -13,6 +13,7 @@ internal sealed class MakerCommand : IDisposable
     private readonly Process _process;
     private readonly StringBuilder _said = new();
     private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _openStreams = 2;
 
     public MakerCommand(
         string home,
@@ -45,6 +46,16 @@ internal sealed class MakerCommand : IDisposable
         _process.BeginErrorReadLine();
     }
 
+    /// <summary>What it has printed so far.</summary>
+    public string Output
+    {
+        get
+        {
+            lock (_said)
+                return _said.ToString();
+        }
+    }
+
     public async Task EndsAsync()
     {
         await _process.WaitForExitAsync().WaitAsync(Patience);
@@ -62,6 +73,7 @@ internal sealed class MakerCommand : IDisposable
             {
                 if (Regex.Count(_said.ToString(), Regex.Escape(text)) >= times)
                     return;
+                Assert.True(_openStreams > 0, $"it ended before it said '{text}' {times} times:\n{_said}");
                 more = _more.Task;
             }
 
@@ -92,11 +104,12 @@ internal sealed class MakerCommand : IDisposable
 
     private void Hear(string? line)
     {
-        if (line is null)
-            return;
         lock (_said)
         {
-            _said.AppendLine(line);
+            if (line is null)
+                _openStreams--;
+            else
+                _said.AppendLine(line);
             _more.SetResult();
             _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
