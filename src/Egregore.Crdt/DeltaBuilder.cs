@@ -36,6 +36,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     private int[] _rank = [];
     private int[] _position = [];
     private int[] _used = [];
+    private int _replicasMax;
 
     /// <summary>The counter of the first item that the last <see cref="Write"/> left out.</summary>
     public ulong FirstLeftOut { get; private set; }
@@ -44,6 +45,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     {
         _items.Clear();
         _ranges.Clear();
+        _replicasMax = table.Count;
     }
 
     public void Add(DeltaItem item) => _items.Add(item);
@@ -60,6 +62,20 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     }
 
     public void AddRange(DeltaRange range) => _ranges.Add(range);
+
+    /// <summary>
+    /// Keeps the ranges and items of only as many replicas as a head of <paramref name="headBytes"/> can name.
+    /// </summary>
+    /// <returns>Whether any were left out.</returns>
+    public bool LimitReplicas(int headBytes)
+    {
+        _replicasMax = Math.Clamp(headBytes / DeltaHeader.ReplicaSizeMax, 1, table.Count);
+        var isNamed = new bool[table.Count];
+        var left = _replicasMax;
+        return _ranges.RemoveAll(range => !Name(range.Replica)) + _items.RemoveAll(item => !Name(item.Replica)) > 0;
+
+        bool Name(int replica) => isNamed[replica] = isNamed[replica] || left-- > 0;
+    }
 
     /// <summary>The most bytes that <see cref="Write"/> needs for everything added.</summary>
     public int SizeMax<TStore>(TStore store, bool withCut)
@@ -105,7 +121,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     }
 
     private int HeadSizeMax(bool withCut) =>
-        DeltaHeader.SizeMax(withCut ? table.Count : Math.Min(table.Count, _items.Count + _ranges.Count))
+        DeltaHeader.SizeMax(withCut ? table.Count : Math.Min(_replicasMax, _items.Count + _ranges.Count))
         + ItemsHeadSizeMax;
 
     private int Compare(DeltaItem a, DeltaItem b) =>

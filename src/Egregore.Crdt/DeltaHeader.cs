@@ -215,8 +215,10 @@ internal sealed class DeltaHeader
     }
 
     /// <summary>The most bytes that <see cref="Write"/> needs for that many replicas.</summary>
-    public static int SizeMax(int replicas) =>
-        3 + 4 * Varint.SizeMax + replicas * (ReplicaId.SizeBytes + 3 * 3 + 3 * 9);
+    public static int SizeMax(int replicas) => 3 + 4 * Varint.SizeMax + replicas * ReplicaSizeMax;
+
+    /// <summary>What each replica adds to that.</summary>
+    public const int ReplicaSizeMax = ReplicaId.SizeBytes + 3 * 3 + 3 * 9;
 
     /// <summary>Writes a head. Ranges name the store's own indexes, in the order of ids.</summary>
     /// <param name="destination">At least <see cref="SizeMax"/> bytes.</param>

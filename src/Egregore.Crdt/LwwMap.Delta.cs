@@ -50,8 +50,8 @@ public sealed partial class LwwMap
     /// <summary>All that is newer than a vector: the answer of anti-entropy.</summary>
     /// <param name="since">What the asking peer covers.</param>
     /// <param name="bytesMax">
-    /// The most bytes to write; room for the head (60 bytes for each replica known) and one entry at least. What does
-    /// not fit is left out, and the peer asks again with its new vector.
+    /// The most bytes to write; room for two entries at least, and after a compaction 60 bytes for each replica known.
+    /// What does not fit is left out, and the peer asks again with its new vector.
     /// </param>
     /// <param name="more">Something was left out.</param>
     public byte[] DeltaSince(VersionVector since, int bytesMax, out bool more)
@@ -68,8 +68,11 @@ public sealed partial class LwwMap
         }
         _builder.AddRangesSince(since);
         var withCut = _table.CutTime != 0;
+        var hasMoreReplicas = !withCut && _builder.LimitReplicas(bytesMax / 2);
         var bytes = new byte[Math.Min(bytesMax, _builder.SizeMax(this, withCut))];
-        return bytes[.._builder.Write(this, bytes, withCut, sorted: false, out more)];
+        var length = _builder.Write(this, bytes, withCut, sorted: false, out more);
+        more |= hasMoreReplicas;
+        return bytes[..length];
     }
 
     /// <summary>As the other, as much as <see cref="CrdtLimits.DeltaBytesMax"/> allows.</summary>

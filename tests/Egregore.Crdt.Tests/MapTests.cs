@@ -29,6 +29,37 @@ public sealed class MapTests
     private static void Sync(LwwMap from, LwwMap to) =>
         Assert.Equal(MergeResult.Merged, to.Merge(from.DeltaSince(to.Version), Now + 200));
 
+    // As the shared map of a world that has had many players: 1,024 replicas, in messages of 24 KiB.
+    [Theory]
+    [InlineData(1_022, 1)]
+    [InlineData(1_023, 1)]
+    [InlineData(1_022, 2_000)]
+    public void A_newcomer_gets_the_writes_of_as_many_replicas_as_a_map_can_know(int writers, int keys)
+    {
+        var (old, newcomer) = (Map(A), Map(B));
+        for (var i = 1; i <= writers; i++)
+        {
+            var writer = Map(new ReplicaId(9, (ulong)i));
+            writer.Set($"{i % keys}", Bytes($"{i}"), Now + i);
+            Assert.Equal(MergeResult.Merged, old.Merge(writer.TakeDelta(), Now + writers));
+        }
+
+        var more = true;
+        for (var round = 0; more && round < 20; round++)
+        {
+            var delta = old.DeltaSince(newcomer.Version, 24 * 1024, out more);
+            Assert.Equal(MergeResult.Merged, newcomer.Merge(delta, Now + writers));
+        }
+
+        Assert.False(more);
+        Assert.True(newcomer.Version.Covers(old.Version));
+        Assert.Equal(old.Keys().Select(old.WriteOf), newcomer.Keys().Select(newcomer.WriteOf));
+
+        var late = Map(C);
+        late.Set("late", Bytes("x"), Now);
+        Assert.Equal(writers < 1_023 ? MergeResult.Merged : MergeResult.ReplicasFull, old.Merge(late.TakeDelta(), Now));
+    }
+
     [Fact]
     public void The_bytes_of_a_delta_are_pinned()
     {
