@@ -96,7 +96,7 @@ public sealed partial class GameRoomTests
     [Fact]
     public async Task Case_and_spaces_do_not_count_in_a_code_and_wrong_codes_are_limited()
     {
-        await using var server = await StartAsync(change: options => options with { WrongCodesPerMinute = 1 });
+        await using var server = await StartAsync(change: options => options with { WrongCodesPerMinute = 2 });
         var room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
         Assert.Equal(room, (await AskAsync(server, new RoomRequest($" {room.ToUpperInvariant()} "))).Room);
         Assert.Equal("bad-room-name", await CodeAsync("Küche"));

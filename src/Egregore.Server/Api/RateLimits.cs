@@ -53,7 +53,7 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
     }
 
     /// <summary>Whether an address may try a room code. If not, right codes are refused as well.</summary>
-    public bool MayTryCode(string address) => TryTake(RateOf.WrongCode, address, cost: 0);
+    public bool MayTryCode(string address) => TryTake(RateOf.WrongCode, address, cost: 0, needs: MinuteSeconds);
 
     /// <summary>Counts a room code that does not exist.</summary>
     public void CountWrongCode(string address) => TryTake(RateOf.WrongCode, address, cost: 0, debt: MinuteSeconds);
@@ -74,13 +74,13 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
         return new IPAddress(bytes).ToString();
     }
 
-    private bool TryTake(RateOf what, string address, int cost = 1, int debt = 0)
+    private bool TryTake(RateOf what, string address, int cost = 1, int debt = 0, int needs = 0)
     {
         var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         lock (_lock)
         {
             if (_counts.TryGetValue((what, address), out var count))
-                return count.TryTake(cost, debt, nowMs);
+                return count.Has(needs, nowMs) && count.TryTake(cost, debt, nowMs);
             if (_counts.Count >= AddressesMax && nowMs - _forgotMs >= 1_000)
                 Forget(nowMs);
             var key = (what, _counts.Count < AddressesMax ? address : "");
@@ -96,7 +96,7 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
                         : new Count(perSecond, BurstSeconds, nowMs);
             }
 
-            return count.TryTake(cost, debt, nowMs);
+            return count.Has(needs, nowMs) && count.TryTake(cost, debt, nowMs);
         }
     }
 
@@ -116,6 +116,12 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
         private TokenBucket _left = new(perSecond, burstSeconds * perSecond, nowMs);
 
         public long UsedMs { get; private set; }
+
+        public bool Has(int tokens, long nowMs)
+        {
+            var copy = _left;
+            return tokens == 0 || copy.TryTake(tokens, nowMs);
+        }
 
         public bool TryTake(int cost, int debt, long nowMs)
         {
