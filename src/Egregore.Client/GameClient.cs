@@ -73,7 +73,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         );
         Participant = new Participant(
             key.PublicKey,
-            options.Name,
+            PlayerName.Clean(options.Name),
             world,
             new ParticipantOptions { Cache = options.Cache, Schemas = SchemaDigest.Of(world) },
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),

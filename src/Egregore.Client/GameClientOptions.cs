@@ -5,7 +5,7 @@ namespace Egregore.Client;
 /// <summary>How a native program joins a world.</summary>
 public sealed record GameClientOptions
 {
-    /// <summary>The name that others see, at most 32 characters. Default empty: the server gives one.</summary>
+    /// <summary>The name that others see, cut to 32 characters. Default empty: the server gives one.</summary>
     public string Name { get; init; } = "";
 
     /// <summary>

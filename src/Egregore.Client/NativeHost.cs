@@ -21,7 +21,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     : IParticipantHost,
         IAsyncDisposable
 {
-    private const int MessageBytesMax = 64 * 1024;
+    private const int MessageBytesMax = ProtocolLimits.MessageBytesMax;
     private const int QueueMax = 4096;
 
     /// <summary>Of messages that go out as one; truth takes 64 KiB.</summary>

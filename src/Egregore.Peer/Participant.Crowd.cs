@@ -15,7 +15,6 @@ public sealed partial class Participant
     private const int FreshMs = 1_000;
     private const int UnseenAfterMs = 4_000;
     private const int UnseenAgainMs = 5_000;
-    private const int UnseenMax = 128;
     private const int UnseenFew = 3;
     private const int DisputeMs = 30_000;
 
@@ -217,7 +216,7 @@ public sealed partial class Participant
             if (
                 neighbour.IsInSight
                 && nowMs - Math.Max(neighbour.MeshAtMs, neighbour.SightedMs) > UnseenAfterMs
-                && _unseen.Count < UnseenMax
+                && _unseen.Count < ProtocolLimits.UnseenMax
             )
             {
                 _unseen.Add(neighbour.Handle);

@@ -168,7 +168,7 @@ public sealed partial class Participant
         // What is gathered goes on with the next tick, unless that is not told.
         if (wish.Every > 1)
             _gathered = 0;
-        _attendTogether = wish.Every > 1 ? 1 : Math.Clamp((int)wish.Together, 1, StatesTogetherMax);
+        _attendTogether = wish.Every > 1 ? 1 : Math.Clamp((int)wish.Together, 1, ProtocolLimits.StatesTogetherMax);
         _attendEvery = Math.Max(1u, wish.Every);
         _attendUntil = _reflexTick + wish.Ticks;
         return VerifyError.None;
@@ -367,9 +367,6 @@ public sealed partial class Participant
     private const int RowsLateMs = 1_000;
 
     private const int TurnMs = 1_000;
-
-    /// <summary>Most states in one message to truth.</summary>
-    private const int StatesTogetherMax = 16;
 
     /// <summary>Whoever has not moved for so long has come to rest, ticks.</summary>
     private int RestTicks => _rules.TickRateHz / 5;

@@ -7,8 +7,6 @@ namespace Egregore.Peer;
 // A person reports a player, and truth asks those whose machines have watched it.
 public sealed partial class Participant
 {
-    private const int ReasonBytesMax = 200;
-
     /// <summary>Tells truth that a player breaks the rules. Truth asks others who see the player.</summary>
     /// <param name="peer">The player.</param>
     /// <param name="reason">What it does, in the person's words: 1 to 200 bytes in UTF-8.</param>
@@ -19,7 +17,7 @@ public sealed partial class Participant
             !TruthLive
             || FindNeighbour(peer) is null
             || string.IsNullOrWhiteSpace(reason)
-            || Encoding.UTF8.GetByteCount(reason) > ReasonBytesMax
+            || Encoding.UTF8.GetByteCount(reason) > ProtocolLimits.ReasonBytesMax
         )
         {
             return false;

@@ -454,7 +454,7 @@ public sealed partial class Participant
         var (messages, bytes) = (LimitOf(welcome.MessagesPerSecond), LimitOf(welcome.BytesPerSecond));
         _subscribeRate = new TokenBucket(Math.Max(1, messages / 4), Math.Max(1, messages / 2), nowMs);
         _callBytes = new TokenBucket(Math.Max(1, bytes / 4), bytes, nowMs);
-        Cache.ArgumentBytesMax = Math.Min(LimitOf(welcome.ArgumentBytesMax), MessageBytesMax - 1_024);
+        Cache.ArgumentBytesMax = Math.Min(LimitOf(welcome.ArgumentBytesMax), ProtocolLimits.MessageBytesMax - 1_024);
         TruthOffsetMs = (long)welcome.Time - nowMs;
         _pingAtMs = 0;
         _toldTruth = null;

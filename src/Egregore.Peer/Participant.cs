@@ -18,7 +18,6 @@ namespace Egregore.Peer;
 /// </remarks>
 public sealed partial class Participant
 {
-    private const int MessageBytesMax = 64 * 1024;
     private const int PeersYieldMs = 1_500;
 
     private readonly IParticipantHost _host;
@@ -30,7 +29,7 @@ public sealed partial class Participant
     private readonly RelayGuard _relayed;
     private readonly MeshOutput _output;
     private readonly MeshNode _mesh;
-    private readonly byte[] _scratch = new byte[MessageBytesMax + 512];
+    private readonly byte[] _scratch = new byte[ProtocolLimits.MessageBytesMax + 512];
     private uint _request;
 
     /// <param name="publicKey">The raw P-256 point, 65 bytes; its hash is the participant's id.</param>
@@ -66,7 +65,7 @@ public sealed partial class Participant
         _digestReader = new CrowdReader(_crowd.LookBytes + TickBytes);
         _digestLook = new byte[_crowd.LookBytes + TickBytes];
         _signedState = new byte[_rules.StateSizeBytes];
-        _gatheredStates = new byte[StatesTogetherMax * _rules.StateSizeBytes];
+        _gatheredStates = new byte[ProtocolLimits.StatesTogetherMax * _rules.StateSizeBytes];
         _relayed = new RelayGuard(options, _rules.TickRateHz);
         _output = new MeshOutput(this) { NowMs = nowMs };
         _speakers = SpeakersOf(options.SaysPerSecond, options.SayBurst, options.HeardPerSecondMax);

@@ -41,11 +41,14 @@ public static class EgregoreServices
         services.TryAddSingleton(options);
         services.TryAddSingleton(game);
         services.TryAddSingleton(_ =>
-            WorldDefinition.Of(
+        {
+            var definition = WorldDefinition.Of(
                 game,
                 new WorldOptions { Seed = options.Seed, CacheBytesMax = options.GameCacheBytesMax }
-            )
-        );
+            );
+            GameBounds.Check(game, definition);
+            return definition;
+        });
         services.TryAddSingleton(s => WorldStorage.OpenStore(s.GetRequiredService<ServerOptions>()));
         services.TryAddSingleton(s => new OriginPolicy(
             [.. options.AllowedOrigins],

@@ -76,7 +76,7 @@ public sealed record ServerOptions
 
     /// <summary>
     /// Crowd frames a second of those whom a player cannot see otherwise, where movement goes from peer to peer; 1 to
-    /// <see cref="TickRateHz"/>. Default 2.
+    /// 60, and at most one each tick. Default 2.
     /// </summary>
     public int HybridCrowdRateHz { get; init; } = 2;
 
@@ -247,8 +247,8 @@ public sealed record ServerOptions
     /// </summary>
     public int ApiRequestsPerSecond { get; init; } = 50;
 
-    /// <summary>Largest message from a client, bytes, 1,024 to 1,048,576. Default 65,536.</summary>
-    public int MessageBytesMax { get; init; } = 65_536;
+    /// <summary>Largest message on a socket, bytes. Only helpers' sockets have another bound.</summary>
+    internal int MessageBytesMax { get; init; } = ProtocolLimits.MessageBytesMax;
 
     /// <summary>
     /// Messages a second from one session, 1 to 100,000; bursts of two seconds' worth pass. Default 200.
@@ -397,7 +397,7 @@ public sealed record ServerOptions
         return Range(TickRateHz, 1, 60, nameof(TickRateHz))
             ?? Range(LanPort ?? 0, 0, ushort.MaxValue, nameof(LanPort))
             ?? Range(GameCacheBytesMax, 65_536, 1_073_741_824, nameof(GameCacheBytesMax))
-            ?? Range(HybridCrowdRateHz, 1, TickRateHz, nameof(HybridCrowdRateHz))
+            ?? Range(HybridCrowdRateHz, 1, 60, nameof(HybridCrowdRateHz))
             ?? Range(TicketSeconds, 1, 300, nameof(TicketSeconds))
             ?? Range(TurnLoginSeconds, 60, 86_400, nameof(TurnLoginSeconds))
             ?? Range(ReplayCacheMax, 64, 1_000_000, nameof(ReplayCacheMax))
@@ -422,7 +422,6 @@ public sealed record ServerOptions
             ?? Range(HttpConnectionsMax, 16, ushort.MaxValue, nameof(HttpConnectionsMax))
             ?? Range(IdentityRequestsPerSecond, 1, 100_000, nameof(IdentityRequestsPerSecond))
             ?? Range(ApiRequestsPerSecond, 1, 100_000, nameof(ApiRequestsPerSecond))
-            ?? Range(MessageBytesMax, 1_024, 1_048_576, nameof(MessageBytesMax))
             ?? Range(MessagesPerSecond, 1, 100_000, nameof(MessagesPerSecond))
             ?? Range(BytesPerSecond, 1_024, 100_000_000, nameof(BytesPerSecond))
             ?? Range(ActionsPerSecond, 1, 100_000, nameof(ActionsPerSecond))

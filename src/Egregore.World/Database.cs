@@ -179,7 +179,7 @@ public sealed class Database
         if (sizeBytes > _limits.RowSizeBytesMax)
         {
             throw new ReducerRejectedException(
-                $"{table.Definition.Name}: a row may take at most {_limits.RowSizeBytesMax} bytes"
+                $"{table.Definition.Name}: a row takes {sizeBytes} bytes; the limit is {_limits.RowSizeBytesMax}"
             );
         }
     }

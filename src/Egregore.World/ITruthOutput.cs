@@ -20,8 +20,8 @@ public interface ITruthOutput
     /// </summary>
     void ReducerFailed(string reducer, Exception exception);
 
-    /// <summary>A scheduled reducer was rejected. It has no caller to tell, and is not run again.</summary>
-    void ScheduledCallRejected(string reducer, string reason) { }
+    /// <summary>A scheduled reducer or OnLeave was rejected. It has no caller to tell, and is not run again.</summary>
+    void ReducerRejected(string reducer, string reason) { }
 
     /// <summary>What a reducer noted of a session's action, for the host's detectors.</summary>
     /// <param name="session">Its number.</param>

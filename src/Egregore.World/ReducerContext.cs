@@ -86,7 +86,7 @@ public sealed class ReducerContext
         }
         if (_askedPeers.Count >= _statesMax)
         {
-            throw new ReducerRejectedException("too many players at once");
+            throw new ReducerRejectedException($"more than {_statesMax} players' places in one transaction");
         }
         _askedPeers.Add(peer);
         if (peer != Sender)
@@ -163,7 +163,11 @@ public sealed class ReducerContext
         var calls = Db.Table(Db.Definition.Scheduled);
         if (_scheduled >= 0xFFFF || calls.Count >= _scheduledMax)
         {
-            throw new ReducerRejectedException("too many scheduled calls");
+            throw new ReducerRejectedException(
+                _scheduled < 0xFFFF
+                    ? $"more than {_scheduledMax} scheduled calls in the world"
+                    : "too many scheduled calls at once"
+            );
         }
         var id = new ScheduledId(atMs, (Transaction << 16) | (uint)_scheduled++);
         calls.Insert(

@@ -232,7 +232,7 @@ public sealed partial class Truth
             }
             if (outcome.Code == RefusalCode.Rejected)
             {
-                _output.ScheduledCallRejected(call.Reducer, outcome.Text);
+                _output.ReducerRejected(call.Reducer, outcome.Text);
             }
         }
         // A call that is refused (or whose reducer this version lacks) is taken off the list all the same.
@@ -268,6 +268,10 @@ public sealed partial class Truth
         var outcome = Execute(
             new Call(RecordKind.Disconnect, Definition.OnDisconnect, "") { Sender = state.Peer, Session = state.Id }
         );
+        if (outcome.Code == RefusalCode.Rejected)
+        {
+            _output.ReducerRejected("OnLeave", outcome.Text);
+        }
         if (outcome.Code != RefusalCode.None)
         {
             // The game's reducer failed: the session ends without it.

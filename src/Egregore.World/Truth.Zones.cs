@@ -10,8 +10,8 @@ namespace Egregore.World;
 /// </content>
 public sealed partial class Truth
 {
-    // A border's strip on either side, and something between them.
-    private const int ZoneCellsMin = 32;
+    /// <summary>Shortest side of a zone, in cells: a border's strip on either side, and some between.</summary>
+    public const int ZoneCellsMin = 32;
 
     private readonly List<BorderWatch> _watches = [];
     private ZoneMap? _map;

@@ -5,17 +5,22 @@ namespace Egregore.World;
 /// </summary>
 public sealed record TruthOptions
 {
+    // Predictions keep to the same bounds.
+    internal const int RowChangesDefault = 4096;
+    internal const int RowSizeBytesDefault = 16 * 1024;
+    internal const int StatesAskedDefault = 256;
+
     /// <summary>Longest arguments of an action, in bytes. Default 4,096.</summary>
     public int ArgumentBytesMax { get; init; } = 4096;
 
     /// <summary>Most row changes in one transaction. Default 4,096.</summary>
-    public int RowChangesMax { get; init; } = 4096;
+    public int RowChangesMax { get; init; } = RowChangesDefault;
 
     /// <summary>Longest row, in bytes, counted as the record's <c>SizeMax</c>. Default 16,384.</summary>
-    public int RowSizeBytesMax { get; init; } = 16 * 1024;
+    public int RowSizeBytesMax { get; init; } = RowSizeBytesDefault;
 
     /// <summary>Players whose movement state one transaction may ask for. Default 256.</summary>
-    public int StatesAskedMax { get; init; } = 256;
+    public int StatesAskedMax { get; init; } = StatesAskedDefault;
 
     /// <summary>Most scheduled calls that wait in the world. Default 100,000.</summary>
     public int ScheduledMax { get; init; } = 100_000;

@@ -17,7 +17,7 @@ public abstract class Game : IGame
     /// <summary>Raise it when rows change their meaning. Default 1.</summary>
     public virtual int Version => 1;
 
-    /// <summary>Players that one room takes at once, 1 to 1,000. Default 64.</summary>
+    /// <summary>Players that one room takes at once, 1 to 1,000; 0: the game has no rooms. Default 64.</summary>
     public virtual int PlayersMax => 64;
 
     /// <summary>
@@ -66,7 +66,7 @@ public abstract class Game : IGame
     {
         Options = world.Options;
         Register(world);
-        KeptPlaces.Register(world, Math.Clamp(KeptPlacesMax, 1, 1_000_000));
+        KeptPlaces.Register(world, KeptPlacesMax);
         KeptNames.Register(world);
         Matchmaking.Register(world);
         world.Zones(ZoneCells);

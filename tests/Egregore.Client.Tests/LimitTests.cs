@@ -65,6 +65,31 @@ public sealed class LimitTests
         Assert.Equal(0, welcomes);
     }
 
+    [Fact]
+    public async Task A_name_is_cut_to_32_characters_for_everybody()
+    {
+        await using var server = await GameServer.StartAsync(() => new Notes(1));
+        foreach (var letters in new[] { 31, 32, 33, 100_000 })
+        {
+            await using var ada = await server.JoinAsync(new string('a', letters), Relayed);
+            var name = new string('a', Math.Min(letters, 32));
+            Assert.Equal((name, name), (ada.Participant.Name, ada.NameOf(ada.Self)));
+        }
+    }
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(1)]
+    [InlineData(60)]
+    public async Task A_call_is_answered_at_either_end_of_the_tick_rate(int hz)
+    {
+        await using var server = await GameServer.StartAsync(() => new Notes(1), o => o with { TickRateHz = hz });
+        await using var ada = await server.JoinAsync("Ada", Relayed);
+        var call = ada.CallAsync(new ReducerCall("nothing", new Refusal().ToArray()));
+        await GameServer.UntilAsync(() => call.IsCompleted, [ada]);
+        await call;
+    }
+
     [Theory]
     [InlineData(99, true)]
     [InlineData(100, true)]

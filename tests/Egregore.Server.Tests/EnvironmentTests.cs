@@ -100,7 +100,6 @@ public sealed class EnvironmentTests
     [Theory]
     [InlineData("Url")]
     [InlineData("TickRateHz")]
-    [InlineData("MessageBytesMax")]
     [InlineData("Crowd")]
     [InlineData("AllowedOrigins")]
     public async Task An_option_out_of_its_bounds_is_named(string option)
@@ -111,7 +110,6 @@ public sealed class EnvironmentTests
                 {
                     "Url" => o with { Url = "nonsense" },
                     "TickRateHz" => o with { TickRateHz = 0 },
-                    "MessageBytesMax" => o with { MessageBytesMax = 1 },
                     "Crowd" => o with { Crowd = o.Crowd with { SightBlocks = 0 } },
                     _ => o with { AllowedOrigins = ["evil"] },
                 }

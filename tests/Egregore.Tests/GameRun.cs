@@ -31,6 +31,9 @@ internal sealed class GameRun : ITruthOutput
 
     public List<Exception> Failures { get; } = [];
 
+    /// <summary>Rejections that had no caller to tell.</summary>
+    public List<string> Rejections { get; } = [];
+
     public void Join(PeerId player)
     {
         _sessions[player] = Truth.Open(player, 0, 0, Now).Session;
@@ -87,6 +90,8 @@ internal sealed class GameRun : ITruthOutput
     }
 
     void ITruthOutput.ReducerFailed(string reducer, Exception exception) => Failures.Add(exception);
+
+    void ITruthOutput.ReducerRejected(string reducer, string reason) => Rejections.Add($"{reducer}: {reason}");
 
     private void Persist()
     {

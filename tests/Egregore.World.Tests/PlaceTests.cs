@@ -76,7 +76,7 @@ public sealed class PlaceTests : IDisposable
             truth.States.Set(new PeerId(1, i), At(0));
         Assert.Equal("", Put(truth, 1).Text);
         truth.States.Set(new PeerId(1, 4), At(0));
-        Assert.Equal("too many players at once", Put(truth, 2).Text);
+        Assert.Equal("more than 3 players' places in one transaction", Put(truth, 2).Text);
     }
 
     [Fact]

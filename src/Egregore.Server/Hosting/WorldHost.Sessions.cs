@@ -183,8 +183,7 @@ internal sealed partial class WorldHost
                     ),
                 MessagesPerSecond = (uint)_options.MessagesPerSecond,
                 BytesPerSecond = (uint)_options.BytesPerSecond,
-                // The rest of a message is for the envelope, the reducer's name and the player's state.
-                ArgumentBytesMax = (uint)Math.Min(new TruthOptions().ArgumentBytesMax, _options.MessageBytesMax / 2),
+                ArgumentBytesMax = (uint)new TruthOptions().ArgumentBytesMax,
                 IceServers = [.. _options.IceServers],
                 State = session.LastState,
                 Crowd = _crowd?.Id ?? 0,

@@ -399,7 +399,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "scheduled reducer {Reducer} was rejected, and any call that it scheduled is undone: {Reason} "
+        Message = "reducer {Reducer} was rejected, and all that it wrote or scheduled is undone: {Reason} "
             + "({Unlogged} earlier rejections were not logged)"
     )]
     private static partial void LogRejected(ILogger log, string reducer, string reason, int unlogged);
@@ -427,7 +427,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
                 host._crowd?.Noted(found, hitAfterMs, couldKnow, host.NowMs);
         }
 
-        public void ScheduledCallRejected(string reducer, string reason)
+        public void ReducerRejected(string reducer, string reason)
         {
             if (!host._rejectionLines.TryTake(1, host.NowMs))
             {

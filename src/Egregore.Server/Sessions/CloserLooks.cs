@@ -18,7 +18,7 @@ internal sealed class CloserLooks(ServerOptions options, int motionRateHz, Sessi
     public const int GlanceMs = 6_000;
 
     // Whom nobody accuses may send half a second at once.
-    private readonly int _together = Math.Min(motionRateHz / 2, Sockets.MessageRouter.StatesTogetherMax);
+    private readonly int _together = Math.Min(motionRateHz / 2, ProtocolLimits.StatesTogetherMax);
 
     private readonly int _every = Math.Max(1, motionRateHz / options.HybridCrowdRateHz);
     private long _drawnMs;

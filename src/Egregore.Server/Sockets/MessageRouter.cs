@@ -34,13 +34,6 @@ internal sealed class MessageRouter(
     /// <summary>Most links taken from one report.</summary>
     public const int ReportedLinksMax = 32;
 
-    /// <summary>Most states in one message.</summary>
-    public const int StatesTogetherMax = 16;
-
-    private const int UnseenMax = 128;
-
-    private const int ReasonBytesMax = 200;
-
     private const int ComingInMs = 10_000;
 
     private const int CompareIntervalMs = 250;
@@ -185,7 +178,7 @@ internal sealed class MessageRouter(
             case Kind.Unseen:
                 if (
                     Unseen.TryRead(envelope.Payload, out var unseen) != VerifyError.None
-                    || unseen!.Handles.Length > UnseenMax
+                    || unseen!.Handles.Length > ProtocolLimits.UnseenMax
                 )
                 {
                     Refuse(connection, RefusalCode.Malformed, header.Sequence, "not a list of players");
@@ -205,7 +198,7 @@ internal sealed class MessageRouter(
             case Kind.Vote:
                 var isVote =
                     VoteView.TryRead(envelope.Payload, out var vote) == VerifyError.None
-                    && vote.ReasonUtf8.Length <= ReasonBytesMax;
+                    && vote.ReasonUtf8.Length <= ProtocolLimits.ReasonBytesMax;
                 if (!isVote)
                     Refuse(connection, RefusalCode.Malformed, header.Sequence, "not a vote");
                 else if (connection.Reports.TryTake(1, connection.LastReceivedMs))
@@ -243,7 +236,11 @@ internal sealed class MessageRouter(
     private void TakeStates(SessionConnection connection, Session session, in Header header, ReadOnlySpan<byte> payload)
     {
         var count = _stateBytes == 0 ? 0 : payload.Length / _stateBytes;
-        if (count is 0 or > StatesTogetherMax || payload.Length % _stateBytes != 0 || header.Sequence < count - 1)
+        if (
+            count is 0 or > ProtocolLimits.StatesTogetherMax
+            || payload.Length % _stateBytes != 0
+            || header.Sequence < count - 1
+        )
         {
             Refuse(connection, RefusalCode.Malformed, header.Sequence, "not a state of this game");
             return;
@@ -345,6 +342,14 @@ internal sealed class MessageRouter(
                 header.Sequence,
                 "peers do not send each other messages of this kind through truth"
             );
+            return;
+        }
+
+        // With its sender's id, the message must still fit the receiver's buffer.
+        if (envelope.Payload.Length > ProtocolLimits.RelayedBytesMax)
+        {
+            var text = $"a message to a peer may have {ProtocolLimits.RelayedBytesMax} bytes";
+            Refuse(connection, RefusalCode.TooLarge, header.Sequence, text, target);
             return;
         }
 

@@ -67,6 +67,8 @@ internal static class GameNames
             ? $"'{name}' is no name that players' browsers could use: write letters from a to z, and digits behind them"
         : name is "Schema" or "schema" ? $"every row has a {name} already: choose another name"
         : SyntaxFacts.GetKeywordKind(name) != SyntaxKind.None ? $"{name} is a word of C#: choose another name"
-        : Snake(name).Length > LengthMax ? $"the name {name} is too long: at most {LengthMax} letters"
+        : Snake(name).Length > LengthMax
+            ? $"the name {name} is too long: {Snake(name)} has {Snake(name).Length} characters, "
+                + $"and may have at most {LengthMax}"
         : null;
 }

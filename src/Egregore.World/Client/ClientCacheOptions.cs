@@ -19,11 +19,11 @@ public sealed record ClientCacheOptions
     public int BatchBytesMax { get; init; } = 512 * 1024 * 1024;
 
     /// <summary>Row changes of one predicted action. Default 4,096.</summary>
-    public int RowChangesMax { get; init; } = 4096;
+    public int RowChangesMax { get; init; } = TruthOptions.RowChangesDefault;
 
     /// <summary>Players whose movement state one predicted action may ask for. Default 256.</summary>
-    public int StatesAskedMax { get; init; } = 256;
+    public int StatesAskedMax { get; init; } = TruthOptions.StatesAskedDefault;
 
     /// <summary>Longest row that a predicted action writes, in bytes. Default 16,384.</summary>
-    public int RowSizeBytesMax { get; init; } = 16 * 1024;
+    public int RowSizeBytesMax { get; init; } = TruthOptions.RowSizeBytesDefault;
 }

@@ -60,6 +60,9 @@ public sealed record CrowdOptions
     /// <summary>Bytes of a game's own part of a packed state, behind handle and position. 0 to 64; default 6.</summary>
     public int LookBytes { get; init; } = 6;
 
+    /// <summary>The largest <see cref="LookBytes"/>.</summary>
+    public const int LookBytesMax = 64;
+
     /// <summary>
     /// Bytes a second that a viewer with at most <see cref="SmallCrowd"/> others in sight may be sent, everything
     /// counted. Default 4,000.
@@ -97,8 +100,8 @@ public sealed record CrowdOptions
             return $"FarRateHz is {FarRateHz}; it must be 1 to {NearRateHz}";
         if (LookAroundTicks is < 1 or > 200)
             return $"LookAroundTicks is {LookAroundTicks}; it must be 1 to 200";
-        if (LookBytes is < 0 or > 64)
-            return $"LookBytes is {LookBytes}; it must be 0 to 64";
+        if (LookBytes is < 0 or > LookBytesMax)
+            return $"LookBytes is {LookBytes}; it must be 0 to {LookBytesMax}";
         if (SmallCrowd < 1 || LargeCrowd <= SmallCrowd)
             return $"SmallCrowd is {SmallCrowd} and LargeCrowd {LargeCrowd}; they must be positive and rise";
         return SmallCrowdBytesPerSecond < 1 || LargeCrowdBytesPerSecond < SmallCrowdBytesPerSecond

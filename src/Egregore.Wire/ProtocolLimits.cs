@@ -1,0 +1,20 @@
+namespace Egregore.Wire;
+
+/// <summary>Bounds that are part of the protocol: servers and clients share them, and no option changes them.</summary>
+public static class ProtocolLimits
+{
+    /// <summary>Longest message between a player and the server, in either direction, in bytes.</summary>
+    public const int MessageBytesMax = 64 * 1024;
+
+    /// <summary>Longest payload that the server relays, in bytes. The envelope takes the rest.</summary>
+    public const int RelayedBytesMax = MessageBytesMax - 256;
+
+    /// <summary>Longest reason of a report, in bytes of UTF-8.</summary>
+    public const int ReasonBytesMax = 200;
+
+    /// <summary>Players that one <see cref="Unseen"/> names.</summary>
+    public const int UnseenMax = 128;
+
+    /// <summary>Movement states in one message.</summary>
+    public const int StatesTogetherMax = 16;
+}

@@ -1,0 +1,74 @@
+namespace Egregore.Peer.Tests;
+
+/// <summary>The bounds of talk in docs/client.md, each just below, at and just above its value.</summary>
+public sealed class LimitTests
+{
+    private readonly VirtualNetwork _network = new();
+    private readonly Participant _ada;
+    private readonly Participant _bob;
+
+    public LimitTests()
+    {
+        var (ada, bob) = (_network.Add("Ada"), _network.Add("Bob"));
+        (_ada, _bob) = (ada.Participant, bob.Participant);
+        _network.Welcome(ada, bob);
+        VirtualNetwork.Introduce(ada, bob);
+        _network.Run(2_000);
+    }
+
+    [Theory]
+    [InlineData(1_023, true)]
+    [InlineData(1_024, true)]
+    [InlineData(1_025, false)]
+    public void Bytes_that_are_said_or_broadcast(int bytes, bool fits)
+    {
+        var heard = new List<string>();
+        _bob.Heard += (_, said) => heard.Add(said);
+        _bob.BroadcastHeard += (_, told) => heard.Add(told);
+        var text = TextOf(bytes);
+        Assert.Equal((fits, fits), (_ada.Say(text, _network.NowMs), _ada.Broadcast(text, _network.NowMs)));
+        _network.Run(1_000);
+        Assert.Equal(fits ? [text, text] : [], heard);
+    }
+
+    [Theory]
+    [InlineData(255, 10, true)]
+    [InlineData(256, 10, true)]
+    [InlineData(257, 10, false)]
+    [InlineData(10, 4_095, true)]
+    [InlineData(256, 4_096, true)]
+    [InlineData(10, 4_097, false)]
+    public void Bytes_of_a_shared_key_and_value(int keyBytes, int valueBytes, bool fits)
+    {
+        var (key, value) = (TextOf(keyBytes), TextOf(valueBytes));
+        Assert.Equal(fits, _ada.Share(key, value, _network.NowMs));
+        _network.Run(1_000);
+        Assert.Equal(fits ? (value, value) : (null, null), (_ada.Shared(key), _bob.Shared(key)));
+    }
+
+    [Fact]
+    public void Shared_keys_include_deleted_ones()
+    {
+        // Alone, and beside the rate: otherwise these writes take seven minutes.
+        var eve = _network.Add("Eve").Participant;
+        for (var i = 1; i <= 4_094; i++)
+            eve.Mesh.SetState($"{i}", "x"u8, _network.NowMs);
+        // Until their signatures are made, nothing else is published.
+        _network.Run(1_000);
+        Assert.True(eve.Share("4095", "x", _network.NowMs));
+        Assert.True(eve.Share("4096", "x", _network.NowMs));
+        Assert.False(eve.Share("4097", "x", _network.NowMs));
+        Assert.True(eve.Share("1", null, _network.NowMs));
+        Assert.False(eve.Share("4097", "x", _network.NowMs));
+        Assert.True(eve.Share("1", "y", _network.NowMs));
+    }
+
+    [Theory]
+    [InlineData(199, true)]
+    [InlineData(200, true)]
+    [InlineData(201, false)]
+    public void Bytes_of_a_report(int bytes, bool fits) => Assert.Equal(fits, _ada.Report(_bob.Self, TextOf(bytes)));
+
+    /// <summary>One character fewer than bytes, so that a count of characters fails.</summary>
+    private static string TextOf(int bytes) => "é" + new string('x', bytes - 2);
+}

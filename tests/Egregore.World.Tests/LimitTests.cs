@@ -1,0 +1,67 @@
+using Egregore.Wire;
+
+namespace Egregore.World.Tests;
+
+/// <summary>The bounds of a session in docs/world.md, each just below, at and just above its value.</summary>
+public sealed class LimitTests
+{
+    private readonly World _world = new();
+
+    [Theory]
+    [InlineData(15, RefusalCode.None)]
+    [InlineData(16, RefusalCode.None)]
+    [InlineData(17, RefusalCode.TooLarge)]
+    public void Radius_of_an_area(ushort cells, RefusalCode code)
+    {
+        var area = new Subscribe
+        {
+            Id = 1,
+            TableName = "block",
+            Area = true,
+            Radius = cells,
+        };
+        Assert.Equal(code, _world.Subscribe(_world.Open(1), area));
+    }
+
+    [Fact]
+    public void Subscriptions_of_a_session()
+    {
+        var session = _world.Open(1);
+        for (var id = 1u; id <= 65; id++)
+        {
+            var code = _world.Subscribe(session, new Subscribe { Id = id, TableName = "item" });
+            Assert.Equal(id <= 64 ? RefusalCode.None : RefusalCode.Overloaded, code);
+            _world.Settle();
+        }
+    }
+
+    [Theory]
+    [InlineData(63, RefusalCode.None)]
+    [InlineData(64, RefusalCode.None)]
+    [InlineData(65, RefusalCode.Replayed)]
+    public void Answers_that_are_remembered(uint calls, RefusalCode code)
+    {
+        var session = _world.Open(1);
+        for (var request = 1u; request <= calls; request++)
+            _world.Act(session, request, "put-item", World.Item(request, 1));
+        _world.Settle();
+        _world.Output.Sent.Clear();
+        _world.Act(session, 1, "put-item", World.Item(1, 2));
+        Assert.Equal(code, _world.Result(1).Code);
+        Assert.Equal(1, _world.Truth.Db.Table(_world.Game.Items).Find(1)!.Count);
+    }
+
+    [Theory]
+    [InlineData(119_999, true)]
+    [InlineData(120_000, false)]
+    [InlineData(120_001, false)]
+    public void Time_to_resume(int ms, bool resumes)
+    {
+        var session = _world.Open(1);
+        _world.Settle();
+        _world.Truth.Disconnected(session, _world.Now);
+        _world.Truth.Tick(_world.Now += ms);
+        _world.Settle();
+        Assert.Equal(resumes, _world.Open(1, session) == session);
+    }
+}
