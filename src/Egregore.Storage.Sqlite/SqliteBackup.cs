@@ -93,9 +93,7 @@ public static class SqliteBackup
                 if (!ends.SequenceEqual(before))
                     continue;
                 // SQLite would delete the write-ahead log of an emptied file.
-                foreach (
-                    var path in paths().Where(path => !open.ContainsKey(path) && !SqliteJournalStore.IsEmptied(path))
-                )
+                foreach (var path in paths().Except(open.Keys).Where(path => !SqliteJournalStore.IsEmptied(path)))
                     open.Add(path, new Database(path, readOnly: true));
                 if (open.Count == ends.Count)
                     return ends;

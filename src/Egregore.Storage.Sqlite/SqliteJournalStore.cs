@@ -22,7 +22,8 @@ public sealed class SqliteJournalStore : IJournalStore
     private const string SelectParts = "SELECT bytes FROM snapshot_parts WHERE snapshot = ?1 ORDER BY part";
     private const string SelectSnapshots = "SELECT number FROM snapshots ORDER BY number DESC";
     private const string SelectLast =
-        "SELECT max((SELECT coalesce(max(number), 0) FROM groups), (SELECT coalesce(max(number), 1) - 1 FROM snapshots))";
+        "SELECT max((SELECT coalesce(max(number), 0) FROM groups), "
+        + "(SELECT coalesce(max(number), 1) - 1 FROM snapshots))";
     private const int PageBytes = 4096;
     private const int FormatVersion = 1;
 

@@ -49,7 +49,7 @@ internal sealed class Maker : IDisposable
         Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget/packages");
 
-    private string Published => Path.Combine(_folder, "published");
+    public string Published => Path.Combine(_folder, "published");
 
     private string Desktop => Path.Combine(_folder, "Desktop");
 

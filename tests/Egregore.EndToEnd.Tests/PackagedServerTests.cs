@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
+using System.Text;
 using Egregore.Server.Work;
 
 namespace Egregore.EndToEnd.Tests;
@@ -71,9 +72,16 @@ public sealed class PackagedServerTests : IAsyncLifetime, IDisposable
             Assert.Equal(99, served.GetMetadataReader().GetAssemblyDefinition().Version.Major);
         }
 
+        // Between two publishes only the library changes. The game's assembly stays the same.
+        await _maker.RunAsync("publish", "MyGame", "-o", "first");
+        await _maker.ChangeAsync("../QRCoder/Class1.cs", text =>
+            text[..text.LastIndexOf('}')] + "public Class1() => Console.Write(\"rebuilt \"); }"
+        );
         await _maker.PublishAsync("server");
         using var published = _maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--url", _maker.Address);
-        await published.SaysAsync("QRCoder.Class1");
+        await published.SaysAsync("rebuilt QRCoder.Class1");
         await published.SaysAsync(Listens);
+        var inBrowser = Directory.GetFiles(Path.Combine(_maker.Published, "wwwroot", "_egregore"), "QRCoder*.wasm");
+        Assert.True(File.ReadAllBytes(inBrowser.Single()).AsSpan().IndexOf(Encoding.Unicode.GetBytes("rebuilt")) >= 0);
     }
 }

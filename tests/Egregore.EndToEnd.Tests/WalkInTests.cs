@@ -89,8 +89,8 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
         return (at[0], at[1], at[2]);
     }
 
-    private static Task LookAsync(Player player, string backwards, double pitch) =>
-        player.Page.EvaluateAsync(
+    private static async Task LookAsync(Player player, string backwards, double pitch) =>
+        await player.Page.EvaluateAsync(
             $"pitch => (p => window.egregore.look(Math.atan2({backwards}), pitch))(window.egregore.position())",
             pitch
         );

@@ -121,7 +121,6 @@ public sealed partial class GameRoomTests
         var room = (await AskAsync(server, new RoomRequest(Private: true))).Room;
         Assert.Equal(room, (await AskAsync(server, new RoomRequest(room["p-".Length..]))).Room);
         Assert.Equal("2222222222", (await AskAsync(server, new RoomRequest("2222222222"))).Room);
-        await AskAsync(server, new RoomRequest("2222222223"));
         Assert.Equal(HttpStatusCode.TooManyRequests, await StatusAsync(server, new RoomRequest("2222222224")));
 
         await using var mistaken = await EnterAsync(server, "2222222222");

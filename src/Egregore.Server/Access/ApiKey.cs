@@ -26,7 +26,7 @@ public sealed record ApiKey(string Name, string Secret, ApiRoles Roles = ApiRole
         return key.Problem() is { } problem ? throw new EgregoreEnvironmentException(problem) : key;
     }
 
-    /// <summary>What is wrong with it, or null. It quotes nothing: in a malformed key, any part may be secret.</summary>
+    /// <summary>What is wrong with it, or null. It quotes nothing, since any part may be secret.</summary>
     public string? Problem() =>
         Name.Length is 0 or > 64 || Secret.Length is < 24 or > 256
             ? "an API key needs a name of 1 to 64 characters and a secret of 24 to 256"

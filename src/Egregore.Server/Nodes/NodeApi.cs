@@ -98,7 +98,7 @@ internal static class NodeApi
         return TypedResults.Ok(new WorldPlace(node, nodes.All));
     }
 
-    /// <summary>An endpoint filter: while the database or the other nodes are away, clients are told to retry.</summary>
+    /// <summary>An endpoint filter that tells clients to retry while the database or other nodes are away.</summary>
     public static async ValueTask<object?> AnswerOutageAsync(
         EndpointFilterInvocationContext invocation,
         EndpointFilterDelegate next
