@@ -57,19 +57,18 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
     [Fact]
     public async Task A_reloaded_page_returns_to_its_private_room_until_it_leaves()
     {
-        using var server = await ServerProcess.StartAsync(ServerProcess.Game("FourInARow"));
-        await using var ada = await browser.VisitAsync(server.Address + "/icon.svg", Join);
-        await ada.Page.RouteAsync("**/blank", route =>
-            route.FulfillAsync(new() { ContentType = "text/html", Body = "<!doctype html><body>" })
-        );
-        await ada.Page.GotoAsync(server.Address + "/blank");
-        var first = await JoinAsync(ada, "private: true");
+        await using var portal = await StartPortalAsync();
+        var site = portal.Urls.Single();
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("FourInARow"), "--origin", site);
+        await using var ada = await browser.VisitAsync(site, Join);
+        var options = $"server: '{server.Address}', private: true";
+        var first = await JoinAsync(ada, options, "/npm.js");
         Assert.StartsWith("joined p-", first, StringComparison.Ordinal);
         await ada.Page.ReloadAsync();
-        Assert.Equal(first, await JoinAsync(ada, "private: true"));
+        Assert.Equal(first, await JoinAsync(ada, options, "/npm.js"));
 
         await ada.Page.EvaluateAsync("world.leave()");
-        var second = await JoinAsync(ada, "private: true");
+        var second = await JoinAsync(ada, options, "/npm.js");
         Assert.StartsWith("joined p-", second, StringComparison.Ordinal);
         Assert.NotEqual(first, second);
     }

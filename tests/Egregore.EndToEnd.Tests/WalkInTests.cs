@@ -79,9 +79,7 @@ public sealed class WalkInTests(BrowserFixture browser) : IClassFixture<BrowserF
     private static async Task<(int X, int Y, int Z)> PlaceAsync(Player player)
     {
         await LookAsync(player, "-p.x, -p.z", pitch: -0.5);
-        // The target is of a frame; two movement ticks later it is of one that looked this way.
-        var tick = await player.EvaluateAsync<int>("window.egregore.stats().tick");
-        await player.UntilAsync($"window.egregore.stats().tick > {tick + 2}");
+        await player.UntilAsync("window.egregore.target()?.face === 2");
         var at = await player.EvaluateAsync<int[]>(
             "(t => (window.egregore.act('place'), [t.x, t.y + 1, t.z]))(window.egregore.target())"
         );

@@ -21,7 +21,7 @@ public sealed class ScheduleTests
         await ada.ActAsync(2, "wait", new SetMark().ToArray());
         await ada.ReceiveAsync(Kind.ActionResult);
         var line = Assert.Single(log.Lines, line => line.Contains("reducer spawn", StringComparison.Ordinal));
-        Assert.Contains("rejected, and any call that it scheduled is undone: No room.", line, StringComparison.Ordinal);
+        Assert.Contains("all that it wrote or scheduled is undone: No room.", line, StringComparison.Ordinal);
     }
 
     private sealed class LoopGame : Game
