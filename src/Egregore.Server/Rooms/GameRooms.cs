@@ -393,8 +393,11 @@ internal sealed partial class GameRooms(
     private void Delete(string name)
     {
         var folder = waker.FolderOf(name);
-        if (Directory.Exists(folder))
-            Directory.Delete(folder, recursive: true);
+        if (!Directory.Exists(folder))
+            return;
+        // First, or a kill in between would leave what looks like a lost journal.
+        File.Delete(Path.Combine(folder, "world.db.lock"));
+        Directory.Delete(folder, recursive: true);
     }
 
     /// <summary>Whether it is no room, but a part of the server's own world.</summary>
