@@ -111,7 +111,10 @@ public static class WorldBackup
             }
         }
 
-        foreach (var file in Directory.EnumerateFiles(from))
+        // A lock file that names a group stands for its journal, also if that is missing.
+        var own = Path.Combine(from, "world.db");
+        string[] expected = new FileInfo(own + ".lock") is { Exists: true, Length: > 0 } ? [own] : [];
+        foreach (var file in Directory.EnumerateFiles(from).Union(expected))
         {
             var name = Path.GetFileName(file);
             if (s_left.Any(name.EndsWith) || name.Contains(".damaged-", StringComparison.Ordinal))

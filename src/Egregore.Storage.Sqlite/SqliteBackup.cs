@@ -15,7 +15,17 @@ public static class SqliteBackup
     public static void Copy(string from, string to)
     {
         using var database = new Database(from, readOnly: true);
-        database.Execute("VACUUM INTO ?1", to);
+        try
+        {
+            database.Execute("VACUUM INTO ?1", to);
+        }
+        catch (JournalStoreException exception) when (exception.Full)
+        {
+            throw new JournalStoreException($"no space left for the copy {to}", damaged: false, full: true, exception);
+        }
+
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(to, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
     /// <summary>Copies a journal and verifies the copy. A file that SQLite cannot read is copied as it is.</summary>
@@ -23,32 +33,12 @@ public static class SqliteBackup
     /// <exception cref="JournalStoreException">As of <see cref="Copy"/>, for another reason than damage.</exception>
     public static string? CopyJournal(string from, string to)
     {
-        var problem = "the file is empty";
-        // Without a lock file it is a copy, which no server is about to fill.
-        if (!SqliteJournalStore.IsEmptied(from) && (new FileInfo(from).Length > 0 || File.Exists(from + ".lock")))
-        {
-            try
-            {
-                Copy(from, to);
-                using var store = new SqliteJournalStore(to, Offline);
-                return HasTables(to) ? JournalCheck.FindDamage(store)?.ToString() : null;
-            }
-            catch (JournalStoreException exception) when (exception.Damaged)
-            {
-                problem = exception.Message.Replace(to, from, StringComparison.Ordinal);
-            }
-        }
-
-        File.Copy(from, to, overwrite: true);
-        if (File.Exists(from + "-wal"))
-            File.Copy(from + "-wal", to + "-wal");
+        var had = LastGroupOf(from);
+        var problem = CopyAndVerify(from, to, had);
+        // With the lock file, a server reports the same loss for the copy.
+        if (problem is not null && had > 0)
+            File.Copy(from + ".lock", to + ".lock");
         return problem;
-
-        static bool HasTables(string path)
-        {
-            using var database = new Database(path, readOnly: true, immutable: true);
-            return SqliteBackup.HasTables(database);
-        }
     }
 
     /// <summary>Removes what a journal has from a time on. No server may have it open.</summary>
@@ -105,6 +95,51 @@ public static class SqliteBackup
         {
             foreach (var database in open.Values)
                 database.Dispose();
+        }
+    }
+
+    private static string? CopyAndVerify(string from, string to, ulong had)
+    {
+        var problem = "the file is missing or empty";
+        // Without a lock file it is a copy, which no server is about to fill.
+        if (!SqliteJournalStore.IsEmptied(from) && (new FileInfo(from).Length > 0 || File.Exists(from + ".lock")))
+        {
+            try
+            {
+                Copy(from, to);
+                using var database = new Database(to, readOnly: true, immutable: true);
+                using var store = new SqliteJournalStore(to, Offline);
+                var last = HasTables(database) ? store.LastStoredGroup : 0;
+                return last < had ? $"it ends at group {last}, but had {had}"
+                    : HasTables(database) ? JournalCheck.FindDamage(store)?.ToString()
+                    : null;
+            }
+            catch (JournalStoreException exception) when (exception.Damaged)
+            {
+                problem = exception.Message.Replace(to, from, StringComparison.Ordinal);
+            }
+        }
+
+        foreach (var suffix in (string[])["", "-wal"])
+        {
+            if (File.Exists(from + suffix))
+                File.Copy(from + suffix, to + suffix, overwrite: true);
+        }
+
+        return problem;
+    }
+
+    /// <summary>0 without a lock file, and while a server holds it: that server has checked the journal.</summary>
+    private static ulong LastGroupOf(string journal)
+    {
+        try
+        {
+            using var lockFile = File.OpenRead(journal + ".lock");
+            return SqliteJournalStore.ReadLastGroup(lockFile);
+        }
+        catch (IOException)
+        {
+            return 0;
         }
     }
 

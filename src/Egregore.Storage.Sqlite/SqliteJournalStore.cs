@@ -26,6 +26,8 @@ public sealed class SqliteJournalStore : IJournalStore
         + "(SELECT coalesce(max(number), 1) - 1 FROM snapshots))";
     private const int PageBytes = 4096;
     private const int FormatVersion = 1;
+    private const int LockAttempts = 10;
+    private const int LockPauseMs = 20;
 
     // Groups are written once and read at the start, so that nothing is worth keeping in memory.
     private const int CacheKiB = 32;
@@ -52,12 +54,8 @@ public sealed class SqliteJournalStore : IJournalStore
         try
         {
             PrivateFolder.Create(Path.GetDirectoryName(_path)!);
-            _lock = new FileStream(_path + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            Span<byte> last = stackalloc byte[sizeof(ulong)];
-            if (RandomAccess.Read(_lock.SafeFileHandle, last, 0) == last.Length)
-            {
-                _lastGroup = BinaryPrimitives.ReadUInt64LittleEndian(last);
-            }
+            _lock = TakeLock(_path);
+            _lastGroup = ReadLastGroup(_lock);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -124,7 +122,7 @@ public sealed class SqliteJournalStore : IJournalStore
         {
             throw new JournalStoreException(_salvaged, damaged: true, full: false, new InvalidDataException());
         }
-        if (_lastGroup > 0 && (ulong)Connection().Scalar(SelectLast) is var last && last < _lastGroup)
+        if (_lastGroup > 0 && LastStoredGroup is var last && last < _lastGroup)
         {
             Connection().KeepLog();
             throw new JournalStoreException(
@@ -211,6 +209,34 @@ public sealed class SqliteJournalStore : IJournalStore
     {
         var file = new FileInfo(path);
         return file.Exists ? file.Length : 0;
+    }
+
+    /// <summary>The last group that the database has; 0: none.</summary>
+    internal ulong LastStoredGroup => (ulong)Connection().Scalar(SelectLast);
+
+    /// <summary>The last group that a lock file names; 0: none.</summary>
+    internal static ulong ReadLastGroup(FileStream lockFile)
+    {
+        Span<byte> last = stackalloc byte[sizeof(ulong)];
+        return RandomAccess.Read(lockFile.SafeFileHandle, last, 0) == last.Length
+            ? BinaryPrimitives.ReadUInt64LittleEndian(last)
+            : 0;
+    }
+
+    /// <summary>Waits for a moment, since a backup may be reading the file.</summary>
+    private static FileStream TakeLock(string path)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return new FileStream(path + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            }
+            catch (IOException) when (attempt < LockAttempts)
+            {
+                Thread.Sleep(LockPauseMs);
+            }
+        }
     }
 
     /// <summary>Not flushed: after a power cut the number may be too low, which only weakens the check.</summary>

@@ -98,12 +98,14 @@ public sealed class WorldBackupTests
     {
         using var folder = new TestFolder();
         var data = Path.Combine(folder.Path, "data");
-        string[] rooms = ["changed", "emptied", "intact", "unreadable"];
+        string[] rooms = ["changed", "deleted", "emptied", "intact", "shortened", "unreadable"];
         await using (var server = await TestServer.StartAsync(folder: data, game: new MarkGame()))
         {
             foreach (var room in rooms)
             {
                 await using var ada = await TestClient.JoinAsync(server, path: $"/ws/{room}");
+                if (room == "shortened")
+                    SqliteBackup.Copy(JournalOf(data, room), data + ".db");
                 await ada.MarkAsync(1, "a needle");
             }
         }
@@ -113,6 +115,8 @@ public sealed class WorldBackupTests
             bytes[needle.Index] ^= 1;
         File.WriteAllBytes(JournalOf(data, "changed"), bytes);
         File.WriteAllBytes(JournalOf(data, "emptied"), []);
+        File.Delete(JournalOf(data, "deleted"));
+        File.Copy(data + ".db", JournalOf(data, "shortened"), overwrite: true);
         File.WriteAllText(JournalOf(data, "unreadable"), new string('x', 10_000));
 
         // The backup, and then its restore.
