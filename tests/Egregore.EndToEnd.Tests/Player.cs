@@ -93,7 +93,8 @@ public sealed class Player : IAsyncDisposable
                 continue;
             // As text: figures that are not known yet are no numbers that JSON has.
             var state = await Page.EvaluateAsync<string>(
-                "() => JSON.stringify({ stats: window.egregore?.stats(), at: window.egregore?.position(), "
+                "async () => JSON.stringify({ stats: window.egregore?.stats(), at: window.egregore?.position(), "
+                    + "links: await window.egregore?.rtc?.(), "
                     + "others: window.egregore?.others(), text: document.body.innerText.slice(0, 800) })"
             );
             throw new TimeoutException($"never true: {expression}\n{state}\n{string.Join('\n', _errors)}");

@@ -120,7 +120,7 @@ internal static partial class WorldStorage
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "the journal was damaged: {Damage}. The world goes on from its last good transaction, "
+        Message = "{Damage} The world continues from its last good transaction, "
             + "{Transaction}; the damaged file is kept as {Aside}"
     )]
     private static partial void LogDamage(ILogger log, string damage, ulong transaction, string aside);

@@ -363,8 +363,9 @@ async function readStats(link: Link): Promise<LinkStats> {
     stats.localType = String(local?.['candidateType'] ?? '');
     stats.remoteType = String(remote?.['candidateType'] ?? '');
     stats.protocol = String(local?.['protocol'] ?? '');
-    stats.bytesSent = Number(pair['bytesSent'] ?? 0);
-    stats.bytesReceived = Number(pair['bytesReceived'] ?? 0);
+    // The peer may send on another candidate pair than ours. The transport counts all of them.
+    stats.bytesSent = Number(entry['bytesSent'] ?? pair['bytesSent'] ?? 0);
+    stats.bytesReceived = Number(entry['bytesReceived'] ?? pair['bytesReceived'] ?? 0);
     const rtt = pair['currentRoundTripTime'];
     stats.rttMs = typeof rtt === 'number' ? rtt * 1000 : null;
   }
