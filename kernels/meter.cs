@@ -1,4 +1,4 @@
-#:project ../src/Egregore.Wasm/Egregore.Wasm.csproj
+#:project ../src/libs/Egregore.Wasm/Egregore.Wasm.csproj
 #:property PublishAot=false
 
 // Meters compiled kernels: [--any-nan] IN OUT [IN OUT ...]. The options are part of what every kernel's hash names

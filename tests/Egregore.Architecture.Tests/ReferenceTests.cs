@@ -10,18 +10,18 @@ public sealed class ReferenceTests
 {
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
     {
-        ["Egregore.Wire.Generator"] = [],
-        ["Egregore.Wire"] = ["Egregore.Wire.Generator"],
+        ["Egregore.Generator"] = [],
+        ["Egregore.Wire"] = ["Egregore.Generator"],
         ["Egregore.Crdt"] = [],
         ["Egregore.Wasm"] = [],
         ["Egregore.WebRtc"] = [],
-        ["Egregore.World"] = ["Egregore.Wire", "Egregore.Wire.Generator"],
+        ["Egregore.World"] = ["Egregore.Wire", "Egregore.Generator"],
         ["Egregore.Mesh"] = ["Egregore.Wire", "Egregore.Crdt"],
         ["Egregore.Immunity"] = ["Egregore.Wire", "Egregore.World"],
         ["Egregore.Judges"] = ["Egregore.Wire", "Egregore.World", "Egregore", "Egregore.Immunity"],
         ["Egregore.Content"] =
         [
-            "Egregore.Wire.Generator",
+            "Egregore.Generator",
             "Egregore.Wire",
             "Egregore.World",
             "Egregore",
@@ -52,7 +52,7 @@ public sealed class ReferenceTests
         ["Egregore.Storage.Sqlite"] = ["Egregore.Wire", "Egregore.World"],
         ["Egregore.Server"] =
         [
-            "Egregore.Wire.Generator",
+            "Egregore.Generator",
             "Egregore",
             "Egregore.Wire",
             "Egregore.World",
@@ -65,14 +65,14 @@ public sealed class ReferenceTests
             "Egregore.Storage.Sqlite",
         ],
         ["Egregore.Cluster"] = ["Egregore.Wire", "Egregore.World", "Egregore.Server"],
-        ["Egregore"] = ["Egregore.Wire.Generator", "Egregore.Wire", "Egregore.World"],
-        ["CoinRush"] = ["Egregore.Wire.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
+        ["Egregore"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World"],
+        ["CoinRush"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
         ["CoinRush.Desktop"] = ["Egregore.Wire", "Egregore.World", "Egregore", "Egregore.Client", "CoinRush"],
-        ["FourInARow"] = ["Egregore.Wire.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["Orchard"] = ["Egregore.Wire.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
+        ["FourInARow"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
+        ["Orchard"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
         ["VoxelArena"] =
         [
-            "Egregore.Wire.Generator",
+            "Egregore.Generator",
             "Egregore.Wire",
             "Egregore.World",
             "Egregore",
@@ -107,7 +107,7 @@ public sealed class ReferenceTests
         ],
         ["Egregore.Bench.Tab"] =
         [
-            "Egregore.Wire.Generator",
+            "Egregore.Generator",
             "Egregore.Wire",
             "Egregore.World",
             "Egregore.Immunity",
@@ -118,7 +118,7 @@ public sealed class ReferenceTests
             "Egregore.Bench.Tab",
             "Egregore",
             "Egregore.Client",
-            "Egregore.Wire.Generator",
+            "Egregore.Generator",
             "Egregore.Wire",
             "Egregore.Crdt",
             "Egregore.Content",
@@ -237,7 +237,7 @@ public sealed class ReferenceTests
     {
         foreach (var core in Cores)
         {
-            var project = XDocument.Load(Path.Combine(Repository.Root, "src", core, core + ".csproj"));
+            var project = XDocument.Load(Repository.Projects().Single(path => Path.GetFileName(path) == core + ".csproj"));
             Assert.True(
                 project.Descendants("EgregoreCore").Any(e => e.Value == "true"),
                 $"{core} does not set EgregoreCore"

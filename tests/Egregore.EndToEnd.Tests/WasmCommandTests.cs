@@ -160,7 +160,7 @@ public sealed class WasmCommandTests : IDisposable
         foreach (
             var argument in (string[])
                 [
-                    Path.Combine(Root(), "src/Egregore.Cli/bin", Configuration, "net10.0/egregore.dll"),
+                    Path.Combine(Root(), "src/hosts/Egregore.Cli/bin", Configuration, "net10.0/egregore.dll"),
                     "wasm",
                     .. arguments,
                 ]

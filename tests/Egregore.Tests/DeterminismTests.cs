@@ -1,4 +1,4 @@
-using Egregore.Wire.Generator;
+using Egregore.Generator;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Egregore.Wire.Generator;
+using Egregore.Generator;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Egregore.Wasm.Tests;
 
-/// <summary>The modules of bench/kernels.</summary>
+/// <summary>The modules of tools/bench/kernels.</summary>
 public sealed class BenchKernelTests
 {
     [Fact]

@@ -3,11 +3,11 @@ namespace Egregore.Wasm.Tests;
 /// <summary>Folders of the checkout that tests read.</summary>
 internal static class TestFolders
 {
-    /// <summary>bench/peers, where Node's scripts and packages are.</summary>
-    public static string Peers { get; } = Path.Combine(Root(), "bench", "peers");
+    /// <summary>tools/bench/peers, where Node's scripts and packages are.</summary>
+    public static string Peers { get; } = Path.Combine(Root(), "tools", "bench", "peers");
 
-    /// <summary>bench/kernels.</summary>
-    public static string Kernels { get; } = Path.Combine(Root(), "bench", "kernels");
+    /// <summary>tools/bench/kernels.</summary>
+    public static string Kernels { get; } = Path.Combine(Root(), "tools", "bench", "kernels");
 
     private static string Root()
     {

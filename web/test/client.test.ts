@@ -189,7 +189,7 @@ describe('players', () => {
   });
 
   it('have a name for each way that the C# side tells', () => {
-    const ways = readFileSync(new URL('../../src/Egregore.Peer/Neighbour.cs', import.meta.url), 'utf8');
+    const ways = readFileSync(new URL('../../src/core/Egregore.Peer/Neighbour.cs', import.meta.url), 'utf8');
     expect([...ways.matchAll(/^ {4}\w+ = \d,$/gm)]).toHaveLength(Ways.length);
   });
 

@@ -33,7 +33,7 @@ function serverRecords(): Map<string, string[]> {
     'Work/WorkReport.cs',
     'Work/WorkRefusal.cs',
   ]
-    .map((file) => readFileSync(new URL(`../../src/Egregore.Server/${file}`, import.meta.url), 'utf8'))
+    .map((file) => readFileSync(new URL(`../../src/hosts/Egregore.Server/${file}`, import.meta.url), 'utf8'))
     .join('')
     .replaceAll(/\/\/\/.*\n/g, '');
   return new Map(

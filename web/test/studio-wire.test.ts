@@ -10,7 +10,7 @@ const folder = mkdtempSync(join(tmpdir(), 'studio-wire-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each(['content', 'sharing'])("has the generated code of today's %s.fbs", (name) => {
-  const schema = new URL(`../../src/Egregore.Content/${name}.fbs`, import.meta.url).pathname;
+  const schema = new URL(`../../src/modules/Egregore.Content/${name}.fbs`, import.meta.url).pathname;
   execFileSync('flatc', ['--ts', '--ts-flat-files', '-o', folder, schema]);
   const generated =
     '// @ts-nocheck: flatc writes enums, which erasableSyntaxOnly refuses.\n' +

@@ -1,5 +1,5 @@
 /**
- * What crosses between C# (`src/Egregore.Tab`) and TypeScript.
+ * What crosses between C# (`src/hosts/Egregore.Tab`) and TypeScript.
  *
  * `exports.Frame.step(nowMs, queues, input)` takes the input as the game's motion has it, and returns records, packed
  * as edge/queue.ts packs them: `[u16 source][u8 type][u8 0][u32 length][body]`, little-endian.

@@ -1,6 +1,6 @@
 /**
  * What `/api/stream` sends once a second as a server-sent event named `report`: the JSON of `WorldReport`
- * (src/Egregore.Server/Telemetry/WorldReport.cs, where every field is explained). The server leaves a field out that is
+ * (src/hosts/Egregore.Server/Telemetry/WorldReport.cs, where every field is explained). The server leaves a field out that is
  * null. A test holds the names here against the server's.
  */
 export interface WorldReport {
@@ -129,7 +129,7 @@ export interface MeshLinkInfo {
   bytesPerSecond: number;
 }
 
-/** Helpers and their work: src/Egregore.Server/Work/WorkReport.cs. */
+/** Helpers and their work: src/hosts/Egregore.Server/Work/WorkReport.cs. */
 export interface WorkReport {
   enabled: boolean;
   stats: WorkStats;

@@ -4,7 +4,7 @@ import type { ZoneInfo } from './types';
 
 const UNITS_PER_CELL = 16;
 
-/** By `LoadStep` in src/Egregore.World/Zones/LoadLadder.cs. */
+/** By `LoadStep` in src/core/Egregore.World/Zones/LoadLadder.cs. */
 const STEPS: Record<string, string> = {
   Normal: 'no',
   NoExtras: '1 of 4: no pictures',

@@ -1,0 +1,55 @@
+using Egregore.Generator.Schema;
+
+namespace Egregore.Generator.Emit;
+
+/// <summary>
+/// Reads and writes structs: by their own methods, or field by field where a game's code declares them.
+/// </summary>
+internal static class DeclaredStruct
+{
+    private const string Marshal = "global::System.Runtime.InteropServices.MemoryMarshal.";
+
+    /// <summary>Writes <paramref name="value"/> to <paramref name="room"/>, which is all zero.</summary>
+    public static void EmitWrite(CodeWriter code, StructDeclaration type, string value, string room)
+    {
+        if (type.Declared is null)
+        {
+            code.Line($"{value}.Write({room});");
+            return;
+        }
+        code.Line($"var bytes = {room};");
+        EmitFields(code, type, value, 0);
+    }
+
+    /// <summary>Makes a struct of the bytes from an offset on.</summary>
+    public static string Read(StructDeclaration type, string bytes, int offset)
+    {
+        var fields = type.Fields.Select(field =>
+        {
+            var at = offset + field.Offset;
+            return field.Type switch
+            {
+                { Declaration: StructDeclaration inner } => Read(inner, bytes, at),
+                { Scalar.IsBool: true } => $"{bytes}[{at}] != 0",
+                _ => $"global::Egregore.Wire.FlatReader.Read<{field.Type.CSharp}>({bytes}.Slice({at}))",
+            };
+        });
+        return $"new {type.CSharp}({string.Join(", ", fields)})";
+    }
+
+    private static void EmitFields(CodeWriter code, StructDeclaration type, string value, int offset)
+    {
+        foreach (var field in type.Fields)
+        {
+            var at = offset + field.Offset;
+            var part = $"{value}.{field.Property}";
+            if (field.Type.Declaration is StructDeclaration inner)
+            {
+                EmitFields(code, inner, part, at);
+                continue;
+            }
+            var written = field.Type.Scalar is { IsBool: true } ? $"(byte)({part} ? 1 : 0)" : part;
+            code.Line($"{Marshal}Write(bytes.Slice({at}, {field.Type.InlineSize}), {written});");
+        }
+    }
+}

@@ -1,0 +1,27 @@
+using Egregore.Generator.Schema;
+
+namespace Egregore.Generator.Emit;
+
+internal static class EnumEmitter
+{
+    public static string Emit(EnumDeclaration declaration)
+    {
+        var code = CodeWriter.ForFile(declaration.Namespace);
+        code.Summary(
+            declaration.Documentation,
+            $"Enum <c>{declaration.Name}</c> of the schema; values that this build does not know may arrive."
+        );
+        if (declaration.IsFlags)
+        {
+            code.Line("[global::System.Flags]");
+        }
+        code.Open($"public enum {CSharpNames.Identifier(declaration.TypeName)} : {declaration.Underlying.CSharp}");
+        foreach (var value in declaration.Values)
+        {
+            code.Summary(value.Documentation, $"Value {value.Value}.");
+            code.Line($"{value.CSharp} = {Defaults.InCSharp(value.Value, declaration.Underlying)},");
+        }
+        code.Close();
+        return code.ToString();
+    }
+}

@@ -1,0 +1,93 @@
+using System.Globalization;
+using System.Text;
+using Egregore.Generator.Schema;
+
+namespace Egregore.Generator.Emit;
+
+/// <summary>Writes <c>TableSchema.Layout</c>, whose format docs/journal.md describes.</summary>
+internal static class SchemaLayout
+{
+    /// <summary>Empty if it would add nothing to the list of fields, and for the protocol's messages.</summary>
+    public static string Of(TableDeclaration table)
+    {
+        var hasTypes = table.Fields.Exists(field => DeclarationOf(field) is not null);
+        if (
+            table.Namespace == "Egregore.Wire"
+            || !(hasTypes || table.Fields.Exists(field => field.IsKey || RenamedFrom(field).Length > 0))
+        )
+        {
+            return "";
+        }
+        var hashes = hasTypes ? table.Fields.Select((_, i) => SchemaHash.Of(FirstFields(table, i + 1))) : [];
+        var text = new StringBuilder();
+        var declarations = new List<Declaration> { table };
+        for (var i = 0; i < declarations.Count; i++)
+        {
+            var note = i == 0 ? string.Join(",", hashes.Select(hash => $"{hash:x}")) : "";
+            foreach (var used in Write(text, declarations[i], note))
+            {
+                if (used is not null && !declarations.Contains(used))
+                {
+                    declarations.Add(used);
+                }
+            }
+        }
+        return text.ToString();
+    }
+
+    /// <summary>Writes one declaration, and returns the ones that it refers to.</summary>
+    private static IEnumerable<Declaration?> Write(StringBuilder text, Declaration declaration, string note)
+    {
+        switch (declaration)
+        {
+            case EnumDeclaration values:
+                var kind = values.IsFlags || values.HasFlagsAttribute ? "flags" : "enum";
+                text.Append($"{kind}|{values.FullName}|{values.Underlying.Name};");
+                foreach (var value in values.Values)
+                {
+                    var number = value.Value.ToString(CultureInfo.InvariantCulture);
+                    text.Append($"{number}|{value.Name}||||{Plain(value.RenamedFrom)};");
+                }
+                return [];
+            case UnionDeclaration union:
+                text.Append($"union|{union.FullName}|;");
+                foreach (var member in union.Members)
+                {
+                    text.Append($"{member.Tag}|{member.Name}|{member.Table.FullName}|||;");
+                }
+                return union.Members.Select(member => member.Table);
+            default:
+                var table = declaration as TableDeclaration;
+                var fields = table?.Fields ?? ((StructDeclaration)declaration).Fields;
+                text.Append($"{(table is null ? "struct" : "table")}|{declaration.FullName}|{note};");
+                for (var i = 0; i < fields.Count; i++)
+                {
+                    var field = fields[i];
+                    text.Append($"{(table is null ? i : field.Id)}|{field.Name}|{field.Type.Text}|{field.DefaultText}|")
+                        .Append(field.IsKey ? "k" : "")
+                        .Append(field.IsRequired ? "r" : "")
+                        .Append(field.IsDeprecated ? "d" : "")
+                        .Append(field.IsValue ? "v" : "")
+                        .Append($"|{RenamedFrom(field)};");
+                }
+                return fields.Select(DeclarationOf);
+        }
+    }
+
+    private static Declaration? DeclarationOf(Field field) => (field.Type.Element ?? field.Type).Declaration;
+
+    private static TableDeclaration FirstFields(TableDeclaration table, int count) =>
+        count == table.Fields.Count
+            ? table
+            : new TableDeclaration
+            {
+                Name = table.Name,
+                Namespace = table.Namespace,
+                Fields = table.Fields.GetRange(0, count),
+            };
+
+    private static string RenamedFrom(Field field) =>
+        Plain(field.Attributes.TryGetValue("renamed_from", out var names) ? names.Value ?? "" : field.RenamedFrom);
+
+    private static string Plain(string names) => new([.. names.Where(c => char.IsLetterOrDigit(c) || c == ',')]);
+}

@@ -1,0 +1,249 @@
+using Egregore.Generator.Emit;
+using Egregore.Generator.Schema;
+
+namespace Egregore.Generator.Game;
+
+/// <summary>Writes a game's other half: tables, calls, and the registration of both.</summary>
+internal static class GameEmitter
+{
+    private const string World = "global::Egregore.World.";
+
+    public static string Emit(GameModel game)
+    {
+        var tables = Resolve(game);
+        var code = CodeWriter.ForFile(game.Namespace);
+        foreach (var head in game.Heads)
+        {
+            code.Open(head);
+        }
+        code.Line("/// <summary>Rows, and what reducers and queries take, as a FlatBuffers schema.</summary>");
+        code.Line($"public const string Schema = {CodeWriter.QuoteLines(game.Schema)};");
+        foreach (var table in game.Tables)
+        {
+            EmitProperties(code, table);
+        }
+        EmitRegister(code, game, tables);
+        code.Line();
+        code.Line("/// <summary>Calls of the game's reducers, to send or to schedule.</summary>");
+        code.Open("public static class Calls");
+        foreach (var reducer in game.Reducers.Where(reducer => tables.ContainsKey(reducer.Arguments)))
+        {
+            EmitCall(code, reducer, tables[reducer.Arguments]);
+        }
+        foreach (var query in game.Queries.Where(query => tables.ContainsKey(query.Arguments)))
+        {
+            EmitArguments(code, tables[query.Arguments], query.Parameters);
+            code.Line();
+            EmitArguments(
+                code,
+                tables[query.Result],
+                new ValueList<ParameterModel>([new ParameterModel("value", query.ResultType, HasDefault: false)])
+            );
+            code.Line();
+        }
+        code.Close();
+        foreach (var table in game.Tables)
+        {
+            code.Line();
+            if (tables.TryGetValue(table.Record, out var sound))
+            {
+                EmitRecord(code, sound);
+            }
+            else
+            {
+                EmitUnsound(code, table);
+            }
+        }
+        foreach (var _ in game.Heads)
+        {
+            code.Close();
+        }
+        return code.ToString();
+    }
+
+    /// <summary>The schema's tables by name, with the names that their parts have in C#.</summary>
+    private static Dictionary<string, TableDeclaration> Resolve(GameModel game)
+    {
+        var schema = SchemaParser.Parse(game.Schema);
+        var types = game.Types.ToDictionary(type => type.Name);
+        foreach (var declaration in schema.Declarations)
+        {
+            var type = types[declaration.Name];
+            declaration.Declared = type.CSharp;
+            var fields = declaration switch
+            {
+                TableDeclaration table => table.LiveFields,
+                StructDeclaration value => value.Fields,
+                _ => [],
+            };
+            for (var i = 0; i < fields.Count; i++)
+            {
+                fields[i].Property = type.Members[i].Name;
+                fields[i].IsKey = type.Members[i].IsKey;
+                fields[i].RenamedFrom = type.Members[i].RenamedFrom;
+            }
+            if (declaration is EnumDeclaration values)
+            {
+                values.HasFlagsAttribute = type.IsFlags;
+                for (var i = 0; i < values.Values.Count; i++)
+                {
+                    values.Values[i].RenamedFrom = type.Members[i].RenamedFrom;
+                }
+            }
+        }
+        SchemaResolver.ResolveNamed(schema);
+        var tables = schema.Declarations.OfType<TableDeclaration>().ToDictionary(table => table.Name);
+        foreach (var table in tables.Values)
+        {
+            var fields = table.LiveFields;
+            for (var i = 0; i < fields.Count; i++)
+            {
+                fields[i].IsValue = fields[i].Type.Kind == TypeKind.Struct && !types[table.Name].Members[i].IsNullable;
+            }
+        }
+        return tables;
+    }
+
+    private static void EmitProperties(CodeWriter code, TableModel table)
+    {
+        var types = $"<{table.CSharp}, {table.KeyType}>";
+        code.Line();
+        code.Line($"private {World}TableDefinition{types} _tableOf{table.Property} = null!;");
+        code.Line();
+        code.Line(
+            $"/// <summary>Rows of <see cref=\"{table.Record}\"/>; open while a reducer or query runs.</summary>"
+        );
+        code.Line($"private {World}Table{types} {table.Property} =>");
+        code.Line($"    {World}ReducerContext.Current.Table(_tableOf{table.Property});");
+        foreach (var index in table.Indexes)
+        {
+            code.Line();
+            code.Line($"/// <summary>Rows with this <c>{index.Member}</c>, by rising key.</summary>");
+            code.Line(
+                $"private {World}OrderedMap<{table.KeyType}, {table.CSharp}> {table.Property}By{index.Member}("
+                    + $"{index.Type} value) =>"
+            );
+            code.Line($"    {table.Property}.Where({CodeWriter.Quote(index.Name)}, {index.Cast}value);");
+        }
+    }
+
+    private static void EmitRegister(CodeWriter code, GameModel game, Dictionary<string, TableDeclaration> tables)
+    {
+        code.Line();
+        code.Line("/// <inheritdoc/>");
+        code.Open($"protected override void Register({World}WorldBuilder world)");
+        foreach (var table in game.Tables.Where(table => tables.ContainsKey(table.Record)))
+        {
+            var indexes = string.Concat(
+                table.Indexes.Select(index =>
+                    $".Index({CodeWriter.Quote(index.Name)}, static row => {index.Cast}row.{index.Member})"
+                )
+            );
+            code.Line(
+                $"_tableOf{table.Property} = world.Table<{table.CSharp}, {table.KeyType}>("
+                    + $"{CodeWriter.Quote(table.Name)}, static row => row.{table.Key}){indexes}"
+                    + $"{(table.Cell.Length > 0 ? $".Cell(static row => row.{table.Cell})" : "")}"
+                    + $"{(table.IsPrivate ? ".Hidden()" : "")}{(table.WasPrivate ? ".WasPrivate()" : "")};"
+            );
+        }
+        foreach (var name in game.RemovedTables)
+        {
+            code.Line($"world.RemovedTable({CodeWriter.Quote(name)});");
+        }
+        foreach (var reducer in game.Reducers.Where(reducer => tables.ContainsKey(reducer.Arguments)))
+        {
+            var arguments = string.Concat(
+                tables[reducer.Arguments].LiveFields.Select(field => $", args.{field.Property}")
+            );
+            var checks = reducer.Checks.Length == 0 ? "" : $", static args => {{ {reducer.Checks}return null; }}";
+            code.Line(
+                $"world.Reducer<Calls.{reducer.Arguments}>({CodeWriter.Quote(reducer.Name)}, "
+                    + $"(ctx, args) => {reducer.Method}(ctx{arguments}){checks})"
+                    + $"{(reducer.IsPredicted ? ".Predicted()" : "")}{(reducer.IsInternal ? ".Internal()" : "")};"
+            );
+        }
+        foreach (var query in game.Queries.Where(query => tables.ContainsKey(query.Arguments)))
+        {
+            var arguments = tables[query.Arguments].LiveFields.Select(field => $"args.{field.Property}");
+            code.Line(
+                $"world.Query<Calls.{query.Arguments}, Calls.{query.Result}>({CodeWriter.Quote(query.Name)}, "
+                    + $"args => new Calls.{query.Result}({query.Method}({string.Join(", ", arguments)})));"
+            );
+        }
+        code.Close();
+    }
+
+    private static void EmitCall(CodeWriter code, ReducerModel reducer, TableDeclaration table)
+    {
+        var fields = table.LiveFields;
+        var parameters = reducer.Parameters.Select(
+            (parameter, i) =>
+                $"{parameter.Type} {parameter.Name}{(parameter.HasDefault ? " = " + Default(fields[i]) : "")}"
+        );
+        var values = string.Join(", ", reducer.Parameters.Select(parameter => parameter.Name));
+        code.Line($"/// <summary>A call of <c>{reducer.Name}</c>.</summary>");
+        code.Line(
+            $"{(reducer.IsPublic ? "public" : "internal")} static {World}ReducerCall {reducer.Method}("
+                + $"{string.Join(", ", parameters)}) =>"
+        );
+        code.Line(
+            $"    new {World}ReducerCall({CodeWriter.Quote(reducer.Name)}, "
+                + $"global::Egregore.Wire.FlatTable.ToArray(new {reducer.Arguments}({values})));"
+        );
+        code.Line();
+        EmitArguments(code, table, reducer.Parameters);
+        code.Line();
+    }
+
+    /// <summary>The class that holds a call's arguments, or a query's answer.</summary>
+    private static void EmitArguments(CodeWriter code, TableDeclaration table, ValueList<ParameterModel> parameters)
+    {
+        var own = string.Join(", ", parameters.Select((parameter, i) => $"{parameter.Type} arg{i}"));
+        DeclaredTableEmitter.Emit(code, table, $"internal sealed class {table.Name}({own})", () =>
+        {
+            for (var i = 0; i < parameters.Count; i++)
+            {
+                code.Line($"public {parameters[i].Type} {table.LiveFields[i].Property} {{ get; }} = arg{i};");
+            }
+        });
+    }
+
+    /// <summary>
+    /// The least that lets code around a table with an error compile, so that the build names this error alone.
+    /// </summary>
+    private static void EmitUnsound(CodeWriter code, TableModel table)
+    {
+        const string Wire = "global::Egregore.Wire.";
+        const string Bytes = "global::System.ReadOnlySpan<byte> buffer";
+        var owner = $"{Wire}IFlatTable<{table.CSharp}>";
+        var read = $"static {Wire}VerifyError {owner}.TryRead({Bytes}";
+        code.Open($"sealed partial record {table.Record} : {owner}");
+        code.Line($"static {Wire}TableSchema {owner}.Schema => throw null!;");
+        code.Line($"int {owner}.SizeMax => throw null!;");
+        code.Line($"{read}, out {table.CSharp}? value) => throw null!;");
+        code.Line($"{read}, {Wire}VerifyLimits limits, out {table.CSharp}? value) => throw null!;");
+        code.Line($"int {owner}.Write(global::System.Span<byte> destination) => throw null!;");
+        code.Close();
+    }
+
+    private static void EmitRecord(CodeWriter code, TableDeclaration table)
+    {
+        DeclaredTableEmitter.Emit(code, table, $"sealed partial record {table.Name}", () =>
+        {
+            // C# itself would compare vectors by reference.
+            if (table.Fields.Exists(field => field.Type.Kind == TypeKind.Vector))
+            {
+                RecordEmitter.EmitEquality(code, table, table.LiveFields);
+            }
+        });
+    }
+
+    private static string Default(Field field) =>
+        field switch
+        {
+            { IsOptional: true } => "null",
+            { Type.Kind: TypeKind.Scalar or TypeKind.Enum } => field.DefaultCSharp,
+            { Type.Kind: TypeKind.Text } => "\"\"",
+            _ => "default",
+        };
+}

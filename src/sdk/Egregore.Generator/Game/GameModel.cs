@@ -1,0 +1,116 @@
+namespace Egregore.Generator.Game;
+
+/// <summary>What a game's class declares; equal by value, without places in files.</summary>
+/// <param name="Namespace">Of the class, or empty.</param>
+/// <param name="Heads">The class's declaration, as in <c>partial class CoinRush</c>, behind those of the types that it
+/// stands in.</param>
+/// <param name="FullName">With its namespace.</param>
+/// <param name="Schema">Its rows and arguments as a FlatBuffers schema.</param>
+/// <param name="Types">What the schema's declarations are in C#.</param>
+/// <param name="Tables">Its tables; those with an error are not in the schema.</param>
+/// <param name="Reducers">Its reducers; none is in the schema if that has an error.</param>
+/// <param name="Queries">Its queries; the same.</param>
+internal sealed record GameModel(
+    string Namespace,
+    ValueList<string> Heads,
+    string FullName,
+    string Schema,
+    ValueList<TypeModel> Types,
+    ValueList<TableModel> Tables,
+    ValueList<ReducerModel> Reducers,
+    ValueList<QueryModel> Queries
+)
+{
+    /// <summary>The names in the world of tables that the game declares as removed.</summary>
+    public ValueList<string> RemovedTables { get; init; } = new([]);
+}
+
+/// <param name="Name">In the schema.</param>
+/// <param name="CSharp">As generated code writes it.</param>
+/// <param name="Members">In the order of the schema's fields, or of an enum's values.</param>
+internal sealed record TypeModel(string Name, string CSharp, ValueList<MemberModel> Members)
+{
+    /// <summary>Whether it is an enum with <c>[Flags]</c>.</summary>
+    public bool IsFlags { get; init; }
+}
+
+/// <param name="Name">In C#.</param>
+/// <param name="IsNullable">Whether it may be null.</param>
+internal sealed record MemberModel(string Name, bool IsNullable)
+{
+    /// <summary>Whether it is its table's key.</summary>
+    public bool IsKey { get; init; }
+
+    /// <summary>Its declared earlier names, separated by commas.</summary>
+    public string RenamedFrom { get; init; } = "";
+}
+
+/// <param name="Record">The record's name, in C# and in the schema.</param>
+/// <param name="CSharp">The record as generated code writes it.</param>
+/// <param name="Property">The game's property that opens the table.</param>
+/// <param name="Name">In the world.</param>
+/// <param name="Key">The field that names a row.</param>
+/// <param name="KeyType">Its type.</param>
+/// <param name="Cell">The member that says where a row is; empty: none.</param>
+/// <param name="IsPrivate">Whether no player sees it.</param>
+/// <param name="Indexes">By which rows are found, too.</param>
+internal sealed record TableModel(
+    string Record,
+    string CSharp,
+    string Property,
+    string Name,
+    string Key,
+    string KeyType,
+    string Cell,
+    bool IsPrivate,
+    ValueList<IndexModel> Indexes
+)
+{
+    /// <summary>Whether players may see rows that were stored while the table was private.</summary>
+    public bool WasPrivate { get; init; }
+}
+
+/// <param name="Name">In the world.</param>
+/// <param name="Member">The field, or what is calculated from fields.</param>
+/// <param name="Type">Its type.</param>
+/// <param name="Cast">As in <c>(int)</c>, where it is kept as another type; else empty.</param>
+internal sealed record IndexModel(string Name, string Member, string Type, string Cast);
+
+/// <param name="Method">The game's method.</param>
+/// <param name="Name">In the world.</param>
+/// <param name="Arguments">The name of its arguments' table.</param>
+/// <param name="IsPredicted">Whether players' machines run it ahead.</param>
+/// <param name="IsInternal">Whether players may not call it.</param>
+/// <param name="IsPublic">Whether its call can be public: its parameters' types are.</param>
+/// <param name="Parameters">Behind the context.</param>
+/// <param name="Checks">See <see cref="ArgumentChecks.Of"/>.</param>
+internal sealed record ReducerModel(
+    string Method,
+    string Name,
+    string Arguments,
+    bool IsPredicted,
+    bool IsInternal,
+    bool IsPublic,
+    ValueList<ParameterModel> Parameters,
+    string Checks
+);
+
+/// <param name="Method">The game's method.</param>
+/// <param name="Name">In the world.</param>
+/// <param name="Arguments">The name of its arguments' table.</param>
+/// <param name="Result">The name of the table with what it gives.</param>
+/// <param name="ResultType">The type of that.</param>
+/// <param name="Parameters">All of them.</param>
+internal sealed record QueryModel(
+    string Method,
+    string Name,
+    string Arguments,
+    string Result,
+    string ResultType,
+    ValueList<ParameterModel> Parameters
+);
+
+/// <param name="Name">As code writes it.</param>
+/// <param name="Type">With a <c>?</c> where it may be null.</param>
+/// <param name="HasDefault">Whether a caller may leave it out.</param>
+internal sealed record ParameterModel(string Name, string Type, bool HasDefault);

@@ -1,0 +1,74 @@
+using System.Text;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Egregore.Generator.Game;
+
+/// <summary>How names in a game's code become names of tables, reducers and fields.</summary>
+internal static class GameNames
+{
+    /// <summary>Most letters of a table's or reducer's name in a world.</summary>
+    public const int LengthMax = 48;
+
+    /// <summary>What the engine itself registers with each game.</summary>
+    public static readonly string[] OfEngine =
+    [
+        "kept_places",
+        "keep_place",
+        "kept_names",
+        "keep_name",
+        "kept_match",
+        "keep_match",
+    ];
+
+    private static readonly string[] Hissing = ["s", "x", "z", "ch", "sh"];
+
+    /// <summary><c>HighScores</c> becomes <c>high_scores</c>, and <c>HTTPPort</c> <c>http_port</c>.</summary>
+    public static string Snake(string name)
+    {
+        var text = new StringBuilder();
+        for (var i = 0; i < name.Length; i++)
+        {
+            var begins =
+                i > 0
+                && char.IsUpper(name[i])
+                && (!char.IsUpper(name[i - 1]) || (i + 1 < name.Length && char.IsLower(name[i + 1])));
+            if (begins && name[i - 1] != '_')
+            {
+                text.Append('_');
+            }
+            text.Append(char.ToLowerInvariant(name[i]));
+        }
+        return text.ToString();
+    }
+
+    /// <summary><c>playerName</c> becomes <c>PlayerName</c>.</summary>
+    public static string Pascal(string name) => char.ToUpperInvariant(name[0]) + name.Substring(1);
+
+    /// <summary><c>Coin</c>, <c>Box</c>, <c>City</c> become <c>Coins</c>, <c>Boxes</c>, <c>Cities</c>.</summary>
+    public static string Plural(string name)
+    {
+        var lower = name.ToLowerInvariant();
+        if (Hissing.Any(end => lower.EndsWith(end, StringComparison.Ordinal)))
+        {
+            return name + "es";
+        }
+        return
+            lower.EndsWith("y", StringComparison.Ordinal)
+            && lower.Length > 1
+            && !"aeiou".Contains(lower[lower.Length - 2])
+            ? name.Substring(0, name.Length - 1) + "ies"
+            : name + "s";
+    }
+
+    /// <summary>Why a name cannot be a field's, a table's or a reducer's; null: it can.</summary>
+    public static string? Refusal(string name) =>
+        !SyntaxFacts.IsValidIdentifier(name)
+        || !name.All(c => c is (>= 'a' and <= 'z') or (>= 'A' and <= 'Z') or (>= '0' and <= '9'))
+            ? $"'{name}' is no name that players' browsers could use: write letters from a to z, and digits behind them"
+        : name is "Schema" or "schema" ? $"every row has a {name} already: choose another name"
+        : SyntaxFacts.GetKeywordKind(name) != SyntaxKind.None ? $"{name} is a word of C#: choose another name"
+        : Snake(name).Length > LengthMax
+            ? $"the name {name} is too long: {Snake(name)} has {Snake(name).Length} characters, "
+                + $"and may have at most {LengthMax}"
+        : null;
+}

@@ -1,0 +1,56 @@
+using Microsoft.CodeAnalysis;
+
+namespace Egregore.Generator.Game;
+
+internal sealed partial class GameReader
+{
+    private const string Result = "Result";
+
+    private void ReadQuery(IMethodSymbol method)
+    {
+        if (
+            method is { IsStatic: true }
+            || method is { IsGenericMethod: true }
+            || method is { ReturnsVoid: true }
+            || method is { IsAsync: true }
+            || method is { RefKind: not RefKind.None }
+            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+        )
+        {
+            Fail(
+                GameErrorKind.Query,
+                method,
+                $"declare the query as 'int {method.Name}(...)', with the type of its answer, not static, generic or "
+                    + "async, and without ref and out"
+            );
+            return;
+        }
+        // Pages have both by their names.
+        if (
+            !TryTake(method.Name, method, "reducer")
+            || Describe(method.Name + Arguments, method, method.Parameters, out var members) is not { } schema
+            || !_types.TryTake(method.Name + Result, method, Place.Of(method))
+            || _types.Answer(method, out var answer) is not { } field
+        )
+        {
+            return;
+        }
+        schema.Line($"table {method.Name}{Result} {{", Place.Of(method));
+        schema.Line("  " + field, Place.Of(method));
+        schema.Line("}", Place.Of(method));
+        schema.Line("", Place.Of(method));
+        _schema.Add(schema);
+        AddArguments(method, members);
+        AddCallType(method.Name + Result, [answer]);
+        _queries.Add(
+            new QueryModel(
+                method.Name,
+                GameNames.Snake(method.Name),
+                method.Name + Arguments,
+                method.Name + Result,
+                GameTypes.CSharp(method.ReturnType),
+                ParametersOf(method.Parameters)
+            )
+        );
+    }
+}

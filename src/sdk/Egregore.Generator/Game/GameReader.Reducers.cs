@@ -1,0 +1,95 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Egregore.Generator.Game;
+
+internal sealed partial class GameReader
+{
+    private void ReadReducer(IMethodSymbol method, AttributeData attribute)
+    {
+        if (
+            method is { IsStatic: true }
+            || method is { IsGenericMethod: true }
+            || method is { ReturnsVoid: false }
+            || method is { IsAsync: true }
+            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+        )
+        {
+            Fail(
+                GameErrorKind.Reducer,
+                method,
+                $"declare the reducer as 'void {method.Name}(ReducerContext ctx, ...)', not static, generic or async, "
+                    + "and without ref and out"
+            );
+            return;
+        }
+        if (method.Parameters.FirstOrDefault()?.Type.ToDisplayString() != "Egregore.World.ReducerContext")
+        {
+            Fail(
+                GameErrorKind.Context,
+                method,
+                $"the first parameter of a reducer is its context: {method.Name}(ReducerContext ctx, ...)"
+            );
+            return;
+        }
+        var parameters = method.Parameters.Skip(1).ToArray();
+        if (
+            !TryTake(method.Name, method, "reducer")
+            || Describe(method.Name + Arguments, method, parameters, out var members) is not { } schema
+        )
+        {
+            return;
+        }
+        _schema.Add(schema);
+        AddArguments(method, members);
+        _reducers.Add(
+            new ReducerModel(
+                method.Name,
+                GameNames.Snake(method.Name),
+                method.Name + Arguments,
+                Argument(attribute, "Predicted") is true,
+                Argument(attribute, "Internal") is true,
+                parameters.All(parameter => IsPublic(parameter.Type)),
+                ParametersOf(parameters),
+                ArgumentChecks.Of(parameters)
+            )
+        );
+    }
+
+    /// <summary>Declares the class that the build makes of a method's parameters.</summary>
+    private void AddArguments(IMethodSymbol method, IEnumerable<MemberModel> members) =>
+        AddCallType(
+            method.Name + Arguments,
+            members.Select(member => member with { Name = GameNames.Pascal(member.Name) })
+        );
+
+    private void AddCallType(string name, IEnumerable<MemberModel> members) =>
+        _types.Types.Add(
+            new TypeModel(name, $"{GameTypes.CSharp(_game)}.Calls.{name}", new ValueList<MemberModel>(members))
+        );
+
+    private static ValueList<ParameterModel> ParametersOf(IEnumerable<IParameterSymbol> parameters) =>
+        new(
+            parameters.Select(parameter => new ParameterModel(
+                "@" + parameter.Name,
+                GameTypes.CSharp(parameter.Type),
+                parameter.HasExplicitDefaultValue
+            ))
+        );
+
+    private static bool IsPublic(ITypeSymbol type)
+    {
+        if (type is INamedTypeSymbol { IsGenericType: true } generic && !generic.TypeArguments.All(IsPublic))
+        {
+            return false;
+        }
+        for (var outer = type; outer is not null; outer = outer.ContainingType)
+        {
+            if (outer.DeclaredAccessibility != Accessibility.Public)
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,284 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Egregore.Generator.Schema;
+using Microsoft.CodeAnalysis;
+using TypeKind = Microsoft.CodeAnalysis.TypeKind;
+
+namespace Egregore.Generator.Game;
+
+/// <summary>What C#'s types are in a schema; declares the enums and structs among them once.</summary>
+internal sealed class GameTypes(List<GameError> errors)
+{
+    public const string Allowed =
+        "bool, whole numbers, float, double, string, enums, PeerId, readonly record structs of these numbers, "
+        + "ReadOnlyMemory<byte> and ImmutableArray<T>";
+
+    private readonly Dictionary<ISymbol, string?> _names = new(SymbolEqualityComparer.Default);
+    private readonly Dictionary<string, ISymbol> _taken = [];
+
+    /// <summary>The enums and structs, each behind what it needs.</summary>
+    public GameSchemaText Schema { get; } = new();
+
+    public List<TypeModel> Types { get; } = [];
+
+    /// <summary>As generated code writes a type.</summary>
+    public static string CSharp(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.FullyQualifiedFormat);
+
+    /// <summary>Takes a name in the schema; false: another declaration has it, and that is an error.</summary>
+    public bool TryTake(string name, ISymbol symbol, Place place)
+    {
+        if (!_taken.TryGetValue(name, out var other))
+        {
+            _taken.Add(name, symbol);
+            return true;
+        }
+        errors.Add(
+            new GameError(
+                GameErrorKind.Taken,
+                place,
+                $"rows and arguments have one name each: {symbol.ToDisplayString()} and {other.ToDisplayString()} "
+                    + $"are both {name}"
+            )
+        );
+        return false;
+    }
+
+    /// <summary>A field of a row, or a parameter, as the schema writes it; null: there is an error.</summary>
+    public string? Field(IParameterSymbol parameter, out MemberModel member)
+    {
+        var place = Place.Of(parameter);
+        (var type, var isNullable) = Unwrap(parameter.Type);
+        member = new MemberModel(parameter.Name, isNullable);
+        if (GameNames.Refusal(parameter.Name) is { } refusal)
+        {
+            errors.Add(new GameError(GameErrorKind.Name, place, refusal));
+            return null;
+        }
+        if (NameOf(parameter.Type, type, isNullable, place) is not { } name)
+        {
+            return null;
+        }
+        if (!TryDefault(parameter, type, isNullable, out var value))
+        {
+            errors.Add(
+                new GameError(
+                    GameErrorKind.Default,
+                    place,
+                    $"{parameter.Name} cannot have this default: numbers have any, a type with ? has null, and a "
+                        + "string has \"\""
+                )
+            );
+            return null;
+        }
+        return $"{GameNames.Snake(parameter.Name)}: {name}{value};";
+    }
+
+    /// <summary>What a query gives, as the schema writes it; null: there is an error.</summary>
+    public string? Answer(IMethodSymbol query, out MemberModel member)
+    {
+        (var type, var isNullable) = Unwrap(query.ReturnType);
+        member = new MemberModel("Value", isNullable);
+        return NameOf(query.ReturnType, type, isNullable, Place.Of(query)) is { } name
+            ? $"value: {name}{(isNullable && IsNumber(type) ? " = null" : "")};"
+            : null;
+    }
+
+    private static bool IsNumber(ITypeSymbol type) => ScalarOf(type) is not null || type.TypeKind == TypeKind.Enum;
+
+    /// <summary>The name in the schema; null: there is an error.</summary>
+    private string? NameOf(ITypeSymbol written, ITypeSymbol type, bool isNullable, Place place)
+    {
+        if (NameOf(type, place) is { } name && !(isNullable && (name == "string" || name[0] == '[')))
+        {
+            return name;
+        }
+        if (!_names.ContainsKey(type))
+        {
+            var message = $"{written.ToDisplayString()} cannot be stored or sent: use {Allowed}";
+            errors.Add(new GameError(GameErrorKind.Type, place, message));
+        }
+        return null;
+    }
+
+    /// <summary>The type without its question mark.</summary>
+    private static (ITypeSymbol Type, bool IsNullable) Unwrap(ITypeSymbol type) =>
+        type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable
+            ? (nullable.TypeArguments[0], true)
+            : (type, type.IsReferenceType && type.NullableAnnotation == NullableAnnotation.Annotated);
+
+    private string? NameOf(ITypeSymbol type, Place place)
+    {
+        if (ScalarOf(type) is { } scalar)
+        {
+            return scalar.Name;
+        }
+        if (type.SpecialType == SpecialType.System_String)
+        {
+            return "string";
+        }
+        if (type is not INamedTypeSymbol { IsValueType: true } named)
+        {
+            return null;
+        }
+        if (named.IsGenericType)
+        {
+            var element = named.TypeArguments[0];
+            var isBytes = element.SpecialType == SpecialType.System_Byte;
+            return named.OriginalDefinition.ToDisplayString() switch
+            {
+                "System.ReadOnlyMemory<T>" when isBytes => "[ubyte]",
+                "System.Collections.Immutable.ImmutableArray<T>"
+                    when !isBytes
+                        && element is not INamedTypeSymbol { IsGenericType: true }
+                        && NameOf(element, place) is { } name => $"[{name}]",
+                _ => null,
+            };
+        }
+        if (_names.TryGetValue(type, out var known))
+        {
+            return known;
+        }
+        return named.TypeKind == TypeKind.Enum ? DeclareEnum(named, place) : DeclareStruct(named, place);
+    }
+
+    private static Scalar? ScalarOf(ITypeSymbol type) =>
+        type.SpecialType == SpecialType.None
+            ? null
+            : Array.Find(Scalar.All, scalar => scalar.CSharp == type.ToDisplayString());
+
+    private string? DeclareEnum(INamedTypeSymbol type, Place place)
+    {
+        _names[type] = null;
+        if (!TryTake(type.Name, type, place))
+        {
+            return null;
+        }
+        // FlatBuffers wants them to rise, each number once.
+        var values = type.GetMembers()
+            .OfType<IFieldSymbol>()
+            .Where(value => value.HasConstantValue)
+            .GroupBy(value => Convert.ToDecimal(value.ConstantValue, CultureInfo.InvariantCulture))
+            .OrderBy(same => same.Key);
+        Schema.Line($"enum {type.Name} : {ScalarOf(type.EnumUnderlyingType!)!.Name} {{", place);
+        foreach (var value in values)
+        {
+            Schema.Line($"  {value.First().Name} = {value.Key.ToString(CultureInfo.InvariantCulture)},", place);
+        }
+        Schema.Line("}", place);
+        Schema.Line("", place);
+        // Stored values read as the first name of their number, so a later alias does not excuse a new first name.
+        var members = values.Select(same => new MemberModel(same.First().Name, false)
+        {
+            RenamedFrom = string.Join(",", same.Select(GameReader.RenamedFrom).Where(names => names.Length > 0)),
+        });
+        Types.Add(
+            new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>(members))
+            {
+                IsFlags = type.GetAttributes().Any(mark => mark.AttributeClass?.Name == nameof(FlagsAttribute)),
+            }
+        );
+        return _names[type] = type.Name;
+    }
+
+    private string? DeclareStruct(INamedTypeSymbol type, Place place)
+    {
+        var fields = FieldsOf(type);
+        if (fields.IsEmpty)
+        {
+            return null;
+        }
+        var names = fields.Select(field => ScalarOf(field.Type)?.Name ?? StructPart(field.Type, place)).ToArray();
+        if (names.Contains(null))
+        {
+            return null;
+        }
+        _names[type] = null;
+        if (!TryTake(type.Name, type, place))
+        {
+            return null;
+        }
+        Schema.Line($"struct {type.Name} {{", place);
+        for (var i = 0; i < names.Length; i++)
+        {
+            Schema.Line($"  {GameNames.Snake(fields[i].Name)}: {names[i]};", place);
+        }
+        Schema.Line("}", place);
+        Schema.Line("", place);
+        var members = fields.Select(field => new MemberModel(field.Name, false)
+        {
+            RenamedFrom = GameReader.RenamedFrom(field),
+        });
+        Types.Add(new TypeModel(type.Name, CSharp(type), new ValueList<MemberModel>(members)));
+        return _names[type] = type.Name;
+    }
+
+    private string? StructPart(ITypeSymbol type, Place place) =>
+        type is INamedTypeSymbol { IsValueType: true, IsGenericType: false } ? NameOf(type, place) : null;
+
+    /// <summary>
+    /// The parameters that make a struct, each also a property of it: those of a readonly record struct. Empty: it is
+    /// none.
+    /// </summary>
+    public static ImmutableArray<IParameterSymbol> FieldsOf(INamedTypeSymbol type)
+    {
+        // Metadata does not say whether a struct is a record; a type with == by value and such a constructor will do.
+        if (!type.IsReadOnly || type.GetMembers("op_Equality").IsEmpty)
+        {
+            return [];
+        }
+        var fields = type
+            .InstanceConstructors.Where(constructor =>
+                constructor.DeclaredAccessibility == Accessibility.Public
+                && constructor.Parameters.All(parameter =>
+                    type.GetMembers(parameter.Name)
+                        .OfType<IPropertySymbol>()
+                        .Any(property => SymbolEqualityComparer.Default.Equals(property.Type, parameter.Type))
+                )
+            )
+            .OrderByDescending(constructor => constructor.Parameters.Length)
+            .First()
+            .Parameters;
+        var isWhole =
+            type.DeclaringSyntaxReferences.IsEmpty
+            || type.GetMembers().OfType<IFieldSymbol>().Count(field => !field.IsStatic) == fields.Length;
+        return isWhole ? fields : [];
+    }
+
+    /// <summary>A parameter's default as the schema writes it, from the equals sign on.</summary>
+    private static bool TryDefault(IParameterSymbol parameter, ITypeSymbol type, bool isNullable, out string text)
+    {
+        var value = parameter.HasExplicitDefaultValue ? parameter.ExplicitDefaultValue : null;
+        var isNumber = IsNumber(type);
+        text = isNullable && isNumber ? " = null" : "";
+        if (value is null)
+        {
+            return type.SpecialType != SpecialType.System_String || !parameter.HasExplicitDefaultValue;
+        }
+        if (isNullable)
+        {
+            return false;
+        }
+        if (!isNumber)
+        {
+            return value is "";
+        }
+        var written = value switch
+        {
+            bool flag => flag ? "true" : "false",
+            float number => Real(number, number.ToString("R", CultureInfo.InvariantCulture)),
+            double number => Real(number, number.ToString("R", CultureInfo.InvariantCulture)),
+            _ => type.GetMembers()
+                .OfType<IFieldSymbol>()
+                .FirstOrDefault(name => type.TypeKind == TypeKind.Enum && value.Equals(name.ConstantValue))
+                ?.Name
+                ?? Convert.ToString(value, CultureInfo.InvariantCulture)!,
+        };
+        text = written is "0" or "false" ? "" : " = " + written;
+        return true;
+    }
+
+    private static string Real(double value, string digits) =>
+        double.IsNaN(value) ? "nan"
+        : double.IsInfinity(value) ? (value > 0 ? "inf" : "-inf")
+        : digits;
+}

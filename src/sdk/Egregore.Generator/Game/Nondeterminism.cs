@@ -1,0 +1,221 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Egregore.Generator.Game;
+
+/// <summary>The operations that can give another result in a replay, a prediction or after a restart.</summary>
+internal static class Nondeterminism
+{
+    private static readonly DiagnosticDescriptor Clock = Describe(
+        "EGGAME101",
+        "A reducer reads a clock",
+        "{0} reads a clock ({1}), so a replay would give other rows: use ctx.WorldTimeMs"
+    );
+
+    private static readonly DiagnosticDescriptor Randomness = Describe(
+        "EGGAME102",
+        "A reducer uses randomness that is not recorded",
+        "{0} uses {1}, which differs from run to run, so a replay would give other rows: use ctx.Random"
+    );
+
+    private static readonly DiagnosticDescriptor InputOutput = Describe(
+        "EGGAME103",
+        "A reducer does I/O",
+        "{0} does I/O or reads its environment ({1}), which stalls the world and cannot be undone or replayed: pass "
+            + "the data as an argument, or store it in a table"
+    );
+
+    private static readonly DiagnosticDescriptor Threads = Describe(
+        "EGGAME104",
+        "A reducer uses tasks or threads",
+        "{0} uses {1}, but a reducer is one transaction on one thread: use ctx.Schedule for later work"
+    );
+
+    private static readonly DiagnosticDescriptor State = Describe(
+        "EGGAME105",
+        "A reducer uses state outside the tables",
+        "{0} uses the mutable member {1}, which is not stored, not rolled back and not replayed: keep the value in a "
+            + "table, or make it readonly and never change it"
+    );
+
+    public static readonly ImmutableArray<DiagnosticDescriptor> All = [Clock, Randomness, InputOutput, Threads, State];
+
+    /// <summary>By member, type or namespace; the most specific entry counts, and null allows it.</summary>
+    private static readonly Dictionary<string, DiagnosticDescriptor?> Apis = new()
+    {
+        ["System.DateTime.Now"] = Clock,
+        ["System.DateTime.UtcNow"] = Clock,
+        ["System.DateTime.Today"] = Clock,
+        ["System.DateTimeOffset.Now"] = Clock,
+        ["System.DateTimeOffset.UtcNow"] = Clock,
+        ["System.Diagnostics.Stopwatch"] = Clock,
+        ["System.Environment.TickCount"] = Clock,
+        ["System.Environment.TickCount64"] = Clock,
+        ["System.TimeProvider"] = Clock,
+        ["System.TimeZoneInfo.Local"] = Clock,
+        ["System.Guid.CreateVersion7"] = Randomness,
+        ["System.Guid.NewGuid"] = Randomness,
+        ["System.HashCode"] = Randomness,
+        ["System.IO.Path.GetRandomFileName"] = Randomness,
+        ["System.Random.Shared"] = Randomness,
+        ["System.Security.Cryptography.RandomNumberGenerator"] = Randomness,
+        ["System.Console.In"] = InputOutput,
+        ["System.Console.Read"] = InputOutput,
+        ["System.Console.ReadKey"] = InputOutput,
+        ["System.Console.ReadLine"] = InputOutput,
+        ["System.Data.Common"] = InputOutput,
+        ["System.Diagnostics.Process"] = InputOutput,
+        ["System.Environment"] = InputOutput,
+        ["System.IO.Directory"] = InputOutput,
+        ["System.IO.DirectoryInfo"] = InputOutput,
+        ["System.IO.DriveInfo"] = InputOutput,
+        ["System.IO.File"] = InputOutput,
+        ["System.IO.FileInfo"] = InputOutput,
+        ["System.IO.FileStream"] = InputOutput,
+        ["System.IO.Pipes"] = InputOutput,
+        ["System.Net"] = InputOutput,
+        ["System.Net.IPAddress"] = null,
+        ["System.Net.WebUtility"] = null,
+        ["System.Linq.ParallelEnumerable"] = Threads,
+        ["System.Threading.PeriodicTimer"] = Threads,
+        ["System.Threading.Tasks"] = Threads,
+        ["System.Threading.Thread"] = Threads,
+        ["System.Threading.ThreadPool"] = Threads,
+        ["System.Threading.Timer"] = Threads,
+        ["System.Timers"] = Threads,
+    };
+
+    /// <summary>How the names of methods begin that change a collection or a <c>StringBuilder</c>.</summary>
+    private static readonly string[] Mutators =
+    [
+        "Add",
+        "Append",
+        "Clear",
+        "Dequeue",
+        "Enqueue",
+        "ExceptWith",
+        "GetOrAdd",
+        "Insert",
+        "IntersectWith",
+        "Pop",
+        "Push",
+        "Remove",
+        "Reverse",
+        "Sort",
+        "TryAdd",
+        "TryDequeue",
+        "TryPop",
+        "TryRemove",
+        "TryTake",
+        "TryUpdate",
+        "UnionWith",
+    ];
+
+    /// <summary>The rule that an operation breaks, and the name of what it uses; null: none.</summary>
+    public static (DiagnosticDescriptor Rule, string Name)? Find(IOperation operation, Compilation compilation)
+    {
+        var member = operation switch
+        {
+            IInvocationOperation call => call.TargetMethod,
+            IObjectCreationOperation creation => creation.Constructor,
+            IMemberReferenceOperation reference => reference.Member,
+            _ => null,
+        };
+        if (member?.ContainingType is { } type && RuleOf(member) is { } rule)
+        {
+            return (rule, operation is IObjectCreationOperation ? type.Name : $"{type.Name}.{member.Name}");
+        }
+        if (IsLongLived(operation, compilation) && (IsAssignable(member!) || IsChanged(operation)))
+        {
+            return (State, member!.Name);
+        }
+        return null;
+    }
+
+    public static bool IsWritten(IOperation operation) =>
+        operation.Parent switch
+        {
+            IAssignmentOperation assignment => assignment.Target == operation,
+            IIncrementOrDecrementOperation => true,
+            IArgumentOperation argument => argument.Parameter?.RefKind is RefKind.Ref or RefKind.Out,
+            ITupleOperation tuple => IsWritten(tuple),
+            _ => false,
+        };
+
+    private static DiagnosticDescriptor? RuleOf(ISymbol member)
+    {
+        var type = member.ContainingType.ToDisplayString();
+        if (member is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor)
+        {
+            var first = constructor.Parameters.FirstOrDefault()?.Type.SpecialType;
+            // With a seed, Random is deterministic; with a string, a reader or writer opens a file.
+            if (type == "System.Random" && first is null)
+            {
+                return Randomness;
+            }
+            if (type is "System.IO.StreamReader" or "System.IO.StreamWriter" && first == SpecialType.System_String)
+            {
+                return InputOutput;
+            }
+        }
+        if (member is { Name: nameof(GetHashCode), ContainingType.SpecialType: SpecialType.System_String })
+        {
+            return Randomness;
+        }
+        var name = $"{member.ContainingNamespace.ToDisplayString()}.{member.ContainingType.Name}.{member.Name}";
+        for (; name.LastIndexOf('.') is >= 0 and var dot; name = name.Substring(0, dot))
+        {
+            if (Apis.TryGetValue(name, out var rule))
+            {
+                return rule;
+            }
+        }
+        return null;
+    }
+
+    /// <summary>Whether it is a field or auto-property of this project that outlives a transaction.</summary>
+    private static bool IsLongLived(IOperation operation, Compilation compilation) =>
+        operation is IMemberReferenceOperation { Member: { ContainingType: { } type } member }
+        && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
+        && (member.IsStatic || GameReader.DerivesFromGame(type))
+        && (member is IFieldSymbol || (member is IPropertySymbol property && GameReader.IsAutomatic(property)));
+
+    private static bool IsAssignable(ISymbol member) =>
+        member is IFieldSymbol { IsReadOnly: false, IsConst: false } or IPropertySymbol { SetMethod.IsInitOnly: false };
+
+    /// <summary>Whether the object that an expression gives, or a part of it, is changed.</summary>
+    private static bool IsChanged(IOperation operation) =>
+        operation.Parent switch
+        {
+            IMemberReferenceOperation part when part.Instance == operation => IsWritten(part) || IsChanged(part),
+            IArrayElementReferenceOperation element when element.ArrayReference == operation => IsWritten(element)
+                || IsChanged(element),
+            IInvocationOperation call when call.Instance == operation => IsMutator(call.TargetMethod),
+            _ => false,
+        };
+
+    private static bool IsMutator(IMethodSymbol method)
+    {
+        var type = method.ContainingType.ToDisplayString();
+        var isMutable =
+            type == "System.Text.StringBuilder"
+            || (
+                type.StartsWith("System.Collections.", StringComparison.Ordinal)
+                && !type.StartsWith("System.Collections.Immutable.", StringComparison.Ordinal)
+            );
+        return type == "System.Random"
+            || (isMutable && Mutators.Any(start => method.Name.StartsWith(start, StringComparison.Ordinal)));
+    }
+
+    private static DiagnosticDescriptor Describe(string id, string title, string message) =>
+        new(
+            id,
+            title,
+            message,
+            "Egregore",
+            DiagnosticSeverity.Warning,
+            isEnabledByDefault: true,
+            customTags: WellKnownDiagnosticTags.CompilationEnd
+        );
+}

@@ -1,0 +1,82 @@
+using System.Diagnostics;
+using System.Globalization;
+using Egregore.Sandbox;
+using Egregore.Wasm.Metering;
+using Wasmtime;
+
+namespace Egregore.Bench;
+
+/// <summary>One of tools/bench/kernels with its work.</summary>
+/// <param name="Name">Folder and file.</param>
+/// <param name="N">What <c>run</c> is given: some 20 ms of work.</param>
+/// <param name="What">What it exercises, in a few words.</param>
+internal sealed record WasmKernel(string Name, int N, string What)
+{
+    /// <summary>All of them.</summary>
+    public static IReadOnlyList<WasmKernel> All { get; } =
+    [
+        new("nbody", 400_000, "f64 arithmetic"),
+        new("matmul", 20, "f32 product of 128 by 128, scalar"),
+        new("matmul-simd", 80, "the same with f32x4"),
+        new("sha256", 80_000, "rotates, shifts, adds"),
+        new("astar", 20, "a grid of 256 by 256, binary heap"),
+        new("ray", 480, "spheres, calls and globals"),
+        new("mandelbrot", 400, "one f64 loop"),
+        new("fib", 31, "recursive calls"),
+        new("blur-simd", 500, "16 bytes at once, widening and narrowing"),
+        new("hashmap", 150, "i64 keys, dependent loads"),
+        new("sort", 9, "call_indirect in the innermost loop"),
+    ];
+
+    /// <summary>Its module as compiled.</summary>
+    /// <param name="peersDirectory">tools/bench/peers.</param>
+    public byte[] Read(string peersDirectory) =>
+        File.ReadAllBytes(Path.Combine(peersDirectory, "..", "kernels", Name, $"{Name}.wasm"));
+
+    /// <summary>Its module as helpers run one: with fuel, call depth and canonical NaNs.</summary>
+    public byte[] Metered(string peersDirectory) =>
+        Meter.Instrument(
+            Read(peersDirectory),
+            new MeterOptions
+            {
+                CallDepthMax = new SandboxOptions().CallDepthMax,
+                CanonicalizeNaN = true,
+                InitialFuel = long.MaxValue,
+            }
+        );
+}
+
+/// <summary>A kernel in Wasmtime with the sandbox's settings, ready to be run.</summary>
+internal sealed class WasmKernelRun : IDisposable
+{
+    private readonly Store _store;
+    private readonly Func<int, long> _run;
+
+    /// <summary>Compiles and instantiates a module without imports.</summary>
+    public WasmKernelRun(Engine engine, byte[] bytes)
+    {
+        _store = new Store(engine);
+        _store.SetLimits(
+            (long)new SandboxOptions().MemoryPagesMax * Memory.PageSize,
+            (uint)new SandboxOptions().TableEntriesMax,
+            instances: null,
+            tables: null,
+            memories: null
+        );
+        _store.SetEpochDeadline(1);
+        using var module = Module.FromBytes(engine, "bench", bytes);
+        _run = new Instance(_store, module).GetFunction<int, long>("run")!;
+    }
+
+    /// <summary>Runs once: the time, and the checksum as text.</summary>
+    public WasmPeerRun Run(int n)
+    {
+        var started = Stopwatch.GetTimestamp();
+        var result = _run(n);
+        var ms = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
+        return new WasmPeerRun(ms, result.ToString(CultureInfo.InvariantCulture));
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _store.Dispose();
+}
