@@ -186,7 +186,7 @@ public sealed partial class SplitTests
         var load = new LoadOptions { BusyPlayers = busyPlayers, BusySeconds = busyPlayers > 0 ? 1 : 60 };
         await using var server = await GameServer.StartAsync(
             () => new Straight(),
-            options => options with { ZoneLoad = load, Authority = Authority.Server }
+            options => options with { ZoneLoad = load, Authority = AuthorityMode.Server }
         );
         await using var ada = await server.JoinAsync("Ada");
         await using var bob = await server.JoinAsync("Bob");

@@ -6,12 +6,12 @@ namespace Egregore.Client.Tests;
 /// <summary>Honest players of games whose motion has another rate than the server's 20 Hz.</summary>
 public sealed class TickRateTests
 {
-    public static TheoryData<int, Authority> Rates()
+    public static TheoryData<int, AuthorityMode> Rates()
     {
-        TheoryData<int, Authority> data = [];
+        TheoryData<int, AuthorityMode> data = [];
         foreach (var rateHz in (int[])[10, 20, 30, 60])
         {
-            foreach (var authority in (Authority[])[Authority.Server, Authority.Hybrid, Authority.Mesh])
+            foreach (var authority in (Authority[])[AuthorityMode.Server, AuthorityMode.Hybrid, AuthorityMode.Mesh])
                 data.Add(rateHz, authority);
         }
 
@@ -20,12 +20,12 @@ public sealed class TickRateTests
 
     [Fact]
     public Task Players_at_60_hz_are_no_speed_cheats() =>
-        Honest_players_are_never_corrected_or_accused(60, Authority.Server);
+        Honest_players_are_never_corrected_or_accused(60, AuthorityMode.Server);
 
     [Theory]
     [Trait("Suite", "Full")]
     [MemberData(nameof(Rates))]
-    public async Task Honest_players_are_never_corrected_or_accused(int rateHz, Authority authority)
+    public async Task Honest_players_are_never_corrected_or_accused(int rateHz, AuthorityMode authority)
     {
         var time = new FastClock();
         await using var server = await GameServer.StartAsync(

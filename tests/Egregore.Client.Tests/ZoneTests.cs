@@ -48,9 +48,9 @@ public sealed partial class ZoneTests
     }
 
     [Theory]
-    [InlineData(Authority.Server)]
-    [InlineData(Authority.Hybrid)]
-    public async Task Players_see_over_a_border_and_cross_it_with_what_they_have(Authority authority)
+    [InlineData(AuthorityMode.Server)]
+    [InlineData(AuthorityMode.Hybrid)]
+    public async Task Players_see_over_a_border_and_cross_it_with_what_they_have(AuthorityMode authority)
     {
         await using var server = await GameServer.StartAsync(
             () => new Frontier(),
@@ -123,7 +123,7 @@ public sealed partial class ZoneTests
     {
         await using var server = await GameServer.StartAsync(
             () => new Frontier(),
-            options => options with { Authority = Authority.Server }
+            options => options with { Authority = AuthorityMode.Server }
         );
         await using var ada = await server.JoinAsync("Ada");
         await using var bob = await server.JoinAsync("Bob");
@@ -159,7 +159,7 @@ public sealed partial class ZoneTests
     {
         await using var server = await GameServer.StartAsync(
             () => new Frontier(),
-            options => options with { Authority = Authority.Server }
+            options => options with { Authority = AuthorityMode.Server }
         );
         await using var ada = await server.JoinAsync("Ada");
         await WalkAsync(ada, 280, [ada]);
@@ -186,7 +186,7 @@ public sealed partial class ZoneTests
     {
         await using var server = await GameServer.StartAsync(
             () => new SplitTests.Quarry(),
-            options => options with { Authority = Authority.Hybrid }
+            options => options with { Authority = AuthorityMode.Hybrid }
         );
         var key = new GameClientOptions { KeyFile = server.FileOf("ada.key") };
         var ada = await server.JoinAsync("Ada", key);

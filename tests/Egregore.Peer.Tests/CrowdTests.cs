@@ -44,7 +44,7 @@ public sealed class CrowdTests
         _eve.Participant.TruthOpened("ticket", _eve.NowMs);
         var welcome = new Welcome
         {
-            Authority = Authority.Hybrid,
+            Authority = AuthorityMode.Hybrid,
             Time = (ulong)_eve.NowMs,
             Crowd = 2,
         };

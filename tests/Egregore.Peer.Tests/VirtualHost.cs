@@ -45,7 +45,7 @@ internal sealed class VirtualNetwork
                 {
                     Session = 1,
                     Peer = host.Participant.Self,
-                    Authority = Authority.Hybrid,
+                    Authority = AuthorityMode.Hybrid,
                     TickRateHz = 20,
                     Time = (ulong)NowMs,
                 }.ToArray()

@@ -43,7 +43,7 @@ public sealed class CrowdTests
     [Fact]
     public async Task Steps_that_come_together_are_judged_one_by_one()
     {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Hybrid });
+        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Hybrid });
         await using var player = await TestClient.JoinAsync(server);
         var steps = Enumerable.Range(1, 16).SelectMany(tick => LineGame.State(10 * tick, 0)).ToArray();
         await player.SendAsync(Kind.Reflex, steps, sequence: 16);

@@ -273,7 +273,7 @@ public sealed class HostileInputTests
             o =>
                 o with
                 {
-                    Authority = Authority.Hybrid,
+                    Authority = AuthorityMode.Hybrid,
                     SendQueueBytesMax = 262_144,
                     MessagesPerSecond = 100_000,
                     BytesPerSecond = 100_000_000,

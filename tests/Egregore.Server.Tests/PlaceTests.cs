@@ -9,10 +9,10 @@ public sealed class PlaceTests
     private const int Block = 256;
 
     [Theory]
-    [InlineData(Authority.Server)]
-    [InlineData(Authority.Hybrid)]
-    [InlineData(Authority.Mesh)]
-    public async Task An_action_finds_its_sender_where_they_are_and_a_cheat_where_they_were(Authority authority)
+    [InlineData(AuthorityMode.Server)]
+    [InlineData(AuthorityMode.Hybrid)]
+    [InlineData(AuthorityMode.Mesh)]
+    public async Task An_action_finds_its_sender_where_they_are_and_a_cheat_where_they_were(AuthorityMode authority)
     {
         await using var server = await TestServer.StartAsync(o => o with { Authority = authority });
         await using var client = await TestClient.JoinAsync(server);
@@ -32,7 +32,7 @@ public sealed class PlaceTests
     [Fact]
     public async Task In_a_mesh_world_whoever_was_silent_may_have_walked_all_that_time()
     {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Mesh });
+        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Mesh });
         await using var client = await TestClient.JoinAsync(server);
         await client.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         await client.SendAsync(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
@@ -46,7 +46,7 @@ public sealed class PlaceTests
     [Fact]
     public async Task A_session_that_goes_on_acts_where_it_did_before_it_walked_on()
     {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Hybrid });
+        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Hybrid });
         var first = await TestClient.JoinAsync(server);
         await first.SendAsync(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
         await first.PingAsync(1);
@@ -67,7 +67,7 @@ public sealed class PlaceTests
     public async Task Whoever_rules_ask_for_tells_truth_more_often_where_it_is()
     {
         // Under hybrid, truth's lot could ask Bob for each step first.
-        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Mesh });
+        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Mesh });
         await using var ada = await TestClient.JoinAsync(server);
         await using var bob = await TestClient.JoinAsync(server);
         await bob.SendAsync(Kind.Reflex, LineGame.State(Block, 0), sequence: 1);
@@ -83,7 +83,7 @@ public sealed class PlaceTests
     [Fact]
     public async Task In_a_calm_world_an_action_finds_others_where_they_have_just_said_they_are()
     {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Mesh });
+        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Mesh });
         await using var ada = await TestClient.JoinAsync(server);
         await using var bob = await TestClient.JoinAsync(server);
         await ada.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });

@@ -76,7 +76,7 @@ public sealed class RelayTests
     [Fact]
     public async Task Links_that_peers_report_are_the_graph_of_the_dashboard()
     {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Hybrid });
+        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Hybrid });
         await using var first = await TestClient.JoinAsync(server, name: "first");
         await using var second = await TestClient.JoinAsync(server, name: "second");
         await first.SendAsync(

@@ -102,7 +102,7 @@ public sealed class ReportTests
     }
 
     private static Task<TestServer> StartAsync() =>
-        TestServer.StartAsync(options => options with { Authority = Authority.Hybrid });
+        TestServer.StartAsync(options => options with { Authority = AuthorityMode.Hybrid });
 
     private static long NowMs(TestServer server) => server.Time.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -22,7 +22,7 @@ public sealed class VoteTests
     [Fact]
     public async Task Slander_makes_truth_look_and_the_player_loses_nothing()
     {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Hybrid });
+        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Hybrid });
         await using var ada = await JoinAsync(server, 0);
         await using var bob = await JoinAsync(server, 5);
         await using var eve = await JoinAsync(server, 10);
@@ -173,7 +173,7 @@ public sealed class VoteTests
     [Fact]
     public async Task Truth_looks_at_all_whose_movement_a_witness_does_not_hear()
     {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = Authority.Hybrid });
+        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Hybrid });
         await using var witness = await JoinAsync(server, 0);
         List<TestClient> silent = [];
         for (var i = 1; i <= 4; i++)
@@ -370,7 +370,7 @@ public sealed class VoteTests
 
     private static Task<TestServer> StartAsync(string folder) =>
         TestServer.StartAsync(
-            options => options with { Authority = Authority.Hybrid, ApiKeys = [new("operator", Secret)] },
+            options => options with { Authority = AuthorityMode.Hybrid, ApiKeys = [new("operator", Secret)] },
             folder
         );
 

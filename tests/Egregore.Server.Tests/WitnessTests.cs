@@ -37,7 +37,7 @@ public sealed class WitnessTests : IAsyncLifetime
         _server = await TestServer.StartAsync(options =>
             options with
             {
-                Authority = Authority.Hybrid,
+                Authority = AuthorityMode.Hybrid,
                 SpotCheckSeconds = spotCheckSeconds,
             }
         );

@@ -208,7 +208,7 @@ public sealed partial class Participant
     /// <summary>Truth shows those in sight of whom the mesh brings nothing, as long as it is asked to.</summary>
     private void AskForUnseen(long nowMs)
     {
-        if (!TruthLive || Authority == Authority.Server)
+        if (!TruthLive || Authority == AuthorityMode.Server)
             return;
         _unseen.Clear();
         foreach (var neighbour in _order)

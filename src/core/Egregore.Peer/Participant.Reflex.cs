@@ -78,7 +78,7 @@ public sealed partial class Participant
         _restTicks = place == _mesh.Position ? _restTicks + 1 : 0;
         _mesh.Position = place;
         Cache.States.Set(Self, state);
-        if (Authority != Authority.Server)
+        if (Authority != AuthorityMode.Server)
             _mesh.SendReflex(tick, state, nowMs, mayWait);
         if (TruthLive && IsForTruth(tick, position, nowMs))
         {
@@ -89,7 +89,7 @@ public sealed partial class Participant
         }
 
         _isTurnTaken = IsTurn;
-        if (Authority != Authority.Server)
+        if (Authority != AuthorityMode.Server)
             GiveAccount(nowMs);
     }
 
@@ -114,7 +114,7 @@ public sealed partial class Participant
     /// also hears soon where the participant came to rest: that is where a new connection begins.
     /// </summary>
     private bool IsForTruth(uint tick, ReflexPosition position, long nowMs) =>
-        Authority == Authority.Server
+        Authority == AuthorityMode.Server
         || _toldTruth is null
         || (tick <= _attendUntil && IsAttended(nowMs))
         // A border may run between any two cells.
@@ -127,7 +127,7 @@ public sealed partial class Participant
                 (_restTicks >= RestTicks && position != _toldTruth)
                 || (
                     IsDue(_toldTruthMs, _options.PlaceMs, nowMs)
-                    && (Authority == Authority.Hybrid || position != _toldTruth)
+                    && (Authority == AuthorityMode.Hybrid || position != _toldTruth)
                 )
             )
         );

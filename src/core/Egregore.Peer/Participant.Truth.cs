@@ -103,7 +103,7 @@ public sealed partial class Participant
     public ulong Session { get; private set; }
 
     /// <summary>Who decides reflexes in this world.</summary>
-    public Authority Authority { get; private set; } = Authority.Hybrid;
+    public AuthorityMode Authority { get; private set; } = AuthorityMode.Hybrid;
 
     /// <summary>The world's seed, from truth's welcome.</summary>
     public ulong Seed { get; private set; }
@@ -596,7 +596,7 @@ public sealed partial class Participant
             neighbour.IsInSight = one.Handle != 0;
             neighbour.SightedMs = nowMs;
             Introduced(neighbour, one, nowMs);
-            if (Authority != Authority.Server)
+            if (Authority != AuthorityMode.Server)
                 _mesh.AddKnownPeer(one.Peer, one.Name, new MeshPosition(one.X, one.Y, one.Z), nowMs);
         }
 
@@ -628,7 +628,7 @@ public sealed partial class Participant
         SendToTruth(Kind.Ping, Encode(ping));
         Attest();
         _witnessed = 0;
-        if (Authority != Authority.Server && nowMs - _reportAtMs >= _options.ReportMs)
+        if (Authority != AuthorityMode.Server && nowMs - _reportAtMs >= _options.ReportMs)
             ReportLinks(nowMs);
         if (_trust?.IsOld(nowMs + TruthOffsetMs) == true)
             AskForTrust();

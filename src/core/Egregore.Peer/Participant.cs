@@ -127,7 +127,7 @@ public sealed partial class Participant
             PingTruth(nowMs);
         foreach (var part in _parts)
             part.Part.Tick();
-        if (Authority != Authority.Server)
+        if (Authority != AuthorityMode.Server)
         {
             Probe(nowMs);
             PassOn(nowMs);

@@ -9,6 +9,9 @@ public static class ProtocolLimits
     /// <summary>Longest payload that the server relays, in bytes. The envelope takes the rest.</summary>
     public const int RelayedBytesMax = MessageBytesMax - 256;
 
+    /// <summary>Longest body of a <see cref="ModuleMessage"/>, in bytes.</summary>
+    public const int ModuleBytesMax = 60_000;
+
     /// <summary>Longest reason of a report, in bytes of UTF-8.</summary>
     public const int ReasonBytesMax = 200;
 

@@ -42,7 +42,7 @@ public sealed record ServerOptions
     /// Who decides reflex states: truth (server), their owners with truth watching (hybrid), or their owners alone
     /// (mesh). Default hybrid.
     /// </summary>
-    public Authority Authority { get; init; } = Authority.Hybrid;
+    public AuthorityMode Authority { get; init; } = AuthorityMode.Hybrid;
 
     /// <summary>The world's seed, for a game that makes land of it. Default 1.</summary>
     public ulong Seed { get; init; } = 1;

@@ -10,6 +10,7 @@ namespace Egregore;
 public abstract class Game : IGame
 {
     private IMotion? _motion;
+    private IReadOnlyList<Module>? _modules;
 
     /// <summary>The class's name in lower case, as in <c>coin-rush</c>.</summary>
     public virtual string Name => Lower(GetType().Name);
@@ -51,6 +52,15 @@ public abstract class Game : IGame
     public virtual IReadOnlyList<GamePart> Parts => [];
 
     /// <summary>
+    /// The optional features that the game uses, such as chat or a leaderboard. Read once for each world, on the
+    /// server and on every client. Default: none.
+    /// </summary>
+    public virtual IReadOnlyList<Module> Modules => [];
+
+    /// <summary>The instances of <see cref="Modules"/> that belong to this game's world.</summary>
+    internal IReadOnlyList<Module> ActiveModules => _modules ??= Modules;
+
+    /// <summary>
     /// Makes a player whom the game plays itself. Default: one that holds down something else every second.
     /// </summary>
     public virtual IBot NewBot(BotOptions options) => new RestlessBot(options.Seed);
@@ -70,15 +80,28 @@ public abstract class Game : IGame
         KeptNames.Register(world);
         Matchmaking.Register(world);
         world.Zones(ZoneCells);
-        world.OnConnect(OnJoin);
-        world.OnDisconnect(OnLeave);
+        foreach (var module in ActiveModules)
+            module.Define(world);
+        world.OnConnect(ctx =>
+        {
+            foreach (var module in ActiveModules)
+                module.Joined(ctx);
+            OnJoin(ctx);
+        });
+        world.OnDisconnect(ctx =>
+        {
+            OnLeave(ctx);
+            foreach (var module in ActiveModules)
+                module.Left(ctx);
+        });
         world.Reflex(_motion ??= Motion);
     }
 
     /// <summary>Registers tables and reducers. The build writes it.</summary>
     protected abstract void Register(WorldBuilder world);
 
-    private static string Lower(string name)
+    /// <summary>A class name in lower case, with hyphens between its words.</summary>
+    internal static string Lower(string name)
     {
         var text = new StringBuilder();
         foreach (var c in name)

@@ -56,7 +56,7 @@ internal sealed class TestServer : IAsyncDisposable
             Log = false,
             PagesFolder = "",
             BrowserFolder = "",
-            Authority = Wire.Authority.Server,
+            Authority = AuthorityMode.Server,
         };
         try
         {

@@ -19,7 +19,7 @@ internal sealed class PublishedGame : IDisposable
     /// <exception cref="BenchException">There are no packages, or it cannot be published.</exception>
     public static async Task<PublishedGame> MakeAsync(BenchContext context, CancellationToken cancellation)
     {
-        var packages = Path.GetFullPath(Path.Combine(context.PeersDirectory, "../../artifacts/packages"));
+        var packages = Path.GetFullPath(Path.Combine(context.PeersDirectory, "../../../artifacts/packages"));
         if (!Directory.Exists(packages) || Directory.GetFiles(packages, "Egregore.Templates.*.nupkg") is not [var game])
             throw new BenchException("there are no packages: ./pack makes them.");
         context.Log("Publishing CoinRush ...");

@@ -55,7 +55,7 @@ export enum Kind {
   WorkStanding = 58
 }
 
-export enum Authority {
+export enum AuthorityMode {
   Server = 0,
   Hybrid = 1,
   Mesh = 2
@@ -517,9 +517,9 @@ game(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
-authority():Authority {
+authority():AuthorityMode {
   const offset = this.bb!.__offset(this.bb_pos, 12);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : Authority.Server;
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : AuthorityMode.Server;
 }
 
 seed():bigint {
@@ -633,8 +633,8 @@ static addGame(builder:flatbuffers.Builder, gameOffset:flatbuffers.Offset) {
   builder.addFieldOffset(3, gameOffset, 0);
 }
 
-static addAuthority(builder:flatbuffers.Builder, authority:Authority) {
-  builder.addFieldInt8(4, authority, Authority.Server);
+static addAuthority(builder:flatbuffers.Builder, authority:AuthorityMode) {
+  builder.addFieldInt8(4, authority, AuthorityMode.Server);
 }
 
 static addSeed(builder:flatbuffers.Builder, seed:bigint) {

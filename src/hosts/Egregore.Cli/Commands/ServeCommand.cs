@@ -42,11 +42,11 @@ internal sealed class ServeCommand : Command
         Description = "Name of the world",
         DefaultValueFactory = _ => "main",
     };
-    private readonly Option<Authority> _authority = new("--authority")
+    private readonly Option<AuthorityMode> _authority = new("--authority")
     {
         Description =
             "Who decides movement: server (all through truth), hybrid (peers, checked by truth) or mesh (peers only)",
-        DefaultValueFactory = _ => Authority.Hybrid,
+        DefaultValueFactory = _ => AuthorityMode.Hybrid,
     };
 
     private readonly Option<ulong?> _seed = new("--seed")

@@ -324,7 +324,7 @@ internal sealed partial class WorldHost : ITruthWork, IDisposable
         {
             var nowMs = NowMs;
             if (
-                _options.Authority == Authority.Server
+                _options.Authority == AuthorityMode.Server
                 || _crowd is null
                 || _backlogs.Count > 0
                 || _crowd.IsWatching(nowMs)

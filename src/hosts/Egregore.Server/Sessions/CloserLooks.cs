@@ -42,7 +42,7 @@ internal sealed class CloserLooks(ServerOptions options, int motionRateHz, Sessi
     /// </summary>
     public void Draw(long nowMs)
     {
-        if (options.Authority != Authority.Hybrid || nowMs - _drawnMs < LookMs)
+        if (options.Authority != AuthorityMode.Hybrid || nowMs - _drawnMs < LookMs)
             return;
         _drawnMs = nowMs;
         var moving = sessions.All.Where(session => session.LastState.Length > 0).ToArray();
@@ -74,7 +74,7 @@ internal sealed class CloserLooks(ServerOptions options, int motionRateHz, Sessi
 
     private void Look(Session session, int every, int together, int lastsMs, long nowMs)
     {
-        if (options.Authority == Authority.Server || nowMs < session.LookedAtUntilMs - (lastsMs / 2))
+        if (options.Authority == AuthorityMode.Server || nowMs < session.LookedAtUntilMs - (lastsMs / 2))
             return;
         // Whose every step is wanted is not asked for fewer.
         if (every > 1 && nowMs < session.WatchedUntilMs)

@@ -64,12 +64,12 @@ internal sealed class CrowdHost
         _looks = new CloserLooks(options, rules.TickRateHz, sessions);
         places.Asked = Look;
         _overseer = new Overseer(options, rules.TickRateHz, conduct, _looks);
-        if (options.Authority == Authority.Hybrid)
+        if (options.Authority == AuthorityMode.Hybrid)
             Witnesses = new WitnessHost(rules, options, sessions, conduct, _overseer, DrawInSight);
         // At most one frame for each tick of the motion.
         FramePeriod = Math.Max(
             (options.TickRateHz + rules.TickRateHz - 1) / rules.TickRateHz,
-            options.Authority == Authority.Server ? 1 : options.TickRateHz / options.HybridCrowdRateHz
+            options.Authority == AuthorityMode.Server ? 1 : options.TickRateHz / options.HybridCrowdRateHz
         );
         var rate = Math.Max(1, options.TickRateHz / FramePeriod);
         _crowd = new CrowdBroadcaster(
@@ -80,7 +80,7 @@ internal sealed class CrowdHost
                 NearRateHz = Math.Min(options.Crowd.NearRateHz, rate),
                 FarRateHz = Math.Min(options.Crowd.FarRateHz, rate),
                 LookAroundTicks = rate,
-                OnRequest = options.Authority != Authority.Server,
+                OnRequest = options.Authority != AuthorityMode.Server,
                 LookBytes = _states.LookBytes,
             }
         );
@@ -337,7 +337,7 @@ internal sealed class CrowdHost
             ? TicksSince(session.AcceptedMs, nowMs) + (_rules.TickRateHz / FirstSlackParts)
             : (int)Math.Min(tick - session.LastTick, int.MaxValue);
         var isSilent = ticks > SilenceSecondsMax * _rules.TickRateHz;
-        var maySilence = _options.Authority != Authority.Server || session.WasAway;
+        var maySilence = _options.Authority != AuthorityMode.Server || session.WasAway;
         if (!isFirst && ((isSilent && !maySilence) || !session.Pace.TryTake(ticks, nowMs, session.WasAway)))
         {
             // Its clock jumped or runs too fast: it stays where it is, and counts on from here.
@@ -381,7 +381,7 @@ internal sealed class CrowdHost
         _frameNumber++;
         // Clients play frames back at the motion's rate, and ignore one whose tick has not risen.
         _frameTick = Math.Max(_frameTick + 1, tick * _rules.TickRateHz / _options.TickRateHz);
-        IsAsked = _options.Authority == Authority.Server;
+        IsAsked = _options.Authority == AuthorityMode.Server;
         _looks.Draw(nowMs);
         _overseer.Tick(_sessions.All, nowMs);
         foreach (var session in _byHandle)
@@ -397,7 +397,7 @@ internal sealed class CrowdHost
             SendNeighbours(session);
         var viewer = session.Handle;
         var queued = connection.Outbox.BytesQueued;
-        var (charged, isServer) = (session.ChargedBytes, _options.Authority == Authority.Server);
+        var (charged, isServer) = (session.ChargedBytes, _options.Authority == AuthorityMode.Server);
         session.ChargedBytes = queued;
         if (!isServer)
             TakeUnseen(session, nowMs);
@@ -433,7 +433,7 @@ internal sealed class CrowdHost
     /// </summary>
     private bool LookAround(Session session, long nowMs)
     {
-        if (_options.Authority == Authority.Server)
+        if (_options.Authority == AuthorityMode.Server)
             return _crowd.LookAround(session.Handle, _frameNumber);
         var sinceMs = nowMs - session.LookedAroundMs;
         if (

@@ -159,7 +159,7 @@ internal sealed class Overseer(ServerOptions options, int motionRateHz, Conduct 
     public void Saw(Session session, uint tick, in Verdict verdict, long nowMs)
     {
         session.Lead.Add(tick, motionRateHz, nowMs);
-        if (options.Authority != Authority.Server && nowMs > session.WatchedUntilMs)
+        if (options.Authority != AuthorityMode.Server && nowMs > session.WatchedUntilMs)
         {
             session.Watch = null;
             return;

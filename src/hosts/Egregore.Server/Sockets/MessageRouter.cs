@@ -406,7 +406,7 @@ internal sealed class MessageRouter(
         {
             Kind.Signal or (>= Kind.PeerJoin and < Kind.Batch) => true,
             // In a mesh world truth decides nothing, so that these can only be between peers.
-            Kind.Action or Kind.ActionResult or Kind.Subscribe or Kind.Delta => options.Authority == Authority.Mesh,
+            Kind.Action or Kind.ActionResult or Kind.Subscribe or Kind.Delta => options.Authority == AuthorityMode.Mesh,
             _ => false,
         };
 

@@ -172,11 +172,11 @@ internal sealed class WorldStatistics
             Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult(report);
     }
 
-    public static string NameOf(Authority authority) =>
+    public static string NameOf(AuthorityMode authority) =>
         authority switch
         {
-            Authority.Server => "server",
-            Authority.Hybrid => "hybrid",
+            AuthorityMode.Server => "server",
+            AuthorityMode.Hybrid => "hybrid",
             _ => "mesh",
         };
 

@@ -29,7 +29,7 @@ internal sealed class PollTransport : IConnectionListenerFactory, IDisposable
     /// </summary>
     public PollTransport(ServerOptions options, ILogger<PollTransport> log)
     {
-        var patienceMs = options.Authority == Authority.Server ? MovementMs : CalmMs;
+        var patienceMs = options.Authority == AuthorityMode.Server ? MovementMs : CalmMs;
         _loops =
         [
             .. Enumerable

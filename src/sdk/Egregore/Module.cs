@@ -1,0 +1,48 @@
+using Egregore.Modules;
+using Egregore.World;
+
+namespace Egregore;
+
+/// <summary>
+/// An optional feature that a game lists in <see cref="Game.Modules"/>. It works alike in the main world, in rooms and
+/// in zones; each world has its own instance.
+/// </summary>
+/// <remarks>
+/// A module has up to four parts:
+/// <list type="bullet">
+/// <item>tables and reducers, declared in a partial class as in a <see cref="Game"/>;</item>
+/// <item>a part that runs on every client (<see cref="CreateClient"/>);</item>
+/// <item>a part that runs with each world on the server (<see cref="CreateWorld"/>);</item>
+/// <item>services, routes, pages and commands of the host (<see cref="ServerModuleAttribute"/>).</item>
+/// </list>
+/// </remarks>
+public abstract class Module
+{
+    /// <summary>
+    /// Identifies its messages: 1 to 32 lower-case letters, digits and hyphens, unique in the game. Default: the
+    /// class's name in lower case, as in <c>guest-book</c>.
+    /// </summary>
+    public virtual string Name => Game.Lower(GetType().Name);
+
+    /// <summary>Creates the part that runs on a client, once for each client. Default: there is none.</summary>
+    public virtual GamePart? CreateClient() => null;
+
+    /// <summary>Creates the part that runs on the server, each time a world opens. Default: there is none.</summary>
+    /// <param name="world">The world. It stays valid until <see cref="WorldModule.Stop"/>.</param>
+    public virtual WorldModule? CreateWorld(IWorldHost world) => null;
+
+    /// <summary>Runs when a player joins, before the game's <c>OnJoin</c> and in the same transaction.</summary>
+    protected virtual void OnJoin(ReducerContext ctx) { }
+
+    /// <summary>Runs when a player has left for good, after the game's <c>OnLeave</c>.</summary>
+    protected virtual void OnLeave(ReducerContext ctx) { }
+
+    /// <summary>Registers tables and reducers. The source generator writes it.</summary>
+    protected virtual void Register(WorldBuilder world) { }
+
+    internal void Define(WorldBuilder world) => Register(world);
+
+    internal void Joined(ReducerContext ctx) => OnJoin(ctx);
+
+    internal void Left(ReducerContext ctx) => OnLeave(ctx);
+}

@@ -1,0 +1,46 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Modules;
+
+/// <summary>A world on the server, as one <see cref="WorldModule"/> sees it.</summary>
+/// <remarks>Use it on the world's thread only, except for <see cref="Wake"/>.</remarks>
+public interface IWorldHost
+{
+    /// <summary>The name of the world, the room or the zone. The name of a private room is its secret code.</summary>
+    string Name { get; }
+
+    /// <summary>The world's tables and transactions.</summary>
+    Truth Truth { get; }
+
+    /// <summary>The host's services, including those that the module's server part has registered.</summary>
+    IServiceProvider Services { get; }
+
+    /// <summary>The players who are connected now.</summary>
+    IEnumerable<PeerId> Players { get; }
+
+    /// <summary>Whether the world sheds load. A module should refuse optional work meanwhile.</summary>
+    bool IsOverloaded { get; }
+
+    /// <summary>
+    /// Runs a reducer as the server, so <c>ctx.Sender</c> is no player. Its rows are visible at once, and durable soon.
+    /// </summary>
+    /// <exception cref="ArgumentException">The world has no such reducer.</exception>
+    ActionOutcome Call(ReducerCall call);
+
+    /// <summary>Sends a message to this module on a player's client, reliably and in order.</summary>
+    /// <param name="player">The receiver.</param>
+    /// <param name="message">At most 60,000 bytes.</param>
+    /// <returns>False if the player is not connected, or was disconnected because its send queue is full.</returns>
+    /// <exception cref="ArgumentException">The message is too long.</exception>
+    bool Send(PeerId player, ReadOnlySpan<byte> message);
+
+    /// <summary>The bytes in a player's send queue, for backpressure; 0 if the player is not connected.</summary>
+    int BytesQueued(PeerId player);
+
+    /// <summary>A player's last validated motion state; empty if there is none.</summary>
+    ReadOnlySpan<byte> MotionState(PeerId player);
+
+    /// <summary>Asks for a call of <see cref="WorldModule.Poll"/> soon. Any thread.</summary>
+    void Wake();
+}

@@ -1,0 +1,43 @@
+using Egregore.Wire;
+
+namespace Egregore.Modules;
+
+/// <summary>The part of a <see cref="Module"/> that runs with one world on the server.</summary>
+/// <remarks>
+/// All members are called on the world's thread, between transactions, and must not block: other worlds share that
+/// thread. Times are the server's clock, in milliseconds since the Unix epoch. An exception from
+/// <see cref="Receive"/> is logged and disconnects the sender. An exception from any other member stops the world.
+/// </remarks>
+public abstract class WorldModule
+{
+    /// <summary>
+    /// Whether <see cref="Tick"/> has nothing to do. A world whose modules are all idle may skip ticks. Default true.
+    /// </summary>
+    public virtual bool IsIdle => true;
+
+    /// <summary>
+    /// Handles results from other threads. Called before each tick, and after <see cref="IWorldHost.Wake"/>.
+    /// </summary>
+    public virtual void Poll(long nowMs) { }
+
+    /// <summary>Called once for each tick of the world, after its scheduled reducers.</summary>
+    public virtual void Tick(long nowMs) { }
+
+    /// <summary>Handles a message from a player. Messages share the player's rate limit with reducer calls.</summary>
+    /// <param name="player">The authenticated sender.</param>
+    /// <param name="message">Untrusted bytes, valid until the method returns.</param>
+    /// <param name="nowMs">The current time.</param>
+    public virtual void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) { }
+
+    /// <summary>A player's connection has ended. The player may still resume its session.</summary>
+    public virtual void PlayerLeft(PeerId player) { }
+
+    /// <summary>
+    /// Returns metrics for the dashboard, as an object that serializes to JSON, or null. Called at most once a second,
+    /// and only while the dashboard is open. The dashboard is public, so include no secrets.
+    /// </summary>
+    public virtual object? Report(long nowMs) => null;
+
+    /// <summary>The world has stopped, or its room has gone to sleep. This is the last call.</summary>
+    public virtual void Stop() { }
+}
