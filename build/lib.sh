@@ -51,7 +51,7 @@ npm_install() {
 # The pages: TypeScript to web/dist, skipped while no source is newer.
 build_web() {
   npm_install web
-  if [ ! -e web/dist/egregore.js ] || [ -n "$(find web -path web/node_modules -prune -o -path web/dist -prune -o -type f -newer web/dist/egregore.js -print -quit)" ]; then
+  if [ ! -e web/dist/egregore.js ] || [ -n "$(find web -path web/node_modules -prune -o -path 'web/dist*' -prune -o -type f -newer web/dist/egregore.js -print -quit)" ]; then
     say "building the pages"
     npm run --prefix web --silent build >&2
   fi

@@ -1,6 +1,6 @@
 using System.Numerics;
+using Egregore.Photos;
 using Egregore.World;
-using Egregore.World.Photos;
 using VoxelArena.Terrain;
 using static VoxelArena.VoxelArenaGame;
 

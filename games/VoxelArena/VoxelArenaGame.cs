@@ -1,11 +1,11 @@
 using Egregore;
 using Egregore.Content.Sharing;
 using Egregore.Judges;
+using Egregore.Photos;
 using Egregore.Physics;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Movement;
-using Egregore.World.Photos;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;
@@ -14,7 +14,7 @@ namespace VoxelArena;
 /// The arena: a land from a seed in which players walk, dig, build, throw crates and blast. Its rows are the players,
 /// every block that differs from the land, and the bodies.
 /// </summary>
-public sealed partial class VoxelArenaGame : Game, IPhysicsGame, IPhotoGame
+public sealed partial class VoxelArenaGame : Game
 {
     // kernels/examples. A machine compiles each array once.
     private static readonly ReadOnlyMemory<byte> Spoon = Kernel("spoon");
@@ -33,6 +33,9 @@ public sealed partial class VoxelArenaGame : Game, IPhysicsGame, IPhotoGame
     /// <inheritdoc/>
     public override IReadOnlyList<GamePart> Parts =>
         [new ContentPart(new ContentOptions { Generators = [Spoon], Validators = [ShortNames] }), new JudgePart()];
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<Module> Modules => [new PhysicsModule(_bodies), new PhotosModule(Photos)];
 
     /// <summary>A block that differs from the land: placed, or dug.</summary>
     /// <param name="At">Where, as <see cref="BlockAt"/> packs it.</param>
@@ -119,20 +122,17 @@ public sealed partial class VoxelArenaGame : Game, IPhysicsGame, IPhotoGame
     /// <inheritdoc/>
     public override string Name => "voxel-arena";
 
-    /// <summary>None: rooms have no physics yet, and crates would hang in the air.</summary>
-    public override int PlayersMax => 0;
-
     /// <summary>The land.</summary>
     public TerrainCache Terrain =>
 #pragma warning disable EGGAME105 // A cache of what the seed determines.
         _terrain ??= new TerrainCache(new TerrainGenerator(Options.Seed), Options.CacheBytesMax);
 #pragma warning restore EGGAME105
 
-    /// <inheritdoc/>
+    /// <summary>The land and the blocks, as photos see them.</summary>
     public IPhotoSource Photos { get; }
 
-    /// <inheritdoc/>
-    IBodies IPhysicsGame.Bodies => _bodies;
+    /// <summary>The bodies, as physics sees them.</summary>
+    public IBodies RigidBodies => _bodies;
 
     /// <inheritdoc/>
     protected override IMotion Motion => new ArenaMotion(this);

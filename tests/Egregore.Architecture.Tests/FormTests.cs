@@ -5,7 +5,16 @@ public sealed class FormTests
 {
     private const int ColumnsMax = 120;
     private static readonly string[] Endings = [".cs", ".ts", ".mjs", ".fbs", ".md"];
-    private static readonly string[] NotOurs = ["obj", "bin", "node_modules", "artifacts", "dist", "data"];
+    private static readonly string[] NotOurs =
+    [
+        "obj",
+        "bin",
+        "node_modules",
+        "artifacts",
+        "dist",
+        "dist-modules",
+        "data",
+    ];
 
     [Fact]
     public void Lines_end_at_120_columns()

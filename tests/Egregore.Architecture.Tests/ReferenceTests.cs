@@ -30,7 +30,7 @@ public sealed class ReferenceTests
         ["Egregore.Work"] = ["Egregore.Wire"],
         ["Egregore.Sandbox"] = ["Egregore.Wire", "Egregore.Work", "Egregore.Wasm"],
         ["Egregore.Kernels"] = ["Egregore.Work"],
-        ["Egregore.Physics"] = ["Egregore.Wire", "Egregore.World", "Egregore.Work", "Egregore.Kernels"],
+        ["Egregore.Physics"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Work", "Egregore.Kernels"],
         ["Egregore.Peer"] =
         [
             "Egregore",
@@ -50,21 +50,69 @@ public sealed class ReferenceTests
             "Egregore.WebRtc",
         ],
         ["Egregore.Storage.Sqlite"] = ["Egregore.Wire", "Egregore.World"],
-        ["Egregore.Server"] =
+        ["Egregore.Authority"] =
         [
-            "Egregore.Generator",
             "Egregore",
+            "Egregore.Generator",
             "Egregore.Wire",
             "Egregore.World",
             "Egregore.Immunity",
             "Egregore.Judges",
-            "Egregore.Work",
-            "Egregore.Kernels",
-            "Egregore.Physics",
-            "Egregore.Sandbox",
+        ],
+        ["Egregore.Testing"] =
+        [
+            "Egregore",
+            "Egregore.Authority",
+            "Egregore.Mesh",
+            "Egregore.Peer",
+            "Egregore.Wire",
+            "Egregore.World",
+        ],
+        ["Egregore.Server"] =
+        [
+            "Egregore",
+            "Egregore.Wire",
+            "Egregore.World",
+            "Egregore.Authority",
             "Egregore.Storage.Sqlite",
         ],
-        ["Egregore.Cluster"] = ["Egregore.Wire", "Egregore.World", "Egregore.Server"],
+        ["Egregore.Cluster"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Authority", "Egregore.Server"],
+        ["Egregore.Helpers"] =
+        [
+            "Egregore",
+            "Egregore.Wire",
+            "Egregore.World",
+            "Egregore.Authority",
+            "Egregore.Server",
+            "Egregore.Work",
+            "Egregore.Sandbox",
+            "Egregore.Kernels",
+        ],
+        ["Egregore.Photos"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
+        ["Egregore.Photos.Server"] =
+        [
+            "Egregore",
+            "Egregore.Generator",
+            "Egregore.Wire",
+            "Egregore.World",
+            "Egregore.Authority",
+            "Egregore.Server",
+            "Egregore.Work",
+            "Egregore.Kernels",
+            "Egregore.Helpers",
+            "Egregore.Photos",
+        ],
+        ["Egregore.Physics.Server"] =
+        [
+            "Egregore",
+            "Egregore.Wire",
+            "Egregore.World",
+            "Egregore.Server",
+            "Egregore.Work",
+            "Egregore.Kernels",
+            "Egregore.Helpers",
+            "Egregore.Physics",
+        ],
         ["Egregore"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World"],
         ["CoinRush"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
         ["CoinRush.Desktop"] = ["Egregore.Wire", "Egregore.World", "Egregore", "Egregore.Client", "CoinRush"],
@@ -78,6 +126,7 @@ public sealed class ReferenceTests
             "Egregore",
             "Egregore.Content",
             "Egregore.Judges",
+            "Egregore.Photos",
             "Egregore.Physics",
         ],
         ["Egregore.Browser"] = ["Egregore.Wire", "Egregore.Peer"],
@@ -128,6 +177,11 @@ public sealed class ReferenceTests
             "Egregore.Peer",
             "Egregore.Storage.Sqlite",
             "Egregore.Server",
+            "Egregore.Authority",
+            "Egregore.Helpers",
+            "Egregore.Photos",
+            "Egregore.Photos.Server",
+            "Egregore.Physics.Server",
             "Egregore.Cluster",
             "Egregore.Simulation",
             "Egregore.Wasm",
@@ -152,6 +206,11 @@ public sealed class ReferenceTests
             "Egregore.Peer",
             "Egregore.Storage.Sqlite",
             "Egregore.Server",
+            "Egregore.Authority",
+            "Egregore.Helpers",
+            "Egregore.Photos",
+            "Egregore.Photos.Server",
+            "Egregore.Physics.Server",
             "Egregore.Cluster",
             "Egregore.Simulation",
             "Egregore.Bench",
@@ -178,6 +237,9 @@ public sealed class ReferenceTests
         "Egregore.Work",
         "Egregore.Kernels",
         "Egregore.Physics",
+        "Egregore.Photos",
+        "Egregore.Authority",
+        "Egregore.Testing",
         "Egregore",
     ];
 
@@ -237,7 +299,9 @@ public sealed class ReferenceTests
     {
         foreach (var core in Cores)
         {
-            var project = XDocument.Load(Repository.Projects().Single(path => Path.GetFileName(path) == core + ".csproj"));
+            var project = XDocument.Load(
+                Repository.Projects().Single(path => Path.GetFileName(path) == core + ".csproj")
+            );
             Assert.True(
                 project.Descendants("EgregoreCore").Any(e => e.Value == "true"),
                 $"{core} does not set EgregoreCore"

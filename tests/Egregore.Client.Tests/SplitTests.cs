@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
-using Egregore.Server;
-using Egregore.Server.Telemetry;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Zones;

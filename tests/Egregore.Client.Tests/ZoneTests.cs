@@ -1,5 +1,5 @@
 using System.Net.Http.Json;
-using Egregore.Server.Telemetry;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
 

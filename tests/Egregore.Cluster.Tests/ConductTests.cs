@@ -1,10 +1,11 @@
+using Egregore.Authority.Sessions;
 using Egregore.Bench.Nodes;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Server;
-using Egregore.Server.Sessions;
+using Egregore.Server.Hosting;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -125,7 +126,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
 
     private Node NewNode()
     {
-        var conduct = new Conduct(new ServerOptions());
+        var conduct = new Conduct(new ServerOptions(), new SystemRandom());
         var log = NullLogger<ConductSharer>.Instance;
         return new Node(conduct, new ConductSharer(conduct, _data, TimeProvider.System, log));
     }

@@ -54,7 +54,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         output.WriteLine($"{helped} answers by helpers, {truth} by the server");
         Assert.True(helped > 0, $"no helper answered\n{after}");
         Assert.True(
-            after.GetProperty("helpers").EnumerateArray().Sum(helper => helper.GetProperty("credits").GetDouble()) > 0,
+            Helpers(after, "helpers").EnumerateArray().Sum(helper => helper.GetProperty("credits").GetDouble()) > 0,
             "nobody was paid"
         );
 
@@ -112,7 +112,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         PrintLateFrames(after, end, "with those that die, lie, stall and flood");
         Assert.True(lateNow < StallMs / 2, $"a frame was {lateNow} ms late: it waited for one that stalls\n{end}");
         Assert.True(IsBanned(end, "liar"), $"the liar is not banned\n{end}");
-        Assert.Contains(end.GetProperty("refused").EnumerateArray(), refusal =>
+        Assert.Contains(Helpers(end, "refused").EnumerateArray(), refusal =>
             Text(refusal, "name") == "flood" && Text(refusal, "reason").Length > 0
         );
         await stop.CancelAsync();
@@ -156,10 +156,10 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         );
 
     private static bool IsBanned(JsonElement work, string name) =>
-        work.GetProperty("helpers")
+        Helpers(work, "helpers")
             .EnumerateArray()
             .Any(helper => Text(helper, "name") == name && helper.GetProperty("bannedSeconds").GetDouble() > 0)
-        || work.GetProperty("refused")
+        || Helpers(work, "refused")
             .EnumerateArray()
             .Any(refusal => Text(refusal, "name") == name && Text(refusal, "verdict") == "Banned");
 
@@ -256,9 +256,11 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         }
     }
 
-    private Task<JsonElement> WorkAsync() => _http.GetFromJsonAsync<JsonElement>("api/work");
+    private Task<JsonElement> WorkAsync() => _http.GetFromJsonAsync<JsonElement>("api/modules");
 
-    private static long Stat(JsonElement work, string name) => work.GetProperty("stats").GetProperty(name).GetInt64();
+    private static JsonElement Helpers(JsonElement work, string name) => work.GetProperty("helpers").GetProperty(name);
+
+    private static long Stat(JsonElement work, string name) => Helpers(work, "stats").GetProperty(name).GetInt64();
 
     private static long Physics(JsonElement work, string name) =>
         work.GetProperty("physics").GetProperty(name).GetInt64();

@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
-using Egregore.Server.Work;
+using Egregore.Helpers;
 using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;

@@ -4,7 +4,7 @@ using System.Net.Http.Json;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Text;
-using Egregore.Server.Work;
+using Egregore.Helpers;
 
 namespace Egregore.EndToEnd.Tests;
 

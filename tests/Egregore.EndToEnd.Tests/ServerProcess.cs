@@ -157,7 +157,8 @@ internal sealed class ServerProcess : IDisposable
 #endif
 
     /// <summary>The command line, built.</summary>
-    public static string Cli => Path.Combine(Root(), "src/hosts/Egregore.Cli/bin", Configuration, "net10.0/egregore.dll");
+    public static string Cli =>
+        Path.Combine(Root(), "src/hosts/Egregore.Cli/bin", Configuration, "net10.0/egregore.dll");
 
     /// <summary>A game of <c>games/</c>, built.</summary>
     public static string Game(string name) =>

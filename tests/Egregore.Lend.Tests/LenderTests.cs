@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Egregore.Cli.Lend;
-using Egregore.Server;
 using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;

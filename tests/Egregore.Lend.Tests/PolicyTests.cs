@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Egregore.Cli.Lend;
-using Egregore.Server;
 
 namespace Egregore.Lend.Tests;
 

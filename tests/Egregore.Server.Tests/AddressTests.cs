@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
+using Egregore.Helpers;
 using Egregore.Server.Tests.Support;
-using Egregore.Server.Work;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
@@ -43,13 +44,10 @@ public sealed class AddressTests
     [Fact]
     public async Task Helpers_take_no_players_place()
     {
-        await using var server = await TestServer.StartAsync(o =>
-            o with
-            {
-                SessionsMax = 4,
-                HelloTimeoutMs = 60_000,
-                Helpers = new HelpersOptions { ConnectionsMax = 300, ConnectionsPerAddressMax = 300 },
-            }
+        await using var server = await TestServer.StartAsync(
+            o => o with { SessionsMax = 4, HelloTimeoutMs = 60_000 },
+            configure: services =>
+                services.AddSingleton(new HelpersOptions { ConnectionsMax = 300, ConnectionsPerAddressMax = 300 })
         );
         var helpers = Enumerable.Range(0, 300).Select(_ => new TestClient()).ToArray();
         foreach (var helper in helpers)

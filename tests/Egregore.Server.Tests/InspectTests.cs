@@ -4,7 +4,6 @@ using System.Text.Json;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Tests.Support;
-using Egregore.Server.Work;
 using Egregore.Wire;
 
 namespace Egregore.Server.Tests;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
+using Egregore.Authority;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
@@ -150,7 +151,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     public void Range_of_a_games_setting(string setting, int value, string? problem)
     {
         var game = new TunedGame(setting, value);
-        var error = Record.Exception(() => GameBounds.Check(game, WorldDefinition.Of(game)));
+        var error = Record.Exception(() => GameBounds.Define(game, new AuthorityOptions()));
         Assert.Equal(problem is null ? null : $"The game tuned-game cannot start: {problem}.", error?.Message);
     }
 

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
+using Egregore.Authority;
+using Egregore.Authority.Routing;
 using Egregore.EndToEnd.Tests;
-using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
-using Egregore.Server.Sessions;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
@@ -91,7 +91,7 @@ public sealed class ProxyTests
         await using var server = await TestServer.StartAsync();
         await using var attacker = await TestClient.JoinAsync(server, address: Attacker);
         await using var home = await TestClient.JoinAsync(server, address: Home);
-        var sessions = server.Server.Services.GetRequiredService<SessionTable>();
+        var sessions = server.Server.Services.GetRequiredService<WorldAuthority>().Sessions;
         var queue = new CommandQueue(100);
         Assert.Equal(50, Enumerable.Range(0, 200).Count(_ => Act(attacker)));
         Assert.True(Act(home));

@@ -1,6 +1,7 @@
 using System.Globalization;
-using Egregore.Server.Sessions;
-using Egregore.Server.Telemetry;
+using Egregore.Authority;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
@@ -87,7 +88,7 @@ public sealed class ReportTests
         var players = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => JoinAsync(server, $"Player {i}")));
         Praise(server, players);
         var conduct = server.Server.Services.GetRequiredService<Conduct>();
-        var all = server.Server.Services.GetRequiredService<SessionTable>().All.ToArray();
+        var all = server.Server.Services.GetRequiredService<WorldAuthority>().Sessions.All.ToArray();
         for (var minute = 0; minute < 3; minute++)
         {
             var nowMs = NowMs(server) + (minute * 60_000);

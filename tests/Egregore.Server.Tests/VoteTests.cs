@@ -1,10 +1,12 @@
 using System.Net;
 using System.Net.Http.Json;
+using Egregore.Authority;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Server.Api;
-using Egregore.Server.Sessions;
-using Egregore.Server.Telemetry;
+using Egregore.Server.Hosting;
 using Egregore.Server.Tests.Support;
 using Egregore.Storage.Sqlite;
 using Egregore.Wire;
@@ -332,7 +334,7 @@ public sealed class VoteTests
         Assert.Equal(HttpStatusCode.NotFound, await DecideAsync(server.Http));
 
         // Nodes come to the same end, in whatever order they hear of it.
-        var other = new Conduct(new ServerOptions());
+        var other = new Conduct(new ServerOptions(), new SystemRandom());
         Assert.Null(other.Import(stale) ?? other.Import(conduct.Export()) ?? conduct.Import(stale));
         var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (var node in (Conduct[])[conduct, other])
@@ -377,7 +379,7 @@ public sealed class VoteTests
     private static void Convict(TestServer server, PeerId peer, int times)
     {
         var services = server.Server.Services;
-        var session = services.GetRequiredService<SessionTable>().Find(peer)!;
+        var session = services.GetRequiredService<WorldAuthority>().Sessions.Find(peer)!;
         for (var i = 0; i < times; i++)
         {
             server.Time.Advance(TimeSpan.FromSeconds(3));

@@ -1,6 +1,7 @@
+using Egregore.Authority;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
-using Egregore.Server.Sessions;
-using Egregore.Server.Telemetry;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
@@ -27,7 +28,7 @@ public sealed class WitnessTests : IAsyncLifetime
 
     private bool IsAsked => _heard.Exists(message => message.Kind == Kind.AccountRequest);
 
-    private Session Dora => _server.Server.Services.GetRequiredService<SessionTable>().Find(_dora.Key.Id)!;
+    private Session Dora => _server.Server.Services.GetRequiredService<WorldAuthority>().Sessions.Find(_dora.Key.Id)!;
 
     public Task InitializeAsync() => StartAsync(spotCheckSeconds: 0);
 

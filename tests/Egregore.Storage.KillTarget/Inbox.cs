@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Egregore.Authority.Loop;
 using Egregore.Server.Hosting;
 using Egregore.World;
 
@@ -28,7 +29,7 @@ public sealed class Inbox(Truth truth) : ITruthWork
     )
     {
         var inbox = new Inbox(truth);
-        var host = new TruthHost(truth, store, inbox, options);
+        var host = new TruthHost(truth, store, inbox, options, TimeProvider.System, HostThreads.Dedicated());
         inbox.Host = host;
         host.Start();
         return (host, inbox);

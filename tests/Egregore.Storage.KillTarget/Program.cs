@@ -1,4 +1,4 @@
-using Egregore.Server.Hosting;
+using Egregore.Authority.Loop;
 using Egregore.Storage.KillTarget;
 using Egregore.Storage.Sqlite;
 using Egregore.Wire;

@@ -1,3 +1,4 @@
+using Egregore.Authority.Loop;
 using Egregore.Server.Hosting;
 using Egregore.Storage.KillTarget;
 using Egregore.Storage.Sqlite;
@@ -81,7 +82,14 @@ public sealed class TruthHostTests
         {
             var truth = WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth;
             inbox = new Inbox(truth);
-            using var host = new TruthHost(truth, store, inbox, new TruthHostOptions { TickRateHz = 1 });
+            using var host = new TruthHost(
+                truth,
+                store,
+                inbox,
+                new TruthHostOptions { TickRateHz = 1 },
+                TimeProvider.System,
+                HostThreads.Dedicated()
+            );
             inbox.Host = host;
             for (var i = 0; i < 100; i++)
             {
@@ -146,7 +154,14 @@ public sealed class TruthHostTests
         using var store = journal.Store();
         var truth = WorldRecovery.Open(journal.Definition, store, new Nobody()).Truth;
         using var work = new WritesInTick(truth);
-        using var host = new TruthHost(truth, store, work, new TruthHostOptions());
+        using var host = new TruthHost(
+            truth,
+            store,
+            work,
+            new TruthHostOptions(),
+            TimeProvider.System,
+            HostThreads.Dedicated()
+        );
         host.Start();
         await work.TurnEnds.Task.WaitAsync(TimeSpan.FromSeconds(20));
         var isStored = SpinWait.SpinUntil(() => host.Statistics.Groups == 1, TimeSpan.FromSeconds(20));

@@ -1,4 +1,4 @@
-using Egregore.World.Photos;
+using Egregore.Photos;
 using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;

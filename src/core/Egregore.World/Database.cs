@@ -80,6 +80,16 @@ public sealed class Database
     /// <summary>A table by its name, or null.</summary>
     public Table? Find(string name) => _byName.GetValueOrDefault(name);
 
+    /// <summary>Copies all rows of a table, in the order of their keys.</summary>
+    /// <exception cref="ArgumentException">The game has no table of such rows.</exception>
+    public IReadOnlyList<TRow> Rows<TRow>()
+        where TRow : class, IFlatTable<TRow>
+    {
+        var table = Definition.Tables.FirstOrDefault(table => table.GetType().GenericTypeArguments[0] == typeof(TRow))
+            ?? throw new ArgumentException($"{Definition.Name} has no table of {typeof(TRow).Name}.");
+        return [.. _byName[table.Name].Objects.Cast<TRow>()];
+    }
+
     /// <summary>
     /// SHA-256 over all tables by name and their rows by key: the same for the same content, whatever its history.
     /// Linear in the rows.

@@ -1,4 +1,3 @@
-using Egregore.Server;
 using Egregore.Server.Access;
 
 namespace Egregore.Cli;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Reflection;
-using Egregore.Server;
 using Egregore.World;
 
 namespace Egregore.Cli;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Egregore.Server;
 using Egregore.Server.Access;
 using Egregore.Storage.Sqlite;
 

@@ -1,8 +1,11 @@
 using System.CommandLine;
+using Egregore;
 using Egregore.Cli;
 using Egregore.Cli.Commands;
 using Egregore.Cli.Lend;
-using Egregore.Server;
+using Egregore.Modules;
+
+[assembly: ServerModule(typeof(Egregore.Helpers.HelpersServer))]
 
 // A worker of `egregore lend`: it speaks frames, and starts without the commands for people.
 if (args is [LendWorker.Command, .. var workerArguments])

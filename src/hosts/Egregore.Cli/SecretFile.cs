@@ -1,5 +1,3 @@
-using Egregore.Server;
-
 namespace Egregore.Cli;
 
 /// <summary>A secret in a file of its own, which the list of processes does not show.</summary>

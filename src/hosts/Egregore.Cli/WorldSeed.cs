@@ -1,5 +1,4 @@
 using System.Globalization;
-using Egregore.Server;
 using Egregore.Storage.Sqlite;
 
 namespace Egregore.Cli;

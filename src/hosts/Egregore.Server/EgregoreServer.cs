@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Egregore.Authority;
 using Egregore.Server.Access;
 using Egregore.Server.Hosting;
 using Egregore.Server.Security;
@@ -108,7 +109,7 @@ public sealed class EgregoreServer : IAsyncDisposable
                 app.Services.GetRequiredService<ApiKeyring>();
                 app.Services.GetRequiredService<IServer>();
                 ProbePorts(options);
-                app.Services.GetRequiredService<WorldHost>();
+                app.Services.GetRequiredService<WorldAuthority>();
             }
 
             await app.StartAsync(cancellationToken);
@@ -152,7 +153,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         var stopping = Task.Delay(Timeout.Infinite, _app.Lifetime.ApplicationStopping);
         var stopped = Task.Run(() => _app.WaitForShutdownAsync(cancellationToken), CancellationToken.None);
         await Task.WhenAny(stopped, stopping);
-        while (await Task.WhenAny(stopped, Task.Delay(WorldHost.StuckMs, CancellationToken.None)) != stopped)
+        while (await Task.WhenAny(stopped, Task.Delay(WorldAuthority.StuckMs, CancellationToken.None)) != stopped)
         {
             if (watchdog.Check() is not { } problem)
                 continue;

@@ -1,4 +1,9 @@
 using System.Net;
+using Egregore.Authority;
+using Egregore.Authority.Identity;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Authority.Zones;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
@@ -7,11 +12,8 @@ using Egregore.Server.Nodes;
 using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
 using Egregore.Server.Security;
-using Egregore.Server.Sessions;
 using Egregore.Server.Sockets;
 using Egregore.Server.Telemetry;
-using Egregore.Server.Work;
-using Egregore.Server.Zones;
 using Egregore.World;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.HttpOverrides;
@@ -40,22 +42,16 @@ public static class EgregoreServices
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(options);
         services.TryAddSingleton(game);
-        services.TryAddSingleton(_ =>
-        {
-            var definition = WorldDefinition.Of(
-                game,
-                new WorldOptions { Seed = options.Seed, CacheBytesMax = options.GameCacheBytesMax }
-            );
-            GameBounds.Check(game, definition);
-            return definition;
-        });
+        services.TryAddSingleton<AuthorityOptions>(s => s.GetRequiredService<ServerOptions>());
+        services.TryAddSingleton<RandomSource, SystemRandom>();
+        services.TryAddSingleton(_ => GameBounds.Define(game, options));
         services.TryAddSingleton(s => WorldStorage.OpenStore(s.GetRequiredService<ServerOptions>()));
         services.TryAddSingleton(s => new OriginPolicy(
             [.. options.AllowedOrigins],
             s.GetRequiredService<ILogger<OriginPolicy>>(),
             s.GetService<INodes>()
         ));
-        services.TryAddSingleton(s => Tickets.Of(options, s.GetRequiredService<TimeProvider>()));
+        services.TryAddSingleton<Tickets>();
         services.TryAddSingleton(s => new LanCertificate(options.DataFolder, s.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton(s => new CertificateFile(
             options.CertificateFile,
@@ -64,22 +60,29 @@ public static class EgregoreServices
         ));
         services.TryAddSingleton<ApiKeyring>();
         services.TryAddSingleton<AuditLog>();
-        services.TryAddSingleton<SessionTable>();
-        services.TryAddSingleton(_ => new CommandQueue(options.CommandsMax));
         services.TryAddSingleton<Conduct>();
-        services.TryAddSingleton<TrustSigner>();
+        services.TryAddSingleton(s => new TrustSigner(TruthKey.Load(options), s.GetRequiredService<Conduct>()));
         services.TryAddSingleton<SchemaDigest>();
-        services.TryAddSingleton<MessageRouter>();
         services.TryAddSingleton<SocketEndpoint>();
         services.TryAddSingleton<GameFiles>();
         services.TryAddSingleton<PageFiles>();
-        services.TryAddSingleton<WorkHost>();
-        services.TryAddSingleton<HelperSockets>();
-        services.TryAddSingleton<ApiTasks>();
         services.TryAddSingleton(WorldStorage.OpenWorld);
-        services.TryAddSingleton(s => s.GetRequiredService<WorldHost>().Statistics!);
-        services.AddHostedService(s => s.GetRequiredService<WorkHost>());
-        services.AddHostedService(s => s.GetRequiredService<HelperSockets>());
+        services.TryAddSingleton(s => s.GetRequiredService<WorldAuthority>().Statistics!);
+        services.TryAddSingleton(_ => AuthorityServices.SlotsFor(options));
+        services.TryAddSingleton<IZoneTransport, ZoneTransport>();
+        services.TryAddSingleton<AuthorityServices>();
+        services.TryAddSingleton<EgregoreWorlds>(s =>
+            new(
+                s.GetRequiredService<MainWorld>(),
+                s.GetRequiredService<GameRooms>(),
+                s.GetRequiredService<TimeProvider>()
+            )
+        );
+        // Before the worlds: hosted services stop in reverse order, so a module outlives the worlds that use it.
+        var modules = ServerModules.Of(game);
+        services.TryAddSingleton(modules);
+        foreach (var module in modules)
+            module.ConfigureServices(services);
         services.AddHostedService<ConductKeeper>();
         services.TryAddSingleton<MainWorld>();
         services.AddHostedService(s => s.GetRequiredService<MainWorld>());
@@ -89,15 +92,6 @@ public static class EgregoreServices
         services.TryAddSingleton<WorldWatchdog>();
         services.AddHostedService(s => s.GetRequiredService<WorldWatchdog>());
         services.TryAddSingleton<HostedWorlds>();
-        services.TryAddSingleton(s => new ZonePost(
-            new Lazy<HostedWorlds>(s.GetRequiredService<HostedWorlds>),
-            s.GetRequiredService<Tickets>(),
-            s.GetService<INodes>()
-        ));
-        services.TryAddSingleton(s => new ZonedWorld(
-            s.GetRequiredService<ZonePost>(),
-            (s.GetRequiredService<IGame>() as Game)?.ZoneCellsMin ?? 0
-        ));
         services.AddCors();
         services.ConfigureHttpJsonOptions(json =>
             json.SerializerOptions.DefaultIgnoreCondition = System
@@ -129,6 +123,8 @@ public static class EgregoreServices
     public static WebApplication MapEgregore(this WebApplication app)
     {
         var options = app.Services.GetRequiredService<ServerOptions>();
+        if (app.Services.GetServices<OptionsCheck>().FirstOrDefault(check => check.Problem is not null) is { } invalid)
+            throw new EgregoreEnvironmentException($"{invalid.Section}: {invalid.Problem}");
         var pages = app.Services.GetRequiredService<PageFiles>();
         var main = app.Services.GetRequiredService<MainWorld>();
         var headers = new SecurityHeaders(options, main.IsAlone);
@@ -167,7 +163,6 @@ public static class EgregoreServices
         var api = app.MapGroup("/api");
         SessionApi.Map(api);
         WorldApi.Map(api);
-        WorkApi.Map(app, api);
         AccessApi.Map(api);
         AppealApi.Map(api);
         RoomApi.Map(app, api);
@@ -177,13 +172,13 @@ public static class EgregoreServices
         NodeApi.Map(app);
         app.MapOpenApi("/openapi/{documentName}.json");
         var sockets = app.Services.GetRequiredService<SocketEndpoint>();
-        var players = app.Services.GetRequiredService<MessageRouter>();
-        var helpers = app.Services.GetRequiredService<HelperSockets>();
-        app.Map("/work", context => sockets.HandleAsync(context, helpers)).ExcludeFromDescription();
+        var moduleRoutes = app.MapGroup("").WithMetadata(new RateLimited(RateOf.Api));
+        foreach (var module in app.Services.GetRequiredService<ServerModules>())
+            module.Map(moduleRoutes);
         app.Map("/ws", context =>
-                main.World is null && !main.IsAlone
-                    ? NodeApi.Elsewhere().ExecuteAsync(context)
-                    : sockets.HandleAsync(context, players)
+                main.World is { } world
+                    ? sockets.HandleAsync(context, world.Router)
+                    : NodeApi.Elsewhere().ExecuteAsync(context)
             )
             .ExcludeFromDescription();
         return app;

@@ -1,6 +1,6 @@
 using System.Net;
 using Egregore.Server;
-using static Egregore.Server.OptionBounds;
+using static Egregore.Authority.OptionBounds;
 
 namespace Egregore.Cluster;
 

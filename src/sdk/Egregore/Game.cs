@@ -101,8 +101,10 @@ public abstract class Game : IGame
     protected abstract void Register(WorldBuilder world);
 
     /// <summary>A class name in lower case, with hyphens between its words.</summary>
-    internal static string Lower(string name)
+    internal static string Lower(string name, string suffix = "")
     {
+        if (name.Length > suffix.Length && name.EndsWith(suffix, StringComparison.Ordinal))
+            name = name[..^suffix.Length];
         var text = new StringBuilder();
         foreach (var c in name)
         {

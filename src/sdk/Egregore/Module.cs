@@ -20,9 +20,9 @@ public abstract class Module
 {
     /// <summary>
     /// Identifies its messages: 1 to 32 lower-case letters, digits and hyphens, unique in the game. Default: the
-    /// class's name in lower case, as in <c>guest-book</c>.
+    /// class's name in lower case and without a final <c>Module</c>, as in <c>guest-book</c>.
     /// </summary>
-    public virtual string Name => Game.Lower(GetType().Name);
+    public virtual string Name => Game.Lower(GetType().Name, suffix: "Module");
 
     /// <summary>Creates the part that runs on a client, once for each client. Default: there is none.</summary>
     public virtual GamePart? CreateClient() => null;

@@ -37,7 +37,7 @@ public abstract class Motion<TState, TInput> : IMotion
     public int StateSizeBytes => StateBytes + InputSizeBytes;
 
     /// <summary>Ticks a second, 10 to 60. Default 20.</summary>
-    public virtual int TickRateHz => 20;
+    public virtual int TickRateHz { get; init; } = 20;
 
     /// <inheritdoc/>
     public virtual bool IsFlat => true;

@@ -1,11 +1,16 @@
 using Egregore.Kernels;
+using Egregore.Photos.Server;
 using Egregore.Sandbox;
-using Egregore.Server.Photos;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
 using Egregore.Work;
 using Egregore.World;
 using Egregore.World.Movement;
+using Microsoft.Extensions.DependencyInjection;
+using PhotoEnd = Egregore.Photos.Server.PhotoEnd;
+using PhotoRequest = Egregore.Photos.Server.PhotoRequest;
+using PhotoState = Egregore.Photos.Server.PhotoState;
+using PhotoTile = Egregore.Photos.Server.PhotoTile;
 
 namespace Egregore.Server.Tests.Photos;
 
@@ -23,17 +28,17 @@ public sealed class PhotoTests
         liar.Lie = (_, output) => [.. output.Select((b, i) => i % 4 == 1 ? (byte)(b ^ 64) : b)];
         liar.Start();
         await using var honest = (await TestHelper.JoinAsync(server, name: "Ada")).Start();
-        await server.WaitAsync(report => report.Work.Stats.Parked == 2);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 2);
 
         var request = Request(1, width: 100, height: 72);
         var shown = await TakeAsync(player, request);
         Assert.Equal(PhotoEnd.Whole, shown.End.End);
         Assert.Equal(((ushort)12, (ushort)12, (ushort)2), (shown.End.Tiles, shown.End.Done, shown.End.Helpers));
         // What was shown of a liar is put right until nothing is open any more.
-        await server.WaitAsync(report => report.Work.Stats.Tasks == 0);
+        await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
         await player.PingAsync(9, received => Show(shown.Tiles, received));
 
-        var photo = new Photo(1, 1, null!, PhotoScene.Cut(new PhotoGame(), null!, request)!, 0);
+        var photo = new Photo(1, 1, default, PhotoScene.Cut(new PhotoGame(), null!, request)!, 0);
         Assert.Equal(photo.Tiles, shown.Tiles.Count);
         using var sandbox = new KernelSandbox(null, TimeProvider.System);
         sandbox.Load(Kernel, KernelModules.Get("ray-tile").Span);
@@ -70,7 +75,7 @@ public sealed class PhotoTests
                 {
                     ZoneLoad = new() { BusyPlayers = 1, BusySeconds = 1 },
                 },
-            game: new PhotoGame { ZoneCells = 32 }
+            game: new PhotoGame { Cells = 32 }
         );
         await using var player = await StandAsync(server);
         await server.WaitAsync(report => report.Zones is [{ Step: not "Normal" }]);
@@ -106,8 +111,8 @@ public sealed class PhotoTests
             (shown.End.End, shown.End.Text, shown.Tiles.Count)
         );
         // Truth computes none of it.
-        var report = await server.WaitAsync(report => report.Work.Stats.Tasks == 0);
-        Assert.Equal(0, report.Work.Stats.ByTruth);
+        var report = await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
+        Assert.Equal(0, report.Work().Stats.ByTruth);
     }
 
     [Fact]
@@ -115,11 +120,11 @@ public sealed class PhotoTests
     {
         await using var server = await StartAsync();
         await using var player = await StandAsync(server);
-        await player.SendAsync(Kind.PhotoRequest, Request(1));
-        var told = (await player.ReceiveAsync(Kind.PhotoState)).As<PhotoState>();
+        await SendAsync(player, Request(1));
+        var told = await StateAsync(player, _ => true);
         Assert.Equal((PhotoEnd.None, (ushort)0, (ushort)0), (told.End, told.Done, told.Helpers));
         await using var helper = (await TestHelper.JoinAsync(server)).Start();
-        await player.ReceiveAsync(Kind.PhotoState, received => received.As<PhotoState>().End == PhotoEnd.Whole);
+        await StateAsync(player, state => state.End == PhotoEnd.Whole);
     }
 
     [Fact]
@@ -129,29 +134,25 @@ public sealed class PhotoTests
         await using var helper = await TestHelper.JoinAsync(server);
         helper.Answers = _ => false;
         helper.Start();
-        await server.WaitAsync(report => report.Work.Stats.Parked == 1);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         var player = await StandAsync(server);
-        await player.SendAsync(Kind.PhotoRequest, Request(1));
-        await server.WaitAsync(report => report.Work.Stats.Tasks > 0);
+        await SendAsync(player, Request(1));
+        await server.WaitAsync(report => report.Work().Stats.Tasks > 0);
 
         // Another number is none of it.
-        await player.SendAsync(Kind.PhotoRequest, new PhotoRequest { Photo = 7, Cancel = true });
-        await player.SendAsync(Kind.PhotoRequest, Request(2));
-        var busy = (
-            await player.ReceiveAsync(Kind.PhotoState, received => received.As<PhotoState>().Photo == 2)
-        ).As<PhotoState>();
+        await SendAsync(player, new PhotoRequest { Photo = 7, Cancel = true });
+        await SendAsync(player, Request(2));
+        var busy = await StateAsync(player, state => state.Photo == 2);
         Assert.Equal((PhotoEnd.Refused, "one picture at a time"), (busy.End, busy.Text));
 
-        await player.SendAsync(Kind.PhotoRequest, new PhotoRequest { Photo = 1, Cancel = true });
-        await player.ReceiveAsync(Kind.PhotoState, received =>
-            received.As<PhotoState>() is { Photo: 1, End: PhotoEnd.Cancelled }
-        );
-        await server.WaitAsync(report => report.Work.Stats.Tasks == 0);
+        await SendAsync(player, new PhotoRequest { Photo = 1, Cancel = true });
+        await StateAsync(player, state => state is { Photo: 1, End: PhotoEnd.Cancelled });
+        await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
 
-        await player.SendAsync(Kind.PhotoRequest, Request(3));
-        await server.WaitAsync(report => report.Work.Stats.Tasks > 0);
+        await SendAsync(player, Request(3));
+        await server.WaitAsync(report => report.Work().Stats.Tasks > 0);
         player.Abort();
-        await server.WaitAsync(report => report.Work.Stats.Tasks == 0);
+        await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
         await player.DisposeAsync();
     }
 
@@ -210,9 +211,9 @@ public sealed class PhotoTests
         server.Time.Advance(TimeSpan.FromSeconds(5));
         Assert.Equal(PhotoEnd.Unfinished, (await TakeAsync(player, Request(6))).End.End);
 
-        // No request at all counts as an offence, and a photo without a number is none.
-        await player.SendAsync(Kind.PhotoRequest, [1, 2, 3]);
-        Assert.Equal(RefusalCode.Malformed, (await player.ReceiveAsync(Kind.Refusal)).As<Refusal>().Code);
+        // Bytes that are no request are refused like one.
+        await SendAsync(player, [1, 2, 3]);
+        Assert.Equal("not a request for a picture", (await StateAsync(player, state => state.Photo == 0)).Text);
     }
 
     [Fact]
@@ -223,7 +224,12 @@ public sealed class PhotoTests
         Assert.Contains("no pictures", await RefusedAsync(player, Request(1)), StringComparison.Ordinal);
         await using var line = await TestServer.StartAsync();
         await using var walker = await TestClient.JoinAsync(line);
-        Assert.Contains("no pictures", await RefusedAsync(walker, Request(1)), StringComparison.Ordinal);
+        await SendAsync(walker, Request(1));
+        Assert.Contains(
+            "no module",
+            (await walker.ReceiveAsync(Kind.Refusal)).As<Refusal>().Text,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -232,8 +238,8 @@ public sealed class PhotoTests
         await using var server = await StartAsync(photos => photos with { PhotosMax = 1 });
         await using var ada = await StandAsync(server);
         await using var bob = await StandAsync(server);
-        await ada.SendAsync(Kind.PhotoRequest, Request(1));
-        await server.WaitAsync(report => report.Work.Stats.Tasks > 0);
+        await SendAsync(ada, Request(1));
+        await server.WaitAsync(report => report.Work().Stats.Tasks > 0);
         Assert.Contains("too many pictures", await RefusedAsync(bob, Request(1)), StringComparison.Ordinal);
     }
 
@@ -258,7 +264,7 @@ public sealed class PhotoTests
 
     private static Task<TestServer> StartAsync(Func<PhotoOptions, PhotoOptions>? change = null) =>
         TestServer.StartAsync(
-            options => options with { Photos = change?.Invoke(options.Photos) ?? options.Photos },
+            configure: services => services.AddSingleton(change?.Invoke(new PhotoOptions()) ?? new PhotoOptions()),
             game: new PhotoGame()
         );
 
@@ -300,10 +306,8 @@ public sealed class PhotoTests
 
     private static async Task<string> RefusedAsync(TestClient client, PhotoRequest request)
     {
-        await client.SendAsync(Kind.PhotoRequest, request);
-        var state = (
-            await client.ReceiveAsync(Kind.PhotoState, received => received.As<PhotoState>().Photo == request.Photo)
-        ).As<PhotoState>();
+        await SendAsync(client, request);
+        var state = await StateAsync(client, state => state.Photo == request.Photo);
         Assert.Equal(PhotoEnd.Refused, state.End);
         return state.Text;
     }
@@ -314,19 +318,40 @@ public sealed class PhotoTests
     )
     {
         var tiles = new Dictionary<(int, int), PhotoTile>();
-        await client.SendAsync(Kind.PhotoRequest, request);
+        await SendAsync(client, request);
         while (true)
         {
             var received = await client.ReceiveAsync() ?? throw new InvalidOperationException("closed");
             Show(tiles, received);
-            if (received.Kind == Kind.PhotoState && received.As<PhotoState>() is { End: not PhotoEnd.None } end)
+            if (Read<PhotoState>(received, type: 2) is { End: not PhotoEnd.None } end)
                 return (tiles, end);
         }
     }
 
+    private static Task SendAsync(TestClient client, PhotoRequest request) => SendAsync(client, request.ToArray());
+
+    private static Task SendAsync(TestClient client, byte[] body) =>
+        client.SendAsync(Kind.Module, new ModuleMessage { Name = "photos", Body = body });
+
+    private static async Task<PhotoState> StateAsync(TestClient client, Func<PhotoState, bool> that)
+    {
+        var found = await client.ReceiveAsync(Kind.Module, received =>
+            Read<PhotoState>(received, type: 2) is { } state && that(state)
+        );
+        return Read<PhotoState>(found, type: 2)!;
+    }
+
+    private static T? Read<T>(Received received, byte type)
+        where T : class, IFlatTable<T> =>
+        received.Kind == Kind.Module
+        && received.As<ModuleMessage>() is { Name: "photos", Body: var body }
+        && body.Span[0] == type
+            ? (received with { Payload = body[1..].ToArray() }).As<T>()
+            : null;
+
     private static void Show(Dictionary<(int, int), PhotoTile> tiles, Received received)
     {
-        if (received.Kind == Kind.PhotoTile && received.As<PhotoTile>() is { } tile)
+        if (Read<PhotoTile>(received, type: 1) is { } tile)
             tiles[(tile.Left, tile.Top)] = tile;
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Crowds;
 
@@ -8,7 +9,7 @@ namespace Egregore.Server.Tests.Support;
 /// A game with one table, one reducer and walkers whose state is 20 bytes: x, y, z (1/256 block), then eight bytes of
 /// looks.
 /// </summary>
-internal sealed class LineGame : IGame
+internal class LineGame : Game
 {
     public const int IdMax = 1000;
     public const int StateBytes = 20;
@@ -19,9 +20,11 @@ internal sealed class LineGame : IGame
     /// <summary>A step along z that is forbidden in every world.</summary>
     public const int ProvableLeap = 100_000;
 
-    public string Name => "line";
+    public override string Name => "line";
 
-    public int Version => 1;
+    public override int PlayersMax => 0;
+
+    protected override IMotion Motion => new Rules();
 
     public static byte[] State(int x, int z, byte look = 0)
     {
@@ -32,7 +35,7 @@ internal sealed class LineGame : IGame
         return state;
     }
 
-    public void Define(WorldBuilder world)
+    protected override void Register(WorldBuilder world)
     {
         var marks = world.Table<Mark, uint>("marks", mark => mark.Id);
         world.Reducer<SetMark>("set-mark", (context, arguments) =>
@@ -52,16 +55,31 @@ internal sealed class LineGame : IGame
         world.Reducer<SetMark>("hit", (context, arguments) => context.NoteHit((int)arguments.Id));
         world.Reducer<SetMark>("dig", (context, arguments) => context.NoteKnowledge(arguments.Id == 1));
         world.Reducer<SetMark>("fail", (_, _) => throw new InvalidOperationException("a bug of the game"));
-        world.Reflex(new Rules());
     }
 
-    public sealed class Rules : IReflexRules, ICrowdStates
+    /// <summary>Tests send states of their own: there is no input, and the server believes the first state.</summary>
+    public sealed class Rules : IMotion, ICrowdStates
     {
         public int StateSizeBytes => StateBytes;
 
         public int TickRateHz => 20;
 
         public int LookBytes => 6;
+
+        public int InputSizeBytes => 0;
+
+        public IReadOnlyList<MotionField> InputFields => [];
+
+        public IReadOnlyList<MotionField> StateFields => [];
+
+        public void Start(PeerId peer, Span<byte> state) => state.Clear();
+
+        public void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next) =>
+            state.CopyTo(next);
+
+        public bool TryStart(PeerId peer, Database world, Span<byte> state) => false;
+
+        public void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) { }
 
         public ReflexPosition Position(ReadOnlySpan<byte> state) =>
             new(

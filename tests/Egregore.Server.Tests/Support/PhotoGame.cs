@@ -1,6 +1,6 @@
 using System.Numerics;
+using Egregore.Photos;
 using Egregore.World;
-using Egregore.World.Photos;
 
 namespace Egregore.Server.Tests.Support;
 
@@ -8,17 +8,13 @@ namespace Egregore.Server.Tests.Support;
 /// The walkers of <see cref="LineGame"/> on a floor with a lamp post every eight blocks, of which pictures can be
 /// taken.
 /// </summary>
-internal sealed class PhotoGame : IPhotoGame, IPhotoSource
+internal sealed partial class PhotoGame : Game, IPhotoSource
 {
     public const int FloorY = 10;
 
-    private readonly LineGame _line = new();
+    public override string Name => "photo";
 
-    public string Name => "photo";
-
-    public int Version => 1;
-
-    public IPhotoSource Photos => this;
+    public override IReadOnlyList<Module> Modules => [new PhotosModule(this)];
 
     public IReadOnlyList<PhotoLook> Looks { get; } =
     [
@@ -40,13 +36,11 @@ internal sealed class PhotoGame : IPhotoGame, IPhotoSource
 
     public int LowestY => 0;
 
-    public int ZoneCells { get; init; }
+    public int Cells { get; init; }
 
-    public void Define(WorldBuilder world)
-    {
-        _line.Define(world);
-        world.Zones(ZoneCells);
-    }
+    public override int ZoneCells => Cells;
+
+    protected override IMotion Motion => new LineGame.Rules();
 
     public void Copy(Database world, in PhotoBounds bounds, Span<byte> kinds)
     {

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
+using Egregore.Authority.Routing;
 using Egregore.Wire;
 
 namespace Egregore.Server.Tests.Support;

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
@@ -27,7 +29,7 @@ internal sealed class TestServer : IAsyncDisposable
 
     public HttpClient Http { get; private set; }
 
-    public Telemetry.WorldReport Report => Server.Services.GetRequiredService<Telemetry.WorldStatistics>().Latest;
+    public WorldReport Report => Server.Services.GetRequiredService<WorldStatistics>().Latest;
 
     public Uri Socket => new UriBuilder(Http.BaseAddress!) { Scheme = "ws", Path = "/ws" }.Uri;
 
@@ -44,7 +46,8 @@ internal sealed class TestServer : IAsyncDisposable
         bool pipes = false,
         World.IGame? game = null,
         World.Journal.IJournalStore? store = null,
-        TestLog? log = null
+        TestLog? log = null,
+        Action<IServiceCollection>? configure = null
     )
     {
         var own = folder is null ? new TestFolder() : null;
@@ -66,6 +69,7 @@ internal sealed class TestServer : IAsyncDisposable
                 services =>
                 {
                     services.AddSingleton<TimeProvider>(time);
+                    configure?.Invoke(services);
                     if (store is not null)
                         services.AddSingleton(store);
                     if (log is not null)
@@ -85,9 +89,9 @@ internal sealed class TestServer : IAsyncDisposable
     }
 
     /// <summary>Waits until the world's report, made once a second, is as wanted.</summary>
-    public async Task<Telemetry.WorldReport> WaitAsync(Func<Telemetry.WorldReport, bool> that)
+    public async Task<WorldReport> WaitAsync(Func<WorldReport, bool> that)
     {
-        var statistics = Server.Services.GetRequiredService<Telemetry.WorldStatistics>();
+        var statistics = Server.Services.GetRequiredService<WorldStatistics>();
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         while (true)
         {

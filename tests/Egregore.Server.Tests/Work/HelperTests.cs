@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
+using Egregore.Helpers;
 using Egregore.Server.Access;
 using Egregore.Server.Tests.Support;
-using Egregore.Server.Work;
 using Egregore.Wire;
 using Egregore.Work;
 using Microsoft.Extensions.DependencyInjection;
@@ -23,14 +23,14 @@ public sealed class HelperTests
         await using var server = await StartAsync();
         var kernel = await UploadAsync(server, Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody).Build());
         await using var helper = (await TestHelper.JoinAsync(server, name: "Ada")).Start();
-        await server.WaitAsync(report => report.Work.Stats.Parked == 1);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 1);
 
         var answer = await RunAsync(server, kernel, [1, 2, 3]);
         Assert.Equal([1, 2, 3], Convert.FromBase64String(answer.Output!));
         var report = await server.WaitAsync(report =>
-            report.Work.Stats.ByPeers >= 1 && report.Work.Helpers is [{ Accepted: >= 1 }]
+            report.Work().Stats.ByPeers >= 1 && report.Work().Helpers is [{ Accepted: >= 1 }]
         );
-        Assert.Equal("Ada", report.Work.Helpers[0].Name);
+        Assert.Equal("Ada", report.Work().Helpers[0].Name);
 
         await UntilAsync(() =>
             helper.Receipts.Any(receipt => receipt.Verdict == WorkVerdict.Accepted && receipt.Credits > 0)
@@ -81,15 +81,15 @@ public sealed class HelperTests
         await using var liar = await TestHelper.JoinAsync(server, key, "Liar");
         liar.Lie = (_, output) => [.. output.Select(b => (byte)(b ^ 1))];
         liar.Start();
-        await server.WaitAsync(report => report.Work.Stats.Parked == 1);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         for (var i = 0; i < 6; i++)
         {
             var answer = await RunAsync(server, kernel, [(byte)i]);
             Assert.Equal([(byte)i], Convert.FromBase64String(answer.Output!));
         }
 
-        var report = await server.WaitAsync(report => report.Work.Stats.Bans == 1);
-        Assert.Contains(report.Work.Refused, refusal =>
+        var report = await server.WaitAsync(report => report.Work().Stats.Bans == 1);
+        Assert.Contains(report.Work().Refused, refusal =>
             refusal.Verdict == "Wrong" && refusal.Name == "Liar" && refusal.Reason.Length > 0
         );
         await UntilAsync(() => liar.Standing.BannedMs > 0);
@@ -111,13 +111,13 @@ public sealed class HelperTests
         var stalling = await TestHelper.JoinAsync(server);
         stalling.Answers = _ => false;
         stalling.Start();
-        await server.WaitAsync(report => report.Work.Stats.Parked == 1);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         Assert.Equal([4], Convert.FromBase64String((await RunAsync(server, kernel, [4])).Output!));
 
         var running = RunAsync(server, kernel, [5]);
         await stalling.DisposeAsync();
         Assert.Equal([5], Convert.FromBase64String((await running).Output!));
-        await server.WaitAsync(report => report.Work.Stats.Helpers == 0);
+        await server.WaitAsync(report => report.Work().Stats.Helpers == 0);
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class HelperTests
         await using var greedy = await TestHelper.JoinAsync(server);
         greedy.Claim = fuel => fuel + 1_000;
         greedy.Start();
-        await server.WaitAsync(report => report.Work.Stats.Parked == 1);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         await RunAsync(server, kernel, [1]);
         await UntilAsync(() => greedy.Receipts.Any(receipt => receipt.Verdict == WorkVerdict.Wrong));
         Assert.All(greedy.Receipts, receipt => Assert.Equal(0, receipt.Credits));
@@ -145,7 +145,7 @@ public sealed class HelperTests
         var kernel = await UploadAsync(server, Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody).Build());
         await using var honest = await TestHelper.JoinAsync(server);
         await honest.Client.SendAsync(Kind.WorkPark, new WorkPark { Slots = 1 });
-        await server.WaitAsync(report => report.Work.Stats.Parked == 1);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         var running = RunAsync(server, kernel, [7]);
         var assign = (await honest.Client.ReceiveAsync(Kind.WorkAssign)).As<WorkAssign>();
 
@@ -169,7 +169,7 @@ public sealed class HelperTests
         var kernel = await UploadAsync(server, Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody).Build());
         await using var forger = await TestHelper.JoinAsync(server);
         await forger.Client.SendAsync(Kind.WorkPark, new WorkPark { Slots = 1 });
-        await server.WaitAsync(report => report.Work.Stats.Parked == 1);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         var running = RunAsync(server, kernel, [7]);
         var assign = (await forger.Client.ReceiveAsync(Kind.WorkAssign)).As<WorkAssign>();
         await forger.Client.SendAsync(
@@ -183,7 +183,7 @@ public sealed class HelperTests
             }
         );
         await running;
-        await server.WaitAsync(report => report.Work.Stats.Forged + report.Work.Stats.Wrong > 0);
+        await server.WaitAsync(report => report.Work().Stats.Forged + report.Work().Stats.Wrong > 0);
     }
 
     [Fact]
@@ -195,19 +195,16 @@ public sealed class HelperTests
         var refusal = (await curious.Client.ReceiveAsync(Kind.Refusal)).As<Refusal>();
         Assert.Equal(RefusalCode.Forbidden, refusal.Code);
         await server.WaitAsync(report =>
-            report.Work.Stats.Forged > 0 || report.Work.Helpers.Any(helper => helper.Reason.Length > 0)
+            report.Work().Stats.Forged > 0 || report.Work().Helpers.Any(helper => helper.Reason.Length > 0)
         );
     }
 
     [Fact]
     public async Task A_helper_that_floods_is_cut_off_and_the_others_go_on()
     {
-        await using var server = await TestServer.StartAsync(o =>
-            o with
-            {
-                OffencesMax = 20,
-                Helpers = new HelpersOptions { MessagesPerSecond = 10 },
-            }
+        await using var server = await TestServer.StartAsync(
+            o => o with { OffencesMax = 20 },
+            configure: services => services.AddSingleton(new HelpersOptions { MessagesPerSecond = 10 })
         );
         await using var good = await TestHelper.JoinAsync(server);
         await using var flood = await TestHelper.JoinAsync(server);
@@ -247,7 +244,7 @@ public sealed class HelperTests
         );
         Assert.Equal(RefusalCode.Forbidden, (await cloud.Client.ReceiveUntilClosedAsync()).Code);
         await using var allowed = await TestHelper.JoinAsync(server, tier: HelperTier.Cloud, apiKey: Secret);
-        await server.WaitAsync(report => report.Work.Helpers.Any(helper => helper.Tier == "cloud"));
+        await server.WaitAsync(report => report.Work().Helpers.Any(helper => helper.Tier == "cloud"));
     }
 
     [Fact]
@@ -314,7 +311,7 @@ public sealed class HelperTests
         one.Answers = other.Answers = _ => false;
         one.Start(slots: 64);
         other.Start(slots: 64);
-        await server.WaitAsync(report => report.Work.Stats.Parked == 2);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 2);
         var work = server.Server.Services.GetRequiredService<WorkHost>();
         for (var i = 0; i < tasks; i++)
         {
@@ -339,7 +336,7 @@ public sealed class HelperTests
         await using var server = await StartAsync();
         var kernel = await UploadAsync(server, Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody).Build());
         await using var helper = (await TestHelper.JoinAsync(server)).Start();
-        await server.WaitAsync(report => report.Work.Stats.Parked == 1);
+        await server.WaitAsync(report => report.Work().Stats.Parked == 1);
         for (var i = 0; i < 20; i++)
             await RunAsync(server, kernel, [(byte)i]);
         var balances = server
@@ -353,15 +350,19 @@ public sealed class HelperTests
     }
 
     private static Task<TestServer> StartAsync() =>
-        TestServer.StartAsync(options =>
-            options with
-            {
-                ApiKeys = [new ApiKey("tests", Secret)],
-                Helpers = options.Helpers with
-                {
-                    Coordinator = options.Helpers.Coordinator with { ValidatePermille = 400, AuditUs = 10_000_000 },
-                },
-            }
+        TestServer.StartAsync(
+            options => options with { ApiKeys = [new ApiKey("tests", Secret)] },
+            configure: services =>
+                services.AddSingleton(
+                    new HelpersOptions
+                    {
+                        Coordinator = new HelpersOptions().Coordinator with
+                        {
+                            ValidatePermille = 400,
+                            AuditUs = 10_000_000,
+                        },
+                    }
+                )
         );
 
     private static async Task<string> UploadAsync(

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Net;
+using Egregore.Helpers;
 using Egregore.Server.Tests.Support;
-using Egregore.Server.Work;
 using Egregore.Work;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -66,7 +66,7 @@ public sealed class KernelDownloadTests
     {
         await using var server = await TestServer.StartAsync();
         await using var helper = await TestHelper.JoinAsync(server, name: "\u202Enimda\u2066\u200B\u3164 of all");
-        var report = await server.WaitAsync(report => report.Work.Helpers.Count == 1);
-        Assert.Equal("nimda of all", report.Work.Helpers[0].Name);
+        var report = await server.WaitAsync(report => report.Work().Helpers.Count == 1);
+        Assert.Equal("nimda of all", report.Work().Helpers[0].Name);
     }
 }

@@ -2,9 +2,9 @@ using System.Numerics;
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
 using Egregore.Physics;
+using Egregore.Physics.Server;
 using Egregore.Physics.Tests;
 using Egregore.Sandbox;
-using Egregore.Server.Work;
 
 namespace Egregore.Server.Tests.Work;
 

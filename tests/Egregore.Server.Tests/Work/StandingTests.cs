@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
+using Egregore.Helpers;
 using Egregore.Server.Access;
 using Egregore.Server.Tests.Support;
-using Egregore.Server.Work;
 using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 using Egregore.Work;
@@ -27,10 +27,10 @@ public sealed class StandingTests
             await using var liar = await TestHelper.JoinAsync(server, key, "Liar");
             liar.Lie = (_, output) => [.. output.Select(b => (byte)(b ^ 1))];
             liar.Start();
-            await server.WaitAsync(report => report.Work.Stats.Parked == 1);
+            await server.WaitAsync(report => report.Work().Stats.Parked == 1);
             for (byte i = 0; i < 6; i++)
                 await RunAsync(server, kernel, i);
-            await server.WaitAsync(report => report.Work.Stats.Bans == 1);
+            await server.WaitAsync(report => report.Work().Stats.Bans == 1);
         }
 
         await using var again = await StartAsync(folder.Path);
@@ -63,7 +63,7 @@ public sealed class StandingTests
 
         File.Delete(path);
         await using var server = await StartAsync(folder.Path);
-        Assert.Equal(0, server.Report.Work.Stats.Bans);
+        Assert.Equal(0, server.Report.Work().Stats.Bans);
     }
 
     private static async Task<string> ProblemAsync(string folder) =>

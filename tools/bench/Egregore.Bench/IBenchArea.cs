@@ -21,7 +21,9 @@ public interface IBenchArea
 public sealed record AreaHelp(string About, string Needs, int Seconds);
 
 /// <summary>What an area is run with.</summary>
-/// <param name="PeersDirectory">The folder tools/bench/peers, where the libraries to measure against are installed.</param>
+/// <param name="PeersDirectory">
+/// The folder tools/bench/peers, where the libraries to measure against are installed.
+/// </param>
 /// <param name="Log">Takes lines of progress; never the results.</param>
 public sealed record BenchContext(string PeersDirectory, Action<string> Log)
 {

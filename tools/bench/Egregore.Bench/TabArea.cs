@@ -7,8 +7,8 @@ namespace Egregore.Bench;
 /// <summary>
 /// <c>tab.start_s</c>, <c>tab.mb</c> and <c>tab.frame_ms</c>: from navigation to walking in a fresh browser without a
 /// cache, what comes over the wire until then, and the C# of a frame with ten walkers around (median). In Debian's
-/// Chromium without a display, which draws on the processor; tools/bench/peers/tab.mjs drives it. <c>tab.small_*</c>: the
-/// same for CoinRush, published. The pages must be built (./run does), and the packages (./pack).
+/// Chromium without a display, which draws on the processor; tools/bench/peers/tab.mjs drives it. <c>tab.small_*</c>:
+/// the same for CoinRush, published. The pages must be built (./run does), and the packages (./pack).
 /// </summary>
 public sealed class TabArea : IBenchArea
 {

@@ -9,10 +9,10 @@ using Wasmtime;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>wasm.*</c>: the kernels of tools/bench/kernels in Wasmtime as the sandbox runs them (metered, with canonical NaNs and
-/// bounded memory, and to be ended from outside) beside Node's V8 on the same metered bytes. The two take turns, each
-/// in a process of its own, so that what else the machine does meets both; the least time of each counts, and results
-/// have to be equal. And what the sandbox itself takes: to load a kernel, and for a run of next to nothing.
+/// <c>wasm.*</c>: the kernels of tools/bench/kernels in Wasmtime as the sandbox runs them (metered, with canonical NaNs
+/// and bounded memory, and to be ended from outside) beside Node's V8 on the same metered bytes. The two take turns,
+/// each in a process of its own, so that what else the machine does meets both; the least time of each counts, and
+/// results have to be equal. And what the sandbox itself takes: to load a kernel, and for a run of next to nothing.
 /// </summary>
 public sealed class WasmArea : IBenchArea
 {

@@ -64,7 +64,7 @@ internal sealed class WasmKernelRun : IDisposable
             memories: null
         );
         _store.SetEpochDeadline(1);
-        using var module = Module.FromBytes(engine, "bench", bytes);
+        using var module = Wasmtime.Module.FromBytes(engine, "bench", bytes);
         _run = new Instance(_store, module).GetFunction<int, long>("run")!;
     }
 

@@ -1,4 +1,5 @@
-// Compiles tools/bench/kernels/NAME/NAME.ts (AssemblyScript) and NAME.wat (Binaryen's text reader) to NAME.wasm beside them.
+// Compiles tools/bench/kernels/NAME/NAME.ts (AssemblyScript) and NAME.wat (Binaryen's text reader) to NAME.wasm beside
+// them.
 //
 //   node kernels.mjs            writes them
 //   node kernels.mjs --check    compares them with the files that are there; a line for each that differs, exit code 1

@@ -1,7 +1,7 @@
 /**
  * What `/api/stream` sends once a second as a server-sent event named `report`: the JSON of `WorldReport`
- * (src/hosts/Egregore.Server/Telemetry/WorldReport.cs, where every field is explained). The server leaves a field out that is
- * null. A test holds the names here against the server's.
+ * (src/hosts/Egregore.Server/Telemetry/WorldReport.cs, where every field is explained). The server leaves a field out
+ * that is null. A test holds the names here against the server's.
  */
 export interface WorldReport {
   world: WorldInfo;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Egregore.Client;
-using Egregore.Server;
 using Egregore.WebRtc;
 using Egregore.Wire;
 using Egregore.World;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Egregore.Bench;
-using Egregore.Server;
 
 namespace Egregore.Cli.Commands;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Egregore.Cli.Bots;
-using Egregore.Server;
 using Egregore.WebRtc;
 using Spectre.Console;
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Egregore.Cli.Lend;
 using Egregore.Sandbox;
-using Egregore.Server;
 using Egregore.Wire;
 using Spectre.Console;
 

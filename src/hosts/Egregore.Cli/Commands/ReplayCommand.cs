@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
 using Egregore.Immunity;
-using Egregore.Server;
 using Egregore.Storage.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;

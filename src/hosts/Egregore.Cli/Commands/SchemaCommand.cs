@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Egregore.Server;
 
 namespace Egregore.Cli.Commands;
 

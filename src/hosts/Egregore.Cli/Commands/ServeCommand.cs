@@ -2,13 +2,13 @@ using System.CommandLine;
 using Egregore.Cli.Prose;
 using Egregore.Cluster;
 using Egregore.Server;
-using Egregore.Server.Work;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Crowds;
 using Egregore.World.Zones;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.AI;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Cli.Commands;
@@ -262,7 +262,9 @@ internal sealed class ServeCommand : Command
             Proxies = result.GetValue(_proxy) ?? [],
             LanPort = result.GetValue(_lan) ? LanPort(result.GetValue(_url)!) : null,
             Crowd = result.GetValue(_fullRate) ? CrowdOptions.FullRate : new CrowdOptions(),
-            Helpers = new HelpersOptions { Enabled = !result.GetValue(_noHelpers) },
+            Configuration = new ConfigurationBuilder()
+                .AddInMemoryCollection([new("Helpers:Enabled", $"{!result.GetValue(_noHelpers)}")])
+                .Build(),
             ApiKeys = ApiKeys.FromEnvironment(),
             ApiKeysFile = result.GetValue(_apiKeys) ?? "",
             GamePagesFolder = GameLibrary.FindPages(library),

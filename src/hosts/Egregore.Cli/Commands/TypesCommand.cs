@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Egregore.Server;
 using Egregore.Server.Pages;
 
 namespace Egregore.Cli.Commands;

@@ -1,5 +1,3 @@
-using Egregore.Server;
-
 namespace Egregore.Cli.Commands;
 
 /// <summary>Modules on disk, with what the disk refuses as one line for the person.</summary>

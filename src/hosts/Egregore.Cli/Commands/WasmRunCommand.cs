@@ -120,7 +120,7 @@ internal sealed class WasmRunCommand : Command
                 return Print(path, json, new Report(null, null, Ms(), null, problem));
             }
 
-            using var module = Module.FromBytes(engine, Path.GetFileName(path), bytes);
+            using var module = Wasmtime.Module.FromBytes(engine, Path.GetFileName(path), bytes);
             store.SetLimits(MemoryBytesMax, TableEntriesMax, instances: null, tables: null, memories: null);
             store.SetEpochDeadline(1);
             var instance = new Instance(store, module);

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Egregore.Server;
 using Egregore.Wire;
 
 namespace Egregore.Cli.Lend;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
-using Egregore.Server;
 using Egregore.Wire;
 using Egregore.Work;
 

@@ -1,4 +1,3 @@
-using Egregore.Server;
 using Egregore.Wire;
 using Egregore.Work;
 

@@ -17,6 +17,6 @@ internal static class AccessApi
             .WithSummary($"Who used which API key, and for what: the newest {LinesMax} lines of the audit log")
             .Produces(StatusCodes.Status200OK, contentType: "application/jsonl")
             .ProducesProblem(StatusCodes.Status403Forbidden);
-        audit.Need(ApiRoles.Auditor);
+        audit.RequireApiKey(ApiRoles.Auditor);
     }
 }

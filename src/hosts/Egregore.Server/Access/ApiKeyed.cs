@@ -1,10 +1,10 @@
-using Egregore.Server.Telemetry;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 
 namespace Egregore.Server.Access;
 
-/// <summary>Endpoints for those who may do more than players.</summary>
-internal static class ApiKeyed
+/// <summary>Restricts endpoints to the holders of an API key.</summary>
+public static class ApiKeyed
 {
     /// <summary>
     /// Answers only requests with an API key of that role (<c>Authorization: Bearer KEY</c>), and notes who asked. The
@@ -16,7 +16,11 @@ internal static class ApiKeyed
     /// Whether a GET may carry the key in a cookie instead: for pages that are not ours, and cannot send the header.
     /// </param>
     /// <remarks>A request's address grants nothing: behind a proxy, every visitor comes from this machine.</remarks>
-    public static void Need(this IEndpointConventionBuilder endpoints, ApiRoles role, bool takesCookie = false) =>
+    public static void RequireApiKey(
+        this IEndpointConventionBuilder endpoints,
+        ApiRoles role,
+        bool takesCookie = false
+    ) =>
         endpoints.Add(endpoint =>
         {
             var handle = endpoint.RequestDelegate!;

@@ -1,8 +1,9 @@
 using System.Text.Json.Serialization;
+using Egregore.Authority.Identity;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
-using Egregore.Server.Identity;
-using Egregore.Server.Sessions;
-using Egregore.Server.Sockets;
 using Egregore.Wire;
 
 namespace Egregore.Server.Api;
@@ -27,13 +28,13 @@ internal static class AppealApi
                 TypedResults.Ok(conduct.OpenAppeals(MsOf(time)))
             )
             .WithSummary("Appeals that wait, the oldest first")
-            .Need(ApiRoles.Auditor);
+            .RequireApiKey(ApiRoles.Auditor);
         group
             .MapPost("/appeals/{player}", Decide)
             .WithSummary("Lifts or upholds the penalty that a player has appealed against")
             .Produces(StatusCodes.Status204NoContent)
             .ProducesProblem(StatusCodes.Status404NotFound)
-            .Need(ApiRoles.Host);
+            .RequireApiKey(ApiRoles.Host);
     }
 
     private static IResult Ask(PenaltyRequest request, Tickets tickets, Conduct conduct, TimeProvider time)
@@ -63,33 +64,6 @@ internal static class AppealApi
 /// <param name="Appeal">Why the penalty is a mistake, 1 to 500 characters; null: the player only asks.</param>
 public sealed record PenaltyRequest(string? Ticket, string? Appeal = null);
 
-/// <summary>What a player has to bear.</summary>
-/// <param name="Penalty">The penalty and its reason; null: there is none.</param>
-/// <param name="Minutes">How long it still lasts.</param>
-/// <param name="Appeal">What became of the appeal against it; null: there was none.</param>
-public sealed record PenaltyInfo(string? Penalty, int Minutes, AppealState? Appeal);
-
-/// <summary>An appeal that waits for the operator.</summary>
-/// <param name="Peer">The player's id.</param>
-/// <param name="Name">The player's name; empty: this node does not know it.</param>
-/// <param name="Text">The player's own words.</param>
-/// <param name="Penalty">The penalty and its reason.</param>
-public sealed record AppealInfo(string Peer, string Name, string Text, string Penalty);
-
 /// <summary>The operator's answer to an appeal.</summary>
 /// <param name="IsGranted">Whether the penalty ends.</param>
 public sealed record AppealDecision([property: JsonRequired] bool IsGranted);
-
-/// <summary>How far an appeal is.</summary>
-[JsonConverter(typeof(JsonStringEnumConverter<AppealState>))]
-public enum AppealState : byte
-{
-    /// <summary>It waits for the operator.</summary>
-    Open = 0,
-
-    /// <summary>The penalty stays.</summary>
-    Refused,
-
-    /// <summary>The penalty has ended.</summary>
-    Granted,
-}

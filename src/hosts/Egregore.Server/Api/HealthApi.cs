@@ -1,3 +1,4 @@
+using Egregore.Authority;
 using Egregore.Server.Hosting;
 
 namespace Egregore.Server.Api;
@@ -25,7 +26,7 @@ internal static class HealthApi
             // Another node runs the main world; this one takes players of others.
             : statistics is null && !main.IsAlone ? "ok"
             : statistics is not { HasBegun: true } ? "starting"
-            : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > WorldHost.StuckMs
+            : time.GetUtcNow().ToUnixTimeMilliseconds() - statistics.Latest.Stats.TimeMs > WorldAuthority.StuckMs
                 ? "the world's loop stands still"
             : "ok";
         return status == "ok"

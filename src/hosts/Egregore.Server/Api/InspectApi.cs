@@ -2,11 +2,12 @@ using System.Globalization;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Egregore.Authority;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
 using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
-using Egregore.Server.Telemetry;
 using Egregore.Wire;
 using Egregore.World;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -66,7 +67,7 @@ internal static class InspectApi
             .Services.GetRequiredService<WorldDefinition>()
             .Tables.ToDictionary(table => table.Name, table => new Columns(table), StringComparer.Ordinal);
         var inspect = api.MapGroup("/inspect").WithTags("inspect").WithMetadata(new RateLimited(RateOf.Api));
-        inspect.Need(ApiRoles.Auditor);
+        inspect.RequireApiKey(ApiRoles.Auditor);
         inspect
             .MapGet("", (string? room, MainWorld main, GameRooms rooms) => LookAsync(Find(room, main, rooms), tables))
             .WithSummary("Tables and players of the server's world, or of a room")
@@ -82,6 +83,13 @@ internal static class InspectApi
             )
             .WithSummary("This node's rooms that have players, including private rooms and matches");
         inspect
+            .MapGet("/modules/all", async (string? room, MainWorld main, GameRooms rooms) =>
+                Find(room, main, rooms) is { } world
+                    ? Results.Ok(await world.ReadAsync(_ => world.ModuleReports(world.NowMs).ToDictionary()))
+                    : Missing("Nobody is in that room.")
+            )
+            .WithSummary("The reports of the modules in the server's world, or in a room");
+        inspect
             .MapGet("/{table}", (string table, string? room, MainWorld main, GameRooms rooms) =>
                 RowsAsync(Find(room, main, rooms), tables.GetValueOrDefault(table))
             )
@@ -91,37 +99,27 @@ internal static class InspectApi
             .ProducesProblem(StatusCodes.Status404NotFound);
     }
 
-    private static WorldHost? Find(string? room, MainWorld main, GameRooms rooms) =>
+    private static WorldAuthority? Find(string? room, MainWorld main, GameRooms rooms) =>
         string.IsNullOrEmpty(room) ? main.World : rooms.FindWorld(GameRooms.Normalize(room));
 
-    private static async Task<IResult> LookAsync(WorldHost? world, Dictionary<string, Columns> tables)
+    private static async Task<IResult> LookAsync(WorldAuthority? world, Dictionary<string, Columns> tables)
     {
         if (world is null)
             return Missing("Nobody is in that room.");
         return TypedResults.Ok(
-            await world.ReadAsync(
-                (truth, players) =>
-                    new InspectedWorld(
-                        truth.Transaction,
-                        [
-                            .. tables.Values.Select(table =>
-                                table.Info with
-                                {
-                                    Rows = truth.Db.Find(table.Info.Name)!.Count,
-                                }
-                            ),
-                        ],
-                        [.. players.Take(PlayersMax)]
-                    )
-            )
+            await world.ReadAsync(truth => new InspectedWorld(
+                truth.Transaction,
+                [.. tables.Values.Select(table => table.Info with { Rows = truth.Db.Find(table.Info.Name)!.Count })],
+                [.. world.Sessions.All.Take(PlayersMax).Select(one => WorldStatistics.Describe(one, world.Crowd))]
+            ))
         );
     }
 
-    private static async Task<IResult> RowsAsync(WorldHost? world, Columns? table)
+    private static async Task<IResult> RowsAsync(WorldAuthority? world, Columns? table)
     {
         if (world is null || table is null)
             return Missing(world is null ? "Nobody is in that room." : "The game has no such table.");
-        var rows = await world.ReadAsync((truth, _) => truth.Db.Find(table.Info.Name)!.Objects.Take(RowsMax).ToArray());
+        var rows = await world.ReadAsync(truth => truth.Db.Find(table.Info.Name)!.Objects.Take(RowsMax).ToArray());
         return TypedResults.Json(rows.Select(table.Read), Json);
     }
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Egregore.Server.Telemetry;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 
 namespace Egregore.Server.Api;

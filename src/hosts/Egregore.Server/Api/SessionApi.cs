@@ -1,7 +1,7 @@
 using System.Buffers.Text;
-using Egregore.Server.Identity;
-using Egregore.Server.Sockets;
-using Egregore.Server.Telemetry;
+using Egregore.Authority.Identity;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
 

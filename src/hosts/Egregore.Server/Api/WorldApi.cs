@@ -1,8 +1,8 @@
 using System.Text.Json;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Nodes;
-using Egregore.Server.Security;
-using Egregore.Server.Sessions;
-using Egregore.Server.Telemetry;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
 
@@ -37,6 +37,11 @@ internal static class WorldApi
         world
             .MapGet("/zones", (WorldStatistics statistics) => TypedResults.Ok(statistics.Latest.Zones))
             .WithSummary("Zones that are awake, their load and what they have given up, at most 200");
+        world
+            .MapGet("/modules", async (WorldStatistics statistics, CancellationToken cancel) =>
+                TypedResults.Ok((await statistics.LookAsync(cancel)).Modules)
+            )
+            .WithSummary("The report of each module that has one");
         world
             .MapGet("/incidents", (Conduct conduct) => TypedResults.Ok(conduct.Incidents))
             .WithSummary("Players who are said to have broken the rules, the newest first");

@@ -1,3 +1,5 @@
+using Egregore.Authority.Loop;
+
 namespace Egregore.Server.Hosting;
 
 /// <summary>The threads of a <see cref="TruthHost"/>, which it may share with others.</summary>
@@ -5,8 +7,12 @@ namespace Egregore.Server.Hosting;
 /// <param name="Journal">Waits for the disk.</param>
 internal sealed record HostThreads(TurnThread Truth, TurnThread Journal) : IDisposable
 {
-    /// <summary>Two for one host alone.</summary>
-    public static HostThreads New() => new(new TurnThread("truth"), new TurnThread("journal"));
+    /// <summary>Starts two threads that end with the one world that uses them.</summary>
+    public static Schedulers Dedicated()
+    {
+        var threads = new HostThreads(new TurnThread("truth"), new TurnThread("journal"));
+        return new Schedulers(threads.Truth, threads.Journal, Owned: threads);
+    }
 
     public void Dispose()
     {

@@ -1,3 +1,4 @@
+using Egregore.Authority;
 using Egregore.Server.Nodes;
 
 namespace Egregore.Server.Hosting;
@@ -11,10 +12,10 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
     : IHostedService
 {
     private readonly Lock _gate = new();
-    private volatile WorldHost? _world;
+    private volatile WorldAuthority? _world;
 
     /// <summary>The world; null: another node runs it, or none does yet.</summary>
-    public WorldHost? World => _world;
+    public WorldAuthority? World => _world;
 
     /// <summary>Whether this server is alone, so that no world is elsewhere.</summary>
     public bool IsAlone => nodes is null;
@@ -25,7 +26,7 @@ internal sealed class MainWorld(IServiceProvider services, IHostApplicationLifet
         {
             if (_world is not null)
                 return;
-            var world = services.GetRequiredService<WorldHost>();
+            var world = services.GetRequiredService<WorldAuthority>();
             lifetime.ApplicationStopping.Register(world.BeginStop);
             world.Faulted += _ =>
             {

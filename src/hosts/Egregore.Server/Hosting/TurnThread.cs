@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Egregore.Authority.Loop;
 
 namespace Egregore.Server.Hosting;
 
@@ -6,7 +7,7 @@ namespace Egregore.Server.Hosting;
 /// One thread for many: each seat gets a turn when it was woken, and when its time has come. A turn that takes long
 /// holds up the others.
 /// </summary>
-internal sealed class TurnThread : IDisposable
+internal sealed class TurnThread : IScheduler, IDisposable
 {
     private readonly object _gate = new();
     private readonly Thread _thread;
@@ -24,6 +25,8 @@ internal sealed class TurnThread : IDisposable
 
     /// <summary>Seats taken.</summary>
     public int Count => _seats.Length;
+
+    public IScheduledLoop Add(Action iteration, Func<int> waitMs) => new Seat(this, iteration, waitMs);
 
     /// <summary>Ends the thread after the turn under way.</summary>
     public void Dispose()
@@ -84,17 +87,15 @@ internal sealed class TurnThread : IDisposable
     /// <param name="thread">The thread.</param>
     /// <param name="turn">One turn. It must not throw; while it runs, the others wait.</param>
     /// <param name="waitMs">Milliseconds until a turn is due that nobody asked for; 0: now, -1: none is.</param>
-    public sealed class Seat(TurnThread thread, Action turn, Func<int> waitMs)
+    private sealed class Seat(TurnThread thread, Action turn, Func<int> waitMs) : IScheduledLoop
     {
         private readonly Lock _turn = new();
+        private readonly TaskCompletionSource _hasLeft = new();
         private volatile bool _woken;
         private bool _left;
         private TimeSpan _worked;
         private TimeSpan _threadWorkedBefore = thread._worked;
         private long _measuredAt = Stopwatch.GetTimestamp();
-
-        /// <summary>Whether the caller runs on the thread.</summary>
-        public bool IsCurrent => Thread.CurrentThread == thread._thread;
 
         /// <summary>Takes the seat; the first turn comes soon.</summary>
         public void Join()
@@ -116,6 +117,13 @@ internal sealed class TurnThread : IDisposable
             lock (_turn)
                 _left = true;
             thread.Remove(this);
+            _hasLeft.TrySetResult();
+        }
+
+        public void WaitUntilLeft()
+        {
+            if (Thread.CurrentThread != thread._thread)
+                _hasLeft.Task.Wait();
         }
 
         /// <summary>

@@ -1,3 +1,4 @@
+using Egregore.Authority;
 using Egregore.Server.Rooms;
 
 namespace Egregore.Server.Hosting;
@@ -20,7 +21,7 @@ internal sealed class WorldWatchdog(MainWorld main, GameRooms rooms, TimeProvide
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(WorldHost.StuckMs), time);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(WorldAuthority.StuckMs), time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
             Check();
     }

@@ -1,17 +1,11 @@
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
-using Egregore.Server.Sessions;
 using Egregore.Wire;
 
 namespace Egregore.Server.Nodes;
 
 /// <summary>The worlds that this node runs, as <see cref="INodes"/> tells it to. Any thread.</summary>
-internal sealed class HostedWorlds(
-    MainWorld main,
-    SessionTable sessions,
-    GameRooms rooms,
-    IHostApplicationLifetime lifetime
-)
+internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplicationLifetime lifetime)
 {
     /// <summary>Names the main world; no room can have this name.</summary>
     public const string Main = "(main)";
@@ -36,15 +30,24 @@ internal sealed class HostedWorlds(
     /// <summary>Gives a zone that runs here a message of another one, and keeps it awake.</summary>
     /// <returns>As <see cref="INodes.TellAsync"/>.</returns>
     /// <exception cref="InvalidOperationException">It does not run here.</exception>
-    public Task<byte[]> TellAsync(string world, byte[] message) =>
-        (world == Main ? main.World : rooms.Visit(world))?.Zone?.TellAsync(message)
-        ?? throw new InvalidOperationException($"zone {world} does not run here");
+    public Task<byte[]> TellAsync(string world, byte[] message)
+    {
+        var zone = (world == Main ? main.World : rooms.Visit(world))?.Zone
+            ?? throw new InvalidOperationException($"zone {world} does not run here");
+        var done = new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously);
+        zone.Receive(message, (reply, failure) =>
+        {
+            if (reply is null)
+                done.SetException(new IOException(failure));
+            else
+                done.SetResult(reply);
+        });
+        return done.Task;
+    }
 
     /// <summary>Players of each world in which somebody is.</summary>
     public IReadOnlyList<(string World, PeerId[] Players)> Players() =>
-        main.World is not null && sessions.Peers is { Length: > 0 } players
-            ? [(Main, players), .. rooms.Players()]
-            : rooms.Players();
+        main.World?.Sessions.Peers is { Length: > 0 } players ? [(Main, players), .. rooms.Players()] : rooms.Players();
 
     /// <summary>The world in which a player is here; null: in none.</summary>
     public string? FindPlayer(PeerId player) => Players().FirstOrDefault(world => world.Players.Contains(player)).World;

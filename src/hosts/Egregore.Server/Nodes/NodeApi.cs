@@ -35,12 +35,12 @@ internal static class NodeApi
                 .WithTags("world")
                 .WithSummary("Nodes, the worlds that run on them, and worlds that moved; for the operator")
                 .ProducesProblem(StatusCodes.Status403Forbidden);
-            report.Need(ApiRoles.Auditor);
+            report.RequireApiKey(ApiRoles.Auditor);
             nodes
                 .MapDashboard(app, "/orleans")
                 .WithMetadata(new RateLimited(RateOf.Api))
                 .ExcludeFromDescription()
-                .Need(ApiRoles.Host, takesCookie: true);
+                .RequireApiKey(ApiRoles.Host, takesCookie: true);
         }
     }
 

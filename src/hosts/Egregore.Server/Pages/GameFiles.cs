@@ -110,7 +110,7 @@ internal sealed class GameFiles
         {
             var beside = Path.Combine(Path.GetDirectoryName(game.Location)!, name.Name + ".dll");
             var isOwn =
-                name.Name is Content or Judges or Physics
+                name.Name is Content or Judges or Physics or "Egregore.Photos"
                 || !name.Name!.StartsWith("Egregore", StringComparison.Ordinal);
             if (isOwn && File.Exists(beside))
                 Collect(AssemblyLoadContext.GetLoadContext(game)!.LoadFromAssemblyName(name), game);

@@ -34,10 +34,12 @@ internal sealed partial class PageFiles : IDisposable
     private readonly PhysicalFileProvider? _gamePages;
     private readonly PhysicalFileProvider? _pages;
     private readonly PhysicalFileProvider? _browser;
+    private readonly IFileProvider _modules;
     private readonly ServerOptions _options;
 
-    public PageFiles(ServerOptions options, GameFiles game)
+    public PageFiles(ServerOptions options, GameFiles game, ServerModules modules)
     {
+        _modules = new CompositeFileProvider(modules.Select(module => module.Pages));
         _options = options;
         _game = game;
         _gamePages = Provider(options.GamePagesFolder);
@@ -50,7 +52,10 @@ internal sealed partial class PageFiles : IDisposable
         var path = context.Request.Path.Value ?? "/";
         if (!HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method))
             return false;
-        if (path is "/" or "/appeal" or "/dashboard" or "/inspect" or "/lend" or "/studio")
+        if (
+            path is "/" or "/appeal" or "/dashboard" or "/inspect" or "/lend" or "/studio"
+            || _modules.GetFileInfo(path + ".html").Exists
+        )
         {
             await ServePageAsync(context, path == "/" ? "/index.html" : path + ".html");
             return true;
@@ -72,9 +77,10 @@ internal sealed partial class PageFiles : IDisposable
             return true;
         }
 
-        var (provider, name) =
+        (IFileProvider? provider, var name) =
             path.StartsWith(BrowserPrefix, StringComparison.Ordinal) ? (_browser, path[(BrowserPrefix.Length - 1)..])
             : _gamePages?.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_gamePages, path)
+            : _modules.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_modules, path)
             : (_pages, path);
         if (provider is null || provider.GetFileInfo(name) is not { Exists: true, IsDirectory: false } file)
             return false;
@@ -91,7 +97,7 @@ internal sealed partial class PageFiles : IDisposable
 
     private async Task ServePageAsync(HttpContext context, string name)
     {
-        foreach (var pages in new[] { _gamePages, _pages })
+        foreach (var pages in new[] { _gamePages, _modules, _pages })
         {
             if (pages?.GetFileInfo(name) is not { Exists: true } file)
                 continue;
@@ -105,7 +111,7 @@ internal sealed partial class PageFiles : IDisposable
         await context.Response.WriteAsync(NotBuilt);
     }
 
-    private async Task ServeAsync(HttpContext context, PhysicalFileProvider provider, string name, IFileInfo file)
+    private async Task ServeAsync(HttpContext context, IFileProvider provider, string name, IFileInfo file)
     {
         var headers = context.Response.Headers;
         headers.Append(HeaderNames.Vary, HeaderNames.AcceptEncoding);
@@ -150,7 +156,9 @@ internal sealed partial class PageFiles : IDisposable
             static response => Task.FromResult(((HttpResponse)response).Headers.Remove("Last-Modified")),
             context.Response
         );
-        return TypedResults.PhysicalFile(file.PhysicalPath!, type, entityTag: tag).ExecuteAsync(context);
+        return file.PhysicalPath is { } path
+            ? TypedResults.PhysicalFile(path, type, entityTag: tag).ExecuteAsync(context)
+            : TypedResults.Stream(file.CreateReadStream(), type, entityTag: tag).ExecuteAsync(context);
     }
 
     private static PhysicalFileProvider? Provider(string folder) =>
@@ -162,8 +170,8 @@ internal sealed partial class PageFiles : IDisposable
         (".gz", Encodings.Gzip),
     ];
 
-    private bool IsHashed(PhysicalFileProvider provider, string name) =>
-        provider == _browser ? BrowserHash().IsMatch(name) : provider == _pages && PageHash().IsMatch(name);
+    private bool IsHashed(IFileProvider provider, string name) =>
+        provider == _browser ? BrowserHash().IsMatch(name) : provider != _gamePages && PageHash().IsMatch(name);
 
     /// <summary><c>NAME.01234abxyz.EXT</c>: the .NET SDK's names.</summary>
     [GeneratedRegex(@"\.[0-9a-z]{10}\.[a-z]+$")]

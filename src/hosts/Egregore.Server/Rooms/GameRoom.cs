@@ -1,6 +1,6 @@
-using Egregore.Server.Hosting;
-using Egregore.Server.Sessions;
-using Egregore.Server.Sockets;
+using Egregore.Authority;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -44,7 +44,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     public bool IsAwake => World is not null;
 
     /// <summary>Its world while it runs, or null.</summary>
-    public WorldHost? World => Volatile.Read(ref _awake) is { World: { HasFaulted: false } world } ? world : null;
+    public WorldAuthority? World => Volatile.Read(ref _awake) is { World: { HasFaulted: false } world } ? world : null;
 
     /// <summary>Whether the last attempt to open its journal failed.</summary>
     public bool IsUnavailable => _isUnavailable;
@@ -120,7 +120,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
             if (_isGone || (!IsAwake && !waker.IsAlone) || !TryWake(nowMs))
                 return null;
             _visitors++;
-            return _awake!.Router;
+            return _awake!.World.Router;
         }
     }
 
@@ -134,8 +134,11 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         }
     }
 
+    /// <summary>Keeps its journal although no player has entered it: the server has written rows.</summary>
+    public void MarkUsed() => _wasUsed = true;
+
     /// <summary>Its world if it runs, which then stays awake for a while.</summary>
-    public WorldHost? Visit(long nowMs)
+    public WorldAuthority? Visit(long nowMs)
     {
         lock (_gate)
         {
@@ -216,14 +219,11 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     private static partial void LogUnmarked(ILogger log, string why);
 
     /// <summary>What a room has while its world runs.</summary>
-    public sealed class Awake(WorldHost host, IJournalStore store, SessionTable sessions, MessageRouter router)
-        : IDisposable
+    public sealed class Awake(WorldAuthority host, IJournalStore store) : IDisposable
     {
-        public WorldHost World { get; } = host;
+        public WorldAuthority World { get; } = host;
 
-        public SessionTable Sessions { get; } = sessions;
-
-        public MessageRouter Router { get; } = router;
+        public SessionTable Sessions => World.Sessions;
 
         public void Dispose()
         {

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
-using Egregore.Server.Hosting;
-using Egregore.Server.Security;
+using Egregore.Authority;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Server.Api;
 using Egregore.Wire;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
@@ -96,10 +98,10 @@ internal sealed partial class GameRooms(
     }
 
     /// <summary>The worlds of all rooms and zones that run.</summary>
-    public IReadOnlyList<WorldHost> Worlds()
+    public IReadOnlyList<WorldAuthority> Worlds()
     {
         lock (_gate)
-            return [.. _rooms.Values.Select(room => room.World).OfType<WorldHost>()];
+            return [.. _rooms.Values.Select(room => room.World).OfType<WorldAuthority>()];
     }
 
     /// <summary>The seats of all matches that run.</summary>
@@ -138,7 +140,7 @@ internal sealed partial class GameRooms(
     }
 
     /// <summary>The world of a room in which somebody is, private or not; else null.</summary>
-    public WorldHost? FindWorld(string name)
+    public WorldAuthority? FindWorld(string name)
     {
         lock (_gate)
             return _rooms.GetValueOrDefault(name)?.World;
@@ -159,7 +161,7 @@ internal sealed partial class GameRooms(
     }
 
     /// <summary>The world of a room that runs, which stays awake as if somebody had just left it; else null.</summary>
-    public WorldHost? Visit(string name)
+    public WorldAuthority? Visit(string name)
     {
         GameRoom? room;
         lock (_gate)

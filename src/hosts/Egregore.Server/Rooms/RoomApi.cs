@@ -1,7 +1,8 @@
+using Egregore.Authority;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
 using Egregore.Server.Nodes;
 using Egregore.Server.Sockets;
-using Egregore.Server.Telemetry;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -176,7 +177,7 @@ internal static class RoomApi
         HttpContext context,
         GameRooms rooms,
         SocketEndpoint sockets,
-        MessageRouter main,
+        AuthorityServices services,
         TimeProvider time
     )
     {
@@ -187,8 +188,8 @@ internal static class RoomApi
         );
         if (found is { IsUnavailable: false } && !SocketEndpoint.IsHandshake(context.Request))
         {
-            // Only a socket wakes a room. Anything else asks why it got none, and the main world knows as well.
-            await sockets.HandleAsync(context, main);
+            // Only a socket wakes a room. Anything else asks why it got none.
+            await sockets.ExplainAsync(context, services.Slots);
             return;
         }
 

@@ -1,9 +1,8 @@
+using Egregore.Authority;
+using Egregore.Authority.Loop;
+using Egregore.Authority.Sessions;
 using Egregore.Server.Hosting;
-using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
-using Egregore.Server.Sessions;
-using Egregore.Server.Sockets;
-using Egregore.Server.Zones;
 using Egregore.World;
 
 namespace Egregore.Server.Rooms;
@@ -14,12 +13,8 @@ namespace Egregore.Server.Rooms;
 internal sealed class RoomWaker(
     IGame game,
     ServerOptions options,
-    MessageRouter main,
-    TrustSigner trust,
-    Tickets tickets,
-    TimeProvider time,
+    AuthorityServices services,
     ILoggerFactory logs,
-    ZonedWorld zones,
     INodes? nodes = null
 ) : IDisposable
 {
@@ -54,40 +49,23 @@ internal sealed class RoomWaker(
         if (!isZone)
             own = own with { SessionsMax = PlayersMax };
 
-        var definition = WorldDefinition.Of(
-            (IGame)Activator.CreateInstance(game.GetType())!,
-            new WorldOptions { Seed = options.Seed }
-        );
-        var sessions = new SessionTable(own);
-        var commands = new CommandQueue(own.CommandsMax);
+        var instance = (IGame)Activator.CreateInstance(game.GetType())!;
+        var definition = WorldDefinition.Of(instance, new WorldOptions { Seed = options.Seed });
         var store = nodes?.OpenJournal(room) ?? WorldStorage.OpenStore(own);
         try
         {
-            var host = WorldStorage.OpenWorld(
-                own,
-                definition,
-                store,
-                sessions,
-                commands,
-                main.Conduct,
-                isZone ? zones : null,
-                _threads.Next(),
-                time,
-                LogOf(room),
-                reachableSinceMs,
-                isZone ? null : new RoomSeats(own, sessions, seatsChanged)
-            );
-            host.Start();
-            return new GameRoom.Awake(
-                host,
-                store,
-                sessions,
-                new MessageRouter(own, definition, sessions, commands, main.Conduct, trust, tickets, main.Schemas, time)
-                {
-                    Places = main.Places,
-                    Guests = host.Zone?.Guests,
-                }
-            );
+            var threads = _threads.Next();
+            var schedulers = new Schedulers(threads.Truth, threads.Journal);
+            var setup = new WorldSetup(instance, definition, own, store, schedulers, LogOf(room))
+            {
+                ReachableSinceMs = reachableSinceMs,
+                Room = isZone
+                    ? null
+                    : new RoomSetup(GameRooms.IsForMatch(room), GameRooms.IsPrivate(room), seatsChanged),
+            };
+            var world = new WorldAuthority(setup, services);
+            world.Start();
+            return new GameRoom.Awake(world, store);
         }
         catch
         {

@@ -1,3 +1,5 @@
+using Egregore.Authority.Sessions;
+
 namespace Egregore.Server.Rooms;
 
 /// <summary>Seats that matchmaking has promised to players who have not connected yet. Thread-safe.</summary>

@@ -1,6 +1,6 @@
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Nodes;
 using Egregore.Server.Pages;
-using Egregore.Server.Telemetry;
 using Microsoft.Net.Http.Headers;
 
 namespace Egregore.Server.Security;

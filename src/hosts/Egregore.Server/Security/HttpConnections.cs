@@ -1,6 +1,7 @@
 using System.Net;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
-using Egregore.Server.Telemetry;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Connections;
 

@@ -63,16 +63,6 @@ internal sealed class Outbox
         }
     }
 
-    /// <summary>Whether everything queued has been handed over and nothing more is taken.</summary>
-    public bool IsDrained
-    {
-        get
-        {
-            lock (_lock)
-                return !_sending && (_length == 0 || _closed);
-        }
-    }
-
     /// <summary>
     /// Queues one of truth's envelopes as one binary message. False: it does not fit (or the box is closed).
     /// </summary>

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Telemetry;
 using Egregore.Server.Api;
-using Egregore.Server.Hosting;
 using Egregore.Server.Security;
-using Egregore.Server.Telemetry;
 using Egregore.Server.Transport;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Connections.Features;
@@ -34,7 +34,12 @@ internal sealed class SocketEndpoint(
         && IsKey(request.Headers.SecWebSocketKey);
 
     /// <summary>Takes one request for a host's sockets.</summary>
-    public async Task HandleAsync(HttpContext context, ISocketHost host)
+    public Task HandleAsync(HttpContext context, IConnectionHost host) => HandleAsync(context, host.Places, host);
+
+    /// <summary>Answers a request that is no handshake with the reason why a handshake would be refused.</summary>
+    public Task ExplainAsync(HttpContext context, AddressPlaces slots) => HandleAsync(context, slots, host: null);
+
+    private async Task HandleAsync(HttpContext context, AddressPlaces slots, IConnectionHost? host)
     {
         if (origins.Refusal(context.Request) is { } refusal)
         {
@@ -45,9 +50,7 @@ internal sealed class SocketEndpoint(
         // What is in the way of a socket comes before the question whether one was asked for: a page whose handshake
         // failed is not told why, and asks once more with a plain GET.
         var address = RateLimits.AddressOf(context);
-        var place = application.ApplicationStopping.IsCancellationRequested
-            ? PlaceResult.Full
-            : host.Places.TryTake(address);
+        var place = application.ApplicationStopping.IsCancellationRequested ? PlaceResult.Full : slots.TryTake(address);
         if (place == PlaceResult.Full)
         {
             await RefuseAsync(
@@ -73,7 +76,8 @@ internal sealed class SocketEndpoint(
         try
         {
             if (
-                context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true } upgrade
+                host is not null
+                && context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true } upgrade
                 && IsHandshake(context.Request)
             )
             {
@@ -91,11 +95,11 @@ internal sealed class SocketEndpoint(
         }
         finally
         {
-            host.Places.Return(address);
+            slots.Return(address);
         }
     }
 
-    private async Task RunAsync(HttpContext context, IHttpUpgradeFeature upgrade, string address, ISocketHost host)
+    private async Task RunAsync(HttpContext context, IHttpUpgradeFeature upgrade, string address, IConnectionHost host)
     {
         var response = context.Response.Headers;
         response.Connection = "Upgrade";
@@ -110,7 +114,7 @@ internal sealed class SocketEndpoint(
         var poll = context.Features.Get<ITlsConnectionFeature>() is null
             ? context.Features.Get<PollConnection>()
             : null;
-        var connection = new SessionConnection(transport, poll, lifetime, address, host, log);
+        var connection = new WebSocketConnection(transport, poll, lifetime, address, host, log);
         host.Opened(connection);
         try
         {

@@ -1,4 +1,4 @@
-using Egregore.Server.Sessions;
+using Egregore.Authority.Sessions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Npgsql;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Egregore.Server;
 using Egregore.Wire;
 using Npgsql;
 

@@ -1,4 +1,4 @@
-using Egregore.Server.Security;
+using Egregore.Authority.Routing;
 using Npgsql;
 
 namespace Egregore.Cluster.Storage;

@@ -1,5 +1,3 @@
-using Egregore.Server;
-
 namespace Egregore.Cluster.Worlds;
 
 /// <summary>

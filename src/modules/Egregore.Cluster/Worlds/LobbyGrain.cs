@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Egregore.Authority.Sessions;
 using Egregore.Server;
 using Egregore.Server.Rooms;
 using Egregore.Wire;

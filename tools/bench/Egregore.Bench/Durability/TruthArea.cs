@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Egregore.Authority.Loop;
 using Egregore.Server.Hosting;
 using Egregore.Storage.Sqlite;
 using Egregore.Wire;
@@ -181,7 +182,9 @@ public sealed class TruthArea : IBenchArea
             truth,
             store,
             inbox,
-            new TruthHostOptions { SnapshotEveryBytes = 8 * 1024 * 1024 }
+            new TruthHostOptions { SnapshotEveryBytes = 8 * 1024 * 1024 },
+            TimeProvider.System,
+            HostThreads.Dedicated()
         );
         inbox.Host = host;
         var callers = new Caller[count];
@@ -234,7 +237,7 @@ public sealed class TruthArea : IBenchArea
     }
 
     /// <summary>
-    /// What the callers sent, on truth's thread. The server's is <c>WorldHost</c>, with sockets around it.
+    /// What the callers sent, on truth's thread. The server's is <c>WorldAuthority</c>, with sockets around it.
     /// </summary>
     private sealed class Inbox(Truth truth) : ITruthWork
     {
@@ -302,8 +305,8 @@ public sealed class TruthArea : IBenchArea
     }
 
     /// <summary>
-    /// A folder beside tools/bench/peers, on the disk of the clone: a temporary folder may lie in memory, where nothing is
-    /// durable.
+    /// A folder beside tools/bench/peers, on the disk of the clone: a temporary folder may lie in memory, where nothing
+    /// is durable.
     /// </summary>
     private sealed class Folder : IDisposable
     {

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Egregore.Bench.WebRtc;
 
 /// <summary>
-/// Builds tools/bench/peers/pion with Debian's Go packages. Go keeps what it has compiled, so that it takes a second from the
-/// second time on.
+/// Builds tools/bench/peers/pion with Debian's Go packages. Go keeps what it has compiled, so that it takes a second
+/// from the second time on.
 /// </summary>
 internal static class PionPeer
 {

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Egregore.Bench.Physics;
+using Egregore.Helpers;
 using Egregore.Server;
-using Egregore.Server.Work;
 using Egregore.Work;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
@@ -222,15 +222,18 @@ public sealed class WorkArea : IBenchArea
                 TicketSeconds = 300,
                 HelloTimeoutMs = 60_000,
                 IdleSeconds = 3_600,
-                // The bound of a helper is there for strangers; here eight of them carry all of the load.
-                Helpers = new HelpersOptions
-                {
-                    ConnectionsPerAddressMax = 12_000,
-                    MessagesPerSecond = 1_000_000,
-                    BytesPerSecond = 1_000_000_000,
-                },
             },
-            cancellationToken: cancellation
+            // The bound of a helper is there for strangers; here eight of them carry all of the load.
+            services =>
+                services.AddSingleton(
+                    new HelpersOptions
+                    {
+                        ConnectionsPerAddressMax = 12_000,
+                        MessagesPerSecond = 1_000_000,
+                        BytesPerSecond = 1_000_000_000,
+                    }
+                ),
+            cancellation
         );
 
     private static async Task<ChildProcess> HelpersAsync(

@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using Egregore.Helpers;
 using Egregore.Sandbox;
-using Egregore.Server.Work;
 using Egregore.Wire;
 using Egregore.Work;
 
@@ -12,8 +12,6 @@ namespace Egregore.Bench.Work;
 /// </summary>
 internal sealed class WorkDriver : ISettlements, IDisposable
 {
-    private const byte Tag = 3;
-
     /// <summary>Tasks, the latest, of which is known how far they are: a power of two.</summary>
     private const int TasksMax = 1 << 22;
 
@@ -38,6 +36,7 @@ internal sealed class WorkDriver : ISettlements, IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly WorkHost _work;
+    private readonly ulong _tag;
     private readonly SemaphoreSlim _words = new(0);
     private readonly byte[] _states = new byte[TasksMax];
     private KernelHash _kernel;
@@ -51,7 +50,7 @@ internal sealed class WorkDriver : ISettlements, IDisposable
     public WorkDriver(WorkHost work)
     {
         _work = work;
-        work.Listen(Tag, this);
+        _tag = work.Listen(this);
     }
 
     /// <summary>Tasks that have an answer.</summary>
@@ -193,7 +192,7 @@ internal sealed class WorkDriver : ISettlements, IDisposable
                 World = WorkHost.World,
                 Class = kind,
                 Input = [],
-                Tag = ((ulong)Tag << 56) | key,
+                Tag = _tag | key,
             }
         );
         if (!result.Taken)

@@ -1,0 +1,36 @@
+using Egregore.Authority.Identity;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Zones;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Authority;
+
+/// <summary>What all worlds of one server share. Thread-safe.</summary>
+/// <param name="Time">The clock.</param>
+/// <param name="Random">The source of randomness.</param>
+/// <param name="Tickets">Authenticates players.</param>
+/// <param name="Conduct">Reputations and sanctions.</param>
+/// <param name="Trust">Signs snapshots of the reputations.</param>
+/// <param name="Schemas">The game's schema, which clients must match.</param>
+/// <param name="Slots">The connection slots of all worlds.</param>
+/// <param name="Zones">Carries messages between zones.</param>
+/// <param name="ForModules">The services that modules can ask for.</param>
+internal sealed record AuthorityServices(
+    TimeProvider Time,
+    RandomSource Random,
+    Tickets Tickets,
+    Conduct Conduct,
+    TrustSigner Trust,
+    SchemaDigest Schemas,
+    AddressPlaces Slots,
+    IZoneTransport Zones,
+    IServiceProvider ForModules
+)
+{
+    /// <summary>More slots than sessions: some connections are being replaced, or have not sent a hello yet.</summary>
+    public static AddressPlaces SlotsFor(AuthorityOptions options) =>
+        new(options.SessionsMax + (options.SessionsMax / 4) + 16, options.ConnectionsPerAddressMax);
+}

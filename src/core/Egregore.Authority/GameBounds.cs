@@ -1,0 +1,39 @@
+using Egregore.World;
+using Egregore.World.Crowds;
+using static Egregore.Authority.OptionBounds;
+
+namespace Egregore.Authority;
+
+/// <summary>Checks a game's settings at the start, before a player meets them.</summary>
+internal static class GameBounds
+{
+    /// <summary>Has a game register its tables, reducers and motion for the main world.</summary>
+    /// <exception cref="EgregoreEnvironmentException">A setting is out of its bounds.</exception>
+    public static WorldDefinition Define(IGame game, AuthorityOptions options)
+    {
+        var definition = WorldDefinition.Of(
+            game,
+            new WorldOptions { Seed = options.Seed, CacheBytesMax = options.GameCacheBytesMax }
+        );
+        if ((ProblemOf(game) ?? ProblemOf(definition)) is { } problem)
+            throw new EgregoreEnvironmentException($"The game {game.Name} cannot start: {problem}.");
+        return definition;
+    }
+
+    // A closed match knows its members by their kept names.
+    private static string? ProblemOf(IGame any) =>
+        any is Game game
+            ? Range(game.PlayersMax, 0, KeptNames.NamesMax, nameof(game.PlayersMax))
+                ?? Range(game.KeptPlacesMax, 1, 1_000_000, nameof(game.KeptPlacesMax))
+            : null;
+
+    private static string? ProblemOf(WorldDefinition definition)
+    {
+        if (definition.ZoneCells is not 0 and < Truth.ZoneCellsMin)
+            return $"ZoneCells is {definition.ZoneCells}; it must be 0, or at least {Truth.ZoneCellsMin}";
+        var bytes = definition.Reflex is { } rules ? WholeCrowdStates.Of(rules).LookBytes : 0;
+        return bytes > CrowdOptions.LookBytesMax
+            ? $"its motion's state and input take {bytes} bytes; the limit is {CrowdOptions.LookBytesMax}"
+            : null;
+    }
+}

@@ -1,0 +1,36 @@
+using System.Text.RegularExpressions;
+
+namespace Egregore.Authority;
+
+/// <summary>
+/// Addresses of ICE servers, as RFC 7064 and RFC 7065 write them. A browser that is given a wrong one opens no direct
+/// link at all, so the server looks at them first.
+/// </summary>
+internal static partial class IceAddress
+{
+    /// <summary>What is wrong with an address, in words, or null.</summary>
+    public static string? Problem(string address, bool hasTurnLogin)
+    {
+        var parts = Form().Match(address);
+        if (
+            !parts.Success
+            || Uri.CheckHostName(parts.Groups["host"].Value) == UriHostNameType.Unknown
+            || (parts.Groups["port"] is { Success: true, Value: var port } && int.Parse(port) is 0 or > ushort.MaxValue)
+        )
+        {
+            return $"IceServers (--ice) holds '{address}'; an address is stun:HOST[:PORT] or turn:HOST[:PORT]";
+        }
+
+        return address.StartsWith("turn", StringComparison.Ordinal) && !hasTurnLogin
+            ? $"IceServers (--ice) holds '{address}'; a TURN server needs --turn-secret FILE or "
+                + "--turn-user NAME:PASSWORD"
+            : null;
+    }
+
+    [GeneratedRegex(
+        @"^(stuns?:(?<host>[^:/?@\s]+|\[[0-9a-fA-F:.]+\])(:(?<port>\d{1,5}))?"
+            + @"|turns?:(?<host>[^:/?@\s]+|\[[0-9a-fA-F:.]+\])(:(?<port>\d{1,5}))?(\?transport=(udp|tcp))?)$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant
+    )]
+    private static partial Regex Form();
+}

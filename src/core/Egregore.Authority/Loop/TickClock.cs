@@ -1,0 +1,54 @@
+namespace Egregore.Authority.Loop;
+
+/// <summary>
+/// When the world's ticks are due, on the monotonic clock. A loop that fell behind skips ticks rather than run them in
+/// a burst, and one that has nothing to do may rest. One thread.
+/// </summary>
+/// <remarks>
+/// All clocks begin at a multiple of 10 ms, so that rooms on one thread tick in a few groups. With 50 rooms on it, the
+/// thread wakes up 170 times a second instead of 650.
+/// </remarks>
+internal sealed class TickClock(int rateHz, TimeProvider time)
+{
+    private readonly long _period = time.TimestampFrequency / rateHz;
+    private long _due = time.GetTimestamp() / (time.TimestampFrequency / 100) * (time.TimestampFrequency / 100);
+
+    /// <summary>The last tick begun.</summary>
+    public long Tick { get; private set; }
+
+    /// <summary>So many of the next ticks need not be run, unless something happens.</summary>
+    public int Rest { get; set; }
+
+    /// <summary>Ticks skipped since start; not those in which the loop rested.</summary>
+    public long Skipped { get; private set; }
+
+    /// <summary>How long after its time the last tick began, milliseconds; rest does not count.</summary>
+    public double LateMs { get; private set; }
+
+    public bool IsDue => time.GetTimestamp() >= _due;
+
+    /// <summary>
+    /// Milliseconds to wait for the next tick that must be run, 0 when it is due. Rounded up: a wait of 0 for the last
+    /// fraction of each tick would be a busy loop.
+    /// </summary>
+    public int WaitMs
+    {
+        get
+        {
+            var left = _due + (Rest * _period) - time.GetTimestamp();
+            return (int)Math.Max(0, ((left * 1000) + time.TimestampFrequency - 1) / time.TimestampFrequency);
+        }
+    }
+
+    /// <summary>Begins the tick that is due.</summary>
+    public long Next()
+    {
+        LateMs = Math.Max(0, time.GetElapsedTime(_due + (Rest * _period)).TotalMilliseconds);
+        var late = (time.GetTimestamp() - _due) / _period;
+        Skipped += Math.Max(0, late - Rest);
+        Rest = 0;
+        Tick += 1 + late;
+        _due += (1 + late) * _period;
+        return Tick;
+    }
+}

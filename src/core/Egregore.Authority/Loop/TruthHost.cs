@@ -1,0 +1,228 @@
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Authority.Loop;
+
+/// <summary>
+/// Runs a <see cref="Truth"/> on two schedulers: one runs truth at its own pace (what waits, then the tick that is
+/// due), one writes groups to the store. While a group is being written the next one fills, so a commit is shared by
+/// all that arrived meanwhile. What is to be done is the program's, by <see cref="ITruthWork"/>.
+/// </summary>
+/// <remarks>
+/// Each turn: take work, settle the group that was written, hand over the next, tick when it is due, end the turn, wait
+/// until woken or due. A host that fell behind skips ticks rather than run them in a burst.
+/// </remarks>
+internal sealed class TruthHost : IDisposable
+{
+    /// <summary>What players read. The failure itself may name files, and is for the log.</summary>
+    internal const string CannotStore = "the server cannot store changes at the moment";
+
+    private readonly Truth _truth;
+    private readonly ITruthWork _work;
+    private readonly TruthHostOptions _options;
+    private readonly TimeProvider _time;
+    private readonly GroupWriter _writer;
+    private readonly TickClock _clock;
+    private readonly IDisposable? _own;
+    private readonly IScheduledLoop _seat;
+    private long _snapshotDueBytes;
+    private long _turnSinceMs;
+    private bool _isStarted;
+    private volatile bool _stop;
+
+    /// <param name="truth">Used on the world's scheduler only, from now on.</param>
+    /// <param name="store">Used by this host only, until it is disposed of; not disposed of itself.</param>
+    /// <param name="work">What runs in the loop.</param>
+    /// <param name="options">Settings.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="schedulers">Run the loop and the journal writer.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The tick rate is out of its bounds.</exception>
+    public TruthHost(
+        Truth truth,
+        IJournalStore store,
+        ITruthWork work,
+        TruthHostOptions? options,
+        TimeProvider time,
+        Schedulers schedulers
+    )
+    {
+        _options = options ?? new TruthHostOptions();
+        ArgumentOutOfRangeException.ThrowIfLessThan(_options.TickRateHz, 1, nameof(options));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(_options.TickRateHz, 1_000, nameof(options));
+        _truth = truth;
+        _work = work;
+        _time = time;
+        _snapshotDueBytes = _options.SnapshotEveryBytes;
+        _clock = new TickClock(_options.TickRateHz, time);
+        _own = schedulers.Owned;
+        _seat = schedulers.World.Add(Turn, () => IsFinishing ? Timeout.Infinite : _clock.WaitMs);
+        _writer = new GroupWriter(schedulers.Journal, store, _time, Wake);
+    }
+
+    /// <summary>What was measured so far. From any thread.</summary>
+    public TruthHostStatistics Statistics => _writer.Statistics;
+
+    /// <summary>The last tick begun.</summary>
+    public long Tick => _clock.Tick;
+
+    /// <summary>Ticks skipped since start; not those in which there was nothing to do.</summary>
+    public long SkippedTicks => _clock.Skipped;
+
+    /// <summary>As <see cref="TickClock.LateMs"/>.</summary>
+    internal double TickLateMs => _clock.LateMs;
+
+    /// <summary>As <see cref="IScheduledLoop.TakeLoadPercent"/>. Truth's thread only.</summary>
+    internal int TakeLoadPercent() => _seat.TakeLoadPercent();
+
+    /// <summary>When the current turn began, milliseconds since the Unix epoch; 0: none runs. Any thread.</summary>
+    internal long TurnSinceMs => Volatile.Read(ref _turnSinceMs);
+
+    /// <summary>The same for the write to the journal that is under way.</summary>
+    internal long WritingSinceMs => _writer.WritingSinceMs;
+
+    /// <summary>Whether the last work is being taken, or has been. Truth's thread only.</summary>
+    internal bool IsFinishing { get; private set; }
+
+    /// <summary>Begins.</summary>
+    public void Start()
+    {
+        _isStarted = true;
+        _seat.Join();
+    }
+
+    /// <summary>There is work: truth gets a turn soon. From any thread; does nothing once stopped.</summary>
+    public void Wake() => _seat.Wake();
+
+    /// <summary>
+    /// Lets the loop end after its turn, without waiting for it: work that waits is taken, and the journal takes what
+    /// is left.
+    /// </summary>
+    public void BeginStop()
+    {
+        _stop = true;
+        Wake();
+    }
+
+    /// <summary>Ends the loop and waits for it.</summary>
+    public void Stop()
+    {
+        BeginStop();
+        if (_isStarted)
+            _seat.WaitUntilLeft();
+    }
+
+    /// <summary>Stops. What was taken is durable or refused then.</summary>
+    public void Dispose()
+    {
+        Stop();
+        _writer.Dispose();
+        _own?.Dispose();
+    }
+
+    private void Turn()
+    {
+        Volatile.Write(ref _turnSinceMs, Now());
+        try
+        {
+            if (_stop)
+            {
+                Finish();
+                return;
+            }
+            _work.Take(Now());
+            TurnJournal();
+            if (_clock.IsDue)
+            {
+                _work.Tick(_clock.Next(), Now());
+                // What the tick has written is stored now, so that the next tick can publish it.
+                TurnJournal();
+                _clock.Rest = _work.RestTicks;
+            }
+            else
+            {
+                // Something happened: the next tick publishes it.
+                _clock.Rest = 0;
+            }
+            _work.EndTurn();
+        }
+        // Whatever it is, it is a bug of the program's, or the world is another host's now. The program is told; what
+        // was acknowledged is in the journal.
+#pragma warning disable CA1031
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            _work.Faulted(exception);
+            _seat.Leave();
+        }
+        finally
+        {
+            Volatile.Write(ref _turnSinceMs, 0);
+        }
+    }
+
+    /// <summary>
+    /// Turns after the stop: at most two groups are left, the one under way and the one that filled meanwhile, and the
+    /// writer asks for a turn when it has one.
+    /// </summary>
+    private void Finish()
+    {
+        if (!IsFinishing)
+        {
+            IsFinishing = true;
+            _work.Take(Now());
+        }
+        TurnJournal();
+        if (!_writer.IsIdle)
+        {
+            return;
+        }
+        _truth.Flush();
+        _work.Stopped();
+        _seat.Leave();
+    }
+
+    /// <summary>
+    /// Settles the group that was written and gives the writer the open one, and a snapshot, when it is free for them.
+    /// </summary>
+    private void TurnJournal()
+    {
+        if (_writer.TryTakeDone(out var outcome))
+        {
+            if (outcome.Taken is not null)
+            {
+                // Nobody is answered: what was asked is for the new host to do.
+                throw outcome.Taken;
+            }
+            Settle(outcome.Group, outcome.Commit);
+        }
+        if (_writer.IsIdle && _truth.TakeGroup() is { } group)
+        {
+            _writer.Write(group);
+        }
+        if (_snapshotDueBytes <= 0)
+        {
+            _snapshotDueBytes = _options.SnapshotEveryBytes;
+            _truth.RequestSnapshot();
+        }
+        if (!_writer.IsSnapshotting && _truth.TakeSnapshot() is { } snapshot)
+        {
+            _writer.Write(snapshot);
+        }
+    }
+
+    private void Settle(JournalGroup group, GroupCommit commit)
+    {
+        if (commit.Failure is null)
+        {
+            _snapshotDueBytes -= group.Bytes.Length;
+            _truth.Persisted(group);
+        }
+        else
+        {
+            _truth.Failed(group, CannotStore);
+        }
+        _work.Committed(commit);
+    }
+
+    private long Now() => _time.GetUtcNow().ToUnixTimeMilliseconds();
+}

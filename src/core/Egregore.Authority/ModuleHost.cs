@@ -1,0 +1,82 @@
+using System.Text;
+using Egregore.Authority.Routing;
+using Egregore.Modules;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Zones;
+
+namespace Egregore.Authority;
+
+/// <summary>Connects one <see cref="WorldModule"/> to its world.</summary>
+internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProvider services) : IWorldHost
+{
+    public string ModuleName => name;
+
+    public byte[] NameUtf8 { get; } = Encoding.UTF8.GetBytes(name);
+
+    public WorldModule Part { get; private set; } = null!;
+
+    public string Name => world.Name;
+
+    public Truth Truth => world.Truth;
+
+    public IServiceProvider Services => services;
+
+    public IEnumerable<PeerId> Players =>
+        world.Sessions.All.Where(session => session.Connection is not null).Select(session => session.Peer);
+
+    public bool IsOverloaded => world.Step >= LoadStep.NoExtras;
+
+    /// <summary>Creates the world parts of the modules that have one.</summary>
+    public static ModuleHost[] CreateAll(IEnumerable<Module> modules, WorldAuthority world, IServiceProvider services)
+    {
+        var hosts = new List<ModuleHost>();
+        foreach (var module in modules)
+        {
+            var host = new ModuleHost(module.Name, world, services);
+            if (module.CreateWorld(host) is not { } part)
+                continue;
+            host.Part = part;
+            hosts.Add(host);
+        }
+
+        return [.. hosts];
+    }
+
+    public ActionOutcome Call(ReducerCall call)
+    {
+        var outcome = Truth.Run(call, sender: default, world.NowMs);
+        // A call from Report or PlayerLeft must not wait for a resting world's next tick to be stored.
+        world.Wake();
+        return outcome;
+    }
+
+    public bool Send(PeerId player, ReadOnlySpan<byte> message)
+    {
+        if (message.Length > ProtocolLimits.ModuleBytesMax)
+        {
+            throw new ArgumentException(
+                $"A message of module {name} has {message.Length} bytes; the limit is {ProtocolLimits.ModuleBytesMax}.",
+                nameof(message)
+            );
+        }
+
+        if (world.Sessions.Find(player) is not { Connection: { } connection } session)
+            return false;
+        var before = connection.BytesQueued;
+        var isSent = world.Send(
+            session,
+            Kind.Module,
+            new ModuleMessage { Name = name, Body = message.ToArray() }.ToArray()
+        );
+        // A module's messages do not use up the bytes with which the player sees others move.
+        session.ChargedBytes += connection.BytesQueued - before;
+        return isSent;
+    }
+
+    public int BytesQueued(PeerId player) => world.Sessions.Find(player)?.Connection?.BytesWaiting ?? 0;
+
+    public ReadOnlySpan<byte> MotionState(PeerId player) => world.Sessions.Find(player)?.LastState;
+
+    public void Wake() => world.Wake();
+}

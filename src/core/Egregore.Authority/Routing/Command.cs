@@ -1,0 +1,71 @@
+using System.Buffers;
+using System.Text;
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Routing;
+
+internal enum CommandType : byte
+{
+    /// <summary>A connection said hello: open or resume its session.</summary>
+    Hello,
+
+    /// <summary>A connection ended.</summary>
+    Closed,
+
+    /// <summary>A message of <see cref="Command.Kind"/> for truth.</summary>
+    Message,
+
+    /// <summary>An action beyond the session's rate: its sender waits for an answer all the same.</summary>
+    Excess,
+
+    /// <summary>The session's player is out for breaking the rules.</summary>
+    Removal,
+}
+
+/// <summary>A hello whose ticket was good.</summary>
+internal sealed record Greeting(PeerId Peer, Hello Hello);
+
+/// <summary>
+/// Something for the world's loop to do. The payload is rented; whoever takes the command gives it back.
+/// </summary>
+internal readonly record struct Command(
+    CommandType Type,
+    Connection Connection,
+    Session? Session,
+    Greeting? Greeting,
+    Kind Kind,
+    byte[] Rented,
+    int Length
+)
+{
+    public ReadOnlySpan<byte> Payload => Rented.AsSpan(0, Length);
+
+    public static Command Hello(Connection connection, Greeting greeting) =>
+        new(CommandType.Hello, connection, null, greeting, Kind.Hello, [], 0);
+
+    public static Command Closed(Connection connection) =>
+        new(CommandType.Closed, connection, null, null, Kind.None, [], 0);
+
+    /// <param name="connection">The player's.</param>
+    /// <param name="session">The player's.</param>
+    /// <param name="text">What the player reads.</param>
+    public static Command Removal(Connection connection, Session session, string text) =>
+        Message(connection, session, Kind.Refusal, Encoding.UTF8.GetBytes(text)) with
+        {
+            Type = CommandType.Removal,
+        };
+
+    public static Command Message(Connection connection, Session session, Kind kind, ReadOnlySpan<byte> payload)
+    {
+        var rented = ArrayPool<byte>.Shared.Rent(payload.Length);
+        payload.CopyTo(rented);
+        return new Command(CommandType.Message, connection, session, null, kind, rented, payload.Length);
+    }
+
+    public void Return()
+    {
+        if (Rented.Length > 0)
+            ArrayPool<byte>.Shared.Return(Rented);
+    }
+}

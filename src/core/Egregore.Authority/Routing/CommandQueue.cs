@@ -1,0 +1,58 @@
+namespace Egregore.Authority.Routing;
+
+/// <summary>
+/// The bounded queue of the world's loop: many connections add, the loop takes. Addresses share it, so that a
+/// flood of actions from one leaves room for whoever comes from another.
+/// </summary>
+internal sealed class CommandQueue(int capacity)
+{
+    private readonly Lock _lock = new();
+    private readonly Queue<Command> _queue = new();
+    private readonly AddressPlaces _places = new(capacity, perAddressMax: 0);
+
+    /// <summary>Wakes the loop; set by it before the first command.</summary>
+    public Action? Woken { get; set; }
+
+    public int Count
+    {
+        get
+        {
+            lock (_lock)
+                return _queue.Count;
+        }
+    }
+
+    /// <summary>
+    /// False: full; the caller refuses. Ends of connections always fit: there are no more of them than connections.
+    /// </summary>
+    /// <param name="command">What to do.</param>
+    /// <param name="wakes">False: it can wait for the world's next tick.</param>
+    public bool TryAdd(in Command command, bool wakes = true)
+    {
+        lock (_lock)
+        {
+            if (command.Type != CommandType.Closed && _places.TryTake(command.Connection.Address) != PlaceResult.Taken)
+            {
+                return false;
+            }
+
+            _queue.Enqueue(command);
+        }
+
+        if (wakes)
+            Woken?.Invoke();
+        return true;
+    }
+
+    public bool TryTake(out Command command)
+    {
+        lock (_lock)
+        {
+            if (!_queue.TryDequeue(out command))
+                return false;
+            if (command.Type != CommandType.Closed)
+                _places.Return(command.Connection.Address);
+            return true;
+        }
+    }
+}

@@ -1,0 +1,132 @@
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Routing;
+
+/// <summary>Why a connection ends. The numbers are those of RFC 6455, section 7.4.1, and the IANA registry.</summary>
+internal enum CloseStatus : ushort
+{
+    Normal = 1000,
+    GoingAway = 1001,
+    ProtocolError = 1002,
+    Unsupported = 1003,
+    Policy = 1008,
+    TooLarge = 1009,
+    InternalError = 1011,
+    TryAgainLater = 1013,
+}
+
+/// <summary>
+/// A reliable, ordered connection to one client, with its rate limits. A host derives from it to supply the transport.
+/// </summary>
+/// <remarks>One thread at a time reads. Any thread may send and close.</remarks>
+internal abstract class Connection(string address, AuthorityOptions limits, long nowMs)
+{
+    private const int ReportsPerSecond = 30;
+
+    // Used by the reading thread only.
+    public TokenBucket Messages = new(limits.MessagesPerSecond, 2 * limits.MessagesPerSecond, nowMs);
+    public TokenBucket Bytes = new(
+        limits.BytesPerSecond,
+        Math.Max(4 * limits.BytesPerSecond, limits.MessageBytesMax),
+        nowMs
+    );
+    public TokenBucket Actions = new(limits.ActionsPerSecond, 2 * limits.ActionsPerSecond, nowMs);
+
+    /// <summary>Votes and accusations. Neighbours provoke them, so they do not count as reducer calls.</summary>
+    public TokenBucket Reports = new(ReportsPerSecond, 2 * ReportsPerSecond, nowMs);
+    public TokenBucket Offences = new(1, limits.OffencesMax, nowMs);
+    public long RefusedMs;
+    public long DroppedMs;
+
+    /// <summary>The time of the last snapshot of trust that it was sent.</summary>
+    public long TrustMs;
+
+    /// <summary>Whether a batch is being read.</summary>
+    public bool IsInBatch;
+
+    /// <summary>Whether that batch has held a motion state.</summary>
+    public bool BatchHasState;
+
+    /// <summary>The remote address; for limits only, never shown.</summary>
+    public string Address { get; } = address;
+
+    /// <summary>Its key in its world's <see cref="SessionTable"/>.</summary>
+    public long Number { get; set; }
+
+    public long OpenedMs { get; } = nowMs;
+
+    public long LastReceivedMs { get; protected set; } = nowMs;
+
+    /// <summary>The player's session; null until the hello is accepted.</summary>
+    public Session? Session { get; set; }
+
+    /// <summary>For an <see cref="IConnectionHost"/> whose clients are not players.</summary>
+    public object? HostState { get; set; }
+
+    /// <summary>Whether a hello has arrived.</summary>
+    public bool Greeted { get; set; }
+
+    /// <summary>Its messages that were dropped because their receivers read too slowly.</summary>
+    public RelayLosses Losses { get; } = new();
+
+    public long MessagesReceived { get; protected set; }
+
+    /// <summary>Includes framing, as all byte counts here do.</summary>
+    public long BytesReceived { get; protected set; }
+
+    public abstract long MessagesSent { get; }
+
+    /// <summary>Bytes handed to the transport so far.</summary>
+    public abstract long BytesSent { get; }
+
+    /// <summary>Bytes of the server's own messages queued so far. Relayed messages do not count.</summary>
+    public abstract long BytesQueued { get; }
+
+    /// <summary>Bytes in the send queue now.</summary>
+    public abstract int BytesWaiting { get; }
+
+    public abstract bool IsClosing { get; }
+
+    /// <summary>Queues one of the server's messages. If the queue is full, closes the connection.</summary>
+    public bool Send(Kind kind, uint sequence, ReadOnlySpan<byte> payload) =>
+        !IsClosing && (TryQueue(kind, sequence, payload) || CloseSlow());
+
+    /// <summary>Queues another player's message, or drops it: no player can get another one disconnected.</summary>
+    public RelayResult Relay(in EnvelopeView envelope, PeerId sender) =>
+        IsClosing ? RelayResult.Gone
+        : TryQueueRelayed(envelope, sender) ? RelayResult.Queued
+        : RelayResult.Full;
+
+    /// <summary>Disconnects a client that does not read.</summary>
+    /// <returns>False.</returns>
+    public bool CloseSlow()
+    {
+        if (!IsClosing)
+        {
+            ServerMeter.SlowConsumers.Add(1);
+            Close(RefusalCode.Overloaded, "too slow: the send queue is full", CloseStatus.TryAgainLater);
+            // Its buffers are full, so the close message may never get out.
+            Abort();
+        }
+
+        return false;
+    }
+
+    /// <summary>Hands the queued messages to the transport.</summary>
+    public abstract void Flush();
+
+    /// <summary>Sends a refusal, unless the code is <see cref="RefusalCode.None"/>, and ends the connection.</summary>
+    public abstract void Close(RefusalCode code, string text, CloseStatus status);
+
+    /// <returns>False if the queue would exceed <see cref="AuthorityOptions.SendQueueBytesMax"/>.</returns>
+    protected abstract bool TryQueue(Kind kind, uint sequence, ReadOnlySpan<byte> payload);
+
+    /// <summary>Queues the envelope with this sender in place of the one that it names.</summary>
+    /// <returns>False if the queue would exceed a quarter of its bound.</returns>
+    protected abstract bool TryQueueRelayed(in EnvelopeView envelope, PeerId sender);
+
+    /// <summary>Ends the connection at once, discarding the queue.</summary>
+    protected abstract void Abort();
+}

@@ -1,0 +1,134 @@
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Routing;
+
+/// <summary>The rate limit that a message counts against, besides those of all messages and bytes.</summary>
+internal enum Budget : byte
+{
+    None,
+
+    /// <summary>Reducer calls and modules' messages.</summary>
+    Calls,
+
+    /// <summary>Votes and accusations.</summary>
+    Reports,
+}
+
+/// <summary>Whether a queued message wakes the world's loop, or waits for the next tick.</summary>
+internal enum Urgency : byte
+{
+    Now,
+    NextTick,
+
+    /// <summary>A joining player waits for its rows. A moving one sees far enough ahead to wait for the tick.</summary>
+    NowWhileJoining,
+}
+
+/// <summary>How the server handles one kind of message from a player.</summary>
+/// <param name="Kind">The kind in the envelope.</param>
+/// <param name="Noun">Names it in a refusal: "not a valid vote", "too many votes".</param>
+internal sealed record MessageKind(Kind Kind, string Noun)
+{
+    public delegate bool Validator(Session session, ReadOnlySpan<byte> payload);
+
+    /// <returns>False if the message is malformed.</returns>
+    public delegate bool ConnectionHandler(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    );
+
+    public delegate void LoopHandler(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs);
+
+    public string Malformed { get; } = $"not a valid {Noun}";
+
+    public string TooMany { get; } = $"too many {Noun}s";
+
+    /// <summary>Runs first, on the connection's thread.</summary>
+    public Validator? IsValid { get; init; }
+
+    public Budget Budget { get; init; }
+
+    /// <summary>Handles the message at once, on the connection's thread.</summary>
+    public ConnectionHandler? OnConnection { get; init; }
+
+    /// <summary>Handles the message in the world's loop, through the command queue.</summary>
+    public LoopHandler? OnLoop { get; init; }
+
+    /// <summary>Answers a message that exceeded its budget, in the world's loop.</summary>
+    public LoopHandler? OnExcess { get; init; }
+
+    public Urgency Urgency { get; init; }
+}
+
+/// <summary>Every kind of message that a player may send to the server after its hello.</summary>
+internal static class MessageKinds
+{
+    private static readonly MessageKind?[] ByKind = Index(
+        new(Kind.Batch, "batch") { OnConnection = MessageRouter.OnBatch },
+        new(Kind.Reflex, "motion state") { OnConnection = MessageRouter.OnStates },
+        new(Kind.Ping, "ping") { OnConnection = MessageRouter.OnPing },
+        new(Kind.MeshReport, "link report") { OnConnection = MessageRouter.OnLinkReport },
+        new(Kind.Unseen, "list of missing players") { OnConnection = MessageRouter.OnMissingPlayers },
+        new(Kind.Trust, "trust snapshot") { OnConnection = MessageRouter.OnTrustRequest },
+        new(Kind.Checkpoint, "checkpoint") { OnConnection = MessageRouter.OnCheckpoint },
+        new(Kind.Accusation, "accusation") { Budget = Budget.Reports, OnConnection = MessageRouter.OnAccusation },
+        new(Kind.Action, "action")
+        {
+            Budget = Budget.Calls,
+            OnLoop = WorldAuthority.OnCall,
+            OnExcess = WorldAuthority.OnExcessCall,
+        },
+        new(Kind.Subscribe, "subscription") { OnLoop = WorldAuthority.OnSubscribe, Urgency = Urgency.NowWhileJoining },
+        new(Kind.Module, "module message")
+        {
+            IsValid = (_, payload) =>
+                ModuleMessageView.TryRead(payload, out var message) == VerifyError.None
+                && message.Body.Length <= ProtocolLimits.ModuleBytesMax,
+            Budget = Budget.Calls,
+            OnLoop = WorldAuthority.OnModuleMessage,
+        },
+        new(Kind.PeerLeave, "goodbye")
+        {
+            IsValid = (session, payload) =>
+                PeerLeaveView.TryRead(payload, out var leave) == VerifyError.None && leave.Peer == session.Peer,
+            OnLoop = WorldAuthority.OnLeave,
+        },
+        new(Kind.Vote, "vote")
+        {
+            IsValid = (_, payload) =>
+                VoteView.TryRead(payload, out var vote) == VerifyError.None
+                && vote.ReasonUtf8.Length <= ProtocolLimits.ReasonBytesMax,
+            Budget = Budget.Reports,
+            OnLoop = (world, session, payload, nowMs) => world.Crowd?.TakeVote(session, payload, nowMs),
+        },
+        new(Kind.Attestation, "attestation")
+        {
+            IsValid = (session, payload) => AttestationView.TryRead(payload, out _) == VerifyError.None,
+            OnLoop = (world, session, payload, nowMs) =>
+                world.Crowd?.Witnesses?.TakeAttestation(session, payload, nowMs),
+            Urgency = Urgency.NextTick,
+        },
+        new(Kind.Account, "signed history")
+        {
+            IsValid = (session, payload) => AccusationView.TryRead(payload, out _) == VerifyError.None,
+            OnLoop = (world, session, payload, nowMs) =>
+                world.Crowd?.Witnesses?.TakeAccount(session, payload, world.Truth.Db, nowMs),
+            Urgency = Urgency.NextTick,
+        }
+    );
+
+    /// <summary>Null: players may not send it to the server.</summary>
+    public static MessageKind? Find(Kind kind) => ByKind[(byte)kind];
+
+    private static MessageKind?[] Index(params MessageKind[] kinds)
+    {
+        var byKind = new MessageKind?[byte.MaxValue + 1];
+        foreach (var kind in kinds)
+            byKind[(byte)kind.Kind] = kind;
+        return byKind;
+    }
+}

@@ -1,0 +1,201 @@
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Immunity;
+using Egregore.Judges;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Routing;
+
+// The handlers of MessageKinds that run on the connection's thread. Each returns false for a malformed message.
+internal sealed partial class MessageRouter
+{
+    /// <summary>The most links in one report.</summary>
+    public const int ReportedLinksMax = 32;
+
+    private const int CompareIntervalMs = 250;
+
+    public static bool OnBatch(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (connection.IsInBatch)
+            return false;
+        var batch = new BatchReader(payload);
+        connection.IsInBatch = true;
+        while (batch.TryNext(out var envelope))
+            router.Route(connection, envelope);
+        connection.IsInBatch = connection.BatchHasState = false;
+        return batch.Error == VerifyError.None;
+    }
+
+    /// <summary>The states of one or more consecutive ticks. The header names the last tick.</summary>
+    public static bool OnStates(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        connection.BatchHasState = connection.IsInBatch;
+        var size = router._game.Reflex?.StateSizeBytes ?? 0;
+        var count = size == 0 ? 0 : payload.Length / size;
+        if (
+            count is 0 or > ProtocolLimits.StatesTogetherMax
+            || payload.Length % size != 0
+            || header.Sequence < count - 1
+        )
+        {
+            return false;
+        }
+
+        for (var i = 0; i < count; i++)
+        {
+            var tick = header.Sequence - (uint)(count - 1 - i);
+            if (session.Reflexes.TryAdd(tick, payload.Slice(i * size, size)))
+                continue;
+            Refuse(connection, RefusalCode.RateLimited, tick, "too many states");
+            break;
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// A ping that came with a motion state is answered with the next tick's messages, which saves a send. The answer
+    /// says how long it waited.
+    /// </summary>
+    public static bool OnPing(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (PingView.TryRead(payload, out var ping) != VerifyError.None)
+            return false;
+        var nowMs = router.NowMs;
+        session.RttMs = ping.RttMs;
+        // At most one waits.
+        session.AnswerPing(nowMs);
+        session.Ping = new WaitingPing(ping.Id, ping.Sent, nowMs);
+        if (!connection.BatchHasState)
+        {
+            session.AnswerPing(nowMs);
+            session.Flush();
+        }
+
+        return true;
+    }
+
+    public static bool OnLinkReport(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (MeshReport.TryRead(payload, out var report) != VerifyError.None || report!.Links.Length > ReportedLinksMax)
+            return false;
+        session.Links = [.. report.Links];
+        foreach (var link in session.Links)
+        {
+            // Invented players would push real ones out of the reputation table.
+            if (link.Type == LinkType.Direct && router._sessions.Find(link.Peer) is not null)
+                router._services.Conduct.Heard(session.Peer, link.Peer, connection.LastReceivedMs);
+        }
+
+        return true;
+    }
+
+    public static bool OnMissingPlayers(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (
+            Unseen.TryRead(payload, out var unseen) != VerifyError.None
+            || unseen!.Handles.Length > ProtocolLimits.UnseenMax
+        )
+        {
+            return false;
+        }
+
+        session.Unseen = [.. unseen.Handles];
+        return true;
+    }
+
+    /// <summary>Sends each snapshot once, however often it is asked for: it has up to 20 KiB.</summary>
+    public static bool OnTrustRequest(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (TrustSnapshotView.TryRead(payload, out var known) != VerifyError.None)
+            return false;
+        var snapshot = router._services.Trust.Current(router.NowMs);
+        if (snapshot.Time != known.Time && snapshot.Time != connection.TrustMs)
+            connection.Send(Kind.Trust, 0, snapshot.ToArray());
+        connection.TrustMs = snapshot.Time;
+        return true;
+    }
+
+    /// <summary>
+    /// Another player's checkpoint. The sender forwards it unverified, on a third player's word, so neither an invalid
+    /// one nor one too many counts against the sender.
+    /// </summary>
+    public static bool OnCheckpoint(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        var nowMs = connection.LastReceivedMs;
+        if (nowMs - session.ShowedMs < CompareIntervalMs)
+        {
+            ServerMeter.Refused(RefusalCode.RateLimited);
+            return true;
+        }
+
+        session.ShowedMs = nowMs;
+        if (payload.Length > ChainCheckpoint.TableBytesMax || Equivocation.VerifyOne(payload) is not { } signed)
+            ServerMeter.Refused(RefusalCode.Malformed);
+        else if (router._sessions.Find(signed.Peer) is { } player)
+            router._services.Conduct.Compare(player, signed, payload.ToArray(), nowMs);
+        return true;
+    }
+
+    /// <summary>Verifies the proof here, off the world's loop. Only a removal is queued.</summary>
+    public static bool OnAccusation(
+        MessageRouter router,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (router._game.Reflex is not { } rules || MovementProof.Verify(payload, rules) is not { } proof)
+            return false;
+        ServerMeter.Proofs.Add(1);
+        var (conduct, nowMs) = (router._services.Conduct, connection.LastReceivedMs);
+        var accused = router._sessions.Find(proof.Checkpoint.Peer);
+        var penalty = conduct.Prove(proof, payload, accused?.Name, nowMs);
+        if (penalty?.Step == PenaltyStep.Removal && accused is { Connection: { } theirs })
+            router._commands.TryAdd(Command.Removal(theirs, accused, conduct.TextFor(accused.Peer, nowMs)!));
+        return true;
+    }
+}

@@ -1,0 +1,342 @@
+using Egregore.Authority.Identity;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Authority.Zones;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Routing;
+
+/// <summary>
+/// Where a client's message goes. Runs on the connection's reading thread: pings are answered and other peers' messages
+/// forwarded at once, what truth has to decide is queued for the world's loop, reflex states wait for its next tick.
+/// </summary>
+internal sealed partial class MessageRouter(
+    AuthorityOptions options,
+    WorldDefinition game,
+    SessionTable sessions,
+    CommandQueue commands,
+    AuthorityServices services,
+    ZoneGuests? guests
+) : IConnectionHost
+{
+    /// <summary>Version of the protocol that Hello.protocol names; 0 there says nothing.</summary>
+    public const ushort ProtocolVersion = 1;
+
+    private const int ComingInMs = 10_000;
+
+    private const int RefusalIntervalMs = 100;
+
+    private readonly WorldDefinition _game = game;
+    private readonly SessionTable _sessions = sessions;
+    private readonly CommandQueue _commands = commands;
+    private readonly AuthorityServices _services = services;
+    private readonly string _gameId = GameId(game);
+
+    /// <summary>Truth's clock, milliseconds since the Unix epoch.</summary>
+    public long NowMs => _services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public AuthorityOptions Limits => options;
+
+    public AddressPlaces Places => _services.Slots;
+
+    public bool IsPrompt => false;
+
+    public void Opened(Connection connection) => _sessions.Add(connection);
+
+    // Truth's thread flushes what it decides.
+    public void Taken(Connection connection) { }
+
+    public void Closed(Connection connection)
+    {
+        _sessions.Remove(connection);
+        _commands.TryAdd(Command.Closed(connection));
+    }
+
+    /// <summary>A game as Hello and Welcome name it: <c>NAME/VERSION</c>.</summary>
+    public static string GameId(WorldDefinition game) => $"{game.Name}/{game.Version}";
+
+    /// <summary>Takes one binary message: an envelope, or a batch of them.</summary>
+    public void Receive(Connection connection, ReadOnlySpan<byte> message, int frameBytes)
+    {
+        if (!connection.Bytes.TryTake(frameBytes, connection.LastReceivedMs))
+        {
+            Refuse(connection, RefusalCode.RateLimited, 0, "too many bytes");
+            return;
+        }
+
+        Route(connection, message);
+    }
+
+    private void Route(Connection connection, ReadOnlySpan<byte> message)
+    {
+        if (connection.IsClosing)
+            return;
+        if (!connection.Messages.TryTake(1, connection.LastReceivedMs))
+        {
+            Refuse(connection, RefusalCode.RateLimited, 0, "too many messages");
+            return;
+        }
+
+        var error = EnvelopeCodec.TryRead(message, out var envelope);
+        if (error != VerifyError.None)
+        {
+            Refuse(connection, RefusalCode.Malformed, 0, Texts.Of(error));
+            return;
+        }
+
+        var header = envelope.Header;
+        // Relayed gossip has the time of its origin, which the sender did not choose. The receiver judges it.
+        var isRelayed = envelope.HasTarget && !envelope.Target.IsNone;
+        if (!isRelayed && (long)(envelope.Time >> 16) > connection.LastReceivedMs + options.ClockSkewMaxMs)
+        {
+            Refuse(connection, RefusalCode.BadTime, header.Sequence, "its time is ahead of truth's clock");
+            return;
+        }
+
+        if (connection.Session is not { } session)
+        {
+            Greet(connection, header, envelope.Payload);
+            return;
+        }
+
+        if (envelope.HasTarget && envelope.Target is { IsNone: false } target)
+        {
+            Forward(connection, session, envelope, target);
+            return;
+        }
+
+        if (MessageKinds.Find(header.Kind) is { } kind)
+            Dispatch(kind, connection, session, header, envelope.Payload);
+        else
+            Refuse(
+                connection,
+                RefusalCode.Malformed,
+                header.Sequence,
+                "the server takes no message of this kind without a target"
+            );
+    }
+
+    private void Dispatch(
+        MessageKind kind,
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload
+    )
+    {
+        if (kind.IsValid?.Invoke(session, payload) == false)
+        {
+            Refuse(connection, RefusalCode.Malformed, header.Sequence, kind.Malformed);
+        }
+        else if (!TryCharge(connection, kind.Budget))
+        {
+            Refuse(connection, RefusalCode.RateLimited, header.Sequence, kind.TooMany);
+            if (kind.OnExcess is not null)
+                Queue(connection, session, header, payload, wakes: false, CommandType.Excess);
+        }
+        else if (kind.OnConnection is null)
+        {
+            var isJoining = connection.LastReceivedMs - connection.OpenedMs < ComingInMs;
+            var wakes = kind.Urgency == Urgency.Now || (kind.Urgency == Urgency.NowWhileJoining && isJoining);
+            Queue(connection, session, header, payload, wakes, CommandType.Message);
+        }
+        else if (!kind.OnConnection(this, connection, session, header, payload))
+        {
+            Refuse(connection, RefusalCode.Malformed, header.Sequence, kind.Malformed);
+        }
+    }
+
+    private static bool TryCharge(Connection connection, Budget budget) =>
+        budget switch
+        {
+            Budget.Calls => connection.Actions.TryTake(1, connection.LastReceivedMs),
+            Budget.Reports => connection.Reports.TryTake(1, connection.LastReceivedMs),
+            _ => true,
+        };
+
+    private void Greet(Connection connection, in Header header, ReadOnlySpan<byte> payload)
+    {
+        if (header.Kind != Kind.Hello || connection.Greeted)
+        {
+            Turn(
+                connection,
+                RefusalCode.Unauthenticated,
+                connection.Greeted ? "wait for the welcome" : "the first message is a hello"
+            );
+            return;
+        }
+
+        connection.Greeted = true;
+        if (Hello.TryRead(payload, out var hello) is var error and not VerifyError.None)
+        {
+            Turn(connection, RefusalCode.Malformed, Texts.Of(error));
+            return;
+        }
+
+        var result = _services.Tickets.TryRedeem(hello!.Ticket, out var peer);
+        if (result != IdentityResult.Ok)
+        {
+            Turn(connection, Texts.CodeOf(result), Texts.OfTicket(result));
+            return;
+        }
+
+        if (_services.Conduct.TextFor(peer, connection.LastReceivedMs) is { } text)
+        {
+            Turn(connection, RefusalCode.Removed, text);
+            return;
+        }
+
+        if (hello.Protocol > ProtocolVersion || (hello.Game.Length > 0 && hello.Game != _gameId))
+        {
+            Turn(connection, RefusalCode.VersionMismatch, $"this is {_gameId} with protocol {ProtocolVersion}");
+            return;
+        }
+
+        // Its steps would be taken for cheating.
+        if (hello.Motion != 0 && hello.Motion != _game.Reflex?.Fingerprint)
+        {
+            Turn(connection, RefusalCode.VersionMismatch, $"players of {_gameId} move by other rules now: update it");
+            return;
+        }
+
+        if (_services.Schemas.FindMismatch(hello.Schemas) is { } changed)
+        {
+            Turn(connection, RefusalCode.VersionMismatch, $"{changed} of {_gameId} has changed: update the program");
+            return;
+        }
+
+        if (!_commands.TryAdd(Command.Hello(connection, new Greeting(peer, hello))))
+            connection.Close(RefusalCode.Overloaded, "the world is overloaded", CloseStatus.TryAgainLater);
+    }
+
+    private static void Turn(Connection connection, RefusalCode code, string text)
+    {
+        ServerMeter.Refused(code);
+        connection.Close(code, text, CloseStatus.Policy);
+    }
+
+    /// <summary>
+    /// Passes a message on without looking into it. The sender is whom truth authenticated, whatever the envelope says.
+    /// </summary>
+    private void Forward(Connection connection, Session session, in EnvelopeView envelope, PeerId target)
+    {
+        var header = envelope.Header;
+        if (!IsForPeers(header.Kind))
+        {
+            Refuse(
+                connection,
+                RefusalCode.Forbidden,
+                header.Sequence,
+                "peers do not send each other messages of this kind through truth"
+            );
+            return;
+        }
+
+        // With its sender's id, the message must still fit the receiver's buffer.
+        if (envelope.Payload.Length > ProtocolLimits.RelayedBytesMax)
+        {
+            var text = $"a message to a peer may have {ProtocolLimits.RelayedBytesMax} bytes";
+            Refuse(connection, RefusalCode.TooLarge, header.Sequence, text, target);
+            return;
+        }
+
+        var other = _sessions.Find(target);
+        if (other?.Connection is null && guests?.TryRelay(session.Peer, target, envelope) == true)
+            return;
+        var result = (other == session ? null : other?.Connection?.Relay(envelope, session.Peer)) ?? RelayResult.Gone;
+        switch (result)
+        {
+            case RelayResult.Queued:
+                other!.Flush();
+                break;
+            case RelayResult.Gone:
+                // Whom somebody cannot reach is no offence: peers go while messages are under way.
+                Tell(connection, RefusalCode.UnknownTarget, header.Sequence, "that peer is not here", target);
+                break;
+            case RelayResult.Full:
+                Drop(connection, header.Sequence, envelope.Payload.Length, target);
+                break;
+        }
+    }
+
+    /// <summary>
+    /// The receiver reads too slowly. That may be its own doing, so only a sender that goes on with more than a
+    /// neighbour needs answers for it: each such message takes a twentieth of its second, and is an offence.
+    /// </summary>
+    private void Drop(Connection connection, uint sequence, int bytes, PeerId target)
+    {
+        const string Text = "that peer reads too slowly: its queue is full";
+        ServerMeter.RelaysDropped.Add(1);
+        if (!connection.Losses.IsFlood(target, bytes, connection.LastReceivedMs))
+        {
+            Tell(connection, RefusalCode.Overloaded, sequence, Text, target);
+            return;
+        }
+
+        connection.Messages.Charge(Math.Max(1, options.MessagesPerSecond / 20));
+        Refuse(connection, RefusalCode.Overloaded, sequence, Text, target);
+    }
+
+    private bool IsForPeers(Kind kind) =>
+        kind switch
+        {
+            Kind.Signal or (>= Kind.PeerJoin and < Kind.Batch) => true,
+            // In a mesh world truth decides nothing, so that these can only be between peers.
+            Kind.Action or Kind.ActionResult or Kind.Subscribe or Kind.Delta => options.Authority == AuthorityMode.Mesh,
+            _ => false,
+        };
+
+    private void Queue(
+        Connection connection,
+        Session session,
+        in Header header,
+        ReadOnlySpan<byte> payload,
+        bool wakes,
+        CommandType type
+    )
+    {
+        var command = Command.Message(connection, session, header.Kind, payload) with { Type = type };
+        if (_commands.TryAdd(command, wakes))
+            return;
+        command.Return();
+        Tell(connection, RefusalCode.Overloaded, header.Sequence, "the world is overloaded");
+    }
+
+    /// <summary>Refuses a message and counts it against its sender, who is closed for too many.</summary>
+    private static void Refuse(
+        Connection connection,
+        RefusalCode code,
+        uint sequence,
+        string text,
+        PeerId? target = null
+    )
+    {
+        Tell(connection, code, sequence, text, target);
+        if (!connection.Offences.TryTake(1, connection.LastReceivedMs))
+            connection.Close(code, "too many refused messages: " + text, CloseStatus.Policy);
+    }
+
+    /// <summary>Says no, at most ten times a second: an answer to each message of a flood would be a flood.</summary>
+    private static void Tell(Connection connection, RefusalCode code, uint sequence, string text, PeerId? target = null)
+    {
+        ServerMeter.Refused(code);
+        // After these, the client repeats what is not answered, so no other refusal may take their place.
+        var isDrop = target is null && code is RefusalCode.RateLimited or RefusalCode.Overloaded;
+        ref var toldMs = ref isDrop ? ref connection.DroppedMs : ref connection.RefusedMs;
+        if (connection.LastReceivedMs - toldMs < RefusalIntervalMs)
+            return;
+        toldMs = connection.LastReceivedMs;
+        connection.Send(
+            Kind.Refusal,
+            0,
+            new Refusal
+            {
+                Code = code,
+                Sequence = sequence,
+                Text = text,
+                Target = target,
+            }.ToArray()
+        );
+    }
+}

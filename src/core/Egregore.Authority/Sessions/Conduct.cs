@@ -1,0 +1,299 @@
+using System.Globalization;
+using Egregore.Authority.Telemetry;
+using Egregore.Immunity;
+using Egregore.Judges;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// Who broke the rules, what they bear for it, and how much each player's word weighs. For all rooms of a server. Any
+/// thread.
+/// </summary>
+internal sealed partial class Conduct
+{
+    private const int PlayersMax = 10_000;
+    private const int IncidentsMax = 50;
+    private const int ShownMax = 16;
+
+    private readonly Lock _lock = new();
+    private static readonly TrustOptions Trust = new();
+    private static readonly CourtOptions CourtBounds = new();
+    private readonly TrustBook _trust = new(Trust);
+    private readonly PenaltyBook _penalties;
+    private readonly Court _court;
+    private readonly RandomSource _random;
+    private readonly Dictionary<PeerId, (ulong Chain, uint End, long AtMs)> _proved = [];
+    private readonly List<Incident> _incidents = [];
+    private int _lastIncident;
+
+    public Conduct(AuthorityOptions options, RandomSource random)
+    {
+        _random = random;
+        _penalties = new PenaltyBook(new PenaltyOptions { RemovalMinutes = options.RemovalMinutes });
+        // Machines accuse by themselves, and a cheat can show its steps to one of them alone: that costs it nothing.
+        _court = new Court(_trust, _penalties, CourtBounds with { LapsedHours = 0 });
+    }
+
+    /// <summary>The newest incidents, the last one first.</summary>
+    public IReadOnlyList<IncidentInfo> Incidents
+    {
+        get
+        {
+            lock (_lock)
+                return [.. _incidents.Select(incident => incident.Describe()).Reverse()];
+        }
+    }
+
+    /// <summary>The signed states of an incident, as the neighbour sent them; null: there are none.</summary>
+    public byte[]? EvidenceOf(int incident)
+    {
+        lock (_lock)
+            return _incidents.Find(one => one.Id == incident)?.Evidence;
+    }
+
+    /// <summary>
+    /// A player's own signature proves what it did; the host has checked it. Each proof counts once, whoever brings it.
+    /// </summary>
+    /// <param name="proof">What was signed.</param>
+    /// <param name="accusation">The same, as the neighbour sent it.</param>
+    /// <param name="name">The player's; null: it is not in this world.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <returns>What the player has to bear; null: nothing new.</returns>
+    public Penalty? Prove(MovementProof proof, ReadOnlySpan<byte> accusation, string? name, long nowMs)
+    {
+        lock (_lock)
+            return Prove(proof.Checkpoint, Offence.Movement, proof.Reason, accusation.ToArray(), name, nowMs);
+    }
+
+    /// <summary>
+    /// A neighbour shows what a player signed for it, because others were told something else. The host has checked the
+    /// signature. Two such checkpoints that overlap convict the player.
+    /// </summary>
+    public void Compare(Session player, ChainCheckpoint signed, byte[] bytes, long nowMs)
+    {
+        lock (_lock)
+        {
+            var shown = player.Contradicted ??= [];
+            if (shown.Find(other => Equivocation.Find(signed, other.Signed) is not null).Bytes is { } otherBytes)
+            {
+                var evidence = new Accusation { Checkpoint = bytes, OtherCheckpoint = otherBytes }.ToArray();
+                Prove(signed, Offence.Equivocation, TextOf(Offence.Equivocation), evidence, player.Name, nowMs);
+                shown.Clear();
+            }
+            else if (!shown.Exists(other => other.Signed == signed))
+            {
+                if (shown.Count == ShownMax)
+                    shown.RemoveAt(0);
+                shown.Add((signed, bytes));
+            }
+        }
+    }
+
+    /// <summary>Truth asked a player for its steps, and found fault with them.</summary>
+    public void Examined(Session player, Offence offence, long nowMs)
+    {
+        lock (_lock)
+        {
+            IncidentOf(player.Peer, player.Name, nowMs)
+                .Add(IncidentType.Examined, $"truth has asked for its steps, and finds {TextOf(offence)}", nowMs);
+        }
+    }
+
+    /// <summary>Truth suspects what it cannot prove. The operator reads it, and the player bears nothing.</summary>
+    public void Suspect(Session player, Offence offence, long nowMs)
+    {
+        var text = $"truth suspects {TextOf(offence)}";
+        lock (_lock)
+            IncidentOf(player.Peer, player.Name, nowMs).Add(IncidentType.Seen, text, nowMs);
+    }
+
+    /// <summary>A neighbour saw somebody break the rules.</summary>
+    /// <param name="voter">Who says so.</param>
+    /// <param name="accused">Of whom.</param>
+    /// <param name="offence">What.</param>
+    /// <param name="couldSee">All who could see it.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <returns>Whether truth should look for itself.</returns>
+    public bool Accuse(Session voter, Session accused, Offence offence, IEnumerable<PeerId> couldSee, long nowMs)
+    {
+        lock (_lock)
+        {
+            var step = _court.Accuse(voter.Peer, accused.Peer, offence, couldSee, nowMs);
+            if (step == CourtStep.Refused || _court.Find(accused.Peer, offence) is not { } round)
+                return false;
+            var incident = IncidentOf(accused.Peer, accused.Name, nowMs);
+            var votes = round.Voted(yes: true).Count();
+            incident.Add(
+                IncidentType.Seen,
+                $"{voter.Name} sees it ({TextOf(offence)}); {votes} of {round.Count} who are near say so, with "
+                    + Percent(round.YesWeight / (double)round.Weight)
+                    + " of their weight",
+                nowMs
+            );
+            return true;
+        }
+    }
+
+    /// <summary>Truth put the player back where the rules allow, while others accuse it.</summary>
+    public void Corrected(PeerId player, string reason, long nowMs)
+    {
+        lock (_lock)
+        {
+            if (Latest(player, nowMs) is { } incident && !incident.Has(IncidentType.Corrected))
+                incident.Add(IncidentType.Corrected, $"truth corrects it: {reason}", nowMs);
+        }
+    }
+
+    /// <summary>Truth has seen it itself, often enough to be sure.</summary>
+    public Penalty Convict(Session player, Offence offence, long nowMs, string? rule = null)
+    {
+        lock (_lock)
+        {
+            Tell(player.Peer, isUrgent: true);
+            var incident = IncidentOf(player.Peer, player.Name, nowMs);
+            if (!incident.Has(IncidentType.Seen))
+                incident.Add(IncidentType.Seen, $"truth sees it ({TextOf(offence)})", nowMs);
+            return Convict(incident, offence, rule ?? TextOf(offence), nowMs);
+        }
+    }
+
+    /// <summary>Truth looked at the player, who broke no rule. Counts once a minute.</summary>
+    public void Saw(PeerId player, long nowMs)
+    {
+        lock (_lock)
+        {
+            _trust.Saw(player, nowMs);
+            Credited(player, nowMs);
+        }
+    }
+
+    /// <summary>Others, who have direct links to the player, say so.</summary>
+    public void Heard(PeerId witness, PeerId player, long nowMs)
+    {
+        lock (_lock)
+        {
+            _trust.Heard(witness, player, nowMs);
+            Credited(player, nowMs);
+        }
+    }
+
+    /// <summary>See <see cref="TrustBook.Snapshot"/>.</summary>
+    public TrustSnapshot Snapshot(long nowMs)
+    {
+        lock (_lock)
+            return _trust.Snapshot(nowMs);
+    }
+
+    /// <summary>What a player has to bear now; null: nothing.</summary>
+    public PenaltyStep? PenaltyOf(PeerId player, long nowMs)
+    {
+        lock (_lock)
+            return _penalties.Find(player, nowMs)?.Step;
+    }
+
+    /// <summary>What a player reads who is out; null: the player may come in.</summary>
+    public string? TextFor(PeerId player, long nowMs)
+    {
+        lock (_lock)
+        {
+            if (_penalties.Find(player, nowMs) is not { Step: PenaltyStep.Removal } penalty)
+                return null;
+            var minutes = MinutesOf(penalty, nowMs);
+            return $"You were removed, because your player did what the rules forbid ({penalty.Reason}). You can come "
+                + $"back in {minutes} {(minutes == 1 ? "minute" : "minutes")}. If this is a mistake, tell the "
+                + "operator: open /appeal in this tab.";
+        }
+    }
+
+    private Penalty? Prove(
+        in ChainCheckpoint signed,
+        Offence offence,
+        string reason,
+        byte[] evidence,
+        string? name,
+        long nowMs
+    )
+    {
+        if (!TryNote(signed.Peer, signed.Chain, signed.End, nowMs))
+            return null;
+        _version++;
+        // Anybody can make keys and prove what they did: that need not fill the other nodes.
+        if (name is not null)
+            Tell(signed.Peer, isUrgent: true);
+        var incident = IncidentOf(signed.Peer, name ?? "", nowMs);
+        incident.Evidence = evidence;
+        incident.Add(IncidentType.Proved, $"a proof, signed by the player: {reason}", nowMs);
+        return Convict(incident, offence, reason, nowMs);
+    }
+
+    private bool TryNote(PeerId player, ulong chain, uint end, long nowMs)
+    {
+        if (_proved.TryGetValue(player, out var last) && (chain, end).CompareTo((last.Chain, last.End)) <= 0)
+            return false;
+        if (_proved.Count >= PlayersMax)
+            _proved.Remove(_proved.MinBy(known => known.Value.AtMs).Key);
+        _proved[player] = (chain, end, nowMs);
+        return true;
+    }
+
+    private Penalty Convict(Incident incident, Offence offence, string reason, long nowMs)
+    {
+        var before = _trust.WeightOf(incident.Peer, nowMs);
+        var last = _penalties.Find(incident.Peer, nowMs);
+        var penalty = _court.Convict(incident.Peer, offence, reason, nowMs);
+        if (penalty == last)
+            return penalty;
+        _version++;
+        var after = _trust.WeightOf(incident.Peer, nowMs);
+        incident.Add(
+            TypeOf(penalty),
+            $"{TextOf(penalty.Step)}: {reason}. The weight of the player's word: {Percent(before / 1e6)}, now "
+                + Percent(after / 1e6),
+            nowMs
+        );
+        return penalty;
+    }
+
+    private Incident IncidentOf(PeerId peer, string name, long nowMs)
+    {
+        if (Latest(peer, nowMs) is { } open)
+            return open;
+        if (_incidents.Count == IncidentsMax)
+            _incidents.RemoveAt(0);
+        var incident = new Incident(++_lastIncident, peer, name);
+        _incidents.Add(incident);
+        return incident;
+    }
+
+    private Incident? Latest(PeerId peer, long nowMs) =>
+        _incidents.FindLast(incident => incident.Peer == peer && incident.IsOpen(nowMs));
+
+    private static int MinutesOf(Penalty penalty, long nowMs) => (int)((penalty.UntilMs - nowMs + 59_999) / 60_000);
+
+    private static string Percent(double share) =>
+        (100 * share).ToString(share is > 0 and < 0.01 ? "0.##" : "0", CultureInfo.InvariantCulture) + " %";
+
+    private static string TextOf(Offence offence) =>
+        offence switch
+        {
+            Offence.Movement => "movement that the rules forbid",
+            Offence.Pace => "more movement than time",
+            Offence.Flood => "too many actions",
+            Offence.Equivocation => "two accounts of one moment",
+            Offence.Withholding => "movement that it does not sign",
+            Offence.Delay => "movement that it holds back",
+            Offence.Clairvoyance => "acting on what it cannot see",
+            Offence.Reported => "what others report",
+            _ => "aim beyond human ability",
+        };
+
+    private static string TextOf(PenaltyStep step) =>
+        step switch
+        {
+            PenaltyStep.SoftCorrection => "others do not show it",
+            PenaltyStep.TruthCorrection => "truth sees each step",
+            PenaltyStep.NoVote => "no vote",
+            _ => "removed",
+        };
+}

@@ -1,0 +1,12 @@
+namespace Egregore.Authority.Sessions;
+
+/// <summary>Deltas that wait, in order, for room in a session's send queue.</summary>
+internal sealed class DeltaBacklog
+{
+    public Queue<byte[]> Deltas { get; } = new();
+
+    public long Bytes { get; set; }
+
+    /// <summary>When the last one was sent.</summary>
+    public long ProgressMs { get; set; }
+}

@@ -1,0 +1,43 @@
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>What happened around one player who broke the rules, from the first word of it.</summary>
+internal sealed class Incident(int id, PeerId peer, string name)
+{
+    private const int StepsMax = 40;
+    private const long OpenMs = 600_000;
+    private const long AgainMs = 10_000;
+
+    private readonly List<IncidentStep> _steps = [];
+
+    public int Id => id;
+
+    public PeerId Peer => peer;
+
+    public string Name => name;
+
+    /// <summary>An <see cref="Accusation"/> that proves it.</summary>
+    public byte[]? Evidence { get; set; }
+
+    /// <summary>What follows later is an incident of its own.</summary>
+    public bool IsOpen(long nowMs) => _steps.Count == 0 || nowMs - _steps[^1].TimeMs < OpenMs;
+
+    public bool Has(IncidentType type) => _steps.Exists(step => step.Type == type);
+
+    /// <summary>
+    /// Adds what happened, once in a while if it is the same again; beyond the bound, the first words stay and the last
+    /// ones change.
+    /// </summary>
+    public void Add(IncidentType type, string text, long nowMs)
+    {
+        if (_steps.Exists(step => step.Type == type && step.Text == text && nowMs - step.TimeMs < AgainMs))
+            return;
+        if (_steps.Count == StepsMax)
+            _steps.RemoveAt(StepsMax / 2);
+        _steps.Add(new IncidentStep(nowMs, type, text));
+    }
+
+    public IncidentInfo Describe() => new(id, peer.ToString(), name, [.. _steps], Evidence is not null);
+}

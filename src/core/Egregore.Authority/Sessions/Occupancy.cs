@@ -1,0 +1,25 @@
+using Egregore.Wire;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>A snapshot of a room's seats.</summary>
+/// <param name="Players">Players who have a seat, connected or not.</param>
+/// <param name="Addresses">The address of each of them; empty where it is not known.</param>
+/// <param name="Members">The only players that a closed match admits; null: the room is open.</param>
+internal sealed record Occupancy(PeerId[] Players, string[] Addresses, PeerId[]? Members)
+{
+    /// <summary>Seats that one address can always take, so that a household or a team fills a small room.</summary>
+    private const int SeatsAlwaysGranted = 16;
+
+    public bool IsClosedTo(PeerId player) => Members?.Contains(player) == false;
+
+    public bool Admits(PeerId player, int playersMax) =>
+        Players.Contains(player) || (Players.Length < playersMax && !IsClosedTo(player));
+
+    /// <summary>Whether an address that has <paramref name="own"/> seats may take one of the free ones.</summary>
+    public static bool IsWithinShare(int own, int free, AuthorityOptions options) =>
+        own
+        < (
+            options.ConnectionsPerAddressMax > 0 ? options.ConnectionsPerAddressMax : Math.Max(free, SeatsAlwaysGranted)
+        );
+}

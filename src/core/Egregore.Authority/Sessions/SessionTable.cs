@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using Egregore.Authority.Routing;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// All connections and sessions. Lookups are lock-free; sessions are added and removed by the world's loop alone.
+/// </summary>
+internal sealed class SessionTable(AuthorityOptions options)
+{
+    private readonly ConcurrentDictionary<PeerId, Session> _byPeer = new();
+    private readonly ConcurrentDictionary<ulong, Session> _byId = new();
+    private readonly ConcurrentDictionary<long, Connection> _connections = new();
+    private long _lastConnection;
+    private volatile Session[] _all = [];
+    private readonly AddressPlaces _places = new(options.SessionsMax, options.ConnectionsPerAddressMax);
+
+    public int Count => _byId.Count;
+
+    /// <summary>Whether there was a session at any time.</summary>
+    public bool WasUsed { get; private set; }
+
+    public int ConnectionCount => _connections.Count;
+
+    /// <summary>All sessions as they are now: every tick goes through them, and they change rarely.</summary>
+    public Session[] All => _all;
+
+    /// <summary>Whose they are.</summary>
+    public PeerId[] Peers => Array.ConvertAll(_all, static session => session.Peer);
+
+    /// <summary>Keyed by number, so that their order is the same in each run of a test.</summary>
+    public IEnumerable<Connection> Connections => _connections.Select(pair => pair.Value);
+
+    public Session? Find(PeerId peer) => _byPeer.GetValueOrDefault(peer);
+
+    public Session? Find(ulong id) => _byId.GetValueOrDefault(id);
+
+    /// <summary>Whether an address may have another session.</summary>
+    public PlaceResult Look(string address) => _places.Look(address);
+
+    public void Add(Session session)
+    {
+        WasUsed = true;
+        _places.Take(session.Address);
+        _byId[session.Id] = session;
+        _byPeer[session.Peer] = session;
+        _all = [.. _all, session];
+    }
+
+    public void Remove(Session session)
+    {
+        if (_byId.TryRemove(session.Id, out _))
+        {
+            _places.Return(session.Address);
+            _all = [.. _all.Where(other => other != session)];
+        }
+
+        _byPeer.TryRemove(KeyValuePair.Create(session.Peer, session));
+    }
+
+    public void Add(Connection connection) =>
+        _connections[connection.Number = Interlocked.Increment(ref _lastConnection)] = connection;
+
+    public void Remove(Connection connection) => _connections.TryRemove(connection.Number, out _);
+}

@@ -1,0 +1,30 @@
+using System.Text.Json.Serialization;
+
+namespace Egregore.Authority.Telemetry;
+
+/// <summary>What a player has to bear.</summary>
+/// <param name="Penalty">The penalty and its reason; null: there is none.</param>
+/// <param name="Minutes">How long it still lasts.</param>
+/// <param name="Appeal">What became of the appeal against it; null: there was none.</param>
+public sealed record PenaltyInfo(string? Penalty, int Minutes, AppealState? Appeal);
+
+/// <summary>An appeal that waits for the operator.</summary>
+/// <param name="Peer">The player's id.</param>
+/// <param name="Name">The player's name; empty: this node does not know it.</param>
+/// <param name="Text">The player's own words.</param>
+/// <param name="Penalty">The penalty and its reason.</param>
+public sealed record AppealInfo(string Peer, string Name, string Text, string Penalty);
+
+/// <summary>How far an appeal is.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<AppealState>))]
+public enum AppealState : byte
+{
+    /// <summary>It waits for the operator.</summary>
+    Open = 0,
+
+    /// <summary>The penalty stays.</summary>
+    Refused,
+
+    /// <summary>The penalty has ended.</summary>
+    Granted,
+}

@@ -1,0 +1,244 @@
+using Egregore.Authority.Loop;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Telemetry;
+
+/// <summary>
+/// Makes a <see cref="WorldReport"/> once a second on the world's loop and hands it to whoever reads or waits.
+/// </summary>
+internal sealed class WorldStatistics
+{
+    private const int SessionsShownMax = 1000;
+
+    /// <summary>Reports that are whole after somebody asked for one.</summary>
+    private const int LooksPerAsking = 10;
+
+    private readonly TruthHost _host;
+    private readonly WorldInfo _world;
+    private readonly Func<long, IReadOnlyDictionary<string, object>> _modules;
+    private readonly Conduct _conduct;
+    private readonly Dictionary<Connection, Totals> _before = [];
+    private volatile WorldReport? _latest;
+    private volatile bool _isWhole;
+    private int _looks = 1;
+    private TaskCompletionSource<WorldReport> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Totals _total;
+    private Totals _totalBefore;
+    private long _startMs;
+    private long _lastMs;
+    private long _lastTick;
+    private int _ticks;
+    private double _tickMsSum;
+    private double _tickMsMax;
+    private double _tickLateMsMax;
+    private long _actionsBefore;
+
+    public WorldStatistics(
+        AuthorityOptions options,
+        WorldDefinition game,
+        TruthHost host,
+        Conduct conduct,
+        Func<long, IReadOnlyDictionary<string, object>> modules
+    )
+    {
+        _modules = modules;
+        _conduct = conduct;
+        _host = host;
+        _world = new WorldInfo(
+            options.World,
+            MessageRouter.GameId(game),
+            NameOf(options.Authority),
+            options.Seed.ToString(),
+            options.TickRateHz,
+            [.. game.Tables.Select(table => table.Name)],
+            [.. game.Reducers.Where(reducer => !reducer.IsInternal).Select(reducer => reducer.Name)]
+        );
+        ServerMeter.Observe(this);
+    }
+
+    /// <summary>Actions since start; counted by the loop.</summary>
+    public long Actions { get; set; }
+
+    /// <summary>
+    /// The last report. Its sessions, links and modules may be old: <see cref="LookAsync"/> has new ones.
+    /// </summary>
+    public WorldReport Latest => _latest ?? throw new InvalidOperationException("the loop has not begun");
+
+    public bool HasBegun => _latest is not null;
+
+    /// <summary>
+    /// The last report or, while nobody has looked for some time, the next one: sessions, links and modules are only
+    /// gathered for somebody.
+    /// </summary>
+    public Task<WorldReport> LookAsync(CancellationToken cancel = default)
+    {
+        var next = NextAsync(cancel);
+        return _isWhole ? Task.FromResult(Latest) : next;
+    }
+
+    /// <summary>Ends with the next report.</summary>
+    public Task<WorldReport> NextAsync(CancellationToken cancel = default)
+    {
+        Volatile.Write(ref _looks, LooksPerAsking);
+        return Volatile.Read(ref _next).Task.WaitAsync(cancel);
+    }
+
+    public void TickDone(double milliseconds)
+    {
+        _ticks++;
+        _tickLateMsMax = Math.Max(_tickLateMsMax, _host.TickLateMs);
+        _tickMsSum += milliseconds;
+        _tickMsMax = Math.Max(_tickMsMax, milliseconds);
+    }
+
+    public void Refresh(
+        Truth truth,
+        SessionTable sessions,
+        CrowdHost? crowd,
+        IReadOnlyList<ZoneInfo> zones,
+        int commands,
+        long nowMs
+    )
+    {
+        _startMs = _startMs == 0 ? nowMs : _startMs;
+        var journal = _host.Statistics;
+        Count(sessions);
+        var seconds = Math.Max(0.001, (nowMs - _lastMs) / 1000.0);
+        var stats = new WorldStats(
+            nowMs,
+            (nowMs - _startMs) / 1000.0,
+            _host.Tick,
+            (_host.Tick - _lastTick) / seconds,
+            _host.SkippedTicks,
+            _ticks == 0 ? 0 : _tickMsSum / _ticks,
+            _tickMsMax,
+            _tickLateMsMax,
+            sessions.Count,
+            sessions.ConnectionCount,
+            crowd?.Bodies ?? 0,
+            (_total.MessagesIn - _totalBefore.MessagesIn) / seconds,
+            (_total.MessagesOut - _totalBefore.MessagesOut) / seconds,
+            (_total.BytesIn - _totalBefore.BytesIn) / seconds,
+            (_total.BytesOut - _totalBefore.BytesOut) / seconds,
+            (Actions - _actionsBefore) / seconds,
+            crowd?.Accepted ?? 0,
+            crowd?.Rejected ?? 0,
+            commands,
+            truth.Transaction,
+            truth.DurableTransaction,
+            journal.Groups,
+            journal.Transactions,
+            journal.Bytes,
+            journal.Failures,
+            journal.CommitMs,
+            GC.GetTotalMemory(false) / 1e6,
+            ServerMeter.RefusalsByCode
+        );
+        var isLookedAt = Volatile.Read(ref _looks) > 0;
+        if (isLookedAt)
+            Interlocked.Decrement(ref _looks);
+        var infos = isLookedAt
+            ? sessions
+                .All.Take(SessionsShownMax)
+                .Select(session => Describe(session, crowd))
+                .OrderBy(info => info.Peer, StringComparer.Ordinal)
+                .ToArray()
+            : _latest!.Sessions;
+        var report = new WorldReport(
+            _world,
+            stats,
+            infos,
+            isLookedAt ? MeshGraph.Of(sessions.All.Take(SessionsShownMax), infos) : _latest!.Mesh,
+            isLookedAt ? _modules(nowMs) : _latest!.Modules,
+            _conduct.Incidents,
+            zones
+        );
+        _totalBefore = _total;
+        _actionsBefore = Actions;
+        _lastMs = nowMs;
+        _lastTick = _host.Tick;
+        _ticks = 0;
+        _tickMsSum = 0;
+        _tickMsMax = 0;
+        _tickLateMsMax = 0;
+        _latest = report;
+        _isWhole = isLookedAt;
+        if (isLookedAt)
+            Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult(report);
+    }
+
+    public static string NameOf(AuthorityMode authority) =>
+        authority switch
+        {
+            AuthorityMode.Server => "server",
+            AuthorityMode.Hybrid => "hybrid",
+            _ => "mesh",
+        };
+
+    /// <summary>
+    /// Sums what connections counted; a connection that went takes its figures with it, so differences are summed.
+    /// </summary>
+    private void Count(SessionTable sessions)
+    {
+        var seen = new HashSet<Connection>();
+        foreach (var connection in sessions.Connections)
+        {
+            seen.Add(connection);
+            var now = Totals.Of(connection);
+            _total += now - _before.GetValueOrDefault(connection);
+            _before[connection] = now;
+        }
+
+        foreach (var gone in _before.Keys.Where(connection => !seen.Contains(connection)).ToArray())
+            _before.Remove(gone);
+    }
+
+    public static SessionInfo Describe(Session session, CrowdHost? crowd)
+    {
+        int x = 0,
+            y = 0,
+            z = 0;
+        var placed = crowd?.TryPosition(session, out x, out y, out z) ?? false;
+        var totals = session.Connection is { } connection ? Totals.Of(connection) : default;
+        return new SessionInfo(
+            session.Peer.ToString(),
+            session.Name,
+            session.Connection is not null,
+            session.OpenedMs,
+            placed ? x / 256.0 : null,
+            placed ? y / 256.0 : null,
+            placed ? z / 256.0 : null,
+            session.RttMs > 0 ? session.RttMs : null,
+            totals.MessagesIn,
+            totals.MessagesOut,
+            totals.BytesIn,
+            totals.BytesOut,
+            session.RejectedStates
+        );
+    }
+
+    private readonly record struct Totals(long MessagesIn, long MessagesOut, long BytesIn, long BytesOut)
+    {
+        public static Totals operator +(Totals a, Totals b) =>
+            new(
+                a.MessagesIn + b.MessagesIn,
+                a.MessagesOut + b.MessagesOut,
+                a.BytesIn + b.BytesIn,
+                a.BytesOut + b.BytesOut
+            );
+
+        public static Totals operator -(Totals a, Totals b) =>
+            new(
+                a.MessagesIn - b.MessagesIn,
+                a.MessagesOut - b.MessagesOut,
+                a.BytesIn - b.BytesIn,
+                a.BytesOut - b.BytesOut
+            );
+
+        public static Totals Of(Connection connection) =>
+            new(connection.MessagesReceived, connection.MessagesSent, connection.BytesReceived, connection.BytesSent);
+    }
+}

@@ -1,0 +1,73 @@
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+
+namespace Egregore.Authority;
+
+// The handlers of MessageKinds that run in the world's loop. A player who is moving to another zone gets no answer:
+// its client sends the message again there.
+internal sealed partial class WorldAuthority
+{
+    public static void OnCall(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (world.Zone?.Leaves(session) == true)
+            return;
+        world.Statistics?.Actions += 1;
+        world._crowd?.TakeAction(session, payload, world._truth.Db, nowMs);
+        world._truth.Submit(session.Id, payload, nowMs);
+    }
+
+    public static void OnExcessCall(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (!session.IsMoving && ActionRequestView.TryRead(payload, out var action) == VerifyError.None)
+            world._truth.Decline(session.Id, action.Request, RefusalCode.RateLimited, "too many actions");
+    }
+
+    public static void OnSubscribe(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (!session.IsMoving && world._truth.Subscribe(session.Id, payload) is var code and not RefusalCode.None)
+            ServerMeter.Refused(code);
+    }
+
+    public static void OnLeave(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (PeerLeave.TryRead(payload, out var leave) == VerifyError.None && leave!.Reason == "reload")
+            world._seats?.Hold(session, nowMs);
+        world.Leave(session, nowMs);
+    }
+
+    public static void OnModuleMessage(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (ModuleMessageView.TryRead(payload, out var message) != VerifyError.None)
+            return;
+        foreach (var module in world._modules)
+        {
+            if (!message.NameUtf8.SequenceEqual(module.NameUtf8))
+                continue;
+            try
+            {
+                module.Part.Receive(session.Peer, message.Body, nowMs);
+            }
+            // A hostile message must not stop the world for everybody else.
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                if (world._failureLines.TryTake(1, nowMs))
+                    LogModule(world._log, module.ModuleName, e);
+                if (session.Connection is { } connection)
+                    Refuse(
+                        connection,
+                        RefusalCode.Internal,
+                        $"module {module.ModuleName} failed",
+                        CloseStatus.InternalError
+                    );
+            }
+
+            return;
+        }
+
+        ServerMeter.Refused(RefusalCode.UnknownTarget);
+        var refusal = new Refusal { Code = RefusalCode.UnknownTarget, Text = "the server has no module of that name" };
+        world.Send(session, Kind.Refusal, refusal.ToArray());
+    }
+}

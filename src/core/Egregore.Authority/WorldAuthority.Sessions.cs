@@ -1,0 +1,296 @@
+using Egregore.Authority.Identity;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority;
+
+// Sessions come, lose their connection, come back, and end.
+internal sealed partial class WorldAuthority
+{
+    private void Open(Connection connection, Greeting greeting)
+    {
+        if (connection.IsClosing)
+            return;
+        var now = NowMs;
+        var hello = greeting.Hello;
+        if (Zone is not null && !IsHere(connection, greeting))
+            return;
+        // What is overdue happens before a player joins: sessions that were not resumed end, scheduled reducers run.
+        _truth.Tick(now);
+        if (_seats is not null && !HasSeat(connection, greeting.Peer, now))
+            return;
+        var old = _sessions.Find(greeting.Peer);
+        if (_seats is null && old is null && !HasPlace(connection, now))
+            return;
+
+        // A peer has one session: whoever speaks with its key now is it.
+        if (old?.Connection is { } other)
+        {
+            Detach(old, now);
+            other.Close(RefusalCode.Replaced, "the peer connected again", CloseStatus.Policy);
+        }
+
+        var name = PlayerName.Clean(hello.Name);
+        // Whoever comes from another zone is known there only.
+        if (hello.Session == 0 || (Zone is not null && old is null))
+            KeptNames.Keep(_truth, greeting.Peer, name, now);
+        var opening = _truth.Open(greeting.Peer, hello.Session, hello.LastTransaction, now);
+        if (opening.Code != RefusalCode.None)
+        {
+            if (old is not null && _truth.PeerOf(old.Id) is null)
+                End(old);
+            if (opening.Beyond is { } zone && Zone!.TrySendOn(greeting.Peer, zone))
+                _onTheWay.Enqueue((connection, greeting));
+            else
+                Refuse(connection, opening.Code, opening.Text, CloseStatus.Policy);
+            return;
+        }
+
+        var session = old;
+        if (session is null || session.Id != opening.Session)
+        {
+            if (old is not null)
+                End(old);
+            session = new Session(
+                opening.Session,
+                greeting.Peer,
+                name,
+                Definition.Reflex?.StateSizeBytes ?? 0,
+                now,
+                Definition.Reflex?.TickRateHz ?? 0
+            )
+            {
+                Address = connection.Address,
+            };
+            _sessions.Add(session);
+            ServerMeter.SessionsOpened.Add(1);
+        }
+        else
+        {
+            ServerMeter.SessionsResumed.Add(1);
+        }
+
+        session.DetachedMs = 0;
+        session.IsOpen = true;
+        connection.Session = session;
+        session.Connection = connection;
+        _seats?.Joined(session, now);
+        // Whoever goes on after truth was down may have walked all that time.
+        _crowd?.Attach(session, _truth.Db, opening.CameMs ?? (opening.SameSession ? _awayFromMs : now));
+        Welcome(session, opening.Resumed);
+        _crowd?.Join(session, Zone?.Guests.Release(session.Peer));
+        _unflushed.Add(session);
+    }
+
+    /// <summary>Whether a player is to come in here; else the client is told where, once it has arrived.</summary>
+    private bool IsHere(Connection connection, Greeting greeting)
+    {
+        if (!Zone!.TryFind(greeting.Peer, out var path))
+            _onTheWay.Enqueue((connection, greeting));
+        else if (path is not null)
+            Refuse(connection, RefusalCode.Moved, path, CloseStatus.GoingAway);
+        else
+            return true;
+        return false;
+    }
+
+    /// <summary>The session goes on in another zone, where its client is to connect.</summary>
+    private void SendOn(Session session, string path)
+    {
+        var connection = session.Connection;
+        Detach(session, NowMs);
+        End(session);
+        connection?.Close(RefusalCode.Moved, path, CloseStatus.GoingAway);
+    }
+
+    /// <summary>Whether a room has a seat for a player. A seat is never taken from a player who may resume.</summary>
+    private bool HasSeat(Connection connection, PeerId player, long nowMs)
+    {
+        foreach (var session in _sessions.All)
+        {
+            if (session.DetachedMs != 0 && _truth.PeerOf(session.Id) is null)
+                End(session);
+        }
+
+        _seats!.Update(nowMs);
+        if (_seats.Refusal(player, connection.Address) is not { } refusal)
+            return true;
+        var isFinal = refusal.Code == RefusalCode.Rejected;
+        Refuse(connection, refusal.Code, refusal.Text, isFinal ? CloseStatus.Policy : CloseStatus.TryAgainLater);
+        return false;
+    }
+
+    /// <summary>
+    /// Whether a new session has a place. An address without one gives up its session that was lost longest ago:
+    /// whoever comes now is there, and the other may be gone for good.
+    /// </summary>
+    private bool HasPlace(Connection connection, long nowMs)
+    {
+        var place = _sessions.Look(connection.Address);
+        if (place == PlaceResult.Taken)
+            return true;
+        var lost = _sessions
+            .All.Where(session => session.DetachedMs != 0 && session.Address == connection.Address)
+            .MinBy(session => session.DetachedMs);
+        if (lost is not null)
+        {
+            _truth.End(lost.Id, nowMs);
+            End(lost);
+            return true;
+        }
+
+        Refuse(
+            connection,
+            RefusalCode.Overloaded,
+            place == PlaceResult.Full
+                ? $"the world is full: {_options.SessionsMax} sessions"
+                : "too many sessions from this address",
+            CloseStatus.TryAgainLater
+        );
+        return false;
+    }
+
+    private void Welcome(Session session, bool resumed)
+    {
+        var turn = LogInToTurn(session);
+        session.Send(
+            Kind.Welcome,
+            new Welcome
+            {
+                Session = session.Id,
+                Peer = session.Peer,
+                World = _options.World,
+                Game = MessageRouter.GameId(Definition),
+                Authority = _options.Authority,
+                Seed = _options.Seed,
+                TickRateHz = (byte)_options.TickRateHz,
+                Time = (ulong)NowMs,
+                Transaction = _truth.DurableTransaction,
+                Resumed = resumed,
+                CallsPerSecond = (ushort)
+                    Math.Clamp(
+                        Math.Min(_options.ActionsPerSecond, _options.MessagesPerSecond / 4),
+                        1,
+                        new TruthOptions().ResultsPerSessionMax
+                    ),
+                MessagesPerSecond = (uint)_options.MessagesPerSecond,
+                BytesPerSecond = (uint)_options.BytesPerSecond,
+                ArgumentBytesMax = (uint)new TruthOptions().ArgumentBytesMax,
+                IceServers = [.. _options.IceServers],
+                State = session.LastState,
+                Crowd = _crowd?.Id ?? 0,
+                TurnUsername = turn.Username,
+                TurnPassword = turn.Password,
+            }.ToArray()
+        );
+    }
+
+    private TurnLogin LogInToTurn(Session session)
+    {
+        if (_options.TurnSecret.Length == 0)
+            return new TurnLogin(_options.TurnUsername, _options.TurnPassword);
+        var now = NowMs;
+        session.TurnRenewedMs = now + (_options.TurnLoginSeconds * 1000L / 2);
+        return TurnLogin.Of(session.Peer, _options.TurnSecret, (now / 1000) + _options.TurnLoginSeconds);
+    }
+
+    private void RenewTurnLogin(Session session)
+    {
+        var turn = LogInToTurn(session);
+        session.Send(
+            Kind.IceServers,
+            new IceServers
+            {
+                Urls = [.. _options.IceServers],
+                TurnUsername = turn.Username,
+                TurnPassword = turn.Password,
+            }.ToArray()
+        );
+    }
+
+    private void Detach(Connection connection)
+    {
+        if (connection.Session is { } session && session.Connection == connection)
+            Detach(session, NowMs);
+    }
+
+    private void Detach(Session session, long nowMs)
+    {
+        DropBacklog(session);
+        session.Connection = null;
+        session.DetachedMs = Math.Max(1, nowMs);
+        session.Links = [];
+        foreach (var module in _modules)
+            module.Part.PlayerLeft(session.Peer);
+        _crowd?.Leave(session);
+        _crowd?.Keep(session, _truth, nowMs);
+        _truth.Disconnected(session.Id, nowMs);
+    }
+
+    /// <summary>The owner says goodbye: nobody will resume it.</summary>
+    private void Leave(Session session, long nowMs)
+    {
+        // Its last place came with the goodbye.
+        _crowd?.TakeStates(session, _truth.Db, nowMs);
+        EndNow(session, RefusalCode.None, "goodbye", CloseStatus.Normal, nowMs);
+    }
+
+    private void EndNow(Session session, RefusalCode code, string text, CloseStatus status, long nowMs)
+    {
+        var connection = session.Connection;
+        Detach(session, nowMs);
+        _truth.End(session.Id, nowMs);
+        End(session);
+        _seats?.Update(nowMs);
+        connection?.Close(code, text, status);
+    }
+
+    /// <summary>The player is out: everybody hangs up, and reads who it was.</summary>
+    private void Remove(Session session, string text, long nowMs)
+    {
+        EndNow(session, RefusalCode.Removed, text, CloseStatus.Policy, nowMs);
+        var news = new Refusal
+        {
+            Code = RefusalCode.Removed,
+            Text = $"{session.Name} was removed for breaking the rules",
+            Target = session.Peer,
+        }.ToArray();
+        foreach (var other in _sessions.All)
+            other.Send(Kind.Refusal, news);
+    }
+
+    private void End(Session session)
+    {
+        session.IsOpen = false;
+        _sessions.Remove(session);
+    }
+
+    /// <summary>Ends what waited too long: hellos, silent connections, sessions nobody resumed.</summary>
+    private void Sweep(long nowMs)
+    {
+        foreach (var connection in _sessions.Connections)
+        {
+            if (connection.Session is null && nowMs - connection.OpenedMs > _options.HelloTimeoutMs)
+                Refuse(connection, RefusalCode.Unauthenticated, "no hello in time", CloseStatus.Policy);
+            else if (nowMs - connection.LastReceivedMs > _options.IdleSeconds * 1000L)
+                connection.Close(RefusalCode.None, "silent too long", CloseStatus.GoingAway);
+        }
+
+        foreach (var session in _sessions.All)
+        {
+            if (session.DetachedMs != 0 && nowMs - session.DetachedMs > _options.ResumeSeconds * 1000L)
+                End(session);
+            else if (nowMs >= session.TurnRenewedMs)
+                RenewTurnLogin(session);
+        }
+    }
+
+    private static void Refuse(Connection connection, RefusalCode code, string text, CloseStatus status)
+    {
+        ServerMeter.Refused(code);
+        connection.Close(code, text, status);
+    }
+}

@@ -1,0 +1,471 @@
+using System.Diagnostics;
+using System.Text;
+using Egregore.Authority.Loop;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Authority.Zones;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+using Egregore.World.Zones;
+
+namespace Egregore.Authority;
+
+/// <summary>
+/// The authoritative server of one world, without I/O: the main world, a room, a zone, or a world in a test. Its host
+/// supplies the clock, randomness, schedulers, the journal and connections.
+/// </summary>
+/// <remarks>
+/// Connections hand their messages to <see cref="Router"/>, which queues commands for the loop. Commands (hellos,
+/// reducer calls, subscriptions) wake the loop and run at once. Each tick validates motion states, runs scheduled
+/// reducers and modules, and sends each session its deltas and snapshots in one write.
+/// </remarks>
+internal sealed partial class WorldAuthority : ITruthWork, IDisposable
+{
+    // How far back a walker may find itself after a crash.
+    private const int KeepSeconds = 10;
+
+    private readonly AuthorityOptions _options;
+    private readonly ILogger _log;
+    private readonly TimeProvider _time;
+    private readonly Truth _truth;
+    private readonly long _awayFromMs;
+    private readonly SessionTable _sessions;
+    private readonly CommandQueue _commands;
+    private readonly Conduct _conduct;
+    private readonly TruthHost _host;
+    private readonly CrowdHost? _crowd;
+    private readonly ModuleHost[] _modules;
+    private readonly RoomSeats? _seats;
+    private readonly List<Session> _unflushed = [];
+
+    // Hellos of players who are between two zones: one for each connection, until its time for a hello is over.
+    private readonly Queue<(Connection Connection, Greeting Greeting)> _onTheWay = [];
+    private TokenBucket _rejectionLines = new(1, 10, 0);
+    private TokenBucket _failureLines = new(1, 1, 0);
+    private int _rejectionsUnlogged;
+    private long _tick;
+    private long _tickBefore;
+
+    /// <summary>Recovers the world from its journal. It runs after <see cref="Start"/>.</summary>
+    /// <exception cref="JournalStoreException">The journal cannot be read.</exception>
+    /// <exception cref="SchemaRefusedException">This version of the game cannot take over the stored rows.</exception>
+    public WorldAuthority(WorldSetup setup, AuthorityServices services)
+    {
+        var options = _options = setup.Options;
+        _log = setup.Log;
+        _time = services.Time;
+        _conduct = services.Conduct;
+        _sessions = new SessionTable(options);
+        _commands = new CommandQueue(options.CommandsMax);
+        _truth = Recover(setup, services.Random);
+        _awayFromMs = _truth.WorldTimeMs;
+        _seats = setup.Room is { } room ? new RoomSeats(options, _sessions, room) : null;
+        if (setup.ReachableSinceMs is { } sinceMs)
+        {
+            var recovered = _truth.AwaitResume(sinceMs);
+            _seats?.Start(_truth, recovered, NowMs);
+        }
+
+        Definition = _truth.Definition;
+        _crowd = Definition.Reflex is { } rules
+            ? new CrowdHost(rules, options, _sessions, _conduct, _truth.States, services.Random)
+            : null;
+        _host = new TruthHost(
+            _truth,
+            setup.Store,
+            this,
+            new TruthHostOptions
+            {
+                TickRateHz = options.TickRateHz,
+                // A bounded journal has to be compacted before it is full.
+                SnapshotEveryBytes =
+                    options.JournalBytesMax == 0
+                        ? options.SnapshotEveryBytes
+                        : Math.Min(options.SnapshotEveryBytes, options.JournalBytesMax / 8),
+            },
+            _time,
+            setup.Schedulers
+        );
+        _commands.Woken = _host.Wake;
+        var game = setup.Game as Game;
+        if (setup.Room is null && Definition.ZoneCells > 0 && _crowd is not null)
+        {
+            var zone = ZoneId.TryParse(options.World, out var named) ? named : default;
+            Zone = new ZoneHost(
+                _truth,
+                zone,
+                _crowd,
+                _sessions,
+                services,
+                game?.ZoneCellsMin ?? 0,
+                options,
+                _host.Wake,
+                SendOn,
+                _log,
+                NowMs
+            );
+        }
+
+        Router = new MessageRouter(options, Definition, _sessions, _commands, services, Zone?.Guests);
+        _modules = ModuleHost.CreateAll(game?.ActiveModules ?? [], this, services.ForModules);
+        if (setup.HostReports is { } hostReports)
+        {
+            Statistics = new WorldStatistics(options, Definition, _host, _conduct, nowMs => new Dictionary<
+                string,
+                object
+            >(hostReports(_sessions.Count, nowMs).Concat(ModuleReports(nowMs))));
+        }
+
+        Refresh();
+    }
+
+    public WorldDefinition Definition { get; }
+
+    /// <summary>The name of the world, the room or the zone.</summary>
+    public string Name => _options.World;
+
+    /// <summary>Receives the connections of this world's players.</summary>
+    public MessageRouter Router { get; }
+
+    public SessionTable Sessions => _sessions;
+
+    /// <summary>For the world's loop only.</summary>
+    public Truth Truth => _truth;
+
+    /// <summary>Null if the game has no motion. For the world's loop only.</summary>
+    public CrowdHost? Crowd => _crowd;
+
+    /// <summary>Null: the world is whole.</summary>
+    public ZoneHost? Zone { get; }
+
+    /// <summary>Null for a room's world: reports are of the main one.</summary>
+    public WorldStatistics? Statistics { get; }
+
+    /// <summary>What ended the loop against its will; with the main world's, the process ends.</summary>
+    public event Action<Exception>? Faulted;
+
+    /// <summary>Whether that has happened.</summary>
+    public bool HasFaulted { get; private set; }
+
+    public LoadStep Step => Zone?.Load.Ladder.Step ?? LoadStep.Normal;
+
+    public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public void Start() => _host.Start();
+
+    /// <summary>Asks for an iteration of the loop. Any thread.</summary>
+    public void Wake() => _host.Wake();
+
+    /// <summary>Lets the loop end: sessions are told, the journal takes what is left.</summary>
+    public void BeginStop() => _host.BeginStop();
+
+    /// <summary>Ends the loop and waits for it.</summary>
+    public void Stop() => _host.Stop();
+
+    public void Dispose() => _host.Dispose();
+
+    /// <summary>The dashboard reports of the world's modules, by name. For the world's loop only.</summary>
+    public IEnumerable<KeyValuePair<string, object>> ModuleReports(long nowMs)
+    {
+        foreach (var module in _modules)
+        {
+            if (module.Part.Report(nowMs) is { } report)
+                yield return KeyValuePair.Create(module.ModuleName, report);
+        }
+    }
+
+    private Truth Recover(WorldSetup setup, RandomSource random)
+    {
+        var options = new TruthOptions
+        {
+            SessionsMax = 2 * _options.SessionsMax,
+            // Clients subscribe to every table. A subscription that is being changed counts twice.
+            SubscriptionsPerSessionMax = Math.Min(ushort.MaxValue, 64 + (2 * setup.Definition.Tables.Count())),
+            ResumeWithinMs = _options.ResumeSeconds * 1000L,
+            RandomSecret = random.NextBytes(32),
+        };
+        var world = WorldRecovery.Open(setup.Definition, setup.Store, new TruthOutput(this), options);
+        if (world.Damage is { } damage)
+            LogDamage(_log, damage.ToString(), world.Truth.Transaction, world.SetAside ?? "");
+        foreach (var step in world.Schema.Preview())
+            LogSchema(_log, Name, step);
+        return world.Truth;
+    }
+
+    public void Take(long nowMs)
+    {
+        Zone?.Take(nowMs);
+        for (var left = _onTheWay.Count; left > 0 && _onTheWay.TryDequeue(out var hello); left--)
+            Open(hello.Connection, hello.Greeting);
+        while (_commands.TryTake(out var command))
+        {
+            try
+            {
+                switch (command.Type)
+                {
+                    case CommandType.Hello:
+                        Open(command.Connection, command.Greeting!);
+                        break;
+                    case CommandType.Closed:
+                        Detach(command.Connection);
+                        break;
+                    case CommandType.Message
+                        when command.Session is { IsOpen: true } session && session.Connection == command.Connection:
+                        MessageKinds.Find(command.Kind)!.OnLoop!(this, session, command.Payload, nowMs);
+                        break;
+                    case CommandType.Excess when command.Session?.Connection == command.Connection:
+                        MessageKinds.Find(command.Kind)!.OnExcess!(this, command.Session, command.Payload, nowMs);
+                        break;
+                    case CommandType.Removal when command.Session is { IsOpen: true } session:
+                        Remove(session, Encoding.UTF8.GetString(command.Payload), nowMs);
+                        break;
+                }
+            }
+            finally
+            {
+                command.Return();
+            }
+        }
+
+        foreach (var module in _modules)
+            module.Part.Poll(nowMs);
+        RunRequests();
+        if (!_host.IsFinishing)
+            return;
+        _crowd?.TakeStates(_truth.Db, nowMs);
+        KeepPlaces(nowMs);
+    }
+
+    private void KeepPlaces(long nowMs)
+    {
+        foreach (var session in _sessions.All)
+            _crowd?.Keep(session, _truth, nowMs);
+    }
+
+    public void Committed(GroupCommit commit)
+    {
+        ServerMeter.CommitMs.Record(commit.Elapsed.TotalMilliseconds);
+        using var activity = ServerMeter.Activities.StartActivity(
+            "journal.commit",
+            ActivityKind.Internal,
+            default(ActivityContext),
+            startTime: commit.StartedAt
+        );
+        activity?.SetEndTime((commit.StartedAt + commit.Elapsed).UtcDateTime);
+        SettleCalls(commit.Failure is null ? null : TruthHost.CannotStore);
+        if (commit.Failure is null)
+            return;
+        if (_failureLines.TryTake(1, NowMs))
+            LogJournal(_log, commit.Failure);
+        // A join that was undone with the group has no session behind its connection.
+        foreach (var session in _sessions.All)
+        {
+            if (session is { Connection: not null, IsMoving: false } && _truth.PeerOf(session.Id) is null)
+            {
+                EndNow(
+                    session,
+                    RefusalCode.StorageUnavailable,
+                    TruthHost.CannotStore,
+                    CloseStatus.TryAgainLater,
+                    NowMs
+                );
+            }
+        }
+    }
+
+    public void Tick(long tick, long nowMs)
+    {
+        var started = _time.GetTimestamp();
+        (_tickBefore, _tick) = (_tick, tick);
+        _crowd?.TakeStates(_truth.Db, nowMs);
+        _truth.Tick(nowMs);
+        foreach (var module in _modules)
+            module.Part.Tick(nowMs);
+        Zone?.Tick(nowMs);
+        var updateTicks = Step >= LoadStep.FewerUpdates ? 2 : 1;
+        if (IsTurn(updateTicks))
+            _truth.Flush();
+        SendBacklogs(nowMs);
+        if (_crowd is not null && IsTurn(updateTicks * _crowd.FramePeriod))
+            _crowd.Broadcast(tick, nowMs);
+        while (_crowd?.TakeRemoved() is { IsOpen: true } removed)
+            Remove(removed, _conduct.TextFor(removed.Peer, nowMs) ?? "", nowMs);
+        foreach (var session in _sessions.All)
+        {
+            session.AnswerPing(nowMs);
+            session.Flush();
+        }
+
+        _unflushed.Clear();
+        if (IsTurn(Math.Max(1, _options.TickRateHz / 4)))
+            Sweep(nowMs);
+        if (IsTurn(KeepSeconds * _options.TickRateHz))
+            KeepPlaces(nowMs);
+
+        var elapsed = _time.GetElapsedTime(started).TotalMilliseconds;
+        ServerMeter.TickMs.Record(elapsed);
+        Statistics?.TickDone(elapsed);
+        if (!IsTurn(_options.TickRateHz))
+            return;
+        Zone?.Measure(_host.TakeLoadPercent(), nowMs);
+        Refresh();
+    }
+
+    /// <summary>Whether what happens once in so many ticks is to happen in this one. Some are skipped.</summary>
+    private bool IsTurn(int every) => _tick / every != _tickBefore / every;
+
+    /// <summary>
+    /// Where peers carry movement, a calm world wakes up for crowd frames and for what its rules have planned.
+    /// </summary>
+    public int RestTicks
+    {
+        get
+        {
+            var nowMs = NowMs;
+            if (
+                _options.Authority == AuthorityMode.Server
+                || _crowd is null
+                || _backlogged.Count > 0
+                || _crowd.IsWatching(nowMs)
+                || Array.Exists(_modules, static module => !module.Part.IsIdle)
+                || Zone is { IsBusy: true }
+                || Step >= LoadStep.FewerUpdates
+            )
+            {
+                return 0;
+            }
+
+            // Without frames there are still players who tell their places once a second, and are answered.
+            var period = _crowd.IsAsked ? _crowd.FramePeriod : Math.Max(_crowd.FramePeriod, _options.TickRateHz / 2);
+            var toFrame = period - 1 - (_tick % period);
+            var toCallMs = Math.Min(1_000, (_truth.NextCallMs ?? long.MaxValue) - nowMs);
+            var toCall = (toCallMs * _options.TickRateHz / 1_000) - 1;
+            return (int)Math.Max(0, Math.Min(toFrame, toCall));
+        }
+    }
+
+    /// <summary>Queues a message, which leaves at the end of this iteration of the loop.</summary>
+    public bool Send(Session session, Kind kind, ReadOnlySpan<byte> payload)
+    {
+        if (!session.Send(kind, payload))
+            return false;
+        if (_unflushed.Count < _options.SessionsMax)
+            _unflushed.Add(session);
+        return true;
+    }
+
+    /// <summary>Answers do not wait for the tick.</summary>
+    public void EndTurn()
+    {
+        Zone?.Settle(NowMs);
+        _seats?.Update(NowMs);
+        foreach (var session in _unflushed)
+            session.Flush();
+        _unflushed.Clear();
+    }
+
+    public void Stopped()
+    {
+        Refresh();
+        ShutDown("the server is going down");
+    }
+
+    private void ShutDown(string why)
+    {
+        Zone?.Stop();
+        _hasStopped = true;
+        SettleCalls(why);
+        FailRequests();
+        foreach (var connection in _sessions.Connections)
+            connection.Close(RefusalCode.Stopping, why, CloseStatus.GoingAway);
+        foreach (var module in _modules)
+        {
+            try
+            {
+                module.Part.Stop();
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                LogModule(_log, module.ModuleName, e);
+            }
+        }
+    }
+
+    void ITruthWork.Faulted(Exception exception)
+    {
+        // The journal holds what was acknowledged, and players come back to whoever runs the world next.
+        HasFaulted = true;
+        if (exception is JournalStoreException { IsTaken: true })
+            LogTaken(_log, _options.World, exception.Message);
+        else
+            LogFault(_log, exception);
+        ShutDown("the world goes on elsewhere");
+        Faulted?.Invoke(exception);
+    }
+
+    private void Refresh() =>
+        Statistics?.Refresh(_truth, _sessions, _crowd, Zone?.Load.Zones ?? [], _commands.Count, NowMs);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Damage} The world continues from its last good transaction, "
+            + "{Transaction}; the damaged file is kept as {Aside}"
+    )]
+    private static partial void LogDamage(ILogger log, string damage, ulong transaction, string aside);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "schema of {World}: {Step}")]
+    private static partial void LogSchema(ILogger log, string world, string step);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "module {Module} failed")]
+    private static partial void LogModule(ILogger log, string module, Exception exception);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "journal: {Failure}; calls and joins are refused")]
+    private static partial void LogJournal(ILogger log, string failure);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "world {World}: {Why}")]
+    private static partial void LogTaken(ILogger log, string world, string why);
+
+    [LoggerMessage(Level = LogLevel.Critical, Message = "the world's loop ended")]
+    private static partial void LogFault(ILogger log, Exception exception);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "reducer {Reducer} failed; its transaction left no trace")]
+    private static partial void LogReducer(ILogger log, string reducer, Exception exception);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "reducer {Reducer} was rejected, and all that it wrote or scheduled is undone: {Reason} "
+            + "({Unlogged} earlier rejections were not logged)"
+    )]
+    private static partial void LogRejected(ILogger log, string reducer, string reason, int unlogged);
+
+    private sealed class TruthOutput(WorldAuthority host) : ITruthOutput
+    {
+        public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
+        {
+            if (host._sessions.Find(session) is { } found && !(kind == Kind.Delta && host.TryDefer(found, payload)))
+                host.Send(found, kind, payload);
+        }
+
+        public void Noted(ulong session, int? hitAfterMs, bool? couldKnow)
+        {
+            if (host._sessions.Find(session) is { } found)
+                host._crowd?.Noted(found, hitAfterMs, couldKnow, host.NowMs);
+        }
+
+        public void ReducerRejected(string reducer, string reason)
+        {
+            if (!host._rejectionLines.TryTake(1, host.NowMs))
+            {
+                host._rejectionsUnlogged++;
+                return;
+            }
+
+            LogRejected(host._log, reducer, reason, host._rejectionsUnlogged);
+            host._rejectionsUnlogged = 0;
+        }
+
+        public void ReducerFailed(string reducer, Exception exception) => LogReducer(host._log, reducer, exception);
+    }
+}

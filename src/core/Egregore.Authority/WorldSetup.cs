@@ -1,0 +1,43 @@
+using Egregore.Authority.Loop;
+using Egregore.Authority.Sessions;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Authority;
+
+/// <summary>What a host supplies to open one world.</summary>
+/// <param name="Game">An instance that no other world uses.</param>
+/// <param name="Definition">What that instance has registered.</param>
+/// <param name="Options">The world's name and limits.</param>
+/// <param name="Store">Its journal. The host disposes of it after the world.</param>
+/// <param name="Schedulers">Run its loop and its journal writer.</param>
+/// <param name="Log">Its log.</param>
+internal sealed record WorldSetup(
+    IGame Game,
+    WorldDefinition Definition,
+    AuthorityOptions Options,
+    IJournalStore Store,
+    Schedulers Schedulers,
+    ILogger Log
+)
+{
+    /// <summary>Null for the main world and for zones.</summary>
+    public RoomSetup? Room { get; init; }
+
+    /// <summary>
+    /// For a world that opens on demand: the time since which players could have resumed the sessions in its journal.
+    /// </summary>
+    public long? ReachableSinceMs { get; init; }
+
+    /// <summary>
+    /// Given the number of players and the time, returns the dashboard reports of the host's modules. Null: the world
+    /// collects no statistics.
+    /// </summary>
+    public Func<int, long, IEnumerable<KeyValuePair<string, object>>>? HostReports { get; init; }
+}
+
+/// <summary>What makes a world a room.</summary>
+/// <param name="IsMatch">Whether matchmaking created it, so that it closes once it is full.</param>
+/// <param name="IsPrivate">Whether only invited players know its code.</param>
+/// <param name="SeatsChanged">Receives each new snapshot of its seats.</param>
+internal sealed record RoomSetup(bool IsMatch, bool IsPrivate, Action<Occupancy> SeatsChanged);

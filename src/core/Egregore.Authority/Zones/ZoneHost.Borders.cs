@@ -1,0 +1,221 @@
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Zones;
+
+namespace Egregore.Authority.Zones;
+
+// Neighbours tell each other what their players can see over the border.
+internal sealed partial class ZoneHost
+{
+    private void TellNeighbours(long nowMs)
+    {
+        var relays = Guests.TakeRelays();
+        var wanted = Guests.TakeWanted();
+        foreach (var (next, neighbour) in _neighbours)
+        {
+            if (neighbour.Watch is not null && nowMs - neighbour.WatchedMs > WatchedForMs)
+            {
+                _truth.Unwatch(neighbour.Watch);
+                neighbour.Watch = null;
+            }
+
+            neighbour.Relays.AddRange(relays[next]);
+            neighbour.Wanted.UnionWith(wanted[next]);
+            Tell(next, neighbour, nowMs);
+        }
+    }
+
+    private void HearNeighbour(ZoneId from, ZoneMessage message, long nowMs)
+    {
+        if (message.Watches)
+        {
+            var neighbour = Find(from);
+            neighbour.WatchedMs = nowMs;
+            if (message.Begins)
+                neighbour.Watch?.Restart();
+            neighbour.Watch ??= _truth.Watch(from, _sight);
+        }
+
+        if (message.Approaches || message.Parcel is not null || message.Land is not null)
+            Ask(from, nowMs);
+        if (message.News is { } news)
+            _truth.Mirror(Read(news), from, nowMs);
+        if (message.Crowd is { } crowd)
+            Guests.Take(from, crowd.Bodies, _crowd, _sessions, nowMs);
+        foreach (var peer in message.Gone)
+            Guests.Forget(from, Read(peer), _crowd);
+        foreach (var relay in message.Relays)
+            Relay(relay.Envelope.Span);
+        foreach (var peer in message.Wanted)
+            _crowd.Look(Read(peer), nowMs);
+    }
+
+    private void Relay(ReadOnlySpan<byte> bytes)
+    {
+        if (
+            EnvelopeCodec.TryRead(bytes, out var envelope) != VerifyError.None
+            || _sessions.Find(envelope.Target) is not { } session
+        )
+        {
+            return;
+        }
+
+        session.Connection?.Relay(envelope, envelope.Sender);
+        session.Flush();
+    }
+
+    /// <summary>Asks to be told of the neighbours that players here can see.</summary>
+    private void Look(long nowMs)
+    {
+        if (_truth.Counters.Undone != _undone || _map.Version != _mapVersion)
+        {
+            // What neighbours told may be gone with what the journal could not keep, or was left out by an old map.
+            (_undone, _mapVersion) = (_truth.Counters.Undone, _map.Version);
+            foreach (var neighbour in _neighbours.Values)
+                neighbour.AskedMs = NeverMs;
+            Resume();
+        }
+
+        var cells = _sessions.All.Select(CellOf).OfType<Cell>().Distinct();
+        foreach (var next in cells.SelectMany(cell => _map.Near(cell, _sight)).Distinct())
+            Ask(next, nowMs);
+    }
+
+    private void Ask(ZoneId next, long nowMs)
+    {
+        var neighbour = Find(next);
+        if (nowMs - neighbour.AskedMs < WatchEveryMs)
+            return;
+        var begins = nowMs - neighbour.AskedMs > WatchedForMs;
+        neighbour.AskedMs = nowMs;
+        _mail.Post(
+            next,
+            new ZoneMessage { Watches = true, Begins = begins },
+            (_, _) => { },
+            (_, _) => neighbour.AskedMs = NeverMs
+        );
+    }
+
+    /// <summary>One message at a time to each neighbour, so that they come in their order.</summary>
+    private void Tell(ZoneId next, Neighbour neighbour, long nowMs)
+    {
+        if (neighbour.IsTelling)
+            return;
+        ZoneNews? news = null;
+        ZoneCrowd? crowd = null;
+        if (neighbour.Watch is { } watch)
+        {
+            var seen = _sessions.All.Where(session =>
+                !session.IsMoving && CellOf(session) is { } cell && _map.Outside(next, cell) <= _sight
+            );
+            var bodies = seen.ToArray();
+            news = watch.Take([.. bodies.Select(session => session.Peer)]) is { } some ? Write(some) : null;
+            var latest = bodies.Select(session => session.AcceptedMs).Append(bodies.Length).Max();
+            if (latest != neighbour.CrowdMs || nowMs - neighbour.ToldMs >= CrowdEveryMs)
+            {
+                crowd = new ZoneCrowd { Bodies = [.. bodies.Select(Write)] };
+                (neighbour.CrowdMs, neighbour.ToldMs) = (latest, nowMs);
+            }
+        }
+
+        if (news is null && crowd is null && neighbour.Relays.Count + neighbour.Wanted.Count == 0)
+            return;
+        var message = new ZoneMessage
+        {
+            News = news,
+            Crowd = crowd,
+            Gone = [.. (news?.Players ?? []).Where(IsGone).Select(player => player.Peer)],
+            Relays = [.. neighbour.Relays.Select(envelope => new ZoneRelay { Envelope = envelope })],
+            Wanted = [.. neighbour.Wanted.Select(Write)],
+        };
+        neighbour.Relays.Clear();
+        neighbour.Wanted.Clear();
+        neighbour.IsTelling = true;
+        _mail.Post(
+            next,
+            message,
+            (_, _) => neighbour.IsTelling = false,
+            (_, _) =>
+            {
+                neighbour.IsTelling = false;
+                neighbour.Watch?.Restart();
+            }
+        );
+    }
+
+    private bool IsGone(ZonePlayer player) =>
+        !player.IsThere
+        && (_truth.WhereIs(Read(player.Peer))?.Number ?? 0) == player.Number
+        && _sessions.Find(Read(player.Peer)) is not { IsMoving: true };
+
+    private static PeerId Read(ZonePeer peer) => new(peer.High, peer.Low);
+
+    private Neighbour Find(ZoneId zone)
+    {
+        if (!_neighbours.TryGetValue(zone, out var neighbour))
+            _neighbours.Add(zone, neighbour = new Neighbour());
+        return neighbour;
+    }
+
+    private static ZoneBody Write(Session session) =>
+        new()
+        {
+            Peer = Write(session.Peer),
+            Name = session.Name,
+            State = session.LastState,
+        };
+
+    private static ZonePeer Write(PeerId peer) => new(peer.High, peer.Low);
+
+    private static ZoneNews Write(BorderNews news) =>
+        new()
+        {
+            Cells = [.. news.Cells.Select(cell => new ZoneCell(cell.X, cell.Z))],
+            Rows = news.Rows,
+            Players =
+            [
+                .. news.Players.Select(player => new ZonePlayer
+                {
+                    Peer = Write(player.Peer),
+                    Number = player.Number,
+                    IsThere = player.IsThere,
+                    Rows = player.Rows,
+                }),
+            ],
+        };
+
+    private static BorderNews Read(ZoneNews news) =>
+        new(
+            [.. news.Cells.Select(cell => new Cell(cell.X, cell.Z))],
+            news.Rows,
+            [
+                .. news.Players.Select(player => new BorderPlayer(
+                    new PeerId(player.Peer.High, player.Peer.Low),
+                    player.Number,
+                    player.IsThere,
+                    player.Rows
+                )),
+            ]
+        );
+
+    private sealed class Neighbour
+    {
+        /// <summary>What it is told of this zone; null: nobody there can see it.</summary>
+        public BorderWatch? Watch { get; set; }
+
+        public long WatchedMs { get; set; }
+
+        public long AskedMs { get; set; } = NeverMs;
+
+        public bool IsTelling { get; set; }
+
+        public long ToldMs { get; set; }
+
+        public long CrowdMs { get; set; }
+
+        public List<byte[]> Relays { get; } = [];
+
+        public HashSet<PeerId> Wanted { get; } = [];
+    }
+}

@@ -1,0 +1,497 @@
+using System.Collections.Concurrent;
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Zones;
+
+namespace Egregore.Authority.Zones;
+
+/// <summary>
+/// One zone among others: players who cross a border go to the next one with all that is theirs, and both sides see
+/// each other.
+/// </summary>
+/// <remarks>Belongs to the world's loop, except for <see cref="Receive"/> and <see cref="Guests"/>.</remarks>
+internal sealed partial class ZoneHost
+{
+    // A player has to be a whole cell beyond the border, or it would change zones with each step along it.
+    private const int OverCells = 1;
+    private const int WatchEveryMs = 2_000;
+    private const int WatchedForMs = 3 * WatchEveryMs;
+    private const int CrowdEveryMs = 1_000;
+    private const int ReconnectMs = 15_000;
+    private const int AnnounceEveryMs = 3_000;
+
+    // A client keeps the socket that it opened ahead for 3.5 s.
+    private const int HelloTimeoutMsMin = 5_000;
+    private const long NeverMs = long.MinValue / 2;
+
+    /// <summary>Whom the next zone refuses stays for so long.</summary>
+    private const int StayMs = 60_000;
+
+    /// <summary>A player who was brought here for an action has so long to send it, before it is sent back.</summary>
+    private const int AwaitActionMs = 2_000;
+
+    // A game that writes in two zones when a player joins would send the player to and fro for ever.
+    private const int JoinsSentOnMax = 4;
+    private const int JoinsCountedMs = 10_000;
+    private const int SideCellsLeast = 4;
+    private const int MessageBytesMax = ZoneLand.BytesMax + 1024;
+
+    private readonly Truth _truth;
+    private readonly ZoneMap _map;
+    private readonly ZoneId _zone;
+    private readonly CrowdHost _crowd;
+    private readonly SessionTable _sessions;
+    private readonly AuthorityServices _services;
+    private readonly ZoneMail _mail;
+    private readonly ZoneLand _land;
+    private readonly Action<Session, string> _moved;
+    private readonly Action _wake;
+    private readonly int _sight;
+    private readonly int _sessionsMax;
+    private readonly bool _announces;
+    private readonly long _startedMs;
+    private readonly ILogger _log;
+    private readonly ConcurrentQueue<(ZoneMessage Message, PendingReply Done)> _told = new();
+    private readonly List<Arrival> _arrivals = [];
+    private readonly Dictionary<PeerId, Departure> _departures = [];
+    private readonly Dictionary<PeerId, long> _stays = [];
+    private readonly Dictionary<PeerId, int> _joinsSentOn = [];
+    private readonly Dictionary<ZoneId, Neighbour> _neighbours = [];
+    private volatile bool _isStopped;
+    private long _sweptMs;
+    private long _nowMs;
+    private long _undone;
+    private long _mapVersion;
+    private long _tickedMs;
+
+    public ZoneHost(
+        Truth truth,
+        ZoneId zone,
+        CrowdHost crowd,
+        SessionTable sessions,
+        AuthorityServices services,
+        int sideCellsMin,
+        AuthorityOptions options,
+        Action wake,
+        Action<Session, string> moved,
+        ILogger log,
+        long nowMs
+    )
+    {
+        _truth = truth;
+        if (sideCellsMin != 0 && SplitProblem(truth, sideCellsMin) is { } problem)
+            throw new EgregoreEnvironmentException($"The zones of {truth.Definition.Name} cannot split: {problem}.");
+        truth.EnterZone(zone, sideCellsMin > 0, nowMs);
+        _map = truth.Map;
+        _zone = zone;
+        _crowd = crowd;
+        _sessions = sessions;
+        _services = services;
+        _sight = options.BorderCells;
+        _sessionsMax = options.SessionsMax;
+        _startedMs = nowMs;
+        _announces = options.HelloTimeoutMs >= HelloTimeoutMsMin;
+        _wake = wake;
+        _moved = moved;
+        _log = log;
+        Guests = new ZoneGuests(truth.Definition.Reflex!.StateSizeBytes) { Woken = wake };
+        crowd.GuestWanted = Guests.Want;
+        _mail = new ZoneMail(truth, services.Zones, wake);
+        _land = new ZoneLand(truth, _mail, sessions, options, sideCellsMin, log);
+        Load = new ZoneLoad(new LoadLadder(options.ZoneLoad, _land), _map, _mail, log);
+        truth.Drawn = (session, other) =>
+            _sessions.Find(session) is { } found && !Stays(found.Peer) && Begin(found, other);
+        Resume();
+    }
+
+    /// <summary>Players of other zones who can be seen here.</summary>
+    public ZoneGuests Guests { get; }
+
+    /// <summary>How busy the zone is, and what it has given up.</summary>
+    public ZoneLoad Load { get; }
+
+    /// <summary>Whether the next tick has something to do.</summary>
+    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || Guests.HasRelays || _truth.IsLandOnTheWay;
+
+    /// <summary>
+    /// Where a player who wants to come in has to go, as what follows <c>/ws</c>; null: here. False: it is on its way,
+    /// and cannot come in anywhere for the moment.
+    /// </summary>
+    public bool TryFind(PeerId peer, out string? path)
+    {
+        var place = _truth.WhereIs(peer);
+        path = place switch
+        {
+            // Everybody begins in the main world, and is known there.
+            null => _zone == default ? null : "",
+            { Zone: "" } => null,
+            { Zone: var zone } => PathOf(zone),
+        };
+        if (place is { Parcel.Length: > 0 } || _sessions.Find(peer) is { IsMoving: true })
+            return false;
+        // A player who was away when this zone was merged follows it now.
+        return path is not null || _map.IsZone(_zone) || Stays(peer) || !Depart(peer, _zone.Parent, _nowMs);
+    }
+
+    /// <summary>Sends a player who joins to the zone in which the game writes for it; false: it stays.</summary>
+    public bool TrySendOn(PeerId peer, ZoneId next) =>
+        (_joinsSentOn[peer] = _joinsSentOn.GetValueOrDefault(peer) + 1) <= JoinsSentOnMax && Depart(peer, next, _nowMs);
+
+    /// <summary>
+    /// Whether a player goes to another zone, which it begins to do if it stands there. Its actions wait meanwhile:
+    /// here they would miss the rows around it.
+    /// </summary>
+    public bool Leaves(Session session) =>
+        session.IsMoving
+        || (
+            _truth.CellOf(session.LastState) is { } cell
+            && _map.Outside(_zone, cell) > OverCells
+            && !Stays(session.Peer)
+            && !(_truth.AwaitsAction(session.Id) && _nowMs - session.OpenedMs < AwaitActionMs)
+            && Begin(session, _map.Of(cell))
+        );
+
+    /// <summary>Takes a message from another zone. Any thread.</summary>
+    /// <param name="bytes">The message.</param>
+    /// <param name="done">Called when its effects are durable.</param>
+    public void Receive(byte[] bytes, ZoneCallback done)
+    {
+        if (ZoneMessage.TryRead(bytes, VerifyLimits.OfSize(MessageBytesMax), out var message) != VerifyError.None)
+        {
+            done(null, "not a message between zones");
+            return;
+        }
+
+        _told.Enqueue((message!, new PendingReply(done)));
+        _wake();
+        // The loop may have ended in between.
+        if (_isStopped)
+            Cancel();
+    }
+
+    /// <summary>The path of a zone's WebSocket, after <c>/ws</c>.</summary>
+    private static string PathOf(string zone) => zone == default(ZoneId).ToString() ? "" : $"/{zone}";
+
+    /// <summary>What other zones say and answer.</summary>
+    public void Take(long nowMs)
+    {
+        _nowMs = nowMs;
+        _mail.Run(nowMs);
+        while (_told.TryDequeue(out var told))
+            Take(told.Message, told.Done, nowMs);
+    }
+
+    /// <summary>After a group was kept: what waited for it goes on.</summary>
+    public void Settle(long nowMs)
+    {
+        _land.Settle(nowMs);
+        for (var i = _arrivals.Count - 1; i >= 0; i--)
+        {
+            var arrival = _arrivals[i];
+            var isNoted = _truth.WhereIs(arrival.Peer) is { } place && place.Number >= arrival.Number;
+            if (isNoted && _truth.DurableTransaction < arrival.Transaction)
+                continue;
+            _arrivals.RemoveAt(i);
+            if (!isNoted)
+                arrival.Done.Fail("the journal could not keep it");
+            else if (arrival.Refusal is { } refusal)
+                arrival.Done.Send(new ZoneReply { Refusal = refusal });
+            else
+                arrival.Done.Send(Reply() with { Ticket = _services.Tickets.IssueFor(arrival.Peer) });
+        }
+
+        foreach (var (peer, departure) in _departures.ToArray())
+        {
+            if (departure.Sending || nowMs < departure.RetryAtMs || _truth.DurableTransaction < departure.Transaction)
+                continue;
+            if (_truth.WhereIs(peer) is { Parcel.Length: > 0 } place && place.Number == departure.Number)
+            {
+                // Players who came before their land would be sent back.
+                if (!_truth.IsLandOnTheWay || !_truth.LandTakers.Any(zone => zone.ToString() == place.Zone))
+                    Send(peer, departure, place);
+                continue;
+            }
+
+            // The journal could not keep it: the player is still here.
+            _departures.Remove(peer);
+            if (departure.Session is { } session)
+                GoOnHere(session);
+        }
+    }
+
+    /// <summary>Sends players on, and tells neighbours what they can see.</summary>
+    public void Tick(long nowMs)
+    {
+        Load.Ladder.Pass(nowMs - _tickedMs);
+        (_truth.LagMs, _tickedMs) = (Load.Ladder.LagMs, nowMs);
+        foreach (var session in _sessions.All)
+        {
+            if (!Leaves(session))
+                Announce(session, nowMs);
+        }
+
+        Settle(nowMs);
+        TellNeighbours(nowMs);
+        if (nowMs - _sweptMs < CrowdEveryMs / 2 && _map.Version == _mapVersion)
+            return;
+        if (nowMs / JoinsCountedMs != _sweptMs / JoinsCountedMs)
+            _joinsSentOn.Clear();
+        _sweptMs = nowMs;
+        foreach (var (peer, _) in _stays.Where(stay => stay.Value <= nowMs))
+            _stays.Remove(peer);
+        Guests.Sweep(_crowd, nowMs);
+        _land.Tidy(nowMs);
+        Look(nowMs);
+    }
+
+    /// <summary>Once a second, with the load of the zone's thread in percent.</summary>
+    public void Measure(int threadPercent, long nowMs)
+    {
+        // A zone that has just started is not calm because its players have not found it yet.
+        var players =
+            nowMs - _startedMs < ReconnectMs
+                ? _truth.SessionCount
+                : _sessions.All.Count(one => one.Connection is not null);
+        Load.Measure(threadPercent, players, nowMs);
+    }
+
+    /// <summary>The world ends here: nobody waits for answers any more.</summary>
+    public void Stop()
+    {
+        _isStopped = true;
+        Cancel();
+        _land.Stop();
+        foreach (var arrival in _arrivals)
+            arrival.Done.Cancel();
+    }
+
+    private void Cancel()
+    {
+        while (_told.TryDequeue(out var told))
+            told.Done.Cancel();
+    }
+
+    private static string? SplitProblem(Truth truth, int sideCellsMin) =>
+        sideCellsMin < SideCellsLeast ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLeast}"
+        // Each zone keeps the names of the players who come to it.
+        : truth.TablesThatStay.FirstOrDefault(table => table is not (KeptNames.TableName or Matchmaking.TableName))
+            is { } table
+            ? $"the rows of {table} have neither a cell nor a player, so a merge would leave them behind"
+        : null;
+
+    /// <summary>Where a player is seen; null: it has no connection, or no place yet.</summary>
+    private Cell? CellOf(Session session) => session.Handle == 0 ? null : _truth.CellOf(session.LastState);
+
+    private bool Stays(PeerId peer) => _stays.ContainsKey(peer);
+
+    /// <summary>
+    /// For a player who walks just beyond the border, the next zone wakes up and begins to watch this one, and the
+    /// client is told to open its socket there.
+    /// </summary>
+    private void Announce(Session session, long nowMs)
+    {
+        if (
+            nowMs - session.Announced.AtMs < AnnounceEveryMs
+            || CellOf(session) is not { } cell
+            || _map.Outside(_zone, cell) == 0
+        )
+        {
+            return;
+        }
+
+        var (next, position) = (_map.Of(cell), _truth.Definition.Reflex!.Position(session.LastState));
+        if (position == session.Announced.Position)
+            return;
+        session.Announced = (nowMs, position);
+        // A slow walker needs the next announcement before it would tell its next place.
+        _crowd.Look(session.Peer, nowMs);
+        Announce(session, next);
+    }
+
+    private void Announce(Session session, ZoneId next)
+    {
+        _mail.Post(next, new ZoneMessage { Approaches = true }, Tell, (_, _) => { });
+
+        void Tell(ZoneReply reply, long nowMs)
+        {
+            if (!_announces)
+                return;
+            var text = $"{PathOf(next.ToString())}  {reply.Node}";
+            session.Send(
+                Kind.Refusal,
+                new Refusal
+                {
+                    Code = RefusalCode.Moved,
+                    Sequence = 1,
+                    Text = text,
+                }.ToArray()
+            );
+            session.Flush();
+        }
+    }
+
+    /// <summary>From now on the player's actions wait for the next zone.</summary>
+    private bool Begin(Session session, ZoneId next)
+    {
+        session.IsMoving = true;
+        _mail.Later(now =>
+        {
+            if (session.IsOpen && !Depart(session.Peer, next, now))
+                GoOnHere(session);
+        });
+        return true;
+    }
+
+    private bool Depart(PeerId peer, ZoneId next, long nowMs)
+    {
+        var session = _sessions.Find(peer);
+        if (session is not null)
+            _crowd.Keep(session, _truth, nowMs);
+        var transaction = _truth.Depart(peer, next, nowMs);
+        if (transaction == 0)
+        {
+            _stays[peer] = nowMs + StayMs;
+            LogStays(_log, peer, "it has too much to take along");
+            return false;
+        }
+
+        if (session is not null)
+            session.IsMoving = true;
+        _departures[peer] = new Departure(session, _truth.WhereIs(peer)!.Value.Number, transaction);
+        return true;
+    }
+
+    /// <summary>The client connects again, and says again what was not answered.</summary>
+    private void GoOnHere(Session session) => _moved(session, PathOf(_zone.ToString()));
+
+    /// <summary>Sends everybody on whom the next zone may not have yet.</summary>
+    private void Resume()
+    {
+        foreach (var peer in _truth.OnTheWay.Where(peer => !_departures.ContainsKey(peer)).ToArray())
+            _departures.Add(peer, new Departure(null, _truth.WhereIs(peer)!.Value.Number, 0));
+    }
+
+    private void Send(PeerId peer, Departure departure, Whereabouts place)
+    {
+        var next = ZoneId.TryParse(place.Zone, out var zone) ? zone : default;
+        departure.Sending = true;
+        var parcel = new ZoneParcel
+        {
+            Peer = Write(peer),
+            Number = place.Number,
+            Bytes = place.Parcel,
+        };
+        _mail.Post(
+            next,
+            new ZoneMessage { Parcel = parcel },
+            (reply, now) => Arrived(peer, departure, next, reply, now),
+            (why, now) => SendLater(peer, departure, next, why, now)
+        );
+    }
+
+    private void SendLater(PeerId peer, Departure departure, ZoneId next, string why, long nowMs)
+    {
+        LogWaits(_log, peer, next, why);
+        departure.Sending = false;
+        departure.RetryAtMs = nowMs + ZoneMail.RetryMs;
+    }
+
+    private void Arrived(PeerId peer, Departure departure, ZoneId next, ZoneReply reply, long nowMs)
+    {
+        if (reply.Refusal.Length == 0)
+        {
+            _truth.Delivered(peer, departure.Number, nowMs);
+        }
+        else
+        {
+            var back = _truth.Arrive(_truth.WhereIs(peer)!.Value.Parcel, departure.Number + 1, nowMs);
+            if (back.Code != RefusalCode.None)
+            {
+                // It is refused there again, and may fit in here by then.
+                SendLater(peer, departure, _zone, back.Text, nowMs);
+                return;
+            }
+
+            LogStays(_log, peer, reply.Refusal);
+            _stays[peer] = nowMs + StayMs;
+            next = _zone;
+        }
+
+        // The player may have come back and left again while this reply was on its way.
+        if (_departures.GetValueOrDefault(peer) == departure)
+            _departures.Remove(peer);
+        if (departure.Session is not { } session)
+            return;
+        if (next != _zone)
+            Guests.SeeOff(session, next, _crowd, nowMs);
+        var path = PathOf(next.ToString());
+        _moved(session, reply.Ticket.Length == 0 ? path : $"{path} {reply.Ticket} {reply.Node}");
+    }
+
+    private void Take(ZoneMessage message, PendingReply done, long nowMs)
+    {
+        var from = new ZoneId(message.FromX, message.FromZ, message.FromDepth);
+        if (message.Status is { } status)
+        {
+            // The main world hears from all zones, and needs the borders of its neighbours only.
+            Load.Note(from, status, nowMs);
+            done.Send(new ZoneReply());
+            return;
+        }
+
+        _truth.Hear(message.Deeds.Select(ZoneMail.Read), nowMs);
+        HearNeighbour(from, message, nowMs);
+        if (message.Land is { } land)
+            _land.Take(land, done, nowMs);
+        else if (message.Parcel is { } parcel)
+            Take(parcel, from, done, nowMs);
+        else
+            done.Send(Reply() with { Merges = Merges(message.RoomPercent) });
+    }
+
+    private ZoneReply Reply() => new() { Node = _services.Zones.Node, Deeds = _mail.Deeds };
+
+    /// <summary>A zone without players may have woken up for this question, and knows no calm period yet.</summary>
+    private bool Merges(int roomPercent) =>
+        roomPercent > 0
+        && (Load.Ladder.FitsInto(roomPercent) || (_truth.SessionCount == 0 && Load.Ladder.LoadPercent < roomPercent))
+        && _land.TryReturn();
+
+    private void Take(ZoneParcel parcel, ZoneId from, PendingReply done, long nowMs)
+    {
+        var peer = new PeerId(parcel.Peer.High, parcel.Peer.Low);
+        // A parcel that was taken before is never refused: its player would be in both zones.
+        var outcome =
+            _sessions.Count < _sessionsMax || _truth.WhereIs(peer)?.Number >= parcel.Number
+                ? _truth.Arrive(parcel.Bytes, parcel.Number, nowMs)
+                : new ActionOutcome(RefusalCode.Overloaded, "that part of the world is full", 0);
+        var isTaken = outcome.Code == RefusalCode.None;
+        var transaction = isTaken ? outcome.Transaction : _truth.TurnAway(peer, parcel.Number, from, nowMs);
+        _arrivals.Add(new Arrival(peer, parcel.Number, transaction, isTaken ? null : outcome.Text, done));
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "player {Peer} stays in its zone: {Why}")]
+    private static partial void LogStays(ILogger log, PeerId peer, string why);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "player {Peer} waits for zone {Zone}: {Why}")]
+    private static partial void LogWaits(ILogger log, PeerId peer, ZoneId zone, string why);
+
+    private sealed record Arrival(PeerId Peer, uint Number, ulong Transaction, string? Refusal, PendingReply Done);
+
+    /// <param name="session">Null: the player has none here, or an earlier run sent it on.</param>
+    /// <param name="number">Of the border that it crosses.</param>
+    /// <param name="transaction">When this is durable, the parcel may leave.</param>
+    private sealed class Departure(Session? session, uint number, ulong transaction)
+    {
+        public Session? Session { get; } = session;
+
+        public uint Number { get; } = number;
+
+        public ulong Transaction { get; } = transaction;
+
+        public bool Sending { get; set; }
+
+        public long RetryAtMs { get; set; }
+    }
+}

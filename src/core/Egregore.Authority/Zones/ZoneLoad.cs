@@ -1,0 +1,96 @@
+using Egregore.Authority.Telemetry;
+using Egregore.World.Zones;
+
+namespace Egregore.Authority.Zones;
+
+/// <summary>
+/// Feeds a zone's <see cref="LoadLadder"/> and makes its steps visible: in the log, in a meter, and to the main world,
+/// which collects all zones for the dashboard.
+/// </summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed partial class ZoneLoad(LoadLadder ladder, ZoneMap map, ZoneMail mail, ILogger log)
+{
+    private const int TellEveryMs = 5_000;
+    private const int ForgottenMs = 3 * TellEveryMs;
+    private const int ZonesShownMax = 200;
+
+    private readonly Dictionary<ZoneId, (ZoneStatus Status, long AtMs)> _zones = [];
+    private (LoadStep Step, long MapVersion, int Players) _told;
+    private long _toldMs;
+
+    public LoadLadder Ladder => ladder;
+
+    /// <summary>In the main world: the zones that are awake, by name; the busiest where there are too many.</summary>
+    public IReadOnlyList<ZoneInfo> Zones =>
+        [
+            .. _zones
+                .Select(zone => Describe(zone.Key, zone.Value.Status))
+                .OrderBy(zone => zone.Name, StringComparer.Ordinal),
+        ];
+
+    /// <summary>Once a second.</summary>
+    public void Measure(int threadPercent, int players, long nowMs)
+    {
+        var before = ladder.Step;
+        ladder.Measure(threadPercent, players);
+        if (ladder.Step != before)
+        {
+            ServerMeter.ZoneSteps.Add(1, new KeyValuePair<string, object?>("step", ladder.Step.ToString()));
+            var level = ladder.Step > before ? LogLevel.Warning : LogLevel.Information;
+            LogStep(log, level, map.Here, ladder.LoadPercent, before, ladder.Step);
+        }
+
+        var status = new ZoneStatus
+        {
+            IsMerged = !map.IsZone(map.Here),
+            SplitOff = map.SplitOff.Count(),
+            Players = players,
+            LoadPercent = ladder.LoadPercent,
+            Step = (byte)ladder.Step,
+            LagMs = ladder.LagMs,
+        };
+        if (map.Here == default)
+        {
+            foreach (var (asleep, _) in _zones.Where(zone => nowMs - zone.Value.AtMs > ForgottenMs))
+                _zones.Remove(asleep);
+            Note(map.Here, status, nowMs);
+        }
+        else if (_told != (ladder.Step, map.Version, players) || nowMs - _toldMs >= TellEveryMs)
+        {
+            (_told, _toldMs) = ((ladder.Step, map.Version, players), nowMs);
+            mail.Post(default, new ZoneMessage { Status = status }, (_, _) => { }, (_, _) => { });
+        }
+    }
+
+    /// <summary>A zone says how it is.</summary>
+    public void Note(ZoneId zone, ZoneStatus status, long nowMs)
+    {
+        _zones[zone] = (status, nowMs);
+        if (status.IsMerged)
+            _zones.Remove(zone);
+        else if (_zones.Count > ZonesShownMax)
+            _zones.Remove(_zones.MinBy(one => (one.Value.Status.Step, one.Value.Status.LoadPercent)).Key);
+    }
+
+    private ZoneInfo Describe(ZoneId zone, ZoneStatus status) =>
+        new(
+            zone.ToString(),
+            zone.Depth == 0 ? "" : zone.Parent.ToString(),
+            map.SideOf(zone),
+            status.SplitOff,
+            status.Players,
+            status.LoadPercent,
+            ((LoadStep)status.Step).ToString(),
+            status.LagMs
+        );
+
+    [LoggerMessage(Message = "zone {Zone} has a load of {Percent} %: from {Before} to {Step}")]
+    private static partial void LogStep(
+        ILogger log,
+        LogLevel level,
+        ZoneId zone,
+        int percent,
+        LoadStep before,
+        LoadStep step
+    );
+}

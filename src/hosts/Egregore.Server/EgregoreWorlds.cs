@@ -1,0 +1,89 @@
+using Egregore.Authority;
+using Egregore.Server.Hosting;
+using Egregore.Server.Rooms;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Server;
+
+/// <summary>
+/// Calls reducers and reads rows from application code, such as a route's handler. Get it by dependency injection.
+/// Thread-safe.
+/// </summary>
+/// <remarks>
+/// A room that sleeps is woken, and a named room that does not exist is created. In a cluster, only the worlds that run
+/// on this node can be reached.
+/// </remarks>
+public sealed class EgregoreWorlds
+{
+    // Rooms that the application creates share one quota, as those of one client address do.
+    private const string Address = "(server)";
+
+    private readonly MainWorld _main;
+    private readonly GameRooms _rooms;
+    private readonly TimeProvider _time;
+
+    internal EgregoreWorlds(MainWorld main, GameRooms rooms, TimeProvider time) =>
+        (_main, _rooms, _time) = (main, rooms, time);
+
+    /// <summary>
+    /// Runs a reducer as the server, and completes when its transaction is durable. <c>ctx.Sender</c> is no player, and
+    /// internal reducers are allowed.
+    /// </summary>
+    /// <param name="call">As in <c>MyGame.Calls.Grant(player, 10)</c>.</param>
+    /// <param name="room">The name or code of a room; null for the main world.</param>
+    /// <exception cref="ReducerRejectedException">The reducer rejected the call, and nothing changed.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it.
+    /// </exception>
+    public async Task CallAsync(ReducerCall call, string? room = null)
+    {
+        var done = new TaskCompletionSource<ActionOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Find(room, writes: true).Call(call, done.SetResult);
+        var outcome = await done.Task;
+        if (outcome.Code == RefusalCode.Rejected)
+            throw new ReducerRejectedException(outcome.Text);
+        if (outcome.Code != RefusalCode.None)
+            throw new InvalidOperationException($"The call of {call.Reducer} failed ({outcome.Code}): {outcome.Text}");
+    }
+
+    /// <summary>Returns all rows of a table, private ones too, in the order of their keys.</summary>
+    /// <param name="room">The name or code of a room; null for the main world.</param>
+    /// <exception cref="ArgumentException">The game has no table of such rows.</exception>
+    /// <exception cref="InvalidOperationException">The world is unavailable.</exception>
+    /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
+    public Task<IReadOnlyList<TRow>> RowsAsync<TRow>(string? room = null)
+        where TRow : class, IFlatTable<TRow> => ReadAsync(db => db.Rows<TRow>(), room);
+
+    /// <summary>
+    /// Runs a function on the world's thread, between two transactions. It sees transactions that are not durable yet.
+    /// </summary>
+    /// <param name="read">Must be short and write nothing. It may return rows, but not tables or lazy queries.</param>
+    /// <param name="room">The name or code of a room; null for the main world.</param>
+    /// <exception cref="InvalidOperationException">The world is unavailable.</exception>
+    /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
+    public async Task<T> ReadAsync<T>(Func<Database, T> read, string? room = null) =>
+        await Find(room, writes: false).ReadAsync(truth => read(truth.Db));
+
+    private WorldAuthority Find(string? name, bool writes)
+    {
+        if (string.IsNullOrEmpty(name))
+            return _main.World ?? throw new InvalidOperationException("The main world does not run on this node now.");
+        var refusal = _rooms.Find(GameRooms.Normalize(name), Address, out var room);
+        var nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        if (room?.Enter(nowMs) is not null)
+        {
+            var world = room.World;
+            room.Leave(nowMs);
+            if (writes)
+                room.MarkUsed();
+            if (world is not null)
+                return world;
+        }
+
+        refusal = refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal;
+        throw new InvalidOperationException(
+            $"The room cannot be opened: {RoomApi.Refuse(refusal).ProblemDetails.Detail}"
+        );
+    }
+}

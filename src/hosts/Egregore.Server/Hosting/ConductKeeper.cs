@@ -1,0 +1,47 @@
+using Egregore.Authority.Sessions;
+
+namespace Egregore.Server.Hosting;
+
+/// <summary>Keeps players' <see cref="Conduct"/> over a restart: whoever was removed stays out.</summary>
+internal sealed class ConductKeeper : IHostedService, IDisposable
+{
+    private readonly StandingKeeper _keeper;
+    private readonly Conduct _conduct;
+
+    public ConductKeeper(ServerOptions options, Conduct conduct, ILogger<ConductKeeper> log)
+    {
+        _conduct = conduct;
+        _keeper = new StandingKeeper(
+            options.DataFolder,
+            "players.db",
+            "players' trust and penalties",
+            options.ReputationSaveSeconds,
+            () => conduct.Version,
+            conduct.Export,
+            log
+        );
+        try
+        {
+            _keeper.Load(conduct.Import);
+        }
+        catch (EgregoreEnvironmentException)
+        {
+            _keeper.Dispose();
+            throw;
+        }
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        _keeper.Start();
+        return Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose()
+    {
+        _conduct.KeepPraise();
+        _keeper.Dispose();
+    }
+}

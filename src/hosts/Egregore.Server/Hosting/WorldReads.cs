@@ -1,0 +1,29 @@
+using Egregore.Authority;
+using Egregore.World;
+
+namespace Egregore.Server.Hosting;
+
+/// <summary>Reads a world from another thread.</summary>
+internal static class WorldReads
+{
+    /// <summary>Runs a function in the world's loop, between two transactions. It must be short.</summary>
+    /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
+    public static Task<T> ReadAsync<T>(this WorldAuthority world, Func<Truth, T> read)
+    {
+        var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        world.Post(Read, why => done.SetException(new TimeoutException(why)));
+        return done.Task.WaitAsync(TimeSpan.FromMilliseconds(WorldAuthority.StuckMs));
+
+        void Read()
+        {
+            try
+            {
+                done.SetResult(read(world.Truth));
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                done.SetException(e);
+            }
+        }
+    }
+}

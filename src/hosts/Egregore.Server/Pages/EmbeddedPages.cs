@@ -1,0 +1,32 @@
+using System.Reflection;
+using Microsoft.Extensions.FileProviders;
+using Microsoft.Extensions.FileProviders.Embedded;
+using Microsoft.Extensions.Primitives;
+
+namespace Egregore.Server.Pages;
+
+/// <summary>The resources of an assembly whose logical names begin with <c>wwwroot/</c>.</summary>
+internal sealed class EmbeddedPages(Assembly assembly) : IFileProvider
+{
+    private const string Root = "wwwroot";
+
+    // A build on Windows writes the folders with backslashes.
+    private readonly Dictionary<string, string> _resources = assembly
+        .GetManifestResourceNames()
+        .Where(name => name.Replace('\\', '/').StartsWith(Root + "/", StringComparison.Ordinal))
+        .ToDictionary(name => name[Root.Length..].Replace('\\', '/'));
+
+    // Only the entity tag uses it, so it has to differ between builds, not to be true.
+    private readonly DateTimeOffset _version = DateTimeOffset.FromUnixTimeSeconds(
+        (uint)assembly.ManifestModule.ModuleVersionId.GetHashCode()
+    );
+
+    public IFileInfo GetFileInfo(string subpath) =>
+        _resources.TryGetValue(subpath, out var resource)
+            ? new EmbeddedResourceFileInfo(assembly, resource, Path.GetFileName(subpath), _version)
+            : new NotFoundFileInfo(subpath);
+
+    public IDirectoryContents GetDirectoryContents(string subpath) => NotFoundDirectoryContents.Singleton;
+
+    public IChangeToken Watch(string filter) => NullChangeToken.Singleton;
+}

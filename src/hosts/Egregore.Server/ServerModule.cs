@@ -1,0 +1,45 @@
+using Egregore.Server.Access;
+using Egregore.Server.Pages;
+using Microsoft.Extensions.FileProviders;
+
+namespace Egregore.Server;
+
+/// <summary>
+/// The part of a module that extends the host with services, routes and pages. A server has one instance of it for all
+/// its worlds. Name the class in a <see cref="Modules.ServerModuleAttribute"/>, and give it a public constructor
+/// without parameters.
+/// </summary>
+public abstract class ServerModule
+{
+    /// <summary>
+    /// The name of its report on the dashboard. Default: the class's name in lower case, without a final <c>Server</c>.
+    /// </summary>
+    public virtual string Name => Game.Lower(GetType().Name, suffix: "Server");
+
+    /// <summary>
+    /// Static files, served from the server's root; <c>/shop</c> also finds <c>shop.html</c>. The game's own pages take
+    /// precedence. Default: the assembly's embedded resources whose logical names begin with <c>wwwroot/</c>.
+    /// </summary>
+    public virtual IFileProvider Pages => new EmbeddedPages(GetType().Assembly);
+
+    /// <summary>
+    /// Registers services. World parts get them through <see cref="Modules.IWorldHost.Services"/>. Use
+    /// <see cref="ModuleServices.AddModuleOptions{T}"/> for a configuration section.
+    /// </summary>
+    public virtual void ConfigureServices(IServiceCollection services) { }
+
+    /// <summary>
+    /// Maps routes. They are public and rate limited by address; <see cref="ApiKeyed.RequireApiKey"/> restricts one to
+    /// operators. A handler reaches the worlds through <see cref="EgregoreWorlds"/>.
+    /// </summary>
+    public virtual void Map(IEndpointRouteBuilder routes) { }
+
+    /// <summary>
+    /// Returns metrics for the dashboard, as an object that serializes to JSON, or null. Called once a second on the
+    /// main world's thread while the dashboard is open. The dashboard is public, so include no secrets.
+    /// </summary>
+    /// <param name="services">The host's services.</param>
+    /// <param name="players">The sessions of the main world.</param>
+    /// <param name="nowMs">Milliseconds since the Unix epoch.</param>
+    public virtual object? Report(IServiceProvider services, int players, long nowMs) => null;
+}

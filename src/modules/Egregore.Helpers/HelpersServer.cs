@@ -1,0 +1,42 @@
+using Egregore.Server;
+using Egregore.Server.Api;
+using Egregore.Server.Sockets;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace Egregore.Helpers;
+
+/// <summary>
+/// Lets idle machines compute the server's tasks: the WebSocket <c>/work</c>, kernels, and the task API. Its
+/// configuration section is <c>Helpers</c> (<see cref="HelpersOptions"/>). All worlds of a server share its helpers.
+/// </summary>
+public sealed class HelpersServer : ServerModule
+{
+    /// <inheritdoc/>
+    public override void ConfigureServices(IServiceCollection services)
+    {
+        services.AddModuleOptions<HelpersOptions>("Helpers", options => options.Problem());
+        services.TryAddSingleton<WorkHost>();
+        services.TryAddSingleton<HelperSockets>();
+        services.TryAddSingleton<ApiTasks>();
+        services.TryAddSingleton<WorkReporter>();
+        services.AddHostedService(s => s.GetRequiredService<WorkHost>());
+        services.AddHostedService(s => s.GetRequiredService<HelperSockets>());
+    }
+
+    /// <inheritdoc/>
+    public override void Map(IEndpointRouteBuilder routes)
+    {
+        WorkApi.Map(routes);
+        var sockets = routes.ServiceProvider.GetRequiredService<SocketEndpoint>();
+        var helpers = routes.ServiceProvider.GetRequiredService<HelperSockets>();
+        routes
+            .Map("/work", context => sockets.HandleAsync(context, helpers))
+            .WithMetadata(new RateLimited(RateOf.Way))
+            .ExcludeFromDescription();
+    }
+
+    /// <returns>A <see cref="WorkReport"/>.</returns>
+    /// <inheritdoc/>
+    public override object Report(IServiceProvider services, int players, long nowMs) =>
+        services.GetRequiredService<WorkReporter>().Take(players, nowMs);
+}

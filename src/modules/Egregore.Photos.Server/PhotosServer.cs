@@ -1,0 +1,20 @@
+using Egregore.Helpers;
+using Egregore.Modules;
+using Egregore.Server;
+
+namespace Egregore.Photos.Server;
+
+/// <summary>The server part of <see cref="PhotosModule"/>, configured by <see cref="PhotoOptions"/>.</summary>
+public sealed class PhotosServer : ServerModule
+{
+    /// <inheritdoc/>
+    public override void ConfigureServices(IServiceCollection services) =>
+        services
+            .AddModuleOptions<PhotoOptions>("Photos", options => options.Problem())
+            .AddSingleton<IPhotosService, Service>();
+
+    private sealed class Service(PhotoOptions options, WorkHost work) : IPhotosService
+    {
+        public WorldModule Open(IPhotoSource source, IWorldHost world) => new PhotoHost(options, source, work, world);
+    }
+}

@@ -1,0 +1,23 @@
+using Egregore.Modules;
+
+namespace Egregore.Photos;
+
+/// <summary>Images of a voxel world, which helpers ray trace for the players who ask.</summary>
+/// <remarks>
+/// Its configuration section is <c>Photos</c>. A <c>TestWorld</c> has no helpers, and takes no photos.
+/// </remarks>
+/// <param name="source">What the rays see.</param>
+[ServerModule("Egregore.Helpers.HelpersServer, Egregore.Helpers")]
+[ServerModule("Egregore.Photos.Server.PhotosServer, Egregore.Photos.Server")]
+public sealed class PhotosModule(IPhotoSource source) : Module
+{
+    /// <inheritdoc/>
+    public override WorldModule? CreateWorld(IWorldHost world) =>
+        (world.Services.GetService(typeof(IPhotosService)) as IPhotosService)?.Open(source, world);
+}
+
+/// <summary>Implemented by the module's server part, which clients do not load.</summary>
+internal interface IPhotosService
+{
+    WorldModule Open(IPhotoSource source, IWorldHost world);
+}

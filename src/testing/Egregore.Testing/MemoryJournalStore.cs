@@ -1,0 +1,45 @@
+using Egregore.World.Journal;
+
+namespace Egregore.Testing;
+
+/// <summary>A journal in memory, which outlives the restarts of a virtual server.</summary>
+/// <param name="isFull">Whether writes fail now.</param>
+internal sealed class MemoryJournalStore(Func<bool> isFull) : IJournalStore
+{
+    private readonly SortedDictionary<ulong, byte[]> _groups = [];
+    private readonly Dictionary<ulong, List<ReadOnlyMemory<byte>>> _parts = [];
+    private readonly SortedSet<ulong> _complete = [];
+
+    public long SizeBytes => _groups.Values.Sum(group => (long)group.Length);
+
+    public void Append(ulong group, ReadOnlySpan<byte> bytes) => _groups[group] = Write(bytes);
+
+    public IEnumerable<StoredGroup> ReadGroups(ulong from) =>
+        _groups.Where(group => group.Key >= from).Select(group => new StoredGroup(group.Key, group.Value));
+
+    public void WriteSnapshotPart(ulong snapshot, int part, ReadOnlySpan<byte> bytes)
+    {
+        if (part == 0)
+            _parts[snapshot] = [];
+        _parts[snapshot].Add(Write(bytes));
+    }
+
+    public void CompleteSnapshot(ulong snapshot, ulong keepGroupsFrom, ulong keepSnapshotsFrom)
+    {
+        _complete.Add(snapshot);
+        _complete.RemoveWhere(number => number < keepSnapshotsFrom && _parts.Remove(number));
+        foreach (var number in _groups.Keys.TakeWhile(number => number < keepGroupsFrom).ToArray())
+            _groups.Remove(number);
+    }
+
+    public IReadOnlyList<ulong> Snapshots() => [.. _complete.Reverse()];
+
+    public IEnumerable<ReadOnlyMemory<byte>> ReadSnapshot(ulong snapshot) => _parts[snapshot];
+
+    public string SetAside() => throw new InvalidOperationException("A journal in memory cannot be damaged.");
+
+    public void Dispose() { }
+
+    private byte[] Write(ReadOnlySpan<byte> bytes) =>
+        isFull() ? throw new JournalStoreException("the virtual disk is full") : bytes.ToArray();
+}

@@ -1,0 +1,42 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Testing;
+
+/// <summary>A reducer call that may still be under way.</summary>
+public sealed class TestCall
+{
+    private readonly TestWorld _world;
+    private readonly string _reducer;
+    private RefusalCode _code;
+    private Exception? _cause;
+
+    internal TestCall(TestWorld world, ReducerCall call) => (_world, _reducer) = (world, call.Reducer);
+
+    /// <summary>Whether the server's answer has arrived.</summary>
+    public bool IsDone { get; private set; }
+
+    /// <summary>Why the server refused the call; null if it has not.</summary>
+    public string? Error { get; private set; }
+
+    /// <summary>Advances time until the answer has arrived.</summary>
+    /// <exception cref="ReducerRejectedException">The reducer rejected the call.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The server refused it for another reason. If the reducer threw, that is the inner exception.
+    /// </exception>
+    /// <exception cref="TimeoutException">There was no answer within a minute of virtual time.</exception>
+    public void Wait()
+    {
+        _world.AdvanceUntil(() => IsDone);
+        if (_code == RefusalCode.Rejected)
+            throw new ReducerRejectedException(Error!);
+        if (_code != RefusalCode.None)
+            throw new InvalidOperationException($"The call of {_reducer} failed ({_code}): {Error}", _cause);
+    }
+
+    internal void Settle(RefusalCode code, string text)
+    {
+        (IsDone, _code, Error) = (true, code, code == RefusalCode.None ? null : text);
+        _cause = code == RefusalCode.Internal ? _world.Logger.LastException : null;
+    }
+}

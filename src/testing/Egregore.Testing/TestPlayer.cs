@@ -1,0 +1,227 @@
+using System.Runtime.InteropServices;
+using Egregore.Peer;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Testing;
+
+/// <summary>A player of a <see cref="TestWorld"/>: the production client core, with prediction and the mesh.</summary>
+public sealed class TestPlayer
+{
+    private readonly TestWorld _world;
+    private readonly EcdsaP256 _key;
+    private readonly string _room;
+    private readonly IMotion _motion;
+    private readonly OwnMotion _own;
+    private readonly RowsInSight _rows;
+    private readonly SortedDictionary<uint, TestCall> _calls = [];
+    private readonly byte[] _input;
+    private readonly Action _frame;
+
+    internal TestPlayer(TestWorld world, VirtualClient client, EcdsaP256 key, string name, string room)
+    {
+        (_world, Client, _key, _room) = (world, client, key, room);
+        var game = world.NewGame();
+        var definition = WorldDefinition.Of(game, new WorldOptions { Seed = world.Options.Server.Seed });
+        _motion = (IMotion)definition.Reflex!;
+        _input = new byte[_motion.InputSizeBytes];
+        var options = new ParticipantOptions { Schemas = SchemaDigest.Of(definition) };
+        Participant = client.Participant = new Participant(
+            key.PublicKey,
+            PlayerName.Clean(name),
+            definition,
+            options,
+            world.Random.NextUInt64(),
+            client,
+            client.NowMs
+        );
+        foreach (var module in game.ActiveModules)
+        {
+            if (module.CreateClient() is { } part)
+                Participant.Add(part);
+        }
+
+        _own = new OwnMotion(_motion, Participant);
+        Participant.Welcomed += OnWelcome;
+        Participant.Corrected += state => _own.Begin(state.Span);
+        Participant.Cache.Settled = OnSettled;
+        _rows = new RowsInSight(Participant, definition.Tables.Where(table => !table.IsHidden));
+        world.Clock.After(0, _frame = Frame);
+    }
+
+    /// <summary>The player's id, as <c>ctx.Sender</c> has it.</summary>
+    public PeerId Id => Participant.Self;
+
+    /// <summary>The name that others see.</summary>
+    public string Name => Participant.Name;
+
+    /// <summary>Whether the player has a session with the server now.</summary>
+    public bool IsConnected => !Client.HasEnded && Participant.TruthLive;
+
+    /// <summary>Why the server has refused or removed the player for good; null if it has not.</summary>
+    public string? Refusal =>
+        Participant.TruthState == TruthState.Refused ? Participant.TruthRefusal?.Text ?? "" : null;
+
+    /// <summary>Where the player sees itself.</summary>
+    public ReflexPosition Position => _motion.Position(_own.Now);
+
+    /// <summary>How often the server has corrected the player's position.</summary>
+    public long Corrections => Participant.Stats.Corrections;
+
+    /// <summary>The player's network. It can change at any time.</summary>
+    public TestNetwork Network
+    {
+        get => Client.Network;
+        set => Client.Network = value;
+    }
+
+    /// <summary>
+    /// While it is true, the player cannot reach the server. Direct links go on. Afterwards the player reconnects, and
+    /// resumes its session if that has not expired.
+    /// </summary>
+    public bool IsOffline
+    {
+        get => Client.IsOffline;
+        set => Client.IsOffline = value;
+    }
+
+    internal Participant Participant { get; }
+
+    internal VirtualClient Client { get; }
+
+    /// <summary>Calls a reducer, and advances time until the answer and its rows have arrived.</summary>
+    /// <inheritdoc cref="TestCall.Wait" path="/exception"/>
+    public void Call(ReducerCall call) => BeginCall(call).Wait();
+
+    /// <summary>Calls a reducer without advancing time, for races and for predicted rows.</summary>
+    /// <exception cref="InvalidOperationException">The player has left, or too many calls wait.</exception>
+    public TestCall BeginCall(ReducerCall call)
+    {
+        if (Client.HasEnded)
+            throw new InvalidOperationException($"{Name} has left.");
+        var request = Participant.Act(call, Client.NowMs);
+        if (request == 0)
+            throw new InvalidOperationException($"Too many calls of {Name} wait for the server's answer.");
+        Client.Flush();
+        return _calls[request] = new TestCall(_world, call);
+    }
+
+    /// <summary>
+    /// Holds an input of the game's motion, such as a <see cref="TopDownInput"/>, until the next call.
+    /// </summary>
+    /// <exception cref="ArgumentException">The game's motion takes another input.</exception>
+    public void Move<TInput>(TInput input)
+        where TInput : unmanaged
+    {
+        var bytes = MemoryMarshal.AsBytes(new ReadOnlySpan<TInput>(in input));
+        if (bytes.Length != _input.Length)
+            throw new ArgumentException(
+                $"The game's input has {_input.Length} bytes, and {typeof(TInput).Name} has {bytes.Length}.",
+                nameof(input)
+            );
+        bytes.CopyTo(_input);
+    }
+
+    /// <summary>Releases all input.</summary>
+    public void Stop() => Array.Clear(_input);
+
+    /// <summary>
+    /// The rows of a table that the player has, with its own predictions, in the order of their keys.
+    /// </summary>
+    /// <exception cref="ArgumentException">The game has no table of such rows.</exception>
+    public IReadOnlyList<TRow> Rows<TRow>()
+        where TRow : class, IFlatTable<TRow> => Participant.Cache.Db.Rows<TRow>();
+
+    /// <summary>The row with this key as the player has it; null if it has none.</summary>
+    /// <exception cref="ArgumentException">The game has no such table, or its key has another type.</exception>
+    public TRow? Sees<TRow>(object key)
+        where TRow : class, IFlatTable<TRow>
+    {
+        var definition = Participant.World.Tables.FirstOrDefault(table =>
+            table.GetType().GenericTypeArguments[0] == typeof(TRow)
+        ) ?? throw new ArgumentException($"{Participant.World.Name} has no table of {typeof(TRow).Name}.");
+        var keyType = definition.GetType().GenericTypeArguments[1];
+        if (key.GetType() != keyType)
+            throw new ArgumentException(
+                $"The key of {typeof(TRow).Name} is a {keyType.Name}, not a {key.GetType().Name}.",
+                nameof(key)
+            );
+        var table = Participant.Cache.Db.Find(definition.Name)!;
+        return (TRow?)table.GetType().GetMethod(nameof(Table<,>.Find))!.Invoke(table, [key]);
+    }
+
+    /// <summary>The newest position that this player has accepted of another one; null if it sees none.</summary>
+    public ReflexPosition? PositionOf(TestPlayer other) =>
+        Participant.FindNeighbour(other.Id) is { Track.IsEmpty: false } neighbour
+            ? _motion.Position(neighbour.Track.Newest)
+            : null;
+
+    /// <summary>Leaves for good. The game's <c>OnLeave</c> runs when the goodbye has reached the server.</summary>
+    public void Leave() => End(mayReturn: false);
+
+    /// <summary>Reloads the page: the same player joins again with a new client, which this method returns.</summary>
+    /// <inheritdoc cref="TestWorld.Join" path="/exception"/>
+    public TestPlayer Reload()
+    {
+        End(mayReturn: true);
+        _world.Advance(2 * (Network.LatencyMs + Network.JitterMs) / 1_000);
+        return _world.Add(Name, _room, Network, _key).WaitUntilJoined();
+    }
+
+    internal TestPlayer WaitUntilJoined()
+    {
+        _world.AdvanceUntil(() => IsRefused() || (IsConnected && _own.HasBegun && _rows.AreHere));
+        if (!IsRefused())
+            return this;
+        var refusal = Participant.TruthRefusal!;
+        Client.End();
+        var cause = refusal.Code == RefusalCode.Internal ? _world.Logger.LastException : null;
+        throw new InvalidOperationException($"The server refused {Name} ({refusal.Code}): {refusal.Text}", cause);
+
+        bool IsRefused() => Participant is { TruthMoved: null, TruthRefusal: not null };
+    }
+
+    private void End(bool mayReturn)
+    {
+        if (Client.HasEnded)
+            return;
+        Participant.Leave(Client.NowMs, mayReturn);
+        Client.End();
+        FailCalls(RefusalCode.Stopping, $"{Name} has left");
+    }
+
+    private void Frame()
+    {
+        if (Client.HasEnded)
+            return;
+        _world.Clock.After(1_000.0 / _motion.TickRateHz, _frame);
+        Client.Poll();
+        Participant.Tick(Client.NowMs);
+        _own.Advance(Client.NowMs, _input);
+        if (_own.HasBegun)
+            _rows.Follow(Position);
+        Client.Flush();
+        if (Refusal is { } refusal)
+            FailCalls(Participant.TruthRefusal?.Code ?? RefusalCode.Forbidden, refusal);
+    }
+
+    private void FailCalls(RefusalCode code, string text)
+    {
+        foreach (var call in _calls.Values)
+            call.Settle(code, text);
+        _calls.Clear();
+    }
+
+    private void OnWelcome(Welcome welcome)
+    {
+        if (!_own.HasBegun)
+            _own.Begin(welcome.State.Span);
+    }
+
+    private void OnSettled(ActionResult result)
+    {
+        if (_calls.Remove(result.Request, out var call))
+            call.Settle(result.Code, result.Text);
+    }
+}

@@ -1,0 +1,218 @@
+using System.Runtime.ExceptionServices;
+using Egregore.Authority;
+using Egregore.Wire;
+using Egregore.World;
+using Microsoft.Extensions.Logging;
+
+namespace Egregore.Testing;
+
+/// <summary>A <see cref="TestWorld"/> for a game with a public constructor without parameters.</summary>
+/// <example>
+/// <code>
+/// var world = new TestWorld&lt;Chess&gt;(seed: 1);
+/// var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+/// ada.Call(Chess.Calls.Resign());
+/// world.Advance(seconds: 1);
+/// Assert.Single(bob.Rows&lt;Chess.Result&gt;());
+/// </code>
+/// </example>
+/// <param name="seed">Determines keys, <c>ctx.Random</c>, jitter and loss.</param>
+/// <param name="options">The settings of the server and of the network.</param>
+public sealed class TestWorld<TGame>(ulong seed = 1, TestWorldOptions? options = null)
+    : TestWorld(() => new TGame(), seed, options)
+    where TGame : Game, new();
+
+/// <summary>
+/// Runs a game on the production server core and production client cores, with a virtual clock, network and disk. The
+/// same seed and the same calls give the same run.
+/// </summary>
+/// <remarks>
+/// Time passes only in <see cref="Advance"/>, and in methods that wait for the server. It is not thread-safe, but
+/// separate instances can run in parallel. Modules run without their <c>ServerModule</c>, and rooms never sleep.
+/// </remarks>
+public class TestWorld
+{
+    /// <summary>How long a method waits for the server, in seconds of virtual time.</summary>
+    internal const double PatienceSeconds = 60;
+
+    private readonly Func<Game> _newGame;
+    private readonly Dictionary<string, MemoryJournalStore> _journals = new(StringComparer.Ordinal);
+    private readonly List<TestPlayer> _players = [];
+    private readonly Dictionary<PeerId, VirtualClient> _clients = [];
+    private byte[]? _reputations;
+
+    /// <summary>Starts the server.</summary>
+    /// <param name="newGame">Creates a new instance of the game, for each world and each player.</param>
+    /// <param name="seed">Determines keys, <c>ctx.Random</c>, jitter and loss.</param>
+    /// <param name="options">The settings of the server and of the network.</param>
+    /// <exception cref="EgregoreEnvironmentException">
+    /// An option or a setting of the game is out of its bounds.
+    /// </exception>
+    public TestWorld(Func<Game> newGame, ulong seed = 1, TestWorldOptions? options = null)
+    {
+        Options = options ?? new TestWorldOptions();
+        if (Options.Server.Problem() is { } problem)
+            throw new EgregoreEnvironmentException(problem);
+        _newGame = newGame;
+        Random = new SeededRandom(seed);
+        ServerKey = Random.NextKey();
+        StartServer();
+    }
+
+    /// <summary>The virtual time, in milliseconds since the Unix epoch.</summary>
+    public long NowMs => Clock.NowMs;
+
+    /// <summary>The players who have not left, in the order of their arrival.</summary>
+    public IReadOnlyList<TestPlayer> Players => [.. _players.Where(player => !player.Client.HasEnded)];
+
+    /// <summary>The server's newest 1,000 warnings and errors, with the exceptions of reducers and modules.</summary>
+    public IReadOnlyCollection<string> Log => Logger.Lines;
+
+    /// <summary>While it is true, the journal cannot be written, and the server refuses calls and joins.</summary>
+    public bool IsDiskFull { get; set; }
+
+    internal TestWorldOptions Options { get; }
+
+    internal VirtualClock Clock { get; } = new();
+
+    internal SeededRandom Random { get; }
+
+    internal EcdsaP256 ServerKey { get; }
+
+    internal TestLogger Logger { get; } = new();
+
+    /// <summary>Null while the server is down.</summary>
+    internal VirtualServer? Server { get; private set; }
+
+    /// <summary>Adds a player, and advances time until it has joined and has received its rows.</summary>
+    /// <param name="name">The name that others see.</param>
+    /// <param name="room">A room, which is created if necessary; null for the main world.</param>
+    /// <param name="network">The player's network; null for that of the options.</param>
+    /// <exception cref="InvalidOperationException">The server refused the player. The message says why.</exception>
+    /// <exception cref="TimeoutException">The server is down.</exception>
+    public TestPlayer Join(string name, string? room = null, TestNetwork? network = null) =>
+        Add(name, room ?? "", network, Random.NextKey()).WaitUntilJoined();
+
+    /// <summary>Lets virtual time pass.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The time is negative or not finite.</exception>
+    public void Advance(double seconds) => Clock.Run(Deadline(seconds));
+
+    /// <summary>Lets virtual time pass until a condition holds. It is checked after every event.</summary>
+    /// <exception cref="TimeoutException">It did not hold within the time.</exception>
+    public void AdvanceUntil(Func<bool> condition, double secondsMax = PatienceSeconds)
+    {
+        if (!Clock.Run(Deadline(secondsMax), condition))
+            throw new TimeoutException(
+                $"Still waiting after {secondsMax} s of virtual time.{(Server is null ? " The server is down." : "")}"
+            );
+    }
+
+    /// <summary>The server's rows of a table, private ones too, in the order of their keys.</summary>
+    /// <param name="room">Null for the main world.</param>
+    /// <exception cref="InvalidOperationException">The server is down.</exception>
+    public IReadOnlyList<TRow> Rows<TRow>(string? room = null)
+        where TRow : class, IFlatTable<TRow> => World(room).Truth.Db.Rows<TRow>();
+
+    /// <summary>Runs a reducer as the server, also an internal one, and advances time until it is durable.</summary>
+    /// <param name="call">As in <c>MyGame.Calls.Grant(player, 10)</c>.</param>
+    /// <param name="room">Null for the main world.</param>
+    /// <exception cref="ReducerRejectedException">The reducer rejected the call.</exception>
+    /// <exception cref="InvalidOperationException">The reducer threw, or the server could not run it.</exception>
+    public void Call(ReducerCall call, string? room = null)
+    {
+        var pending = new TestCall(this, call);
+        World(room).Call(call, outcome => pending.Settle(outcome.Code, outcome.Text));
+        pending.Wait();
+    }
+
+    /// <summary>
+    /// Kills the server, waits, and starts it again from its journals. Players reconnect by themselves.
+    /// </summary>
+    /// <param name="downSeconds">How long it stays down.</param>
+    public void Restart(double downSeconds = 1)
+    {
+        StopServer(kill: true);
+        Advance(downSeconds);
+        StartServer();
+    }
+
+    /// <summary>Stops the server. Direct links between players go on.</summary>
+    /// <param name="kill">True: as by <c>kill -9</c>, so transactions that are not durable yet are lost.</param>
+    /// <exception cref="InvalidOperationException">It is down already.</exception>
+    public void StopServer(bool kill = false)
+    {
+        var server = Server ?? throw new InvalidOperationException("The server is down already.");
+        Server = null;
+        _reputations = server.Services.Conduct.Export();
+        if (kill)
+            server.Kill();
+        else
+            server.Stop();
+    }
+
+    /// <summary>Starts the server from its journals.</summary>
+    /// <exception cref="InvalidOperationException">It runs already.</exception>
+    public void StartServer() =>
+        Server = Server is null
+            ? new VirtualServer(this, _reputations)
+            : throw new InvalidOperationException("The server runs already.");
+
+    /// <summary>Adds a player without waiting for it.</summary>
+    internal TestPlayer Add(string name, string room, TestNetwork? network, EcdsaP256 key)
+    {
+        // Each player has an address of its own, from the range for benchmarks.
+        var address = $"198.18.{_players.Count >> 8}.{_players.Count & 255}";
+        var client = new VirtualClient(this, key, room, address) { Network = network ?? Options.Network };
+        var player = new TestPlayer(this, client, key, name, room);
+        _players.Add(player);
+        _clients[key.Peer] = client;
+        return player;
+    }
+
+    internal Game NewGame() => _newGame();
+
+    internal VirtualClient? ClientOf(PeerId peer) => _clients.GetValueOrDefault(peer);
+
+    internal MemoryJournalStore Journal(string world) =>
+        _journals.TryGetValue(world, out var journal) ? journal : _journals[world] = new(() => IsDiskFull);
+
+    /// <summary>A world has stopped on an exception, which the test gets at the next event.</summary>
+    internal void Fail(Exception exception) => Clock.After(0, ExceptionDispatchInfo.Capture(exception).Throw);
+
+    internal WorldAuthority World(string? room) =>
+        (Server ?? throw new InvalidOperationException("The server is down.")).World(room ?? "");
+
+    private long Deadline(double seconds) =>
+        seconds is >= 0 and <= 1e9
+            ? Clock.NowUs + (long)(seconds * 1e6)
+            : throw new ArgumentOutOfRangeException(nameof(seconds), seconds, "It must be 0 to 1,000,000,000.");
+}
+
+/// <summary>Keeps the server's newest warnings and errors.</summary>
+internal sealed class TestLogger : ILogger
+{
+    private const int LinesMax = 1_000;
+
+    public Queue<string> Lines { get; } = new();
+
+    public Exception? LastException { get; private set; }
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+    public void Log<TState>(
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter
+    )
+    {
+        if (Lines.Count == LinesMax)
+            Lines.Dequeue();
+        LastException = exception ?? LastException;
+        Lines.Enqueue($"{logLevel}: {formatter(state, exception)}\n{exception}".TrimEnd());
+    }
+}

@@ -1,0 +1,67 @@
+using Egregore.Authority;
+
+namespace Egregore.Testing;
+
+/// <summary>The settings of a <see cref="TestWorld"/>.</summary>
+public sealed record TestWorldOptions
+{
+    /// <summary>The server's settings, with the same defaults and bounds as on a real server.</summary>
+    public AuthorityOptions Server { get; init; } = new();
+
+    /// <summary>The network of every player that has none of its own.</summary>
+    public TestNetwork Network { get; init; } = new();
+
+    /// <summary>The services that modules get from <c>IWorldHost.Services</c>. Default null: there are none.</summary>
+    public IServiceProvider? Services { get; init; }
+}
+
+/// <summary>
+/// The quality of one player's network. A direct link between two players has the mean latency of both, and the worse
+/// jitter and loss.
+/// </summary>
+public sealed record TestNetwork
+{
+    /// <summary>The one-way delay, in milliseconds, 0 to 10,000. Default 20.</summary>
+    public double LatencyMs
+    {
+        get;
+        init => field = InRange(value, 10_000, nameof(LatencyMs));
+    } = 20;
+
+    /// <summary>The largest random addition to each delay, in milliseconds, 0 to 10,000. Default 0.</summary>
+    public double JitterMs
+    {
+        get;
+        init => field = InRange(value, 10_000, nameof(JitterMs));
+    }
+
+    /// <summary>
+    /// The share of lost packets, 0 to 0.9. Reliable channels retransmit them, which delays all later messages as well.
+    /// Default 0.
+    /// </summary>
+    public double Loss
+    {
+        get;
+        init => field = InRange(value, 0.9, nameof(Loss));
+    }
+
+    /// <summary>
+    /// Whether direct links succeed. False: the server relays, as behind a strict firewall. Default true.
+    /// </summary>
+    public bool DirectLinks { get; init; } = true;
+
+    internal TestNetwork With(TestNetwork other) =>
+        this == other
+            ? this
+            : new()
+            {
+                LatencyMs = (LatencyMs + other.LatencyMs) / 2,
+                JitterMs = Math.Max(JitterMs, other.JitterMs),
+                Loss = Math.Max(Loss, other.Loss),
+            };
+
+    private static double InRange(double value, double max, string name) =>
+        value >= 0 && value <= max
+            ? value
+            : throw new ArgumentOutOfRangeException(name, value, $"It must be 0 to {max}.");
+}

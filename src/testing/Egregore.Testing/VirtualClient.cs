@@ -1,0 +1,228 @@
+using System.Buffers.Binary;
+using Egregore.Peer;
+using Egregore.Wire;
+
+namespace Egregore.Testing;
+
+/// <summary>
+/// The host of one client core. It does on the virtual network what a browser or a native program does on the real one:
+/// it connects and reconnects, batches messages, opens direct links, and signs.
+/// </summary>
+internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, string address)
+    : IParticipantHost,
+        IVirtualClient
+{
+    private const int RetryFirstMs = 250;
+    private const int RetryMaxMs = 4_000;
+
+    // ICE and DTLS, after the answer has arrived.
+    private const int HandshakeOneWayTrips = 6;
+
+    private readonly List<byte> _batch = [];
+    private readonly SortedDictionary<PeerId, Link> _links = [];
+    private string _world = room;
+    private string? _ticket;
+    private int _batched;
+    private int _retryMs = RetryFirstMs;
+    private long _connectAtMs;
+
+    public Participant Participant { get; set; } = null!;
+
+    public TestNetwork Network { get; set; } = test.Options.Network;
+
+    /// <summary>Null while the client is not connected.</summary>
+    public VirtualConnection? Connection { get; private set; }
+
+    /// <summary>Whether it stays away from the server. Direct links go on.</summary>
+    public bool IsOffline { get; set; }
+
+    /// <summary>Whether the program has ended.</summary>
+    public bool HasEnded { get; private set; }
+
+    public long NowMs => test.Clock.NowMs;
+
+    /// <summary>Connects when it is time to. Call it in each frame.</summary>
+    public void Poll()
+    {
+        if (Connection is not null && (IsOffline || Participant.IsTruthSilent))
+        {
+            Connection.CloseFromClient();
+            Closed(Connection);
+        }
+
+        if (Connection is not null || IsOffline || NowMs < _connectAtMs || Participant.TruthState == TruthState.Refused)
+            return;
+        if (test.Server is not { } server)
+        {
+            Participant.TruthMissed(null);
+            _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);
+            _connectAtMs = NowMs + _retryMs;
+            return;
+        }
+
+        Connection = new VirtualConnection(server.World(_world).Router, this, address, test.Clock, test.Random);
+        Participant.TruthOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
+        _ticket = null;
+        Flush();
+    }
+
+    /// <summary>Sends the messages for the server that have been collected, as one.</summary>
+    public void Flush()
+    {
+        if (_batched > 0)
+            Connection?.SendToServer(
+                _batched == 1 ? [.. _batch[sizeof(int)..]] : Envelopes.Write(Kind.Batch, 0, [.. _batch])
+            );
+        _batch.Clear();
+        _batched = 0;
+    }
+
+    /// <summary>The program ends: its connection and its links close.</summary>
+    public void End()
+    {
+        Flush();
+        Connection?.CloseFromClient();
+        (Connection, HasEnded) = (null, true);
+        foreach (var peer in _links.Keys.ToArray())
+            HangUp(peer);
+    }
+
+    public void Received(VirtualConnection connection, byte[] message)
+    {
+        if (connection != Connection)
+            return;
+        Participant.ReceiveTruth(message, NowMs);
+        Flush();
+    }
+
+    public void Closed(VirtualConnection connection)
+    {
+        if (connection != Connection)
+            return;
+        Connection = null;
+        _retryMs = Participant.TruthLive ? RetryFirstMs : RetryMaxMs;
+        Participant.TruthClosed(NowMs);
+        _connectAtMs = NowMs + _retryMs;
+        if (Participant.TruthMoved is { } next)
+            (_world, _ticket, _connectAtMs) = (next.Path["/ws".Length..].TrimStart('/'), next.Ticket, NowMs);
+    }
+
+    public void SendTruth(ReadOnlySpan<byte> message)
+    {
+        if (EnvelopeCodec.SizeMax(_batch.Count + sizeof(int) + message.Length) > ProtocolLimits.MessageBytesMax)
+            Flush();
+        Span<byte> size = stackalloc byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(size, message.Length);
+        _batch.AddRange(size);
+        _batch.AddRange(message);
+        _batched++;
+    }
+
+    public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message)
+    {
+        if (_links.GetValueOrDefault(peer) is not { Other: { } other } link)
+            return;
+        var bytes = message.ToArray();
+        if (channel == LinkChannel.Reliable)
+            link.Channel.SendReliable(Network.With(other.Network), Arrive);
+        else
+            link.Channel.SendUnreliable(Network.With(other.Network), Arrive);
+
+        void Arrive()
+        {
+            if (!other.HasLink(key.Peer, link.Attempt))
+                return;
+            other.Participant.ReceiveLink(key.Peer, bytes, other.NowMs);
+            other.Flush();
+        }
+    }
+
+    public void Dial(PeerId peer, uint connection) => Describe(peer, connection, SignalType.Offer);
+
+    public void RemoteSignal(PeerId peer, uint connection, SignalType type, string data, string mid)
+    {
+        if (type == SignalType.Offer)
+            Describe(peer, connection, SignalType.Answer);
+        else if (type == SignalType.Bye && HasLink(peer, connection))
+            HangUp(peer);
+        else if (type == SignalType.Answer && test.ClientOf(peer) is { } other)
+            test.Clock.After(HandshakeOneWayTrips * Network.With(other.Network).LatencyMs, () =>
+                Open(other, connection)
+            );
+    }
+
+    public void HangUp(PeerId peer)
+    {
+        if (!_links.Remove(peer, out var link) || link.Other is not { } other)
+            return;
+        link.Channel.SendReliable(Network.With(other.Network), () => other.Lose(key.Peer, link.Attempt));
+    }
+
+    public void Sign(uint request, ReadOnlySpan<byte> bytes)
+    {
+        var signature = key.Sign(bytes);
+        Later(() => Participant.Signed(request, signature, NowMs));
+    }
+
+    public void Verify(
+        uint request,
+        ReadOnlySpan<byte> publicKey,
+        ReadOnlySpan<byte> signature,
+        ReadOnlySpan<byte> bytes
+    )
+    {
+        var isValid = EcdsaP256.Verify(publicKey, bytes, signature);
+        Later(() => Participant.Verified(request, isValid, NowMs));
+    }
+
+    private bool HasLink(PeerId peer, uint attempt) => _links.GetValueOrDefault(peer)?.Attempt == attempt;
+
+    private void Describe(PeerId peer, uint attempt, SignalType type)
+    {
+        HangUp(peer);
+        _links[peer] = new Link(attempt, new VirtualChannel(test.Clock, test.Random));
+        Later(() => Participant.LocalSignal(peer, attempt, type, type.ToString(), "", NowMs));
+    }
+
+    private void Open(VirtualClient other, uint attempt)
+    {
+        var (self, peer) = (key.Peer, other.Participant.Self);
+        if (
+            !Network.DirectLinks
+            || !other.Network.DirectLinks
+            || !HasLink(peer, attempt)
+            || !other.HasLink(self, attempt)
+        )
+        {
+            Lose(peer, attempt);
+            other.Lose(self, attempt);
+        }
+        else if (_links[peer].Other is null)
+        {
+            (_links[peer].Other, other._links[self].Other) = (other, this);
+            Later(() => Participant.LinkOpened(peer, attempt, NowMs));
+            other.Later(() => other.Participant.LinkOpened(self, attempt, other.NowMs));
+        }
+    }
+
+    private void Lose(PeerId peer, uint attempt)
+    {
+        if (HasLink(peer, attempt) && _links.Remove(peer))
+            Later(() => Participant.LinkClosed(peer, attempt, NowMs));
+    }
+
+    // A host must not call the client core from within one of its calls.
+    private void Later(Action action) => test.Clock.After(0, () =>
+        {
+            if (HasEnded)
+                return;
+            action();
+            Flush();
+        });
+
+    private sealed record Link(uint Attempt, VirtualChannel Channel)
+    {
+        /// <summary>Null until the link is open.</summary>
+        public VirtualClient? Other { get; set; }
+    }
+}

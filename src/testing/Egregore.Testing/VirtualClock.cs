@@ -1,0 +1,114 @@
+using Egregore.Authority.Loop;
+
+namespace Egregore.Testing;
+
+/// <summary>
+/// A clock that jumps from event to event. Events of the same time run in the order of their creation.
+/// </summary>
+internal sealed class VirtualClock : TimeProvider
+{
+    private static readonly DateTimeOffset Start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly long StartMs = Start.ToUnixTimeMilliseconds();
+
+    private readonly PriorityQueue<Action, (long AtUs, long Order)> _events = new();
+    private long _order;
+
+    /// <summary>Microseconds since the start.</summary>
+    public long NowUs { get; private set; }
+
+    /// <summary>Milliseconds since the Unix epoch.</summary>
+    public long NowMs => StartMs + (NowUs / 1_000);
+
+    public override long TimestampFrequency => 1_000_000;
+
+    public override DateTimeOffset GetUtcNow() => Start.AddTicks(NowUs * TimeSpan.TicksPerMicrosecond);
+
+    public override long GetTimestamp() => NowUs;
+
+    public void At(long atUs, Action action) => _events.Enqueue(action, (Math.Max(atUs, NowUs), _order++));
+
+    public void After(double delayMs, Action action) => At(NowUs + (long)(delayMs * 1_000), action);
+
+    /// <summary>Runs events up to a time, or until the condition holds.</summary>
+    /// <returns>Whether the condition holds.</returns>
+    public bool Run(long untilUs, Func<bool>? condition = null)
+    {
+        while (condition?.Invoke() != true)
+        {
+            if (!_events.TryPeek(out var action, out var due) || due.AtUs > untilUs)
+            {
+                NowUs = Math.Max(NowUs, untilUs);
+                return condition?.Invoke() == true;
+            }
+
+            _events.Dequeue();
+            NowUs = due.AtUs;
+            action();
+        }
+
+        return true;
+    }
+}
+
+/// <summary>Runs loops as events of the virtual clock.</summary>
+/// <param name="clock">The clock.</param>
+/// <param name="delayMs">The time from a wake-up to the iteration, as for a write to a disk.</param>
+internal sealed class VirtualScheduler(VirtualClock clock, double delayMs) : IScheduler
+{
+    private const long StopPatienceUs = 60_000_000;
+
+    private readonly VirtualClock _clock = clock;
+    private readonly long _delayUs = (long)(delayMs * 1_000);
+    private bool _isKilled;
+
+    /// <summary>The load that its loops report, 0 to 100 percent. Work takes no virtual time.</summary>
+    public int LoadPercent { get; set; }
+
+    public IScheduledLoop Add(Action iteration, Func<int> waitMs) => new Loop(this, iteration, waitMs);
+
+    /// <summary>No iteration runs any more, as in a process that was killed.</summary>
+    public void Kill() => _isKilled = true;
+
+    private sealed class Loop(VirtualScheduler owner, Action iteration, Func<int> waitMs) : IScheduledLoop
+    {
+        private long _dueUs = long.MaxValue;
+        private bool _hasJoined;
+        private bool _hasLeft;
+
+        public void Join()
+        {
+            _hasJoined = true;
+            Wake();
+        }
+
+        public void Wake() => RunAfter(owner._delayUs);
+
+        public void Leave() => _hasLeft = true;
+
+        public void WaitUntilLeft()
+        {
+            if (!owner._clock.Run(owner._clock.NowUs + StopPatienceUs, () => _hasLeft || owner._isKilled))
+                throw new TimeoutException("A world did not stop within a minute of virtual time.");
+        }
+
+        public int TakeLoadPercent() => owner.LoadPercent;
+
+        private void RunAfter(long delayUs)
+        {
+            var atUs = owner._clock.NowUs + delayUs;
+            if (_hasJoined && atUs < _dueUs)
+                owner._clock.At(_dueUs = atUs, Run);
+        }
+
+        private void Run()
+        {
+            // An earlier wake-up has superseded this event.
+            if (_hasLeft || owner._isKilled || owner._clock.NowUs != _dueUs)
+                return;
+            _dueUs = long.MaxValue;
+            iteration();
+            if (waitMs() is >= 0 and var ms)
+                RunAfter(ms * 1_000L);
+        }
+    }
+}

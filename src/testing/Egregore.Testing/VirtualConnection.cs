@@ -1,0 +1,172 @@
+using Egregore.Authority.Routing;
+using Egregore.Wire;
+
+namespace Egregore.Testing;
+
+/// <summary>The client's end of a <see cref="VirtualConnection"/>.</summary>
+internal interface IVirtualClient
+{
+    TestNetwork Network { get; }
+
+    void Received(VirtualConnection connection, byte[] message);
+
+    /// <summary>The last call about this connection.</summary>
+    void Closed(VirtualConnection connection);
+}
+
+/// <summary>Takes the place of a WebSocket between a client and a world.</summary>
+internal sealed class VirtualConnection : Connection
+{
+    private readonly IConnectionHost _host;
+    private readonly IVirtualClient _client;
+    private readonly VirtualChannel _up;
+    private readonly VirtualChannel _down;
+    private List<byte[]> _queue = [];
+    private long _messagesSent;
+    private long _bytesSent;
+    private long _bytesQueued;
+    private int _bytesWaiting;
+    private bool _isClosing;
+
+    public VirtualConnection(
+        IConnectionHost host,
+        IVirtualClient client,
+        string address,
+        VirtualClock clock,
+        SeededRandom random
+    )
+        : base(address, host.Limits, host.NowMs)
+    {
+        (_host, _client) = (host, client);
+        (_up, _down) = (new VirtualChannel(clock, random), new VirtualChannel(clock, random));
+        host.Opened(this);
+    }
+
+    public override long MessagesSent => _messagesSent;
+
+    public override long BytesSent => _bytesSent;
+
+    public override long BytesQueued => _bytesQueued;
+
+    public override int BytesWaiting => _bytesWaiting;
+
+    public override bool IsClosing => _isClosing;
+
+    /// <summary>Whether the client has stopped reading, so that the send queue fills up.</summary>
+    public bool IsStalled { get; set; }
+
+    /// <summary>The client sends one message.</summary>
+    public void SendToServer(byte[] message) => _up.SendReliable(_client.Network, () => Receive(message));
+
+    /// <summary>The client closes its end, after the messages that it has sent.</summary>
+    public void CloseFromClient() => _up.SendReliable(_client.Network, Abort);
+
+    /// <summary>The connection breaks: the send queue is lost, and both ends notice.</summary>
+    public void Break()
+    {
+        _queue.Clear();
+        Abort();
+    }
+
+    public override void Flush()
+    {
+        if (_queue.Count == 0 || IsStalled)
+            return;
+        (var messages, _queue) = (_queue, []);
+        _bytesSent += _bytesWaiting;
+        _bytesWaiting = 0;
+        _down.SendReliable(_client.Network, () => messages.ForEach(message => _client.Received(this, message)));
+    }
+
+    public override void Close(RefusalCode code, string text, CloseStatus status)
+    {
+        if (_isClosing)
+            return;
+        if (code != RefusalCode.None)
+            TryQueue(Kind.Refusal, 0, new Refusal { Code = code, Text = text }.ToArray());
+        Flush();
+        Abort();
+    }
+
+    protected override bool TryQueue(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    {
+        var message = Envelopes.Write(kind, sequence, payload);
+        if (!TryQueue(message, _host.Limits.SendQueueBytesMax))
+            return false;
+        _bytesQueued += FrameBytes(message.Length);
+        return true;
+    }
+
+    protected override bool TryQueueRelayed(in EnvelopeView envelope, PeerId sender)
+    {
+        var (header, bytes) = (envelope.Header, new byte[EnvelopeCodec.SizeMax(envelope.Payload.Length)]);
+        var length = EnvelopeCodec.Write(
+            bytes,
+            header.Kind,
+            header.Sequence,
+            envelope.Payload,
+            header.Ttl,
+            sender,
+            envelope.Target,
+            envelope.Time,
+            envelope.Signature
+        );
+        return TryQueue(bytes[..length], _host.Limits.SendQueueBytesMax / 4);
+    }
+
+    protected override void Abort()
+    {
+        if (_isClosing)
+            return;
+        _isClosing = true;
+        _host.Closed(this);
+        _down.SendReliable(_client.Network, () => _client.Closed(this));
+    }
+
+    // With the header of a WebSocket frame, so that byte counts match a real server's.
+    private static int FrameBytes(int length) => length + (length < 126 ? 2 : 4);
+
+    private bool TryQueue(byte[] message, int bytesMax)
+    {
+        if (_bytesWaiting + FrameBytes(message.Length) > bytesMax)
+            return false;
+        _queue.Add(message);
+        _bytesWaiting += FrameBytes(message.Length);
+        _messagesSent++;
+        return true;
+    }
+
+    private void Receive(byte[] message)
+    {
+        const int MaskBytes = 4;
+        if (_isClosing)
+            return;
+        if (message.Length > _host.Limits.MessageBytesMax)
+        {
+            Close(
+                RefusalCode.TooLarge,
+                $"a message may have {_host.Limits.MessageBytesMax} bytes",
+                CloseStatus.TooLarge
+            );
+            return;
+        }
+
+        var frameBytes = FrameBytes(message.Length) + MaskBytes;
+        LastReceivedMs = _host.NowMs;
+        MessagesReceived++;
+        BytesReceived += frameBytes;
+        _host.Receive(this, message, frameBytes);
+        _host.Taken(this);
+        Flush();
+    }
+}
+
+/// <summary>Writes envelopes into arrays.</summary>
+internal static class Envelopes
+{
+    public static byte[] Write(Kind kind, uint sequence, ReadOnlySpan<byte> payload)
+    {
+        var bytes = new byte[EnvelopeCodec.SizeMax(payload.Length)];
+        return bytes[..EnvelopeCodec.Write(bytes, kind, sequence, payload)];
+    }
+}

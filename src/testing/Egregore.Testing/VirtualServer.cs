@@ -1,0 +1,117 @@
+using System.ComponentModel.Design;
+using Egregore.Authority;
+using Egregore.Authority.Identity;
+using Egregore.Authority.Loop;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Zones;
+using Egregore.World;
+using Egregore.World.Journal;
+using Egregore.World.Zones;
+
+namespace Egregore.Testing;
+
+/// <summary>One life of a server's process: the main world, and the rooms and zones that have been opened.</summary>
+internal sealed class VirtualServer : IZoneTransport
+{
+    private const double CommitMs = 1;
+    private const double ZoneLatencyMs = 0.5;
+
+    private readonly TestWorld _test;
+    private readonly VirtualScheduler _journal;
+    private readonly SortedDictionary<string, WorldAuthority> _worlds = new(StringComparer.Ordinal);
+    private readonly long _startedMs;
+
+    public VirtualServer(TestWorld test, byte[]? reputations)
+    {
+        _test = test;
+        _startedMs = test.Clock.NowMs;
+        Scheduler = new VirtualScheduler(test.Clock, delayMs: 0);
+        _journal = new VirtualScheduler(test.Clock, CommitMs);
+        var options = test.Options.Server;
+        var conduct = new Conduct(options, test.Random);
+        if (reputations is not null)
+            conduct.Import(reputations);
+        Services = new AuthorityServices(
+            test.Clock,
+            test.Random,
+            new Tickets(options, test.Clock, test.Random),
+            conduct,
+            new TrustSigner(test.ServerKey, conduct),
+            new SchemaDigest(GameBounds.Define(test.NewGame(), options)),
+            AuthorityServices.SlotsFor(options),
+            this,
+            test.Options.Services ?? new ServiceContainer()
+        );
+        World("");
+    }
+
+    public AuthorityServices Services { get; }
+
+    /// <summary>Runs the loops of all its worlds.</summary>
+    public VirtualScheduler Scheduler { get; }
+
+    public string Node => "";
+
+    /// <summary>Opens a world if it does not run yet.</summary>
+    /// <param name="name">Of a room or a zone; empty for the main world.</param>
+    /// <exception cref="ArgumentException">The game has no rooms.</exception>
+    public WorldAuthority World(string name)
+    {
+        if (_worlds.TryGetValue(name, out var world))
+            return world;
+        var (game, options) = (_test.NewGame(), _test.Options.Server);
+        var isRoom = name.Length > 0 && !ZoneId.TryParse(name, out _);
+        if (isRoom && game.PlayersMax == 0)
+            throw new ArgumentException($"{game.Name} has no rooms: its PlayersMax is 0.", nameof(name));
+        if (name.Length > 0)
+            options = options with { World = name, SessionsMax = isRoom ? game.PlayersMax : options.SessionsMax };
+        var schedulers = new Schedulers(Scheduler, _journal);
+        var setup = new WorldSetup(
+            game,
+            GameBounds.Define(game, options),
+            options,
+            _test.Journal(name),
+            schedulers,
+            _test.Logger
+        )
+        {
+            Room = isRoom ? new RoomSetup(IsMatch: false, IsPrivate: false, _ => { }) : null,
+            ReachableSinceMs = name.Length > 0 ? _startedMs : null,
+        };
+        _worlds[name] = world = new WorldAuthority(setup, Services);
+        world.Faulted += _test.Fail;
+        world.Start();
+        return world;
+    }
+
+    public void Send(ZoneId zone, byte[] message, ZoneCallback done) => _test.Clock.After(ZoneLatencyMs, () =>
+        {
+            if (_test.Server == this)
+                World(zone == default ? "" : zone.ToString()).Zone!.Receive(message, done);
+            else
+                done(null, "the server stops");
+        });
+
+    /// <summary>Stops in order: players are told, and the journals take what is left.</summary>
+    public void Stop()
+    {
+        foreach (var world in _worlds.Values)
+            world.BeginStop();
+        foreach (var world in _worlds.Values)
+            world.Dispose();
+    }
+
+    /// <summary>Stops at once: transactions that are not durable are lost.</summary>
+    public void Kill()
+    {
+        Scheduler.Kill();
+        _journal.Kill();
+        foreach (
+            var connection in _worlds
+                .Values.SelectMany(world => world.Sessions.Connections)
+                .Cast<VirtualConnection>()
+                .ToArray()
+        )
+            connection.Break();
+    }
+}

@@ -1,0 +1,130 @@
+using System.Text;
+using Egregore.Authority.Tests.Support;
+using Egregore.Modules;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>The world part of a module.</summary>
+public sealed class ModuleTests
+{
+    private readonly List<Probe> _parts = [];
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("red")]
+    public void It_gets_messages_calls_reducers_and_learns_of_departures_in_every_world(string? room)
+    {
+        var world = Start();
+        var ada = world.Join("Ada", room);
+        Send(ada, "probe", "hide");
+        world.Advance(seconds: 1);
+        var part = _parts[^1];
+        Assert.Equal(room ?? "main", part.World.Name);
+        Assert.Equal([ada.Id], part.World.Players);
+        Assert.Single(world.Rows<Dice.Secret>(room));
+
+        ada.Leave();
+        world.Advance(seconds: 1);
+        Assert.False(part.World.Send(ada.Id, [1]));
+        world.StopServer();
+        Assert.Equal([$"hide from {ada.Id}", $"left {ada.Id}", "stop"], part.Events);
+    }
+
+    [Fact]
+    public void A_message_that_breaks_it_disconnects_only_its_sender()
+    {
+        var world = Start();
+        var (ada, eve) = (world.Join("Ada"), world.Join("Eve"));
+        Send(eve, "probe", "throw");
+        world.AdvanceUntil(() => !eve.IsConnected);
+        ada.Call(Dice.Calls.Roll(6));
+        Assert.Contains(world.Log, line => line.Contains("module probe failed") && line.Contains("FormatException"));
+    }
+
+    [Fact]
+    public void Its_messages_are_bounded_in_size_and_rate()
+    {
+        var world = Start();
+        var eve = world.Join("Eve");
+        var longest = new string('x', ProtocolLimits.ModuleBytesMax);
+        Send(eve, "probe", longest + "x");
+        Send(eve, "probe", longest);
+        Send(eve, "unknown", "x");
+        world.Advance(seconds: 5);
+        Assert.Equal($"{longest} from {eve.Id}", Assert.Single(_parts[0].Events));
+        Assert.True(_parts[0].World.Send(eve.Id, new byte[ProtocolLimits.ModuleBytesMax]));
+        Assert.Throws<ArgumentException>(() =>
+            _parts[0].World.Send(eve.Id, new byte[ProtocolLimits.ModuleBytesMax + 1])
+        );
+
+        for (var i = 0; i < 100; i++)
+            Send(eve, "probe", "x");
+        world.Advance(seconds: 1);
+        Assert.Equal(1 + (2 * new AuthorityOptions().ActionsPerSecond), _parts[0].Events.Count);
+    }
+
+    [Fact]
+    public void A_busy_module_gets_every_tick_and_its_exception_stops_the_world()
+    {
+        var world = Start();
+        world.Advance(seconds: 10);
+        var part = _parts[0];
+        Assert.InRange(part.Ticks, 1, 30);
+        (part.IsBusy, part.Ticks) = (true, 0);
+        part.World.Wake();
+        world.Advance(seconds: 10);
+        Assert.InRange(part.Ticks, 200, 201);
+
+        part.IsBroken = true;
+        Assert.Throws<FormatException>(() => world.Advance(seconds: 1));
+        Assert.Equal(["stop"], part.Events);
+    }
+
+    private static void Send(TestPlayer player, string module, string text)
+    {
+        var message = new ModuleMessage { Name = module, Body = Encoding.UTF8.GetBytes(text) };
+        player.Client.Connection!.SendToServer(Envelopes.Write(Kind.Module, 1, message.ToArray()));
+    }
+
+    private TestWorld Start() => new(() => new Dice { With = [new ProbeModule(_parts)] });
+
+    private sealed class ProbeModule(List<Probe> parts) : Module
+    {
+        public override WorldModule CreateWorld(IWorldHost world)
+        {
+            parts.Add(new Probe(world));
+            return parts[^1];
+        }
+    }
+
+    private sealed class Probe(IWorldHost world) : WorldModule
+    {
+        public IWorldHost World => world;
+
+        public List<string> Events { get; } = [];
+
+        public int Ticks { get; set; }
+
+        public bool IsBusy { get; set; }
+
+        public bool IsBroken { get; set; }
+
+        public override bool IsIdle => !IsBusy;
+
+        public override void Tick(long nowMs) => Ticks += IsBroken ? throw new FormatException() : 1;
+
+        public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
+        {
+            var text = Encoding.UTF8.GetString(message);
+            Events.Add(text == "throw" ? throw new FormatException() : $"{text} from {player}");
+            if (text == "hide")
+                world.Call(Dice.Calls.Hide(1));
+        }
+
+        public override void PlayerLeft(PeerId player) => Events.Add($"left {player}");
+
+        public override void Stop() => Events.Add("stop");
+    }
+}

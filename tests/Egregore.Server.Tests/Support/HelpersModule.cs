@@ -1,0 +1,13 @@
+using Egregore.Authority.Telemetry;
+using Egregore.Helpers;
+using Egregore.Modules;
+
+// As the package does it: every game of these tests has helpers.
+[assembly: ServerModule(typeof(HelpersServer))]
+
+namespace Egregore.Server.Tests.Support;
+
+internal static class HelpersModule
+{
+    public static WorkReport Work(this WorldReport report) => (WorkReport)report.Modules["helpers"];
+}
