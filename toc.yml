@@ -1,14 +1,14 @@
 - name: Your first game
-  href: docs/first-game.md
+  href: docs/start/first-game.md
 - name: Write a game
-  href: docs/game.md
+  href: docs/guides/game.md
 - name: A game's page
-  href: docs/client.md
+  href: docs/guides/client.md
 - name: API
   href: artifacts/api/toc.yml
 - name: Run a server
-  href: docs/server.md
+  href: docs/guides/server.md
 - name: A server on the internet
-  href: docs/operations.md
+  href: docs/guides/operations.md
 - name: Architecture
   href: docs/architecture.md

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// docs/first-game.md, step by step, as somebody does it who has the packages and nothing else of this project.
+/// docs/start/first-game.md, step by step, as somebody does it who has the packages and nothing else of this project.
 /// </summary>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
@@ -19,7 +19,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
     [Fact]
     public async Task The_first_game_works_as_its_page_says()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(ServerProcess.Root(), "docs/first-game.md"));
+        var page = await File.ReadAllTextAsync(Path.Combine(ServerProcess.Root(), "docs/start/first-game.md"));
         var snippets = Snippet().Matches(page).Select(match => match.Groups[1].Value.Trim()).ToArray();
         Assert.Equal(4, snippets.Length);
         using var maker = new Maker();

@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>What docs/operations.md shows, word for word but for ports and folders.</summary>
+/// <summary>What docs/guides/operations.md shows, word for word but for ports and folders.</summary>
 internal static class Guide
 {
     /// <summary>The first block of a language that holds a text.</summary>
     public static string Block(string language, string with = "") =>
         Regex
             .Matches(
-                File.ReadAllText(Path.Combine(Root(), "docs/operations.md")),
+                File.ReadAllText(Path.Combine(Root(), "docs/guides/operations.md")),
                 $"```{language}\n(.*?)```",
                 RegexOptions.Singleline
             )
