@@ -10,7 +10,6 @@ namespace Egregore.Testing;
 public sealed class TestPlayer
 {
     private readonly TestWorld _world;
-    private readonly EcdsaP256 _key;
     private readonly string _room;
     private readonly IMotion _motion;
     private readonly OwnMotion _own;
@@ -19,16 +18,16 @@ public sealed class TestPlayer
     private readonly byte[] _input;
     private readonly Action _frame;
 
-    internal TestPlayer(TestWorld world, VirtualClient client, EcdsaP256 key, string name, string room)
+    internal TestPlayer(TestWorld world, VirtualClient client, Game game, string name, string room)
     {
-        (_world, Client, _key, _room) = (world, client, key, room);
-        var game = world.NewGame();
+        (_world, Client, _room) = (world, client, room);
         var definition = WorldDefinition.Of(game, new WorldOptions { Seed = world.Options.Server.Seed });
         _motion = (IMotion)definition.Reflex!;
+        FrameMs = 1_000.0 / _motion.TickRateHz;
         _input = new byte[_motion.InputSizeBytes];
         var options = new ParticipantOptions { Schemas = SchemaDigest.Of(definition) };
         Participant = client.Participant = new Participant(
-            key.PublicKey,
+            client.Key.PublicKey,
             PlayerName.Clean(name),
             definition,
             options,
@@ -89,6 +88,9 @@ public sealed class TestPlayer
     internal Participant Participant { get; }
 
     internal VirtualClient Client { get; }
+
+    /// <summary>The time between two runs of the client's timers. Default: one tick of the motion.</summary>
+    internal double FrameMs { get; set; }
 
     /// <summary>Calls a reducer, and advances time until the answer and its rows have arrived.</summary>
     /// <inheritdoc cref="TestCall.Wait" path="/exception"/>
@@ -166,7 +168,7 @@ public sealed class TestPlayer
     {
         End(mayReturn: true);
         _world.Advance(2 * (Network.LatencyMs + Network.JitterMs) / 1_000);
-        return _world.Add(Name, _room, Network, _key).WaitUntilJoined();
+        return _world.Add(Name, _room, Network, Client.Key).WaitUntilJoined();
     }
 
     internal TestPlayer WaitUntilJoined()
@@ -195,7 +197,7 @@ public sealed class TestPlayer
     {
         if (Client.HasEnded)
             return;
-        _world.Clock.After(1_000.0 / _motion.TickRateHz, _frame);
+        _world.Clock.After(FrameMs, _frame);
         Client.Poll();
         Participant.Tick(Client.NowMs);
         _own.Advance(Client.NowMs, _input);

@@ -79,6 +79,12 @@ public class TestWorld
 
     internal EcdsaP256 ServerKey { get; }
 
+    internal Signatures Signatures { get; } = new();
+
+    /// <summary>The network between two players, asked for each message. Null: nothing gets through.</summary>
+    internal Func<VirtualClient, VirtualClient, TestNetwork?> Path { get; set; } =
+        (from, to) => from.Network.With(to.Network);
+
     internal TestLogger Logger { get; } = new();
 
     /// <summary>Null while the server is down.</summary>
@@ -158,12 +164,24 @@ public class TestWorld
             : throw new InvalidOperationException("The server runs already.");
 
     /// <summary>Adds a player without waiting for it.</summary>
-    internal TestPlayer Add(string name, string room, TestNetwork? network, EcdsaP256 key)
+    /// <remarks>A modified client runs its own <paramref name="game"/>.</remarks>
+    internal TestPlayer Add(
+        string name,
+        string room,
+        TestNetwork? network,
+        EcdsaP256 key,
+        Game? game = null,
+        long clockAheadMs = 0
+    )
     {
         // Each player has an address of its own, from the range for benchmarks.
         var address = $"198.18.{_players.Count >> 8}.{_players.Count & 255}";
-        var client = new VirtualClient(this, key, room, address) { Network = network ?? Options.Network };
-        var player = new TestPlayer(this, client, key, name, room);
+        var client = new VirtualClient(this, key, room, address)
+        {
+            Network = network ?? Options.Network,
+            ClockAheadMs = clockAheadMs,
+        };
+        var player = new TestPlayer(this, client, game ?? NewGame(), name, room);
         _players.Add(player);
         _clients[key.Peer] = client;
         return player;

@@ -4,6 +4,12 @@ using Egregore.Wire;
 
 namespace Egregore.Testing;
 
+/// <summary>Drops, alters, repeats or delays a message that a client core sends.</summary>
+/// <param name="to">The other end of a direct link; none for the server.</param>
+/// <param name="message">One envelope.</param>
+/// <param name="send">Sends an envelope the same way. It may be called later, and any number of times.</param>
+internal delegate void SendFilter(PeerId to, byte[] message, Action<byte[]> send);
+
 /// <summary>
 /// The host of one client core. It does on the virtual network what a browser or a native program does on the real one:
 /// it connects and reconnects, batches messages, opens direct links, and signs.
@@ -19,7 +25,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     private const int HandshakeOneWayTrips = 6;
 
     private readonly List<byte> _batch = [];
-    private readonly SortedDictionary<PeerId, Link> _links = [];
+    private readonly Dictionary<PeerId, Link> _links = [];
     private string _world = room;
     private string? _ticket;
     private int _batched;
@@ -39,7 +45,18 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     /// <summary>Whether the program has ended.</summary>
     public bool HasEnded { get; private set; }
 
-    public long NowMs => test.Clock.NowMs;
+    public EcdsaP256 Key => key;
+
+    /// <summary>How far the client's clock is ahead of the server's. It may only grow once the player exists.</summary>
+    public long ClockAheadMs { get; set; }
+
+    /// <summary>Makes it a modified client. Null: messages leave as they are.</summary>
+    public SendFilter? Filter { get; set; }
+
+    /// <summary>Sees each envelope before the client core does, with the link's other end, or none.</summary>
+    public Action<PeerId, byte[]>? Arriving { get; set; }
+
+    public long NowMs => test.Clock.NowMs + ClockAheadMs;
 
     /// <summary>Connects when it is time to. Call it in each frame.</summary>
     public void Poll()
@@ -83,7 +100,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         Flush();
         Connection?.CloseFromClient();
         (Connection, HasEnded) = (null, true);
-        foreach (var peer in _links.Keys.ToArray())
+        foreach (var peer in _links.Keys.Order().ToArray())
             HangUp(peer);
     }
 
@@ -91,6 +108,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     {
         if (connection != Connection)
             return;
+        Arriving?.Invoke(default, message);
         Participant.ReceiveTruth(message, NowMs);
         Flush();
     }
@@ -109,6 +127,15 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     public void SendTruth(ReadOnlySpan<byte> message)
     {
+        if (Filter is null)
+            Batch(message);
+        else
+            Filter(default, message.ToArray(), bytes => Batch(bytes));
+    }
+
+    /// <summary>Adds an envelope to the next message for the server, past the <see cref="Filter"/>.</summary>
+    public void Batch(ReadOnlySpan<byte> message)
+    {
         if (EnvelopeCodec.SizeMax(_batch.Count + sizeof(int) + message.Length) > ProtocolLimits.MessageBytesMax)
             Flush();
         Span<byte> size = stackalloc byte[sizeof(int)];
@@ -122,16 +149,26 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     {
         if (_links.GetValueOrDefault(peer) is not { Other: { } other } link)
             return;
-        var bytes = message.ToArray();
-        if (channel == LinkChannel.Reliable)
-            link.Channel.SendReliable(Network.With(other.Network), Arrive);
+        if (Filter is null)
+            Transmit(link, other, channel, message.ToArray());
         else
-            link.Channel.SendUnreliable(Network.With(other.Network), Arrive);
+            Filter(peer, message.ToArray(), bytes => Transmit(link, other, channel, bytes));
+    }
+
+    private void Transmit(Link link, VirtualClient other, LinkChannel channel, byte[] bytes)
+    {
+        if (test.Path(this, other) is not { } path)
+            return;
+        if (channel == LinkChannel.Reliable)
+            link.Channel.SendReliable(path, Arrive);
+        else
+            link.Channel.SendUnreliable(path, Arrive);
 
         void Arrive()
         {
             if (!other.HasLink(key.Peer, link.Attempt))
                 return;
+            other.Arriving?.Invoke(key.Peer, bytes);
             other.Participant.ReceiveLink(key.Peer, bytes, other.NowMs);
             other.Flush();
         }
@@ -146,21 +183,20 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         else if (type == SignalType.Bye && HasLink(peer, connection))
             HangUp(peer);
         else if (type == SignalType.Answer && test.ClientOf(peer) is { } other)
-            test.Clock.After(HandshakeOneWayTrips * Network.With(other.Network).LatencyMs, () =>
+            test.Clock.After(HandshakeOneWayTrips * (test.Path(this, other) ?? Network).LatencyMs, () =>
                 Open(other, connection)
             );
     }
 
     public void HangUp(PeerId peer)
     {
-        if (!_links.Remove(peer, out var link) || link.Other is not { } other)
-            return;
-        link.Channel.SendReliable(Network.With(other.Network), () => other.Lose(key.Peer, link.Attempt));
+        if (_links.Remove(peer, out var link) && link.Other is { } other && test.Path(this, other) is { } path)
+            link.Channel.SendReliable(path, () => other.Lose(key.Peer, link.Attempt));
     }
 
     public void Sign(uint request, ReadOnlySpan<byte> bytes)
     {
-        var signature = key.Sign(bytes);
+        var signature = test.Signatures.Sign(key, bytes);
         Later(() => Participant.Signed(request, signature, NowMs));
     }
 
@@ -171,7 +207,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         ReadOnlySpan<byte> bytes
     )
     {
-        var isValid = EcdsaP256.Verify(publicKey, bytes, signature);
+        var isValid = test.Signatures.Verify(publicKey, signature, bytes);
         Later(() => Participant.Verified(request, isValid, NowMs));
     }
 
@@ -190,6 +226,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         if (
             !Network.DirectLinks
             || !other.Network.DirectLinks
+            || test.Path(this, other) is null
             || !HasLink(peer, attempt)
             || !other.HasLink(self, attempt)
         )
