@@ -1,5 +1,5 @@
+using Egregore.Authority.Tests.Support;
 using Egregore.Immunity;
-using Egregore.Judges;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -17,33 +17,13 @@ public sealed partial class CheatTests
 
         protected override IMotion Motion =>
             IsHidden
-                ? new FastMotion()
+                ? new FastMotion(new CoinRush())
                 : new TopDown
                 {
                     Speed = 24,
                     Width = 40,
                     Height = 40,
                 };
-    }
-
-    /// <summary>Passes for the game's own motion.</summary>
-    private sealed class FastMotion : Motion<TopDownState, TopDownInput>
-    {
-        private const int Side = 40 * 256;
-
-        public override ushort Fingerprint { get; } = WorldDefinition.Of(new CoinRush()).Reflex!.Fingerprint;
-
-        protected override int ReachPerTick => 24 * 256 / TickRateHz;
-
-        protected override TopDownState Start(PeerId peer) => new(Side / 2, Side / 2);
-
-        protected override TopDownState Step(TopDownState state, TopDownInput input) =>
-            state with
-            {
-                X = Math.Clamp(state.X + (Math.Sign(input.X) * ReachPerTick), 0, Side),
-            };
-
-        protected override ReflexPosition Position(in TopDownState state) => new(state.X, state.Y, 0);
     }
 
     [Fact]
@@ -57,6 +37,7 @@ public sealed partial class CheatTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Whoever_is_too_fast_is_removed_on_the_word_of_neighbours_and_the_honest_play_on()
     {
         await using var server = await GameServer.StartAsync();
@@ -97,43 +78,5 @@ public sealed partial class CheatTests
         Assert.Equal(mallory.Self, proof!.Checkpoint.Peer);
         evidence[^5] ^= 1;
         Assert.Null(MovementProof.Verify(evidence, WorldDefinition.Of(new CoinRush()).Reflex!));
-    }
-
-    [Fact]
-    public async Task Without_a_server_the_others_remove_whoever_is_too_fast()
-    {
-        await using var server = await GameServer.StartAsync();
-        await using var ada = await server.JoinAsync("Ada");
-        await using var bob = await server.JoinAsync("Bob");
-        await using var mallory = await GameClient.JoinAsync(
-            server.Address,
-            new FastRush(),
-            new GameClientOptions { Name = "Mallory" }
-        );
-        JudgePart[] judges = [new(), new()];
-        ada.Participant.Add(judges[0]);
-        bob.Participant.Add(judges[1]);
-        GameClient[] all = [ada, bob, mallory];
-        await GameServer.UntilAsync(() => ada.DirectLinkCount == 2 && bob.DirectLinkCount == 2, all);
-
-        await server.StopAsync();
-        var frame = 0;
-        await GameServer.UntilAsync(
-            () =>
-            {
-                var speed = (sbyte)(frame++ / 100 % 2 == 0 ? 127 : -127);
-                foreach (var client in all)
-                    client.Move(new TopDownInput(speed, 0));
-                return Array.TrueForAll(judges, judge => judge.Removed.Contains(mallory.Self))
-                    && ada.Players.Count == 2
-                    && bob.Players.Count == 2;
-            },
-            all
-        );
-
-        Assert.False(ada.IsLive);
-        Assert.Equal([mallory.Self], judges[0].Removed);
-        Assert.Equal(["Ada", "Bob"], ada.Players.Select(player => player.Name));
-        Assert.Equal((1, 1), (ada.DirectLinkCount, bob.DirectLinkCount));
     }
 }

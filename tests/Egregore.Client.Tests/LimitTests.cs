@@ -10,19 +10,9 @@ public sealed class LimitTests
     private static readonly GameClientOptions Relayed = new() { Direct = false };
 
     [Fact]
-    public Task A_game_with_65_tables_is_joined() => A_game_with_many_tables_is_joined(65, 200);
-
-    // More subscriptions than the server's burst of messages.
-    [Theory]
-    [Trait("Suite", "Full")]
-    [InlineData(45, 20)]
-    [InlineData(450, 200)]
-    public async Task A_game_with_many_tables_is_joined(int tables, int messagesPerSecond)
+    public async Task A_game_with_65_tables_is_joined()
     {
-        await using var server = await GameServer.StartAsync(
-            () => new Notes(tables),
-            options => options with { MessagesPerSecond = messagesPerSecond }
-        );
+        await using var server = await GameServer.StartAsync(() => new Notes(65));
         await using var ada = await server.JoinAsync("Ada", Relayed);
         Assert.True(ada.IsLive);
     }
@@ -75,19 +65,6 @@ public sealed class LimitTests
             var name = new string('a', Math.Min(letters, 32));
             Assert.Equal((name, name), (ada.Participant.Name, ada.NameOf(ada.Self)));
         }
-    }
-
-    [Theory]
-    [Trait("Suite", "Full")]
-    [InlineData(1)]
-    [InlineData(60)]
-    public async Task A_call_is_answered_at_either_end_of_the_tick_rate(int hz)
-    {
-        await using var server = await GameServer.StartAsync(() => new Notes(1), o => o with { TickRateHz = hz });
-        await using var ada = await server.JoinAsync("Ada", Relayed);
-        var call = ada.CallAsync(new ReducerCall("nothing", new Refusal().ToArray()));
-        await GameServer.UntilAsync(() => call.IsCompleted, [ada]);
-        await call;
     }
 
     [Theory]

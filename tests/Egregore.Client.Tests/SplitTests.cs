@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using Egregore.Authority.Telemetry;
+using Egregore.Authority.Tests.Support;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Zones;
@@ -9,83 +10,6 @@ namespace Egregore.Client.Tests;
 /// <summary>Zones of a single server shed load, split and merge while people play.</summary>
 public sealed partial class SplitTests
 {
-    /// <summary>Players begin around x = 128, where a border appears after two splits, and pile up stones.</summary>
-    internal sealed partial class Quarry : Game
-    {
-        [Table]
-        public partial record Pile([Key] int Column, int Stones)
-        {
-            [Cell]
-            public Cell Place => new(Column, 0);
-        }
-
-        [Table]
-        public partial record Wage([Key] PeerId Player, int Stones, long PaidMs);
-
-        public override int ZoneCells => 32;
-
-        public override int ZoneCellsMin => 8;
-
-        protected override IMotion Motion =>
-            new TopDown
-            {
-                Speed = 60,
-                Width = 255,
-                Height = 16,
-            };
-
-        // On land that the main world gives away.
-        protected override void OnJoin(ReducerContext ctx) => Add(7);
-
-        [Reducer]
-        private void Carry(ReducerContext ctx, int column)
-        {
-            Add(column);
-            Wages.Put(new Wage(ctx.Sender, (Wages.Find(ctx.Sender)?.Stones ?? 0) + 1, ctx.WorldTimeMs));
-        }
-
-        [Reducer]
-        private void Toil(ReducerContext ctx)
-        {
-            if (!ctx.IsPrediction)
-                Thread.Sleep(60);
-            Wages.Put(new Wage(ctx.Sender, 0, ctx.WorldTimeMs));
-        }
-
-        private void Add(int column) => Piles.Put(new Pile(column, (Piles.Find(column)?.Stones ?? 0) + 1));
-    }
-
-    internal sealed partial class Straddle : Game
-    {
-        [Table]
-        public partial record Post([Key] int Column)
-        {
-            [Cell]
-            public Cell Place => new(Column, 0);
-        }
-
-        public override int ZoneCells => 32;
-
-        protected override void OnJoin(ReducerContext ctx)
-        {
-            Posts.Put(new Post(15));
-            Posts.Put(new Post(16));
-        }
-    }
-
-    internal sealed partial class Straight : Game
-    {
-        public override int ZoneCells => 32;
-
-        protected override IMotion Motion =>
-            new TopDown
-            {
-                Speed = 6,
-                Width = 16,
-                Height = 16,
-            };
-    }
-
     internal sealed partial class Tournament : Game
     {
         [Table]
@@ -97,6 +21,7 @@ public sealed partial class SplitTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_busy_zone_splits_and_merges_again_and_each_action_counts_once()
     {
         var load = new LoadOptions
@@ -140,6 +65,7 @@ public sealed partial class SplitTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_zone_whose_thread_is_busy_and_that_cannot_split_slows_its_time()
     {
         var load = new LoadOptions
@@ -177,39 +103,6 @@ public sealed partial class SplitTests
         }
     }
 
-    [Theory]
-    [InlineData(0, 2)]
-    [InlineData(1, 1)]
-    public async Task A_busy_zone_shows_movement_half_as_often(int busyPlayers, int framesInTwoTicks)
-    {
-        var load = new LoadOptions { BusyPlayers = busyPlayers, BusySeconds = busyPlayers > 0 ? 1 : 60 };
-        await using var server = await GameServer.StartAsync(
-            () => new Straight(),
-            options => options with { ZoneLoad = load, Authority = AuthorityMode.Server }
-        );
-        await using var ada = await server.JoinAsync("Ada");
-        await using var bob = await server.JoinAsync("Bob");
-        for (var i = 0; busyPlayers > 0 && await ZonesAsync(server) is not [{ Step: nameof(LoadStep.SlowTime) }]; i++)
-        {
-            Assert.True(i < 300, "the zone sheds no load");
-            var pause = Task.Delay(200);
-            await GameServer.UntilAsync(() => pause.IsCompleted, [ada, bob]);
-        }
-
-        var ticks = new HashSet<uint>();
-        await GameServer.UntilAsync(
-            () =>
-            {
-                bob.Move(
-                    new TopDownInput(bob.Participant.ReflexTick / 10 % 2 == 0 ? sbyte.MaxValue : sbyte.MinValue, 0)
-                );
-                return ada.Participant.Neighbours is [var seen] && ticks.Add(seen.Track.NewestTick) && ticks.Count > 30;
-            },
-            [ada, bob]
-        );
-        Assert.Equal(framesInTwoTicks, ticks.CountBy(tick => tick / 2).Max(pair => pair.Value));
-    }
-
     [Fact]
     public async Task A_game_with_rows_that_a_merge_would_leave_behind_does_not_start()
     {
@@ -217,15 +110,6 @@ public sealed partial class SplitTests
         var refusal = await Assert.ThrowsAsync<EgregoreEnvironmentException>(server.StartAgainAsync);
 
         Assert.Contains("the rows of rounds have neither a cell nor a player", refusal.Message);
-    }
-
-    [Fact]
-    public async Task A_join_that_writes_on_both_sides_of_a_border_is_refused_in_the_end()
-    {
-        await using var server = await GameServer.StartAsync(() => new Straddle());
-        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => server.JoinAsync("Ada"));
-
-        Assert.Contains("reaches over a border", refusal.Message);
     }
 
     private static Quarry.Wage? WageOf(GameClient client) => client.Table<Quarry.Wage, PeerId>().Find(client.Self);

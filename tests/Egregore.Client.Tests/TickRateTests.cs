@@ -6,38 +6,14 @@ namespace Egregore.Client.Tests;
 /// <summary>Honest players of games whose motion has another rate than the server's 20 Hz.</summary>
 public sealed class TickRateTests
 {
-    public static TheoryData<int, AuthorityMode> Rates()
-    {
-        TheoryData<int, AuthorityMode> data = [];
-        foreach (var rateHz in (int[])[10, 20, 30, 60])
-        {
-            foreach (var authority in (Authority[])[AuthorityMode.Server, AuthorityMode.Hybrid, AuthorityMode.Mesh])
-                data.Add(rateHz, authority);
-        }
-
-        return data;
-    }
-
     [Fact]
-    public Task Players_at_60_hz_are_no_speed_cheats() =>
-        Honest_players_are_never_corrected_or_accused(60, AuthorityMode.Server);
-
-    [Theory]
     [Trait("Suite", "Full")]
-    [MemberData(nameof(Rates))]
-    public async Task Honest_players_are_never_corrected_or_accused(int rateHz, AuthorityMode authority)
+    public async Task Players_at_60_hz_are_no_speed_cheats()
     {
         var time = new FastClock();
         await using var server = await GameServer.StartAsync(
-            () =>
-                rateHz switch
-                {
-                    10 => new Walk10(),
-                    20 => new Walk20(),
-                    30 => new Walk30(),
-                    _ => new Walk60(),
-                },
-            options => options with { Authority = authority },
+            () => new Walk60(),
+            options => options with { Authority = AuthorityMode.Server },
             time
         );
         await using var ada = await server.JoinAsync("Ada", new() { Direct = false });
@@ -78,21 +54,6 @@ public sealed class TickRateTests
         );
 
     // A room makes a game of its own, without arguments.
-    private sealed class Walk10() : Walk(10)
-    {
-        protected override void Register(WorldBuilder world) => RegisterNothing(world);
-    }
-
-    private sealed class Walk20() : Walk(20)
-    {
-        protected override void Register(WorldBuilder world) => RegisterNothing(world);
-    }
-
-    private sealed class Walk30() : Walk(30)
-    {
-        protected override void Register(WorldBuilder world) => RegisterNothing(world);
-    }
-
     private sealed class Walk60() : Walk(60)
     {
         protected override void Register(WorldBuilder world) => RegisterNothing(world);

@@ -1,63 +1,25 @@
 using System.Net.Http.Json;
 using Egregore.Authority.Telemetry;
+using Egregore.Authority.Tests.Support;
 using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Client.Tests;
 
 /// <summary>A world of several zones: its border is at x = 256, and players notice nothing of it.</summary>
-public sealed partial class ZoneTests
+public sealed class ZoneTests
 {
     private static readonly TopDownInput Right = new(127, 0);
     private static readonly TopDownInput Left = new(-127, 0);
 
-    /// <summary>Flags stand in a wide land, and each player has a purse.</summary>
-    internal sealed partial class Frontier : Game
+    [Fact]
+    public async Task Players_see_over_a_border_and_cross_it_with_what_they_have()
     {
-        [Table]
-        public partial record Flag([Key] int Id, int X, int Y)
-        {
-            [Cell]
-            public Cell Place => new(X >> 4, Y >> 4);
-        }
-
-        [Table]
-        public partial record Purse([Key] PeerId Owner, int Coins);
-
-        public override int ZoneCells => 32;
-
-        protected override IMotion Motion =>
-            new TopDown
-            {
-                Speed = 60,
-                Width = 512,
-                Height = 16,
-            };
-
-        [Reducer]
-        private void Plant(ReducerContext ctx, int id, int ahead) =>
-            Flags.Insert(new Flag(id, (ctx.Here.X / 256) + ahead, ctx.Here.Y / 256));
-
-        [Reducer]
-        private void Take(ReducerContext ctx, int id)
-        {
-            if (!Flags.Delete(id))
-                throw ctx.Reject("There is no such flag.");
-            Purses.Put(new Purse(ctx.Sender, (Purses.Find(ctx.Sender)?.Coins ?? 0) + 1));
-        }
-    }
-
-    [Theory]
-    [InlineData(AuthorityMode.Server)]
-    [InlineData(AuthorityMode.Hybrid)]
-    public async Task Players_see_over_a_border_and_cross_it_with_what_they_have(AuthorityMode authority)
-    {
-        await using var server = await GameServer.StartAsync(
-            () => new Frontier(),
-            options => options with { Authority = authority }
-        );
-        await using var ada = await server.JoinAsync("Ada");
-        await using var bob = await server.JoinAsync("Bob");
+        await using var server = await GameServer.StartAsync(() => new Frontier());
+        var key = new GameClientOptions { KeyFile = server.FileOf("ada.key") };
+        await using var ada = await server.JoinAsync("Ada", key);
+        // A newcomer starts where the game says, and not in a zone of its own choice.
+        await using var bob = await server.JoinAsync("Bob", new GameClientOptions { Room = "z-1-0" });
         GameClient[] all = [ada, bob];
 
         // Ada goes to the left of the border, Bob crosses it.
@@ -91,67 +53,16 @@ public sealed partial class ZoneTests
         await WalkAsync(bob, 200, all);
         await ActAsync(bob, Frontier.Calls.Take(2), all);
         await GameServer.UntilAsync(() => Flags(ada).Length == 0 && Sees(ada, bob), all);
-    }
 
-    [Fact]
-    public async Task Whoever_asks_for_a_zone_comes_to_where_the_player_is()
-    {
-        await using var server = await GameServer.StartAsync(() => new Frontier());
-        var key = new GameClientOptions { KeyFile = server.FileOf("ada.key") };
-        await using (var ada = await server.JoinAsync("Ada", key))
-        {
-            await WalkAsync(ada, 300, [ada]);
-            await ActAsync(ada, Frontier.Calls.Plant(1, 0), [ada]);
-            await ActAsync(ada, Frontier.Calls.Take(1), [ada]);
-        }
-
-        // A newcomer begins where the game says, and not in a zone of its own choice.
-        await using var bob = await server.JoinAsync("Bob", new GameClientOptions { Room = "z-1-0" });
-        await WalkAsync(bob, 200, [bob]);
-        Assert.Equal(0, bob.Table<Frontier.Purse, PeerId>().Find(bob.Self)?.Coins ?? 0);
-
-        // Ada comes back through the main world, also after the server was started again.
+        // After a restart, the main world sends Ada to the zone in which she has left.
+        await WalkAsync(ada, 300, all);
+        await ActAsync(ada, Frontier.Calls.Plant(4, 0), all);
+        await ada.DisposeAsync();
         await server.StopAsync();
         await server.StartAgainAsync();
         await using var again = await server.JoinAsync("Ada", key);
         Assert.InRange(again.Players[0].X, 290, 310);
-        await GameServer.UntilAsync(() => again.Table<Frontier.Purse, PeerId>().Find(again.Self)?.Coins == 1, [again]);
-    }
-
-    [Fact]
-    public async Task A_player_who_comes_straight_back_stays_in_sight_on_both_sides()
-    {
-        await using var server = await GameServer.StartAsync(
-            () => new Frontier(),
-            options => options with { Authority = AuthorityMode.Server }
-        );
-        await using var ada = await server.JoinAsync("Ada");
-        await using var bob = await server.JoinAsync("Bob");
-        await using var cay = await server.JoinAsync("Cay");
-        GameClient[] all = [ada, bob, cay];
-        await GameServer.UntilAsync(() => Walk(ada, 232) & Walk(bob, 280) & Walk(cay, 232), all);
-        foreach (var (client, id) in all.Zip([1, 2, 3]))
-            await ActAsync(client, Frontier.Calls.Plant(id, 0), all);
-        await GameServer.UntilAsync(() => Handles() is (> 0, > 0), all);
-
-        // A body that leaves the crowd, however briefly, comes back under another handle.
-        var before = Handles();
-        foreach (var x in (int[])[280, 232])
-        {
-            await WalkAsync(cay, x, all);
-            await ActAsync(cay, Frontier.Calls.Plant(x, 0), all);
-        }
-
-        await GameServer.UntilAsync(
-            () => Sees(ada, cay) && Sees(bob, cay) && HandleOf(cay, ada) > 0 && HandleOf(cay, bob) > 0,
-            all
-        );
-        Assert.Equal(before, Handles());
-
-        (int, int) Handles() => (HandleOf(ada, cay), HandleOf(bob, cay));
-
-        static int HandleOf(GameClient viewer, GameClient other) =>
-            viewer.Participant.FindNeighbour(other.Self)?.Handle ?? 0;
+        await GameServer.UntilAsync(() => again.Table<Frontier.Purse, PeerId>().Find(again.Self)?.Coins == 2, [again]);
     }
 
     [Fact]
@@ -185,7 +96,7 @@ public sealed partial class ZoneTests
     public async Task Whoever_says_goodbye_in_full_run_comes_back_at_that_very_place()
     {
         await using var server = await GameServer.StartAsync(
-            () => new SplitTests.Quarry(),
+            () => new Quarry(),
             options => options with { Authority = AuthorityMode.Hybrid }
         );
         var key = new GameClientOptions { KeyFile = server.FileOf("ada.key") };

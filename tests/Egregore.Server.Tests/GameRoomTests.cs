@@ -224,8 +224,11 @@ public sealed partial class GameRoomTests
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         while (rooms.IsAwakeOrAsked(room))
         {
+            var sweep = rooms.NextSweepAsync();
             server.Time.Advance(TimeSpan.FromSeconds(60));
-            await rooms.NextSweepAsync().WaitAsync(patience.Token);
+            await sweep.WaitAsync(patience.Token);
+            // The room's own loop ends its sessions in real time. Without a pause, days could pass until then.
+            await Task.Delay(25, patience.Token);
         }
     }
 
@@ -236,7 +239,11 @@ public sealed partial class GameRoomTests
         server.Time.Advance(time);
         // The first may have begun before the clock was moved.
         for (var i = 0; i < 2; i++)
-            await rooms.NextSweepAsync().WaitAsync(TimeSpan.FromSeconds(20));
+        {
+            var sweep = rooms.NextSweepAsync();
+            server.Time.Advance(TimeSpan.FromSeconds(5));
+            await sweep.WaitAsync(TimeSpan.FromSeconds(20));
+        }
     }
 
     private static IEnumerable<string?> RoomFolders(TestFolder folder)

@@ -46,24 +46,6 @@ public sealed class HostileInputTests
         Assert.Equal(RefusalCode.None, (await good.ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
     }
 
-    [Fact]
-    public async Task Each_kind_with_a_payload_that_is_none_is_refused_with_a_reason()
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var client = await TestClient.JoinAsync(server);
-        foreach (var kind in Enum.GetValues<Kind>().Where(kind => kind is not (Kind.Checkpoint or Kind.Action)))
-        {
-            // Refusals are thinned to ten a second, so the clock steps between two.
-            server.Time.Advance(TimeSpan.FromMilliseconds(200));
-            await client.SendAsync(kind, [9, 9, 9]);
-            var refusal = (await client.ReceiveAsync(Kind.Refusal)).As<Refusal>();
-            Assert.NotEqual(RefusalCode.None, refusal.Code);
-            Assert.NotEqual("", refusal.Text);
-        }
-
-        await client.PingAsync(1);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -95,19 +77,6 @@ public sealed class HostileInputTests
             await client.SendRawAsync(bytes.AsMemory(i, 1), final: false);
         await client.SendRawAsync(bytes.AsMemory(length - 1, 1));
         Assert.Equal(5u, (await client.ReceiveAsync(Kind.Pong)).As<Pong>().Id);
-    }
-
-    [Fact]
-    public async Task A_batch_is_its_messages_and_a_batch_in_a_batch_is_none()
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var client = await TestClient.JoinAsync(server);
-        var ping = Envelope(Kind.Ping, new Ping { Id = 8, Sent = 1 }.ToArray());
-        await client.SendAsync(Kind.Batch, Batch(ping, ping));
-        await client.ReceiveAsync(Kind.Pong);
-        await client.ReceiveAsync(Kind.Pong);
-        await client.SendAsync(Kind.Batch, Batch(Envelope(Kind.Batch, Batch(ping))));
-        Assert.Equal(RefusalCode.Malformed, (await client.ReceiveAsync(Kind.Refusal)).As<Refusal>().Code);
     }
 
     [Fact]
@@ -152,17 +121,6 @@ public sealed class HostileInputTests
         while (await stream.ReadAsync(buffer) > 0) { }
 
         await good.PingAsync(1);
-    }
-
-    [Fact]
-    public async Task A_time_ahead_of_truths_clock_is_refused()
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var client = await TestClient.JoinAsync(server);
-        var ahead = (ulong)(server.Time.GetUtcNow().ToUnixTimeMilliseconds() + 60_000) << 16;
-        await client.SendAsync(Kind.Ping, new Ping { Id = 1 }, time: ahead);
-        Assert.Equal(RefusalCode.BadTime, (await client.ReceiveAsync(Kind.Refusal)).As<Refusal>().Code);
-        await client.PingAsync(2);
     }
 
     [Theory]
@@ -214,17 +172,6 @@ public sealed class HostileInputTests
         Assert.Equal(500, rows);
     }
 
-    [Fact]
-    public async Task Actions_have_a_rate_of_their_own()
-    {
-        await using var server = await TestServer.StartAsync(o => o with { ActionsPerSecond = 2 });
-        await using var client = await TestClient.JoinAsync(server);
-        for (var request = 1u; request <= 20; request++)
-            await client.ActAsync(request, "set-mark", new SetMark { Id = request, Text = "x" }.ToArray());
-        Assert.Equal(RefusalCode.RateLimited, (await client.ReceiveAsync(Kind.Refusal)).As<Refusal>().Code);
-        await client.PingAsync(1);
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -267,6 +214,7 @@ public sealed class HostileInputTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Suite", "Full")]
     public async Task A_flood_of_messages_for_another_player_closes_the_one_who_sends_it(bool pipes)
     {
         await using var server = await TestServer.StartAsync(
@@ -332,14 +280,5 @@ public sealed class HostileInputTests
     {
         var bytes = new byte[EnvelopeCodec.SizeMax(payload.Length)];
         return bytes[..EnvelopeCodec.Write(bytes, kind, 1, payload)];
-    }
-
-    private static byte[] Batch(params byte[][] envelopes)
-    {
-        var bytes = new byte[4096];
-        var writer = new BatchWriter(bytes);
-        foreach (var envelope in envelopes)
-            Assert.True(writer.TryAdd(envelope));
-        return bytes[..writer.Length];
     }
 }

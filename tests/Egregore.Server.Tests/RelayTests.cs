@@ -44,35 +44,6 @@ public sealed class RelayTests
         Assert.Equal((77u, from.Key.Id), (received.Sequence, received.Sender));
     }
 
-    [Theory]
-    [InlineData(Kind.Delta)]
-    [InlineData(Kind.ActionResult)]
-    [InlineData(Kind.Welcome)]
-    [InlineData(Kind.Refusal)]
-    [InlineData(Kind.Crowd)]
-    [InlineData(Kind.Neighbours)]
-    [InlineData(Kind.Batch)]
-    public async Task What_only_truth_may_say_is_not_passed_on(Kind kind)
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var from = await TestClient.JoinAsync(server);
-        await using var to = await TestClient.JoinAsync(server);
-        await from.SendAsync(kind, [1, 2, 3], target: to.Key.Id);
-        Assert.Equal(RefusalCode.Forbidden, (await from.ReceiveAsync(Kind.Refusal)).As<Refusal>().Code);
-        await to.SendAsync(Kind.Ping, new Ping { Id = 4 });
-        Assert.Equal(Kind.Pong, (await to.ReceiveAsync())!.Kind);
-    }
-
-    [Fact]
-    public async Task Whom_nobody_knows_is_no_target()
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var client = await TestClient.JoinAsync(server);
-        using var stranger = new TestKey();
-        await client.SendAsync(Kind.Signal, new Signal(), target: stranger.Id);
-        Assert.Equal(RefusalCode.UnknownTarget, (await client.ReceiveAsync(Kind.Refusal)).As<Refusal>().Code);
-    }
-
     [Fact]
     public async Task Links_that_peers_report_are_the_graph_of_the_dashboard()
     {

@@ -4,7 +4,6 @@ using Egregore.Authority;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
-using Egregore.Judges;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Tests.Support;
@@ -14,204 +13,12 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>Neighbours say that somebody breaks the rules.</summary>
+/// <summary>Penalties and appeals are stored in a file, and outlive the server.</summary>
 public sealed class VoteTests
 {
     private const int Block = 256;
     private const string Secret = "a-secret-of-24-characters";
     private const StringComparison Ordinal = StringComparison.Ordinal;
-
-    [Fact]
-    public async Task Slander_makes_truth_look_and_the_player_loses_nothing()
-    {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Hybrid });
-        await using var ada = await JoinAsync(server, 0);
-        await using var bob = await JoinAsync(server, 5);
-        await using var eve = await JoinAsync(server, 10);
-        await using var far = await JoinAsync(server, 5_000);
-
-        // Truth knows where they are.
-        await server.WaitAsync(report => report.Stats.StatesAccepted == 4);
-
-        // Truth looks at newcomers by itself, for ten seconds.
-        server.Time.Advance(TimeSpan.FromSeconds(11));
-        foreach (var accuser in (TestClient[])[far, bob, eve])
-        {
-            await accuser.SendAsync(Kind.Vote, new Vote { Peer = ada.Key.Id, Offence = 0 });
-            await accuser.PingAsync(2);
-        }
-
-        // Each of its steps, for ten seconds.
-        await ada.ReceiveAsync(Kind.Attend, message => message.As<Attend>().Every == 1);
-
-        var report = await server.WaitAsync(report => report.Incidents is [{ Steps.Count: 2 }]);
-        Assert.All(report.Incidents[0].Steps, step => Assert.Equal(IncidentType.Seen, step.Type));
-        Assert.Contains("2 of 2 who are near", report.Incidents[0].Steps[1].Text, StringComparison.Ordinal);
-
-        // It walks on as the rules allow, and nothing follows.
-        for (var tick = 222u; tick < 250; tick++)
-        {
-            server.Time.Advance(TimeSpan.FromMilliseconds(50));
-            await ada.SendAsync(Kind.Reflex, LineGame.State((int)(tick - 221) * 10, 0), sequence: tick);
-        }
-
-        await ada.PingAsync(3);
-        report = await server.WaitAsync(report => report.Stats.StatesAccepted >= 30);
-        Assert.Equal(2, Assert.Single(report.Incidents).Steps.Count);
-        Assert.Equal(4, report.Stats.Sessions);
-    }
-
-    [Fact]
-    public async Task The_only_one_who_sees_a_player_convicts_nobody_however_long_it_goes_on()
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var ada = await JoinAsync(server, 0);
-        await using var eve = await JoinAsync(server, 5);
-        await server.WaitAsync(report => report.Stats.StatesAccepted == 2);
-        for (var round = 1u; round <= 5; round++)
-        {
-            await eve.SendAsync(Kind.Vote, new Vote { Peer = ada.Key.Id });
-            await eve.ActAsync(round, "none", []);
-            await eve.ReceiveAsync(Kind.ActionResult);
-            server.Time.Advance(TimeSpan.FromSeconds(11));
-            await ada.PingAsync(round + 1);
-        }
-
-        var conduct = server.Server.Services.GetRequiredService<Conduct>();
-        Assert.Equal(5, conduct.Incidents.Sum(incident => incident.Steps.Count));
-        Assert.Null(conduct.PenaltyOf(ada.Key.Id, server.Time.GetUtcNow().ToUnixTimeMilliseconds()));
-    }
-
-    [Fact]
-    public async Task Votes_and_relayed_times_are_not_held_against_the_sender()
-    {
-        await using var server = await TestServer.StartAsync(o => o with { ActionsPerSecond = 1, OffencesMax = 1 });
-        await using var ada = await JoinAsync(server, 0);
-        await using var eve = await JoinAsync(server, 5);
-        var ahead = (ulong)(server.Time.GetUtcNow().ToUnixTimeMilliseconds() + 25_000) << 16;
-        for (var i = 0; i < 20; i++)
-        {
-            await ada.SendAsync(Kind.Vote, new Vote { Peer = eve.Key.Id });
-            await ada.SendAsync(Kind.Gossip, new Ping(), target: eve.Key.Id, time: ahead);
-        }
-
-        await ada.ActAsync(1, "set-mark", new SetMark { Id = 1 }.ToArray());
-        Assert.Equal(RefusalCode.None, (await ada.ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
-    }
-
-    [Fact]
-    public async Task Praise_for_invented_players_is_not_kept()
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var eve = await TestClient.JoinAsync(server);
-        var conduct = server.Server.Services.GetRequiredService<Conduct>();
-        var before = conduct.Export();
-        await eve.SendAsync(Kind.MeshReport, new MeshReport { Links = [new(new PeerId(1, 2), 0, 0, LinkType.Direct)] });
-        await eve.PingAsync(1);
-        Assert.Equal(before, conduct.Export());
-    }
-
-    [Theory]
-    [InlineData("hit", 400, null, false)]
-    [InlineData("hit", 40, "truth suspects aim beyond human ability", false)]
-    [InlineData("dig", 1, null, false)]
-    [InlineData("dig", 0, "truth sees it (acting on what it cannot see)", true)]
-    public async Task Reducers_feed_the_detectors_and_aim_stays_a_suspicion(
-        string reducer,
-        uint noted,
-        string? incident,
-        bool isPenalised
-    )
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var ada = await JoinAsync(server, 0);
-        for (var request = 1u; request <= 20; request++)
-        {
-            // Everybody is lucky once in five times.
-            await ada.ActAsync(request, reducer, new SetMark { Id = request % 5 == 0 ? 0 : noted }.ToArray());
-            await ada.ReceiveAsync(Kind.ActionResult);
-        }
-
-        var conduct = server.Server.Services.GetRequiredService<Conduct>();
-        Assert.Equal(incident, conduct.Incidents.SingleOrDefault()?.Steps[0].Text);
-        Assert.Equal(
-            isPenalised,
-            conduct.PenaltyOf(ada.Key.Id, server.Time.GetUtcNow().ToUnixTimeMilliseconds()) is not null
-        );
-    }
-
-    [Fact]
-    public async Task Truth_signs_whom_it_trusts_and_sends_each_snapshot_once()
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var ada = await JoinAsync(server, 0);
-        await using var veteran = await JoinAsync(server, 5);
-        var (old, nowMs) = (veteran.Key.Id, server.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        for (var minutesAgo = 600; minutesAgo > 0; minutesAgo--)
-            server.Server.Services.GetRequiredService<Conduct>().Saw(old, nowMs - (minutesAgo * 60_000));
-        for (var i = 0; i < 10; i++)
-            await ada.SendAsync(Kind.Trust, new TrustSnapshot());
-        List<Received> received = [];
-        await ada.PingAsync(2, received.Add);
-
-        var snapshot = Assert
-            .Single(received.Where(one => one.Kind == Kind.Trust).GroupBy(one => one.As<TrustSnapshot>().Time).First())
-            .As<TrustSnapshot>();
-        Assert.True(EcdsaP256.Verify(snapshot.PublicKey.Span, snapshot.SigningBytes(), snapshot.Signature.Span));
-        Assert.InRange(snapshot.WeightOf(old), 2_800, 2_900);
-        Assert.Equal(1, snapshot.WeightOf(ada.Key.Id));
-
-        // A peer's own book begins with it.
-        var book = new TrustBook(new TrustOptions()) { Vouched = snapshot };
-        Assert.InRange(book.WeightOf(old, nowMs), 560_000, 580_000);
-        book.Lose(old, 1, nowMs);
-        Assert.Equal(0, book.WeightOf(old, nowMs));
-
-        Convict(server, old, times: 1);
-        var next = server.Server.Services.GetRequiredService<TrustSigner>().Current(snapshot.Time + 600_000);
-        Assert.Equal(1, next.WeightOf(old));
-    }
-
-    [Fact]
-    public async Task Truth_looks_at_all_whose_movement_a_witness_does_not_hear()
-    {
-        await using var server = await TestServer.StartAsync(o => o with { Authority = AuthorityMode.Hybrid });
-        await using var witness = await JoinAsync(server, 0);
-        List<TestClient> silent = [];
-        for (var i = 1; i <= 4; i++)
-            silent.Add(await JoinAsync(server, i));
-        await server.WaitAsync(report => report.Stats.StatesAccepted == 5);
-        var links = silent.Select(player => new MeshLink(player.Key.Id, 0, 0, LinkType.Silent));
-        await witness.SendAsync(Kind.MeshReport, new MeshReport { Links = [.. links] });
-        await witness.PingAsync(3);
-
-        // Once in ten seconds, when truth draws one of five by lot.
-        server.Time.Advance(TimeSpan.FromSeconds(11));
-        foreach (var player in silent)
-        {
-            await player.ReceiveAsync(Kind.Attend, message => message.As<Attend>().Every == 1);
-            await player.DisposeAsync();
-        }
-    }
-
-    [Fact]
-    public async Task What_truth_sees_before_any_neighbour_begins_with_that()
-    {
-        await using var server = await TestServer.StartAsync();
-        await using var dora = await JoinAsync(server, 0);
-        var conduct = server.Server.Services.GetRequiredService<Conduct>();
-        for (var tick = 2u; conduct.Incidents.Count == 0; tick++)
-        {
-            Assert.True(tick < 2_000, "truth saw nothing in 50 s at twice the pace");
-            server.Time.Advance(TimeSpan.FromMilliseconds(25));
-            await dora.SendAsync(Kind.Reflex, LineGame.State(0, 0), sequence: tick);
-            await dora.PingAsync(tick);
-        }
-
-        var steps = Assert.Single(conduct.Incidents).Steps;
-        Assert.Equal((IncidentType.Seen, "truth sees it (more movement than time)"), (steps[0].Type, steps[0].Text));
-        Assert.Equal(IncidentType.Penalty, steps[1].Type);
-    }
 
     [Fact]
     public async Task Whoever_was_convicted_has_no_say_also_when_the_server_comes_back()
@@ -259,46 +66,6 @@ public sealed class VoteTests
         var refusal = await back.ReceiveUntilClosedAsync();
         Assert.Equal(RefusalCode.Removed, refusal.Code);
         Assert.Contains("You can come back in", refusal.Text, Ordinal);
-    }
-
-    [Fact]
-    public async Task Whoever_was_removed_on_another_node_has_to_leave_this_one()
-    {
-        using var key = new TestKey();
-        await using var here = await TestServer.StartAsync();
-        await using var bob = await JoinAsync(here, 5, key);
-        await using var there = await TestServer.StartAsync();
-        var conduct = there.Server.Services.GetRequiredService<Conduct>();
-        conduct.TakeNews(all: true);
-        await using (await JoinAsync(there, 5, key))
-            Convict(there, key.Id, times: 4);
-        Assert.Null(here.Server.Services.GetRequiredService<Conduct>().Import(conduct.TakeNews(all: false)!));
-        here.Time.Advance(TimeSpan.FromSeconds(3));
-        Assert.Equal(RefusalCode.Removed, (await bob.ReceiveUntilClosedAsync()).Code);
-    }
-
-    [Fact]
-    public async Task A_line_that_was_seconds_behind_for_long_and_catches_up_is_no_fast_clock()
-    {
-        await using var server = await TestServer.StartAsync(options => options with { ActionsPerSecond = 100 });
-        await using var ada = await JoinAsync(server, 0);
-        for (var tick = 2u; tick < 700; tick++)
-        {
-            // Three seconds build up, stay for twenty, and drain.
-            server.Time.Advance(
-                TimeSpan.FromMilliseconds(
-                    tick < 62 ? 100
-                    : tick is >= 500 and < 620 ? 25
-                    : 50
-                )
-            );
-            await ada.SendAsync(Kind.Reflex, LineGame.State(0, 0), sequence: tick);
-            // Truth takes the state before it answers.
-            await ada.ActAsync(tick, "none", []);
-            await ada.ReceiveAsync(Kind.ActionResult);
-        }
-
-        Assert.Empty(server.Server.Services.GetRequiredService<Conduct>().Incidents);
     }
 
     [Theory]

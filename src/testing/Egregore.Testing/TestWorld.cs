@@ -40,6 +40,7 @@ public class TestWorld
     private readonly List<TestPlayer> _players = [];
     private readonly Dictionary<PeerId, VirtualClient> _clients = [];
     private byte[]? _reputations;
+    private int _addresses;
 
     /// <summary>Starts the server.</summary>
     /// <param name="newGame">Creates a new instance of the game, for each world and each player.</param>
@@ -71,7 +72,8 @@ public class TestWorld
     /// <summary>While it is true, the journal cannot be written, and the server refuses calls and joins.</summary>
     public bool IsDiskFull { get; set; }
 
-    internal TestWorldOptions Options { get; }
+    /// <summary>New server options take effect at the next start.</summary>
+    internal TestWorldOptions Options { get; set; }
 
     internal VirtualClock Clock { get; } = new();
 
@@ -174,18 +176,19 @@ public class TestWorld
         long clockAheadMs = 0
     )
     {
-        // Each player has an address of its own, from the range for benchmarks.
-        var address = $"198.18.{_players.Count >> 8}.{_players.Count & 255}";
-        var client = new VirtualClient(this, key, room, address)
-        {
-            Network = network ?? Options.Network,
-            ClockAheadMs = clockAheadMs,
-        };
+        var client = NewClient(key, room);
+        (client.Network, client.ClockAheadMs) = (network ?? Options.Network, clockAheadMs);
         var player = new TestPlayer(this, client, game ?? NewGame(), name, room);
         _players.Add(player);
-        _clients[key.Peer] = client;
         return player;
     }
+
+    /// <summary>Adds a host to the network. The caller supplies its client core and runs its frames.</summary>
+    internal VirtualClient NewClient(EcdsaP256 key, string room) =>
+        _clients[key.Peer] = new VirtualClient(this, key, room, NextAddress());
+
+    /// <summary>A new address, from the range for benchmarks.</summary>
+    internal string NextAddress() => $"198.18.{_addresses >> 8}.{_addresses++ & 255}";
 
     internal Game NewGame() => _newGame();
 

@@ -56,6 +56,9 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     /// <summary>Sees each envelope before the client core does, with the link's other end, or none.</summary>
     public Action<PeerId, byte[]>? Arriving { get; set; }
 
+    /// <summary>Selects messages from the server that the client core does not get.</summary>
+    public Predicate<byte[]>? Drops { get; set; }
+
     public long NowMs => test.Clock.NowMs + ClockAheadMs;
 
     /// <summary>Connects when it is time to. Call it in each frame.</summary>
@@ -106,7 +109,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     public void Received(VirtualConnection connection, byte[] message)
     {
-        if (connection != Connection)
+        if (connection != Connection || Drops?.Invoke(message) == true)
             return;
         Arriving?.Invoke(default, message);
         Participant.ReceiveTruth(message, NowMs);
@@ -192,6 +195,14 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     {
         if (_links.Remove(peer, out var link) && link.Other is { } other && test.Path(this, other) is { } path)
             link.Channel.SendReliable(path, () => other.Lose(key.Peer, link.Attempt));
+    }
+
+    /// <summary>The direct link fails, and both ends notice.</summary>
+    public void BreakLink(PeerId peer)
+    {
+        var attempt = _links[peer].Attempt;
+        HangUp(peer);
+        Later(() => Participant.LinkClosed(peer, attempt, NowMs));
     }
 
     public void Sign(uint request, ReadOnlySpan<byte> bytes)

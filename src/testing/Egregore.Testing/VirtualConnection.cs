@@ -55,6 +55,9 @@ internal sealed class VirtualConnection : Connection
     /// <summary>Whether the client has stopped reading, so that the send queue fills up.</summary>
     public bool IsStalled { get; set; }
 
+    /// <summary>The status with which the server has closed it; null if it has not.</summary>
+    public CloseStatus? Status { get; private set; }
+
     /// <summary>The client sends one message.</summary>
     public void SendToServer(byte[] message) => _up.SendReliable(_client.Network, () => Receive(message));
 
@@ -82,6 +85,7 @@ internal sealed class VirtualConnection : Connection
     {
         if (_isClosing)
             return;
+        Status = status;
         if (code != RefusalCode.None)
             TryQueue(Kind.Refusal, 0, new Refusal { Code = code, Text = text }.ToArray());
         Flush();

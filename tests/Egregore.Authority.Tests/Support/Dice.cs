@@ -16,6 +16,9 @@ public sealed partial class Dice : Game
 
     public int Cells { get; init; }
 
+    /// <summary>Replaces the motion, as in a modified client.</summary>
+    public IMotion? Moves { get; init; }
+
     public Module[] With { get; init; } = [];
 
     public override int PlayersMax => 2;
@@ -25,7 +28,8 @@ public sealed partial class Dice : Game
     public override IReadOnlyList<Module> Modules => With;
 
     protected override IMotion Motion =>
-        new TopDown
+        Moves
+        ?? new TopDown
         {
             Speed = 8,
             Width = Cells == 0 ? 40 : 1_000,

@@ -9,7 +9,7 @@ namespace Egregore.Server.Tests.Support;
 /// A game with one table, one reducer and walkers whose state is 20 bytes: x, y, z (1/256 block), then eight bytes of
 /// looks.
 /// </summary>
-internal class LineGame : Game
+internal sealed class LineGame : Game
 {
     public const int IdMax = 1000;
     public const int StateBytes = 20;

@@ -6,27 +6,11 @@ using Egregore.Wire;
 
 namespace Egregore.Server.Tests.Support;
 
-/// <summary>A message as it came.</summary>
-internal sealed record Received(Kind Kind, uint Sequence, byte[] Payload, PeerId Sender, PeerId Target, int WireBytes)
-{
-    public T As<T>()
-        where T : class, IFlatTable<T>
-    {
-        Assert.Equal(VerifyError.None, T.TryRead(Payload, TestClient.Limits, out var value));
-        return value!;
-    }
-}
-
 /// <summary>
 /// A player over a real socket. Waits end with the test's patience, which only a failing test uses up.
 /// </summary>
 internal sealed class TestClient : IAsyncDisposable
 {
-    /// <summary>A task with its shared block may be larger than what clients say.</summary>
-    public const int MessageBytesMax = 2 << 20;
-
-    public static readonly VerifyLimits Limits = VerifyLimits.OfSize(MessageBytesMax);
-
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly ClientWebSocket _socket = new();
@@ -201,7 +185,7 @@ internal sealed class TestClient : IAsyncDisposable
         var length = 0;
         while (true)
         {
-            if (length == _buffer.Length && length < MessageBytesMax)
+            if (length == _buffer.Length && length < Received.BytesMax)
                 Array.Resize(ref _buffer, 2 * length);
             ValueWebSocketReceiveResult result;
             try
@@ -218,20 +202,7 @@ internal sealed class TestClient : IAsyncDisposable
             length += result.Count;
             if (!result.EndOfMessage)
                 continue;
-            Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(_buffer.AsSpan(0, length), Limits, out var envelope));
-            return new Received(
-                envelope.Header.Kind,
-                envelope.Header.Sequence,
-                envelope.Payload.ToArray(),
-                envelope.Sender,
-                envelope.Target,
-                length
-                    + (
-                        length <= 125 ? 2
-                        : length <= 65_535 ? 4
-                        : 10
-                    )
-            );
+            return Received.Of(_buffer.AsSpan(0, length));
         }
     }
 

@@ -1,7 +1,7 @@
 using Egregore.Wire;
 using Egregore.World.Crowds;
 
-namespace Egregore.Server.Tests.Crowds;
+namespace Egregore.Authority.Tests.Crowds;
 
 public sealed class CrowdBroadcasterTests
 {

@@ -1,0 +1,65 @@
+using Egregore.Authority.Tests.Support;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Tests;
+
+public sealed class ActionTests
+{
+    [Fact]
+    public void An_action_is_answered_once_durable_and_its_rows_reach_the_subscribers()
+    {
+        var world = LineWorld.Start();
+        var actor = RawClient.Join(world);
+        var watcher = RawClient.Join(world);
+        watcher.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
+        watcher.Receive(Kind.Delta, r => r.As<Delta>().Initial == 1);
+        actor.Act(1, "set-mark", new SetMark { Id = 3, Text = "hello" }.ToArray());
+        var result = actor.Receive(Kind.ActionResult).As<ActionResult>();
+        Assert.Equal((RefusalCode.None, 1u), (result.Code, result.Request));
+        Assert.NotEqual(0UL, result.Transaction);
+
+        var delta = watcher.Receive(Kind.Delta).As<Delta>();
+        var row = Assert.Single(Assert.Single(delta.Tables).Upserts);
+        Assert.Equal(VerifyError.None, Mark.TryRead(row.Bytes.Span, out var mark));
+        Assert.Equal((3u, "hello"), (mark!.Id, mark.Text));
+    }
+
+    [Fact]
+    public void Wrong_actions_get_a_reason_and_leave_no_trace()
+    {
+        var world = LineWorld.Start();
+        var client = RawClient.Join(world);
+        var arguments = new SetMark { Id = 1, Text = "x" }.ToArray();
+        Assert.Equal(RefusalCode.UnknownReducer, Result(client, 1, "no-such", arguments));
+        Assert.Equal(RefusalCode.UnknownReducer, Result(client, 2, "$connect", []));
+        Assert.Equal(RefusalCode.BadArguments, Result(client, 3, "set-mark", [1, 2, 3]));
+        Assert.Equal(
+            RefusalCode.Rejected,
+            Result(client, 4, "set-mark", new SetMark { Id = LineGame.IdMax + 1 }.ToArray())
+        );
+        Assert.Equal(RefusalCode.Internal, Result(client, 5, "fail", arguments));
+        Assert.Equal(RefusalCode.TooLarge, Result(client, 6, "set-mark", new byte[8000]));
+        Assert.Equal(RefusalCode.None, Result(client, 7, "set-mark", arguments));
+    }
+
+    [Fact]
+    public void A_repeated_request_is_answered_as_before_and_not_run_again()
+    {
+        var world = LineWorld.Start();
+        var client = RawClient.Join(world);
+        var arguments = new SetMark { Id = 1, Text = "x" }.ToArray();
+        client.Act(1, "set-mark", arguments);
+        var first = client.Receive(Kind.ActionResult).As<ActionResult>();
+        client.Act(1, "set-mark", arguments);
+        var second = client.Receive(Kind.ActionResult).As<ActionResult>();
+        Assert.Equal(first, second);
+    }
+
+    private static RefusalCode Result(RawClient client, uint request, string reducer, byte[] arguments)
+    {
+        client.Act(request, reducer, arguments);
+        var result = client.Receive(Kind.ActionResult, r => r.As<ActionResult>().Request == request).As<ActionResult>();
+        Assert.Equal(result.Code == RefusalCode.None, result.Transaction != 0);
+        return result.Code;
+    }
+}

@@ -1,0 +1,36 @@
+using Egregore.Authority.Tests.Support;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Tests;
+
+public sealed class RelayTests
+{
+    [Theory]
+    [InlineData(Kind.Delta)]
+    [InlineData(Kind.ActionResult)]
+    [InlineData(Kind.Welcome)]
+    [InlineData(Kind.Refusal)]
+    [InlineData(Kind.Crowd)]
+    [InlineData(Kind.Neighbours)]
+    [InlineData(Kind.Batch)]
+    public void What_only_truth_may_say_is_not_passed_on(Kind kind)
+    {
+        var world = LineWorld.Start();
+        var from = RawClient.Join(world);
+        var to = RawClient.Join(world);
+        from.Send(kind, [1, 2, 3], target: to.Id);
+        Assert.Equal(RefusalCode.Forbidden, from.Receive(Kind.Refusal).As<Refusal>().Code);
+        to.Send(Kind.Ping, new Ping { Id = 4 });
+        Assert.Equal(Kind.Pong, (to.Receive())!.Kind);
+    }
+
+    [Fact]
+    public void Whom_nobody_knows_is_no_target()
+    {
+        var world = LineWorld.Start();
+        var client = RawClient.Join(world);
+        var stranger = new PeerId(1, 2);
+        client.Send(Kind.Signal, new Signal(), target: stranger);
+        Assert.Equal(RefusalCode.UnknownTarget, client.Receive(Kind.Refusal).As<Refusal>().Code);
+    }
+}

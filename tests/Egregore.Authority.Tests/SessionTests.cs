@@ -1,0 +1,143 @@
+using Egregore.Authority.Routing;
+using Egregore.Authority.Tests.Support;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Tests;
+
+public sealed class SessionTests
+{
+    [Theory]
+    [InlineData("")]
+    [InlineData("not-a-ticket")]
+    [InlineData("AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA")]
+    public void What_is_no_ticket_is_refused(string ticket)
+    {
+        var world = LineWorld.Start();
+        var client = new RawClient(world);
+        client.Send(Kind.Hello, new Hello { Ticket = ticket });
+        Assert.NotEqual(RefusalCode.None, client.ReceiveUntilClosed().Code);
+    }
+
+    [Fact]
+    public void Nothing_is_taken_before_the_hello_and_nobody_waits_for_it_for_ever()
+    {
+        var world = LineWorld.Start();
+        var early = new RawClient(world);
+        early.Act(1, "set-mark", []);
+        Assert.Equal(RefusalCode.Unauthenticated, early.ReceiveUntilClosed().Code);
+
+        var silent = new RawClient(world);
+        world.Advance(seconds: 5);
+        Assert.False(silent.Connection.IsClosing);
+        world.Advance(seconds: 0.3);
+        Assert.True(silent.Connection.IsClosing);
+        Assert.Equal(RefusalCode.Unauthenticated, silent.ReceiveUntilClosed().Code);
+    }
+
+    [Fact]
+    public void Another_version_of_the_game_is_told_so()
+    {
+        var world = LineWorld.Start();
+        var client = new RawClient(world);
+        client.Send(Kind.Hello, new Hello { Ticket = client.Ticket(), Game = "line/2" });
+        var refusal = client.ReceiveUntilClosed();
+        Assert.Equal(RefusalCode.VersionMismatch, refusal.Code);
+        Assert.Contains("line/1", refusal.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_session_is_resumed_by_its_peer_and_by_nobody_else()
+    {
+        var world = LineWorld.Start();
+        var watcher = RawClient.Join(world);
+        var first = RawClient.Join(world);
+        first.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
+        first.Receive(Kind.Delta, r => r.As<Delta>().Initial == 1);
+        first.Abort();
+
+        watcher.Act(1, "set-mark", new SetMark { Id = 5, Text = "while away" }.ToArray());
+        Assert.Equal(RefusalCode.None, watcher.Receive(Kind.ActionResult).As<ActionResult>().Code);
+
+        var thief = RawClient.Join(world, session: first.Welcome.Session);
+        Assert.False(thief.Welcome.Resumed);
+        Assert.NotEqual(first.Welcome.Session, thief.Welcome.Session);
+
+        var second = RawClient.Join(
+            world,
+            first.Key,
+            first.Welcome.Session,
+            lastTransaction: first.Welcome.Transaction
+        );
+        Assert.True(second.Welcome.Resumed);
+        Assert.Equal(first.Welcome.Session, second.Welcome.Session);
+        var delta = second.Receive(Kind.Delta).As<Delta>();
+        Assert.Equal("marks", Assert.Single(delta.Tables).Name);
+    }
+
+    [Fact]
+    public void Whoever_is_replaced_is_told_so()
+    {
+        var world = LineWorld.Start();
+        var older = RawClient.Join(world);
+        var newer = RawClient.Join(world, older.Key);
+        Assert.Equal(RefusalCode.Replaced, older.ReceiveUntilClosed().Code);
+    }
+
+    [Fact]
+    public void A_session_that_nobody_resumes_ends()
+    {
+        var world = LineWorld.Start();
+        var first = RawClient.Join(world);
+        first.Abort();
+        world.AdvanceUntil(() => world.Sessions().ConnectionCount == 0);
+        world.Advance(seconds: 30);
+        Assert.Equal(1, world.Sessions().Count);
+        world.Advance(seconds: 0.3);
+        Assert.Equal(0, world.Sessions().Count);
+        var second = RawClient.Join(world, first.Key, first.Welcome.Session);
+        Assert.False(second.Welcome.Resumed);
+    }
+
+    [Fact]
+    public void A_new_session_of_a_peer_ends_the_one_before_first()
+    {
+        var world = LineWorld.Start(game: () => new PresenceGame());
+        var watcher = RawClient.Join(world);
+        watcher.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
+        var first = RawClient.Join(world);
+        watcher.Receive(Kind.Delta, PresenceGame.Says(first.Id, "+"));
+        first.Abort();
+        world.AdvanceUntil(() => world.Sessions().ConnectionCount == 1);
+        var second = RawClient.Join(world, first.Key);
+        Assert.NotEqual(first.Welcome.Session, second.Welcome.Session);
+        watcher.Receive(Kind.Delta, PresenceGame.Says(first.Id, "+-+"));
+
+        // The time in which the first might have been resumed passes, and nobody goes.
+        world.Advance(seconds: 31);
+        Assert.Equal(2, world.Sessions().Count);
+        var other = RawClient.Join(world);
+        watcher.Receive(Kind.Delta, received =>
+            received.As<Delta>().Tables.All(table => table.Upserts.Length == 1)
+            && PresenceGame.Says(other.Id, "+")(received)
+        );
+    }
+
+    [Fact]
+    public void A_goodbye_ends_the_session_at_once()
+    {
+        var world = LineWorld.Start(game: () => new PresenceGame());
+        var watcher = RawClient.Join(world);
+        watcher.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
+        var first = RawClient.Join(world);
+        first.Send(Kind.PeerLeave, new PeerLeave { Peer = watcher.Id });
+        Assert.Equal(RefusalCode.Malformed, first.Receive(Kind.Refusal).As<Refusal>().Code);
+        first.Send(Kind.PeerLeave, new PeerLeave { Peer = first.Id });
+        first.ReceiveUntilClosed();
+        Assert.Equal(CloseStatus.Normal, first.Connection.Status);
+        watcher.Receive(Kind.Delta, PresenceGame.Says(first.Id, "+-"));
+        var second = RawClient.Join(world, first.Key, first.Welcome.Session);
+        Assert.False(second.Welcome.Resumed);
+        Assert.NotEqual(first.Welcome.Session, second.Welcome.Session);
+        watcher.Receive(Kind.Delta, PresenceGame.Says(first.Id, "+-+"));
+    }
+}

@@ -1,0 +1,24 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Tests.Support;
+
+/// <summary>Passes for a game's motion of 8 units a second on a square of 40, but is three times as fast.</summary>
+internal sealed class FastMotion(Game honest) : Motion<TopDownState, TopDownInput>
+{
+    private const int Side = 40 * 256;
+
+    public override ushort Fingerprint { get; } = WorldDefinition.Of(honest).Reflex!.Fingerprint;
+
+    protected override int ReachPerTick => 24 * 256 / TickRateHz;
+
+    protected override TopDownState Start(PeerId peer) => new(Side / 2, Side / 2);
+
+    protected override TopDownState Step(TopDownState state, TopDownInput input) =>
+        state with
+        {
+            X = Math.Clamp(state.X + (Math.Sign(input.X) * ReachPerTick), 0, Side),
+        };
+
+    protected override ReflexPosition Position(in TopDownState state) => new(state.X, state.Y, 0);
+}

@@ -1,0 +1,40 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Tests.Support;
+
+/// <summary>A game that writes down, in the order of their transactions, who comes (+) and who goes (-).</summary>
+internal sealed class PresenceGame : Game
+{
+    public override string Name => "presence";
+
+    public override int PlayersMax => 0;
+
+    protected override void Register(WorldBuilder world) => world.Table<Mark, uint>("marks", mark => mark.Id);
+
+    protected override void OnJoin(ReducerContext ctx) => Note(ctx, "+");
+
+    protected override void OnLeave(ReducerContext ctx) => Note(ctx, "-");
+
+    private static uint IdOf(PeerId peer) => (uint)peer.Low;
+
+    /// <summary>What was written of a peer.</summary>
+    public static Func<Received, bool> Says(PeerId peer, string text) =>
+        received =>
+            received
+                .As<Delta>()
+                .Tables.Any(table =>
+                    table.Upserts.Any(row =>
+                        Mark.TryRead(row.Bytes.Span, out var mark) == VerifyError.None
+                        && mark!.Id == IdOf(peer)
+                        && mark.Text == text
+                    )
+                );
+
+    private static void Note(ReducerContext context, string sign)
+    {
+        var marks = context.Db.Table<Mark, uint>();
+        var id = IdOf(context.Sender);
+        marks.Put(new Mark { Id = id, Text = (marks.Find(id)?.Text ?? "") + sign });
+    }
+}

@@ -1,0 +1,115 @@
+using Egregore.Authority.Tests.Support;
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>A world of several zones, with a border at x = 256 that players do not notice.</summary>
+public sealed class ZoneTests
+{
+    private TestWorld _world = null!;
+
+    [Theory]
+    [InlineData(AuthorityMode.Server)]
+    [InlineData(AuthorityMode.Hybrid)]
+    public void Players_see_over_a_border_and_cross_it_with_what_they_have(AuthorityMode authority)
+    {
+        Start(authority);
+        var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
+
+        // Ada goes to the left of the border, and Bob crosses it.
+        Walk(ada, 235);
+        ada.Call(Frontier.Calls.Plant(1, 0));
+        ada.Call(Frontier.Calls.Take(1));
+        ada.Call(Frontier.Calls.Plant(2, 0));
+        var session = bob.Participant.Session;
+        Walk(bob, 285);
+        bob.Call(Frontier.Calls.Plant(3, 0));
+        Assert.Equal(session, bob.Participant.Session);
+        Assert.NotNull(_world.World("z-1-0").Sessions.Find(bob.Id));
+
+        // Each sees the other, and the other's flag.
+        _world.AdvanceUntil(() => Flags(ada) is [2, 3] && Flags(bob) is [2, 3] && Sees(ada, bob) && Sees(bob, ada));
+
+        // Ada takes a flag on the other side, and keeps her purse.
+        Walk(ada, 250);
+        ada.Call(Frontier.Calls.Take(3));
+        _world.AdvanceUntil(() => Coins(ada) == 2 && Flags(bob) is [2]);
+
+        Walk(bob, 200);
+        bob.Call(Frontier.Calls.Take(2));
+        _world.AdvanceUntil(() => Flags(ada) is [] && Sees(ada, bob));
+    }
+
+    [Fact]
+    public void Whoever_asks_for_a_zone_comes_to_where_the_player_is()
+    {
+        Start(AuthorityMode.Hybrid);
+        var key = _world.Random.NextKey();
+        var ada = _world.Add("Ada", "", null, key).WaitUntilJoined();
+        Walk(ada, 300);
+        ada.Call(Frontier.Calls.Plant(1, 0));
+        ada.Call(Frontier.Calls.Take(1));
+        ada.Leave();
+
+        // A newcomer starts where the game says, and not in a zone of its own choice.
+        var bob = _world.Join("Bob", room: "z-1-0");
+        Walk(bob, 200);
+        Assert.Equal(0, Coins(bob));
+
+        // Ada comes back through the main world, also after a restart.
+        _world.StopServer();
+        _world.StartServer();
+        var again = _world.Add("Ada", "", null, key).WaitUntilJoined();
+        Assert.Equal(ada.Position, again.Position);
+        _world.AdvanceUntil(() => Coins(again) == 1);
+    }
+
+    [Fact]
+    public void A_player_who_comes_straight_back_stays_in_sight_on_both_sides()
+    {
+        Start(AuthorityMode.Server);
+        var (ada, bob, cay) = (_world.Join("Ada"), _world.Join("Bob"), _world.Join("Cay"));
+        foreach (var (player, x, id) in new[] { (ada, 232, 1), (bob, 280, 2), (cay, 232, 3) })
+        {
+            Walk(player, x);
+            player.Call(Frontier.Calls.Plant(id, 0));
+        }
+
+        _world.AdvanceUntil(() => Handles() is (> 0, > 0));
+
+        // A body that leaves the crowd, however briefly, comes back under another handle.
+        var before = Handles();
+        foreach (var x in (int[])[280, 232])
+        {
+            Walk(cay, x);
+            cay.Call(Frontier.Calls.Plant(x, 0));
+        }
+
+        _world.AdvanceUntil(() => Sees(ada, cay) && Sees(bob, cay) && HandleOf(cay, ada) > 0 && HandleOf(cay, bob) > 0);
+        Assert.Equal(before, Handles());
+
+        (int, int) Handles() => (HandleOf(ada, cay), HandleOf(bob, cay));
+
+        static int HandleOf(TestPlayer viewer, TestPlayer other) =>
+            viewer.Participant.FindNeighbour(other.Id)?.Handle ?? 0;
+    }
+
+    private static int[] Flags(TestPlayer player) => [.. player.Rows<Frontier.Flag>().Select(flag => flag.Id)];
+
+    private static int Coins(TestPlayer player) => player.Sees<Frontier.Purse>(player.Id)?.Coins ?? 0;
+
+    private static bool Sees(TestPlayer viewer, TestPlayer other) =>
+        viewer.PositionOf(other) is { } seen && Math.Abs(seen.X - other.Position.X) < 2 * 256;
+
+    private void Start(AuthorityMode authority) =>
+        _world = new TestWorld<Frontier>(options: new() { Server = new() { Authority = authority } });
+
+    private void Walk(TestPlayer player, int x)
+    {
+        player.Move(new TopDownInput((sbyte)(x * 256 > player.Position.X ? 127 : -127), 0));
+        _world.AdvanceUntil(() => Math.Abs((x * 256) - player.Position.X) < 4 * 256);
+        player.Stop();
+    }
+}

@@ -1,0 +1,51 @@
+using Egregore.Wire;
+using Egregore.World.Crowds;
+
+namespace Egregore.Server.Tests.Support;
+
+/// <summary>A message from the server. Its bytes on the wire include the header of its WebSocket frame.</summary>
+internal sealed record Received(Kind Kind, uint Sequence, byte[] Payload, PeerId Sender, PeerId Target, int WireBytes)
+{
+    /// <summary>A task with its shared block may be larger than a client's message.</summary>
+    public const int BytesMax = 2 << 20;
+
+    public static readonly VerifyLimits Limits = VerifyLimits.OfSize(BytesMax);
+
+    public static Received Of(ReadOnlySpan<byte> message)
+    {
+        Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(message, Limits, out var envelope));
+        var frameHeaderBytes = message.Length switch
+        {
+            <= 125 => 2,
+            <= 65_535 => 4,
+            _ => 10,
+        };
+        return new Received(
+            envelope.Header.Kind,
+            envelope.Header.Sequence,
+            envelope.Payload.ToArray(),
+            envelope.Sender,
+            envelope.Target,
+            message.Length + frameHeaderBytes
+        );
+    }
+
+    public T As<T>()
+        where T : class, IFlatTable<T>
+    {
+        Assert.Equal(VerifyError.None, T.TryRead(Payload, Limits, out var value));
+        return value!;
+    }
+
+    /// <summary>The one record of a crowd frame.</summary>
+    public (ushort Handle, int X, int Z, byte Look) OnlyRecord(CrowdReader reader)
+    {
+        var crowd = As<CrowdFrame>();
+        reader.Begin(crowd.CellX, crowd.CellZ);
+        Assert.True(reader.TryNext(crowd.States.Span, out var record));
+        var seen = (record.Handle, record.X, record.Z, record.Look[0]);
+        Assert.False(reader.TryNext(crowd.States.Span, out _));
+        Assert.True(reader.IsWhole);
+        return seen;
+    }
+}
