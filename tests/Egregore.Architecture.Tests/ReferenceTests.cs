@@ -29,6 +29,7 @@ public sealed class ReferenceTests
         ],
         ["Egregore.Work"] = ["Egregore.Wire"],
         ["Egregore.Sandbox"] = ["Egregore.Wire", "Egregore.Work", "Egregore.Wasm"],
+        ["Egregore.Helpers.Worker"] = ["Egregore.Wire", "Egregore.Work", "Egregore.Sandbox"],
         ["Egregore.Kernels"] = ["Egregore.Work"],
         ["Egregore.Physics"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Work", "Egregore.Kernels"],
         ["Egregore.Peer"] =
@@ -79,6 +80,8 @@ public sealed class ReferenceTests
         ["Egregore.Cluster"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Authority", "Egregore.Server"],
         ["Egregore.Helpers"] =
         [
+            "Egregore.Client",
+            "Egregore.Helpers.Worker",
             "Egregore",
             "Egregore.Wire",
             "Egregore.World",
@@ -191,35 +194,39 @@ public sealed class ReferenceTests
             "Egregore.Sandbox",
             "Egregore.Physics",
         ],
+        ["Egregore.Content.Server"] =
+        [
+            "Egregore",
+            "Egregore.Wire",
+            "Egregore.Server",
+            "Egregore.Content",
+            "Egregore.Sandbox",
+            "Egregore.Wasm",
+            "Egregore.Work",
+        ],
         ["Egregore.Package"] = ["Egregore.Cli"],
         ["Egregore.Templates"] = [],
+        ["Egregore.Tool"] =
+        [
+            "Egregore",
+            "Egregore.Cli",
+            "Egregore.Helpers",
+            "Egregore.Cluster",
+            "Egregore.Content.Server",
+        ],
         ["Egregore.Cli"] =
         [
             "Egregore",
             "Egregore.Client",
             "Egregore.Wire",
-            "Egregore.Crdt",
             "Egregore.World",
-            "Egregore.Content",
             "Egregore.Immunity",
             "Egregore.Mesh",
             "Egregore.Peer",
             "Egregore.Storage.Sqlite",
             "Egregore.Server",
             "Egregore.Authority",
-            "Egregore.Helpers",
-            "Egregore.Photos",
-            "Egregore.Photos.Server",
-            "Egregore.Physics.Server",
-            "Egregore.Cluster",
-            "Egregore.Simulation",
-            "Egregore.Bench",
-            "Egregore.Wasm",
             "Egregore.WebRtc",
-            "Egregore.Work",
-            "Egregore.Kernels",
-            "Egregore.Sandbox",
-            "Egregore.Physics",
         ],
     };
 
@@ -250,6 +257,9 @@ public sealed class ReferenceTests
         foreach (var path in Repository.Projects().Where(path => !path.Contains("/tests/", StringComparison.Ordinal)))
         {
             var name = Path.GetFileNameWithoutExtension(path);
+            // The tools may use everything, and nothing but the tests uses them.
+            if (name == "Egregore.Tools")
+                continue;
             if (!Allowed.TryGetValue(name, out var allowed))
                 wrong.Add($"{name} is not on the map");
             else

@@ -18,7 +18,7 @@ internal sealed class Node : IDisposable
         Address = new Uri($"http://127.0.0.1:{Postgres.FreePort()}");
         _arguments =
         [
-            Path.Combine(AppContext.BaseDirectory, "egregore.dll"),
+            Path.Combine(AppContext.BaseDirectory, "Egregore.Tools.dll"),
             "serve",
             game,
             "--url",

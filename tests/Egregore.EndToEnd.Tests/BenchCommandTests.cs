@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Egregore.Bench;
-using Egregore.Cli.Commands;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -64,10 +63,7 @@ public sealed class BenchCommandTests
     private static async Task<(int Exit, string Output)> RunAsync(params string[] arguments)
     {
         var dotnet = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet"));
-        var start = new ProcessStartInfo(dotnet, [typeof(DoctorCommand).Assembly.Location, .. arguments])
-        {
-            RedirectStandardOutput = true,
-        };
+        var start = new ProcessStartInfo(dotnet, [ServerProcess.Cli, .. arguments]) { RedirectStandardOutput = true };
         start.Environment["PATH"] = "";
         using var process = Process.Start(start)!;
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));

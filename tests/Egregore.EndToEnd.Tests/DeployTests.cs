@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Egregore.Cli.Commands;
+using Egregore.Cluster;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -16,7 +17,7 @@ public sealed partial class DeployTests
         Assert.Equal(servers, commands.Length);
         foreach (var command in commands)
         {
-            var result = new ServeCommand().Parse(command);
+            var result = new ServeCommand([new ClusterServer()]).Parse(command);
             Assert.Empty(result.Errors);
             Assert.Empty(result.UnmatchedTokens);
             Assert.Contains("--node-endpoint", command, StringComparison.Ordinal);

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Egregore.Cli.Prose;
 using Egregore.Content;
+using Egregore.Content.Server;
 
 namespace Egregore.EndToEnd.Tests;
 

@@ -24,7 +24,7 @@ public sealed class SchemaCommandTests
 
     private static async Task<(int Code, string Output, string Error)> RunAsync(string game, string command = "schema")
     {
-        string[] arguments = [Path.Combine(AppContext.BaseDirectory, "egregore.dll"), command, game];
+        string[] arguments = [ServerProcess.Cli, command, game];
         var start = new ProcessStartInfo("dotnet", arguments)
         {
             RedirectStandardOutput = true,

@@ -158,7 +158,7 @@ internal sealed class ServerProcess : IDisposable
 
     /// <summary>The command line, built.</summary>
     public static string Cli =>
-        Path.Combine(Root(), "src/hosts/Egregore.Cli/bin", Configuration, "net10.0/egregore.dll");
+        Path.Combine(Root(), "tools/Egregore.Tools/bin", Configuration, "net10.0/Egregore.Tools.dll");
 
     /// <summary>A game of <c>games/</c>, built.</summary>
     public static string Game(string name) =>

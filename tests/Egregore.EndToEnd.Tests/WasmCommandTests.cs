@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 
 namespace Egregore.EndToEnd.Tests;
@@ -151,20 +150,13 @@ public sealed class WasmCommandTests : IDisposable
         var listed = await RunAsync("inspect", _file);
         Assert.Equal(0, listed.Code);
         Assert.Contains("func   \"div\"  (i32, i32) -> (i32)", listed.Output, StringComparison.Ordinal);
-        Assert.Equal(1, (await RunAsync("inspect", Path.Combine(Root(), "README.md"))).Code);
+        Assert.Equal(1, (await RunAsync("inspect", Path.Combine(ServerProcess.Root(), "README.md"))).Code);
     }
 
     private static async Task<(int Code, string Output, string Error)> RunAsync(params string[] arguments)
     {
         var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true };
-        foreach (
-            var argument in (string[])
-                [
-                    Path.Combine(Root(), "src/hosts/Egregore.Cli/bin", Configuration, "net10.0/egregore.dll"),
-                    "wasm",
-                    .. arguments,
-                ]
-        )
+        foreach (var argument in (string[])[ServerProcess.Cli, "wasm", .. arguments])
         {
             start.ArgumentList.Add(argument);
         }
@@ -184,13 +176,4 @@ public sealed class WasmCommandTests : IDisposable
             throw;
         }
     }
-
-#if DEBUG
-    private const string Configuration = "Debug";
-#else
-    private const string Configuration = "Release";
-#endif
-
-    private static string Root([CallerFilePath] string here = "") =>
-        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../.."));
 }

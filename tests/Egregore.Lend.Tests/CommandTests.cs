@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Egregore.Cli.Lend;
+using Egregore.EndToEnd.Tests;
+using Egregore.Helpers.Lend;
 using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
@@ -81,7 +82,7 @@ public sealed class CommandTests
         CancellationToken interrupt = default
     )
     {
-        var start = Confinement.Program(null, typeof(Confinement).Assembly.Location, 512 << 20, ["lend", .. arguments]);
+        var start = Confinement.Program(null, ServerProcess.Cli, 512 << 20, ["lend", .. arguments]);
         if (apiKey is not null)
             start.Environment["EGREGORE_API_KEY"] = apiKey;
         start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");

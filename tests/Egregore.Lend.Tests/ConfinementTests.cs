@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Egregore.Cli.Lend;
+using Egregore.Helpers.Lend;
 using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;

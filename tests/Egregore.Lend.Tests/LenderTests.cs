@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Egregore.Cli.Lend;
+using Egregore.Helpers.Lend;
 using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;

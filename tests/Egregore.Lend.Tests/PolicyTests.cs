@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Egregore.Cli.Lend;
+using Egregore.Helpers.Lend;
 
 namespace Egregore.Lend.Tests;
 

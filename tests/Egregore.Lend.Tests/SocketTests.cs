@@ -1,4 +1,4 @@
-using Egregore.Cli.Lend;
+using Egregore.Helpers.Lend;
 using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;

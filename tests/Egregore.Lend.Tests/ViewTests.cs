@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Egregore.Cli.Lend;
+using Egregore.Helpers.Lend;
 using Egregore.Wire;
 using Spectre.Console;
 

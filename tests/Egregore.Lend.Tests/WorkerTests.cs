@@ -1,5 +1,6 @@
 using System.Diagnostics;
-using Egregore.Cli.Lend;
+using Egregore.Helpers.Lend;
+using Egregore.Helpers.Worker;
 using Egregore.Sandbox;
 using Egregore.Wire;
 using Egregore.Work;

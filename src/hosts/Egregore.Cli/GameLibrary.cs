@@ -8,7 +8,7 @@ namespace Egregore.Cli;
 internal static class GameLibrary
 {
     /// <summary>The environment variable that names a library for commands that are told none.</summary>
-    private const string Variable = "EGREGORE_GAME";
+    public const string Variable = "EGREGORE_GAME";
 
     private static readonly ConcurrentDictionary<string, Assembly> Loaded = new(StringComparer.Ordinal);
 
@@ -38,9 +38,7 @@ internal static class GameLibrary
             games =
             [
                 .. Loaded
-                    .GetOrAdd(path, file =>
-                        new GameLoadContext(Path.GetDirectoryName(file)!).LoadFromAssemblyPath(file)
-                    )
+                    .GetOrAdd(path, file => new GameLoadContext(file).LoadFromAssemblyPath(file))
                     .GetExportedTypes()
                     .Where(type => type.IsSubclassOf(typeof(Game)) && !type.IsAbstract),
             ];

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using Egregore.Server.Access;
 using Egregore.Server.Pages;
 using Microsoft.Extensions.FileProviders;
@@ -21,6 +22,32 @@ public abstract class ServerModule
     /// precedence. Default: the assembly's embedded resources whose logical names begin with <c>wwwroot/</c>.
     /// </summary>
     public virtual IFileProvider Pages => new EmbeddedPages(GetType().Assembly);
+
+    /// <summary>
+    /// Commands that it adds to the command line, as in <c>dotnet run -- NAME</c>. They run without a server. An
+    /// <see cref="EgregoreEnvironmentException"/> is printed as one line.
+    /// </summary>
+    public virtual IEnumerable<Command> Commands => [];
+
+    /// <summary>
+    /// Options that it adds to <c>egregore serve</c>. Each sets a value in its configuration section.
+    /// </summary>
+    public virtual IEnumerable<ServeFlag> Flags => [];
+
+    /// <summary>
+    /// Lets a module start the server of <c>egregore serve</c> in its own way, as a cluster's node does.
+    /// </summary>
+    /// <param name="game">The game.</param>
+    /// <param name="options">The server's options. The module sets their seed.</param>
+    /// <param name="seed">The seed that the operator asked for, if any.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <returns>Null, the default: the server starts as usual.</returns>
+    public virtual Task<EgregoreServer>? StartInstead(
+        Game game,
+        ServerOptions options,
+        ulong? seed,
+        CancellationToken cancellationToken
+    ) => null;
 
     /// <summary>
     /// Registers services. World parts get them through <see cref="Modules.IWorldHost.Services"/>. Use

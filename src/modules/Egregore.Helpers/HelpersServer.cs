@@ -1,3 +1,5 @@
+using System.CommandLine;
+using Egregore.Helpers.Lend;
 using Egregore.Server;
 using Egregore.Server.Api;
 using Egregore.Server.Sockets;
@@ -11,6 +13,13 @@ namespace Egregore.Helpers;
 /// </summary>
 public sealed class HelpersServer : ServerModule
 {
+    /// <inheritdoc/>
+    public override IEnumerable<Command> Commands => [new LendCommand()];
+
+    /// <inheritdoc/>
+    public override IEnumerable<ServeFlag> Flags =>
+        [new("--no-helpers", "Helpers:Enabled", "Accept no helpers: the server computes all tasks itself", "false")];
+
     /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services)
     {

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Egregore.Cli.Lend;
+using Egregore.Helpers.Lend;
 using Egregore.Wire;
 
 namespace Egregore.Lend.Tests;
@@ -66,7 +66,7 @@ internal sealed class Helper : IAsyncDisposable
         {
             await _running;
         }
-        catch (Egregore.Server.EgregoreEnvironmentException)
+        catch (EgregoreEnvironmentException)
         {
             // The test looked at it.
         }

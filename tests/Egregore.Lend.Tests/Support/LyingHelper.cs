@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using Egregore.Cli.Lend;
+using Egregore.Helpers.Lend;
 using Egregore.Sandbox;
 using Egregore.Wire;
 using Egregore.Work;

@@ -78,7 +78,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <exception cref="BenchException">The running program is not the CLI.</exception>
     public static ChildProcess StartCli(params string[] arguments)
     {
-        var library = Path.Combine(AppContext.BaseDirectory, "egregore.dll");
+        var library = Path.Combine(AppContext.BaseDirectory, "Egregore.Tools.dll");
         if (!File.Exists(library))
         {
             throw new BenchException(

@@ -12,19 +12,17 @@ internal sealed class BotPlayer : IAsyncDisposable
     private readonly IMotion _motion;
     private readonly IBot _bot;
     private readonly bool _asks;
-    private readonly Cheat _cheat;
-    private readonly long _startMs;
+    private readonly IBotHooks? _hooks;
     private readonly EcdsaP256 _key;
     private readonly OwnMotion _own;
     private readonly RowsInSight _rows;
     private readonly byte[] _input;
-    private readonly CheatingHost? _cheatingHost;
     private ReducerCall? _last;
 
     /// <param name="world">The game's definition; all bots may share it.</param>
     /// <param name="bot">Who plays.</param>
     /// <param name="asks">Whether it calls reducers.</param>
-    /// <param name="cheat">What it does against the rules.</param>
+    /// <param name="hooks">Changes to its client; null: none.</param>
     /// <param name="name">Its name.</param>
     /// <param name="seed">Of its part of the mesh.</param>
     /// <param name="key">Its key, which it disposes of.</param>
@@ -34,7 +32,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         WorldDefinition world,
         IBot bot,
         bool asks,
-        Cheat cheat,
+        IBotHooks? hooks,
         string name,
         ulong seed,
         EcdsaP256 key,
@@ -42,13 +40,12 @@ internal sealed class BotPlayer : IAsyncDisposable
         long nowMs
     )
     {
-        (_bot, _asks, _cheat, _key, Host) = (bot, asks, cheat, key, host);
-        _startMs = nowMs;
+        (_bot, _asks, _hooks, _key, Host) = (bot, asks, hooks, key, host);
         _motion = (IMotion)world.Reflex!;
-        if (cheat != Cheat.None)
+        IParticipantHost transport = host;
+        if (hooks is not null)
         {
-            _cheatingHost = new CheatingHost(host, cheat, _motion);
-            _motion = new CheatingMotion(_motion, cheat);
+            (_motion, transport) = hooks.Wrap(_motion, host, nowMs);
             world = world.With(_motion);
         }
 
@@ -59,7 +56,7 @@ internal sealed class BotPlayer : IAsyncDisposable
             world,
             new ParticipantOptions { Schemas = SchemaDigest.Of(world) },
             seed,
-            _cheatingHost ?? (IParticipantHost)host,
+            transport,
             nowMs
         );
         host.Participant = Participant;
@@ -95,13 +92,12 @@ internal sealed class BotPlayer : IAsyncDisposable
                 _last = call;
             }
 
-            if (_cheat == Cheat.Spam && _last is { } again)
+            if (_hooks is { RepeatsCalls: true } && _last is { } again)
                 Participant.Act(again, nowMs);
-            // The clock of the player, not of the program.
-            _own.Advance(_cheat == Cheat.Pace ? nowMs + ((nowMs - _startMs) / 4) : nowMs, _input);
+            _own.Advance(_hooks?.MotionTimeMs(nowMs) ?? nowMs, _input);
         }
 
-        _cheatingHost?.Tick(nowMs);
+        _hooks?.Tick(nowMs);
         Host.Flush();
     }
 

@@ -12,7 +12,7 @@ namespace Egregore.Cli.Bots;
 /// <param name="Seed">Of what they do.</param>
 /// <param name="Direct">They make direct links.</param>
 /// <param name="Rooms">They fill so many rooms, in turn; 0: the main world.</param>
-/// <param name="Cheat">What the first of them does against the rules.</param>
+/// <param name="Hooks">Changes to the first bot's client; null: none.</param>
 internal sealed record SwarmOptions(
     int Count,
     bool WalkOnly,
@@ -20,7 +20,7 @@ internal sealed record SwarmOptions(
     ulong Seed,
     bool Direct,
     int Rooms,
-    Cheat Cheat
+    IBotHooks? Hooks
 );
 
 /// <summary>Figures of the last second, all bots together.</summary>
@@ -95,8 +95,6 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         var seed = await new TruthLogin(_http).SeedAsync(cancel);
         var game = GameLibrary.Load(_library);
         var definition = WorldDefinition.Of(game, new WorldOptions { Seed = seed, CacheBytesMax = CacheBytesMax });
-        if (!CheatingMotion.Knows((IMotion)definition.Reflex!, _options.Cheat))
-            throw new EgregoreEnvironmentException($"{game.Name} has nothing to fly over or walk through");
         var random = new DeterministicRandom(_options.Seed);
         var joining = new List<Task>();
         for (var i = 0; i < _options.Count; i++)
@@ -146,7 +144,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             definition,
             game.NewBot(new BotOptions(name, seed, _options.Side)),
             !_options.WalkOnly,
-            number == 0 ? _options.Cheat : Cheat.None,
+            number == 0 ? _options.Hooks : null,
             name,
             seed,
             key,

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Egregore.Cli.Bots;
+using Egregore.Server;
 using Egregore.WebRtc;
-using Spectre.Console;
 
 namespace Egregore.Cli.Commands;
 
@@ -52,22 +52,20 @@ internal sealed class BotsCommand : Command
         Description = "Spread over so many rooms; 0: the main world",
         DefaultValueFactory = _ => 0,
     };
-    private readonly Option<Cheat> _cheat = new("--cheat")
-    {
-        Description = "The first bot breaks the rules",
-        DefaultValueFactory = _ => Cheat.None,
-    };
     private readonly Option<bool> _json = new("--json") { Description = "A JSON line of figures each second" };
 
     public BotsCommand()
         : base("bots", "Let a game fill its world with players of its own")
     {
         Add(_url);
-        Option[] options = [_count, _seconds, _walkOnly, _side, _seed, _relayed, _game, _rooms, _cheat, _json];
+        Option[] options = [_count, _seconds, _walkOnly, _side, _seed, _relayed, _game, _rooms, _json];
         foreach (var option in options)
             Add(option);
         SetAction(RunAsync);
     }
+
+    /// <summary>Creates the changes to the first bot's client.</summary>
+    public Func<ParseResult, IBotHooks?>? Hooks { get; init; }
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancel)
     {
@@ -97,7 +95,7 @@ internal sealed class BotsCommand : Command
                     result.GetValue(_seed),
                     !result.GetValue(_relayed),
                     result.GetValue(_rooms),
-                    result.GetValue(_cheat)
+                    Hooks?.Invoke(result)
                 )
             );
             await swarm.RunAsync(figures => Report(figures, json), limit.Token);
@@ -134,6 +132,6 @@ internal sealed class BotsCommand : Command
         else if (Console.IsOutputRedirected)
             Console.WriteLine(figures);
         else
-            AnsiConsole.Markup($"\r[grey]{Markup.Escape(figures.ToString())}[/]   ");
+            Console.Write($"\r{figures}   ");
     }
 }

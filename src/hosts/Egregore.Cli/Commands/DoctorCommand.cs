@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Egregore.Server;
 
 namespace Egregore.Cli.Commands;
 

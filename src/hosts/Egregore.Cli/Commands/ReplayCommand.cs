@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Egregore.Immunity;
+using Egregore.Server;
 using Egregore.Storage.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Egregore.Server;
 
 namespace Egregore.Cli.Commands;
 

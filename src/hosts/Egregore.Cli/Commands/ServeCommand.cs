@@ -1,15 +1,10 @@
 using System.CommandLine;
-using Egregore.Cli.Prose;
-using Egregore.Cluster;
 using Egregore.Server;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Crowds;
 using Egregore.World.Zones;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Cli.Commands;
 
@@ -139,42 +134,11 @@ internal sealed class ServeCommand : Command
             "File with keys for those who may do more than players, NAME:ROLE=SECRET a line; roles are host, auditor, "
             + "publisher and worker; read again when it changes",
     };
-    private readonly Option<bool> _noHelpers = new("--no-helpers")
-    {
-        Description = "Nobody may lend a machine: the server computes all tasks itself",
-    };
-    private readonly Option<string?> _cluster = new("--cluster")
-    {
-        Description =
-            "Join other nodes, which share the worlds: their PostgreSQL database, such as "
-            + "\"Host=db.example;Database=egregore;Username=egregore\"",
-    };
-    private readonly Option<string> _nodeUrl = new("--node-url")
-    {
-        Description = "With --cluster: address under which players reach this node [default: that of --url]",
-        DefaultValueFactory = _ => "",
-    };
-    private readonly Option<string> _nodeEndpoint = new("--node-endpoint")
-    {
-        Description =
-            "With --cluster: IP:PORT under which the other nodes reach this one; keep it from the internet [default: "
-            + "the address of --url, and its port plus 10000]",
-        DefaultValueFactory = _ => "",
-    };
-    private readonly Option<string?> _prose = new("--prose")
-    {
-        Description =
-            "A language model that writes what players make in better words, if they ask: an address that speaks as "
-            + "OpenAI's does, such as http://localhost:11434/v1; a key for it stands in EGREGORE_PROSE_KEY",
-    };
-    private readonly Option<string> _proseModel = new("--prose-model")
-    {
-        Description = "With --prose: the model's name there",
-        DefaultValueFactory = _ => "default",
-    };
     private readonly Option<bool> _quiet = new("--quiet") { Description = "Print nothing but the address" };
+    private readonly Dictionary<Option, ServeFlag> _moduleFlags = [];
+    private readonly IReadOnlyList<ServerModule> _modules;
 
-    public ServeCommand()
+    public ServeCommand(IReadOnlyList<ServerModule> modules)
         : base("serve", "Host a world and print its address")
     {
         Add(_game);
@@ -205,16 +169,19 @@ internal sealed class ServeCommand : Command
                     _zoneSeconds,
                     _fullRate,
                     _apiKeys,
-                    _noHelpers,
-                    _cluster,
-                    _nodeUrl,
-                    _nodeEndpoint,
-                    _prose,
-                    _proseModel,
                     _quiet,
                 ]
         )
         {
+            Add(option);
+        }
+
+        _modules = modules;
+        foreach (var flag in modules.SelectMany(module => module.Flags))
+        {
+            Option option = flag.Value is null ? new Option<string>(flag.Name) : new Option<bool>(flag.Name);
+            option.Description = flag.Description;
+            _moduleFlags.Add(option, flag);
             Add(option);
         }
 
@@ -226,8 +193,6 @@ internal sealed class ServeCommand : Command
         var library = GameLibrary.Find(result.GetValue(_game));
         var game = GameLibrary.Load(library);
         var pages = PagePaths.Find();
-        if (result.GetValue(_cluster) is not null && result.GetValue(_prose) is not null)
-            throw new EgregoreEnvironmentException("--prose does not work with --cluster yet");
         var turnUser = (result.GetValue(_turnUser) ?? "").Split(':', 2);
         var load = new LoadOptions { BusyPlayers = result.GetValue(_zonePlayers) };
         var options = new ServerOptions
@@ -237,9 +202,6 @@ internal sealed class ServeCommand : Command
             DataFolder = result.GetValue(_data)!,
             World = result.GetValue(_world)!,
             Authority = result.GetValue(_authority),
-            Seed = result.GetValue(_cluster) is null
-                ? WorldSeed.Keep(result.GetValue(_data)!, result.GetValue(_seed))
-                : 0,
             IceServers = [.. result.GetValue(_ice) ?? [], .. result.GetValue(_turn) ?? []],
             TurnSecret = result.GetValue(_turnSecret) is { } secret ? SecretFile.Read(secret) : "",
             TurnUsername = turnUser[0],
@@ -262,9 +224,7 @@ internal sealed class ServeCommand : Command
             Proxies = result.GetValue(_proxy) ?? [],
             LanPort = result.GetValue(_lan) ? LanPort(result.GetValue(_url)!) : null,
             Crowd = result.GetValue(_fullRate) ? CrowdOptions.FullRate : new CrowdOptions(),
-            Configuration = new ConfigurationBuilder()
-                .AddInMemoryCollection([new("Helpers:Enabled", $"{!result.GetValue(_noHelpers)}")])
-                .Build(),
+            Configuration = new ConfigurationBuilder().AddInMemoryCollection(ModuleSettings(result)).Build(),
             ApiKeys = ApiKeys.FromEnvironment(),
             ApiKeysFile = result.GetValue(_apiKeys) ?? "",
             GamePagesFolder = GameLibrary.FindPages(library),
@@ -276,57 +236,34 @@ internal sealed class ServeCommand : Command
         var ownKey = options is { ApiKeys.Count: 0, ApiKeysFile: "" } ? OperatorKey.Load(options.DataFolder) : null;
         if (ownKey is not null)
             options = options with { ApiKeys = [ownKey] };
-        await using var server = result.GetValue(_cluster) is { } database
-            ? await JoinAsync(result, game, options, database, cancel)
-            : await EgregoreServer.StartAsync(
-                game,
-                options,
-                result.GetValue(_prose) is { } prose ? AddProse(prose, result.GetValue(_proseModel)!) : null,
-                cancel
-            );
+        await using var server = await StartAsync(game, options, result.GetValue(_seed), cancel);
         var page = game is Game ? "inspect" : "dashboard";
         Announce(server, options, inside: ownKey is null ? page : $"{page}#key={ownKey.Secret}");
         await server.WaitForShutdownAsync(cancel);
         return ExitCodes.Success;
     }
 
-    /// <summary>A method of its own: without it, nothing of Orleans and PostgreSQL is loaded.</summary>
-    private Task<EgregoreServer> JoinAsync(
-        ParseResult result,
-        IGame game,
-        ServerOptions options,
-        string database,
-        CancellationToken cancel
-    ) =>
-        EgregoreCluster.StartAsync(
-            game,
-            options,
-            new ClusterOptions
-            {
-                Database = database,
-                NodeUrl = result.GetValue(_nodeUrl)!,
-                Endpoint = result.GetValue(_nodeEndpoint)!,
-            },
-            result.GetValue(_seed),
-            cancel
-        );
-
-    /// <summary>The same: without it, nothing of language models is loaded.</summary>
-    private static Action<IServiceCollection> AddProse(string url, string model)
+    private Task<EgregoreServer> StartAsync(Game game, ServerOptions options, ulong? seed, CancellationToken cancel)
     {
-        if (!Uri.TryCreate(url, UriKind.Absolute, out var address) || address.Scheme is not ("http" or "https"))
+        foreach (var module in _modules)
         {
-            throw new EgregoreEnvironmentException(
-                $"--prose is '{url}'; it has to be an address such as http://localhost:11434/v1"
-            );
+            if (module.StartInstead(game, options, seed, cancel) is { } starting)
+                return starting;
         }
 
-        var key = Environment.GetEnvironmentVariable("EGREGORE_PROSE_KEY") ?? "";
-        return services =>
-            services
-                .AddSingleton<IChatClient>(_ => new OpenAiChatClient(address, model, key))
-                .AddSingleton<ProseWriter>()
-                .AddSingleton<IStartupFilter, ProseApi>();
+        options = options with { Seed = WorldSeed.Keep(options.DataFolder, seed) };
+        return EgregoreServer.StartAsync(game, options, cancellationToken: cancel);
+    }
+
+    private IEnumerable<KeyValuePair<string, string?>> ModuleSettings(ParseResult result)
+    {
+        foreach (var (option, flag) in _moduleFlags)
+        {
+            if (option is Option<string> text && result.GetValue(text) is { } value)
+                yield return new(flag.Setting, value);
+            else if (option is Option<bool> toggle && result.GetValue(toggle))
+                yield return new(flag.Setting, flag.Value);
+        }
     }
 
     private static void Announce(EgregoreServer server, ServerOptions options, string inside)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Egregore.Server;
 using Egregore.Server.Pages;
 
 namespace Egregore.Cli.Commands;

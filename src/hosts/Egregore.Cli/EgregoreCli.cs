@@ -1,0 +1,135 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using Egregore.Cli.Commands;
+using Egregore.Server;
+
+namespace Egregore.Cli;
+
+/// <summary>The command line of the default server, for programs that add commands to it.</summary>
+public static class EgregoreCli
+{
+    /// <summary>The packages that bring these commands and options, for the error when one is missing.</summary>
+    private static readonly Dictionary<string, string> Packages = new(StringComparer.Ordinal)
+    {
+        ["lend"] = "Egregore.Helpers",
+        ["--no-helpers"] = "Egregore.Helpers",
+        ["--cluster"] = "Egregore.Cluster",
+        ["content"] = "Egregore.Content",
+        ["--prose"] = "Egregore.Content",
+    };
+
+    /// <summary>
+    /// Runs a command line, <c>[GAME.dll] COMMAND [OPTIONS]</c>. A game in front is the game of any command, and makes
+    /// <c>serve</c> the default. The <see cref="ServerModule"/>s of the game and of the entry assembly add their
+    /// commands and options.
+    /// </summary>
+    /// <param name="args">The program's arguments.</param>
+    /// <param name="commands">More commands. Each replaces a built-in command of the same name.</param>
+    /// <returns>One of <see cref="ExitCodes"/>.</returns>
+    public static async Task<int> RunAsync(string[] args, params Command[] commands)
+    {
+        try
+        {
+            args = ApplyDefaults(args);
+            var root = CreateRoot(args, commands);
+            var parsed = root.Parse(args);
+            if (FindMissingPackage(root, args) is { } missing)
+                return ReportUsage([missing], root, args);
+            if (parsed.Errors.Count > 0)
+                return ReportUsage(parsed.Errors.Select(error => error.Message), root, args);
+            return await parsed.InvokeAsync(
+                new InvocationConfiguration
+                {
+                    EnableDefaultExceptionHandler = false,
+                    // As long as ASP.NET Core gives a server to stop. After two seconds, the default, many rooms are
+                    // still being written.
+                    ProcessTerminationTimeout = TimeSpan.FromSeconds(30),
+                }
+            );
+        }
+        catch (Exception e) when (e is EgregoreEnvironmentException or DllNotFoundException)
+        {
+            Console.Error.WriteLine($"error: {e.Message}");
+            return ExitCodes.Environment;
+        }
+        catch (OperationCanceledException)
+        {
+            return ExitCodes.Cancelled;
+        }
+    }
+
+    private static bool IsLibrary(string argument) => argument.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsHelp(string argument) => argument is "--help" or "-h" or "-?";
+
+    private static string[] ApplyDefaults(string[] args)
+    {
+        if (args is not [var game, .. var rest] || !IsLibrary(game))
+            return args is [] ? ["--help"] : args;
+        Environment.SetEnvironmentVariable(GameLibrary.Variable, game);
+        return rest is [var first, ..] && (!first.StartsWith('-') || IsHelp(first)) ? rest : ["serve", .. rest];
+    }
+
+    private static Command CreateRoot(string[] args, Command[] commands)
+    {
+        Command[] own =
+        [
+            new BotsCommand(),
+            new BackupCommand(),
+            new RestoreCommand(),
+            new ReplayCommand(),
+            new SchemaCommand(),
+            new TypesCommand(),
+            new DoctorCommand(),
+            .. commands,
+        ];
+        // Only `serve` and the modules' commands depend on the game. The others must work even if it does not load.
+        IReadOnlyList<ServerModule> modules = Array.Exists(own, command => command.Name == args[0])
+            ? []
+            : FindModules(args);
+        // A RootCommand would be named after the entry assembly.
+        var root = new Command("egregore", "Egregore: online worlds on a small server of truth and a mesh of players")
+        {
+            new HelpOption(),
+            new VersionOption(),
+        };
+        Command[] all = [new ServeCommand(modules), .. own, .. modules.SelectMany(module => module.Commands)];
+        foreach (var named in all.GroupBy(command => command.Name))
+            root.Add(named.Last());
+        return root;
+    }
+
+    private static ServerModules FindModules(string[] args)
+    {
+        var hosts = ServerModules.Of(null);
+        if (hosts.SelectMany(module => module.Commands).Any(command => command.Name == args[0]))
+            return hosts;
+        var library = Array.Find(args, IsLibrary) ?? Environment.GetEnvironmentVariable(GameLibrary.Variable);
+        return File.Exists(library) ? ServerModules.Of(GameLibrary.Load(library)) : hosts;
+    }
+
+    private static string? FindMissingPackage(Command root, string[] args)
+    {
+        var command = root.Subcommands.FirstOrDefault(known => known.Name == args[0]);
+        var unknown = command?.Name switch
+        {
+            null => [args[0]],
+            "serve" => args.Select(argument => argument.Split('=')[0])
+                .Where(argument => argument.StartsWith('-'))
+                .Except(command.Options.Select(option => option.Name)),
+            _ => [],
+        };
+        return unknown.FirstOrDefault(Packages.ContainsKey) is { } name && Packages[name] is var package
+            ? $"{name} needs the package {package}. In the game's folder, run: dotnet add package {package}"
+            : null;
+    }
+
+    private static int ReportUsage(IEnumerable<string> errors, Command root, string[] args)
+    {
+        foreach (var error in errors)
+            Console.Error.WriteLine($"error: {error}");
+        var isKnown = root.Subcommands.Any(command => command.Name == args[0]);
+        Console.Error.WriteLine($"see: egregore {(isKnown ? args[0] + " " : "")}--help");
+        return ExitCodes.Usage;
+    }
+}

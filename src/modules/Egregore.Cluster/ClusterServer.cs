@@ -1,0 +1,48 @@
+using Egregore.Server;
+using Microsoft.Extensions.Configuration;
+
+namespace Egregore.Cluster;
+
+/// <summary>
+/// Makes the default server a node of a cluster if <see cref="ClusterOptions.Database"/> is set in the configuration
+/// section <c>Cluster</c>. Otherwise neither Orleans nor Npgsql is loaded.
+/// </summary>
+public sealed class ClusterServer : ServerModule
+{
+    /// <inheritdoc/>
+    public override IEnumerable<ServeFlag> Flags =>
+        [
+            new(
+                "--cluster",
+                "Cluster:Database",
+                "Join other nodes, which share the worlds: their PostgreSQL database, such as "
+                    + "\"Host=db.example;Database=egregore;Username=egregore\""
+            ),
+            new(
+                "--node-url",
+                "Cluster:NodeUrl",
+                "With --cluster: address under which players reach this node [default: that of --url]"
+            ),
+            new(
+                "--node-endpoint",
+                "Cluster:Endpoint",
+                "With --cluster: IP:PORT under which the other nodes reach this one; keep it from the internet "
+                    + "[default: the address of --url, and its port plus 10000]"
+            ),
+        ];
+
+    /// <inheritdoc/>
+    public override Task<EgregoreServer>? StartInstead(
+        Game game,
+        ServerOptions options,
+        ulong? seed,
+        CancellationToken cancellationToken
+    )
+    {
+        var cluster = new ClusterOptions { Database = "" };
+        options.Configuration?.GetSection("Cluster").Bind(cluster);
+        return cluster.Database.Length == 0
+            ? null
+            : EgregoreCluster.StartAsync(game, options, cluster, seed, cancellationToken);
+    }
+}

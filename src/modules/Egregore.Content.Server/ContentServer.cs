@@ -1,0 +1,39 @@
+using System.CommandLine;
+using Egregore.Server;
+
+namespace Egregore.Content.Server;
+
+/// <summary>The server half of the content module: <c>/api/prose</c> and the command <c>content</c>.</summary>
+public sealed class ContentServer : ServerModule
+{
+    /// <inheritdoc/>
+    public override IEnumerable<Command> Commands =>
+        [new Command("content", "Try content generators and validators") { new ContentTryCommand() }];
+
+    /// <inheritdoc/>
+    public override IEnumerable<ServeFlag> Flags =>
+        [
+            new(
+                "--prose",
+                "Prose:Url",
+                "A language model that rewrites players' texts on request: an OpenAI-compatible address, such as "
+                    + "http://localhost:11434/v1; its key is in EGREGORE_PROSE_KEY"
+            ),
+            new("--prose-model", "Prose:Model", "With --prose: the model's name [default: default]"),
+        ];
+
+    /// <inheritdoc/>
+    public override void ConfigureServices(IServiceCollection services) =>
+        services
+            .AddModuleOptions<ProseOptions>("Prose", options => options.Problem())
+            .AddSingleton(s => s.GetRequiredService<ProseOptions>().CreateClient())
+            .AddSingleton(s => new ProseWriter(s.GetRequiredService<OpenAiChatClient>()))
+            .AddSingleton<ProseApi>();
+
+    /// <inheritdoc/>
+    public override void Map(IEndpointRouteBuilder routes)
+    {
+        if (routes.ServiceProvider.GetRequiredService<ProseOptions>().Url.Length > 0)
+            routes.Map("/api/prose", routes.ServiceProvider.GetRequiredService<ProseApi>().AnswerAsync);
+    }
+}

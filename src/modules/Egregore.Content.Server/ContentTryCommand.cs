@@ -1,0 +1,107 @@
+using System.CommandLine;
+using System.Runtime.CompilerServices;
+using Egregore.Content.Kernels;
+using Egregore.Sandbox;
+using Egregore.Server;
+using Egregore.Wasm.Inspection;
+using Egregore.Wasm.Metering;
+using Egregore.Wire;
+using Egregore.Work;
+
+namespace Egregore.Content.Server;
+
+/// <summary><c>egregore content try</c>: runs a generator or a validator of somebody's own.</summary>
+internal sealed class ContentTryCommand : Command
+{
+    private static readonly ThingType[] Kinds =
+    [
+        ThingType.Character,
+        ThingType.Item,
+        ThingType.Quest,
+        ThingType.Map,
+        ThingType.Dialog,
+    ];
+
+    private readonly Argument<string> _file = new("file") { Description = "The module (.wasm), metered or not" };
+    private readonly Option<bool> _isRule = new("--rule") { Description = "It judges things, and makes none" };
+    private readonly Option<int> _count = new("--count")
+    {
+        Description = "Things of each kind",
+        DefaultValueFactory = _ => 3,
+    };
+
+    public ContentTryCommand()
+        : base("try", "Run a generator or a validator that you wrote, and see what it says (docs/content-kernels.md)")
+    {
+        Add(_file);
+        Add(_isRule);
+        Add(_count);
+        SetAction(result =>
+        {
+            try
+            {
+                return Run(result);
+            }
+            // The package does not depend on the sandbox, because only this command needs it.
+            catch (FileNotFoundException e)
+            {
+                throw new EgregoreEnvironmentException(
+                    "content try needs the WebAssembly sandbox. In the game's folder, run: "
+                        + "dotnet add package Egregore.Helpers",
+                    e
+                );
+            }
+        });
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private int Run(ParseResult result)
+    {
+        using var sandbox = new KernelSandbox(null, TimeProvider.System);
+        KernelHash kernel;
+        try
+        {
+            var bytes = File.ReadAllBytes(result.GetValue(_file)!);
+            var isMetered = ModuleSummary.Read(bytes).Exports.Any(export => export.Name == new MeterOptions().FuelName);
+            var metered = isMetered ? bytes : KernelModule.Meter(bytes);
+            kernel = KernelHash.Of(metered);
+            sandbox.Load(kernel, metered);
+        }
+        catch (Exception e) when (e is KernelRefusedException or Egregore.Wasm.WasmException)
+        {
+            Console.Error.WriteLine($"error: {e.Message}");
+            return ExitCodes.Failed;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new EgregoreEnvironmentException($"{result.GetValue(_file)}: {e.Message}", e);
+        }
+
+        var isWrong = false;
+        foreach (var kind in Kinds)
+        {
+            for (var i = 0; i < result.GetValue(_count); i++)
+            {
+                var recipe = new Recipe(kind, (ulong)i * 0x9E3779B97F4A7C15)
+                {
+                    Theme = ContentGenerator.Themes[i % ContentGenerator.Themes.Length],
+                    Level = 1 + (i % Recipe.LevelMax),
+                };
+                var isRule = result.GetValue(_isRule);
+                var made = isRule ? ContentGenerator.Make(recipe) : null;
+                var input = made?.ToArray() ?? ContentKernel.InputOf(recipe);
+                var run = sandbox.Run(kernel, [], input, (ulong)ContentKernel.FuelMax, ContentKernel.OutputBytesMax);
+                var wrong =
+                    run.Fault != WorkFault.None ? $"it failed: {run.Text}"
+                    : isRule ? ContentKernel.ReadVerdict(run.Output)
+                    : run.Output.Length == 0 ? null
+                    : ContentKernel.TryTake(input, run.Output, out made);
+                isWrong |= wrong is not null && !isRule;
+                var name = made is null ? "nothing" : ContentTexts.Of(made).FirstOrDefault().Text ?? "a map";
+                Console.WriteLine($"{kind, -10} {name, -40} {run.Fuel, 10:N0} fuel  {wrong}");
+            }
+        }
+
+        return isWrong ? ExitCodes.Failed : ExitCodes.Success;
+    }
+}

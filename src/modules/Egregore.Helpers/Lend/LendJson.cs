@@ -1,0 +1,8 @@
+using System.Text.Json.Serialization;
+
+namespace Egregore.Helpers.Lend;
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(LendFiguresLine))]
+[JsonSerializable(typeof(LendTaskLine))]
+internal sealed partial class LendJson : JsonSerializerContext;

@@ -1,0 +1,1 @@
+return await Egregore.Cli.EgregoreCli.RunAsync(args);

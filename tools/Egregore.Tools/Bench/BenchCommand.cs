@@ -1,0 +1,70 @@
+using System.CommandLine;
+using Egregore.Bench;
+
+namespace Egregore.Tools;
+
+/// <summary><c>egregore bench AREA</c>: measures beside peers in the same run.</summary>
+internal sealed class BenchCommand : Command
+{
+    private readonly Argument<string?> _area = new("area")
+    {
+        Description =
+            $"Area to measure; all of them when left out\n{string.Join('\n', BenchRunner.All.Areas.Select(Line))}",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each measure" };
+    private readonly Option<int> _repeats = new("--repeats")
+    {
+        Description = "Repetitions of each measure; the median counts",
+        DefaultValueFactory = _ => 3,
+    };
+
+    private readonly Option<string?> _ratings = new("--ratings")
+    {
+        Description = "preferences: a file of ratings, as MovieLens 100k has in u.data",
+    };
+    private readonly Option<string?> _folds = new("--folds")
+    {
+        Description = "preferences: the folder with u1.base, u1.test and so on to u5.test",
+    };
+
+    public BenchCommand()
+        : base("bench", "Measure beside other libraries in the same run (docs/bench.md)")
+    {
+        Add(_area);
+        Add(_json);
+        Add(_repeats);
+        Add(_ratings);
+        Add(_folds);
+        SetAction(RunAsync);
+    }
+
+    private static string Line(IBenchArea area) =>
+        $"{area.Name, -8} {area.Help.About}; needs {area.Help.Needs}; "
+        + $"{TimeSpan.FromSeconds(area.Help.Seconds):m\\:ss} min";
+
+    private async Task<int> RunAsync(ParseResult result, CancellationToken cancel)
+    {
+        try
+        {
+            var context = new BenchContext(BenchContext.FindPeers(AppContext.BaseDirectory), Console.Error.WriteLine)
+            {
+                Repeats = Math.Clamp(result.GetValue(_repeats), 1, 100),
+                RatingsFile = result.GetValue(_ratings),
+                FoldsDirectory = result.GetValue(_folds),
+            };
+            return await BenchRunner.All.RunAsync(
+                result.GetValue(_area),
+                result.GetValue(_json),
+                Console.Out,
+                Console.Error,
+                context,
+                cancel
+            );
+        }
+        catch (BenchException e)
+        {
+            throw new EgregoreEnvironmentException(e.Message, e);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Crowds;
+using Egregore.World.Movement;
+
+namespace Egregore.Tools;
+
+/// <summary>
+/// A game's movement as a changed client has it: it does what the rules forbid, and signs it like any other step.
+/// </summary>
+internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ICrowdStates
+{
+    private const int JumpEvery = 40;
+    private const int RiseUnits = MoveState.BlockUnits / 8;
+    private const int RiseMaxUnits = 8 * MoveState.BlockUnits;
+
+    private readonly ICrowdStates _crowd = WholeCrowdStates.Of(rules);
+    private readonly byte[] _between = new byte[rules.StateSizeBytes];
+    private int _steps;
+    private int? _ground;
+
+    /// <summary>Whether it can do that in this game.</summary>
+    public static bool Knows(IMotion rules, Cheat cheat) =>
+        cheat is not (Cheat.Fly or Cheat.NoClip) || rules.StateFields.Any(field => field.Name == "VelocityY");
+
+    public int StateSizeBytes => rules.StateSizeBytes;
+
+    public int TickRateHz => rules.TickRateHz;
+
+    public bool IsFlat => rules.IsFlat;
+
+    public ushort Fingerprint => rules.Fingerprint;
+
+    public int InputSizeBytes => rules.InputSizeBytes;
+
+    public IReadOnlyList<MotionField> InputFields => rules.InputFields;
+
+    public IReadOnlyList<MotionField> StateFields => rules.StateFields;
+
+    public int LookBytes => _crowd.LookBytes;
+
+    public void BeginTick(long worldTimeMs) => rules.BeginTick(worldTimeMs);
+
+    public ReflexPosition Position(ReadOnlySpan<byte> state) => rules.Position(state);
+
+    public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
+        rules.Check(previous, next, ticks, world);
+
+    /// <summary>Nothing looks wrong to it.</summary>
+    public Verdict CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks) => Verdict.Ignore;
+
+    public void Start(PeerId peer, Span<byte> state) => rules.Start(peer, state);
+
+    public void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next)
+    {
+        rules.Step(state, input, world, next);
+        _steps++;
+        var more =
+            cheat == Cheat.Speed ? 1
+            : cheat == Cheat.Teleport && _steps % JumpEvery == 0 ? JumpEvery
+            : 0;
+        for (; more > 0; more--)
+        {
+            next.CopyTo(_between);
+            rules.Step(_between, input, world, next);
+        }
+
+        if (
+            cheat is Cheat.Fly or Cheat.NoClip
+            && MoveState.TryRead(state, out var before)
+            && MoveState.TryRead(next, out var after)
+        )
+        {
+            (cheat == Cheat.Fly ? Rise(before, after) : GoOn(before, after)).Write(next);
+        }
+    }
+
+    private MoveState Rise(in MoveState before, in MoveState after) =>
+        after with
+        {
+            Y = Math.Min(before.Y + RiseUnits, (_ground ??= before.Y) + RiseMaxUnits),
+            VelocityY = 0,
+            Flags = MoveFlags.None,
+        };
+
+    private static MoveState GoOn(in MoveState before, in MoveState after)
+    {
+        var isStopped = Math.Abs(after.X - before.X) + Math.Abs(after.Z - before.Z) < MoveState.BlockUnits / 32;
+        var isGoing = Math.Abs(before.VelocityX) + Math.Abs(before.VelocityZ) > 0;
+        return isStopped && isGoing
+            ? before with
+            {
+                X = before.X + before.VelocityX,
+                Z = before.Z + before.VelocityZ,
+            }
+            : after;
+    }
+
+    public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => _crowd.Pack(state, look);
+
+    public void Unpack(ReflexPosition position, ReadOnlySpan<byte> look, Span<byte> state) =>
+        _crowd.Unpack(position, look, state);
+
+    public bool TryStart(PeerId peer, Database world, Span<byte> state) => rules.TryStart(peer, world, state);
+
+    public void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
+        rules.Keep(truth, peer, state, nowMs);
+}

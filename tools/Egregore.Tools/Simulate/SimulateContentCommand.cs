@@ -1,0 +1,25 @@
+using Egregore.Simulation.Sharing;
+
+namespace Egregore.Tools;
+
+/// <summary><c>egregore simulate content</c>: players who share things, and others who work against them.</summary>
+internal sealed class SimulateContentCommand()
+    : SummedSimulation<SharingSettings, SharingResult>(
+        "content",
+        "Players share things and vote on them: how soon everybody has them, and what a third of liars can do; "
+            + "knobs: --peers, --malicious, --loss, --latency-min, --latency-max, --things, --interval, --warmup, "
+            + "--old, --room, --seeks, --churn"
+    )
+{
+    protected override bool TryParse(IReadOnlyList<string> knobs, out SharingSettings settings, out string error) =>
+        SharingSettings.TryParse(knobs, out settings, out error);
+
+    protected override SharingResult Run(SharingSettings settings, ulong seed, CancellationToken cancel) =>
+        SharingRun.Run(settings with { Seed = seed }, cancel);
+
+    protected override (string, bool) Sum(SharingResult[] results, SharingSettings settings, ulong first, bool json)
+    {
+        var report = SharingResult.Sum(results, (settings with { Seed = first }).ToCommandLine());
+        return (json ? report.ToJsonLine() : report.ToString(), report.Passed);
+    }
+}

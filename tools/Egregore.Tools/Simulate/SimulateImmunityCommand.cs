@@ -1,0 +1,26 @@
+using Egregore.Simulation.Immunity;
+
+namespace Egregore.Tools;
+
+/// <summary>
+/// <c>egregore simulate immunity</c>: players who cheat, and those who find out, with the production code of both.
+/// </summary>
+internal sealed class SimulateImmunityCommand()
+    : SummedSimulation<ImmunitySettings, ImmunityResult>(
+        "immunity",
+        "Every kind of cheat, on bad links and with friends: who is caught, how soon, and how the honest fare; "
+            + "knobs: --peers, --seconds, --cheats, --colluders, --sybils, --loss, --jitter, --truth, --server, ..."
+    )
+{
+    protected override bool TryParse(IReadOnlyList<string> knobs, out ImmunitySettings settings, out string error) =>
+        ImmunitySettings.TryParse(knobs, out settings, out error);
+
+    protected override ImmunityResult Run(ImmunitySettings settings, ulong seed, CancellationToken cancel) =>
+        ImmunityRun.Run(settings with { Seed = seed }, cancel);
+
+    protected override (string, bool) Sum(ImmunityResult[] results, ImmunitySettings settings, ulong first, bool json)
+    {
+        var report = ImmunityResult.Sum(results, (settings with { Seed = first }).ToCommandLine());
+        return (json ? report.ToJsonLine() : report.ToString(), true);
+    }
+}
