@@ -1,11 +1,13 @@
 using System.Diagnostics;
+using System.Text.Json;
 using Egregore.Server.Pages;
 using Egregore.Server.Tests.Support;
+using Egregore.World;
 
 namespace Egregore.Server.Tests;
 
 /// <summary>What the TypeScript compiler says of pages of a game with fields of every kind.</summary>
-public sealed class PageTypesTests
+public sealed partial class PageTypesTests
 {
     private const string Right = """
         import { join } from '/egregore.js';
@@ -68,6 +70,32 @@ public sealed class PageTypesTests
         Task WriteAsync(string name, string text) => File.WriteAllTextAsync(Path.Combine(folder.Path, name), text);
     }
 
+    [Fact]
+    public void Pages_see_what_modules_declare()
+    {
+        var types = PageTypes.Write(new Diary());
+        string[] lines =
+        [
+            "readonly entries: Table<Game.Entry, number>;",
+            "readonly signatures: Table<Game.Entry2, string>;",
+            "interface Entry {\n      readonly day: number;",
+            "interface Entry2 {\n      readonly text: string;",
+            "sign(text: string): Promise<void>;",
+            "signed(): number;",
+        ];
+        Assert.All(lines, line => Assert.Contains(line, types, StringComparison.Ordinal));
+
+        var options = new ServerOptions();
+        var game = new Diary();
+        using var json = JsonDocument.Parse(new GameFiles(game, WorldDefinition.Of(game), options).DescriptionJson);
+        Assert.Contains("signatures", Names("tables"));
+        Assert.Equal(["sign"], Names("reducers"));
+        Assert.Equal(["signed"], Names("queries"));
+
+        IEnumerable<string?> Names(string list) =>
+            json.RootElement.GetProperty(list).EnumerateArray().Select(one => one.GetProperty("name").GetString());
+    }
+
     /// <summary>The lines of <c>tsc</c> that begin with a file's name.</summary>
     private static async Task<string[]> CompileAsync(string folder)
     {
@@ -84,5 +112,25 @@ public sealed class PageTypesTests
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
         return [.. output.Split('\n').Where(line => line.Length > 0 && line[0] != ' ')];
+    }
+
+    private sealed partial class Diary : Game
+    {
+        [Table]
+        public partial record Entry([Key] int Day);
+
+        public override IReadOnlyList<Module> Modules => [new GuestBook()];
+    }
+
+    private sealed partial class GuestBook : Module
+    {
+        [Table(Name = "Signatures")]
+        public partial record Entry([Key] string Text);
+
+        [Reducer]
+        private void Sign(ReducerContext ctx, string text) => Signatures.Put(new(text));
+
+        [Query]
+        private int Signed() => Signatures.Count;
     }
 }

@@ -47,6 +47,13 @@ public sealed class DeterminismTests
         );
     }
 
+    [Theory]
+    [InlineData("EGGAME101", "[Reducer] void R(ReducerContext ctx) => _ = DateTime.UtcNow;")]
+    [InlineData("EGGAME102", "protected override void OnJoin(ReducerContext ctx) => Guid.NewGuid();")]
+    [InlineData("EGGAME105", "int _count; [Reducer] void R(ReducerContext ctx) => _count++;")]
+    public async Task Modules_are_checked_like_games(string id, string members) =>
+        Assert.Equal(id, Assert.Single(await AnalyzeAsync($"public partial class M : Module {{ {members} }}")).Id);
+
     [Fact]
     public async Task Tables_constants_locals_and_code_outside_the_rules_get_no_warning()
     {

@@ -35,9 +35,9 @@ internal static class GameCompilation
             .Select(path => MetadataReference.CreateFromFile(path)),
     ];
 
-    public static CSharpCompilation Of(string code) =>
+    public static CSharpCompilation Of(string code, string assembly = "game") =>
         CSharpCompilation.Create(
-            "game",
+            assembly,
             [CSharpSyntaxTree.ParseText(Usings), CSharpSyntaxTree.ParseText(code, path: "Game.cs")],
             References,
             new CSharpCompilationOptions(
@@ -54,6 +54,17 @@ internal static class GameCompilation
                 trackIncrementalGeneratorSteps: true
             )
         );
+
+    /// <summary>Runs the generator and the compiler, and returns the assembly. Both must succeed.</summary>
+    public static byte[] Emit(CSharpCompilation compilation)
+    {
+        Driver().RunGeneratorsAndUpdateCompilation(compilation, out var built, out var said);
+        Assert.Empty(said);
+        using var library = new MemoryStream();
+        var result = built.Emit(library);
+        Assert.True(result.Success, string.Join('\n', result.Diagnostics));
+        return library.ToArray();
+    }
 
     /// <summary>What the generator says of a game.</summary>
     public static ImmutableArray<Diagnostic> Diagnose(string code) =>

@@ -17,6 +17,8 @@ public sealed class GameErrorTests
     [InlineData("EGGAME009", "the build adds Calls", "public partial class G : Game { int |Calls; }")]
     [InlineData("EGGAME011", "new G()", "public partial class |G(int size) : Game { }")]
     [InlineData("EGGAME011", "new G()", "public partial class |G<T> : Game { }")]
+    [InlineData("EGGAME001", "'partial class M'", "class |M : Module { [Reducer] void R(ReducerContext ctx) { } }")]
+    [InlineData("EGGAME004", "no field names", "partial class M : Module { [Table] partial record |A(int Id); }")]
     public void A_class_is_no_game(string id, string says, string code) => Check(id, says, code);
 
     [Theory]

@@ -312,14 +312,7 @@ public sealed class SchemaChangeTests : IDisposable
             Assert.Contains(edit[0], code, StringComparison.Ordinal);
             code = code.Replace(edit[0], edit[1], StringComparison.Ordinal);
         }
-        GameCompilation
-            .Driver()
-            .RunGeneratorsAndUpdateCompilation(GameCompilation.Of(code), out var built, out var said);
-        Assert.Empty(said);
-        using var library = new MemoryStream();
-        var result = built.Emit(library);
-        Assert.True(result.Success, string.Join('\n', result.Diagnostics));
-        library.Position = 0;
+        using var library = new MemoryStream(GameCompilation.Emit(GameCompilation.Of(code)));
         return (IGame)new AssemblyLoadContext("game").LoadFromStream(library).CreateInstance("G")!;
     }
 }

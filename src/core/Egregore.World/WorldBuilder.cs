@@ -12,6 +12,7 @@ public sealed class WorldBuilder
     private readonly List<TableDefinition> _tables = [];
     private readonly List<ReducerDefinition> _reducers = [];
     private readonly List<QueryDefinition> _queries = [];
+    private readonly List<(string Name, string Kind, string Owner)> _names = [];
     private string[] _removedTables = [];
     private IReflexRules? _reflex;
     private int _zoneCells;
@@ -37,6 +38,9 @@ public sealed class WorldBuilder
 
     internal TableDefinition<ScheduledCall, ScheduledId> Scheduled { get; }
 
+    /// <summary>Who registers now, for error messages: the game or one of its modules.</summary>
+    internal string Owner { get; set; } = "the game";
+
     /// <summary>Registers a table. Keep the result: it is the handle to the rows (<c>ctx.Table(handle)</c>).</summary>
     /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48; never changed once a world has
     /// rows.</param>
@@ -51,7 +55,7 @@ public sealed class WorldBuilder
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
-        CheckName(name, "table");
+        Claim(name, "table");
         return Add(new TableDefinition<TRow, TKey>(name, _tables.Count, key, codec ?? KeyCodec.For<TKey>()));
     }
 
@@ -75,7 +79,7 @@ public sealed class WorldBuilder
     )
         where TArgs : class, IFlatTable<TArgs>
     {
-        CheckName(name, "reducer");
+        Claim(name, "reducer");
         return Add(new ReducerDefinition<TArgs>(name, body, validate));
     }
 
@@ -86,11 +90,7 @@ public sealed class WorldBuilder
         where TArgs : class, IFlatTable<TArgs>
         where TResult : class, IFlatTable<TResult>
     {
-        CheckName(name, "query");
-        if (_queries.Exists(other => other.Name == name))
-        {
-            throw new ArgumentException($"Two queries are named {name}.");
-        }
+        Claim(name, "query");
         _queries.Add(new QueryDefinition<TArgs, TResult>(name, body));
     }
 
@@ -150,16 +150,32 @@ public sealed class WorldBuilder
         };
     }
 
+    /// <summary>A page has tables, reducers and queries in one object, so two owners cannot share a name.</summary>
+    private void Claim(string name, string kind)
+    {
+        CheckName(name, kind);
+        foreach (var other in _names)
+        {
+            if (other.Name == name && (other.Kind == kind || other.Owner != Owner))
+            {
+                throw new ArgumentException(
+                    $"The {kind} {name} of {Owner} has the same name as a {other.Kind} of {other.Owner}: rename one."
+                );
+            }
+        }
+        _names.Add((name, kind, Owner));
+    }
+
     private T Add<T>(T definition)
     {
         if (definition is TableDefinition table)
         {
             foreach (var other in _tables)
             {
-                if (other.Name == table.Name || other.Id == table.Id)
+                if (other.Id == table.Id)
                 {
                     throw new ArgumentException(
-                        $"Two tables are named {table.Name} (or their names' hashes collide: choose another)."
+                        $"The names of the tables {other.Name} and {table.Name} have the same hash: rename one."
                     );
                 }
             }

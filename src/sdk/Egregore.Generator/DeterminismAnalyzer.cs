@@ -9,7 +9,8 @@ namespace Egregore.Generator;
 
 /// <summary>
 /// Warns where a game's rules use a clock, randomness, I/O, threads or state outside the tables (docs/game.md). The
-/// rules are the game's methods that take a <c>ReducerContext</c>, and all code of the same project that they reach.
+/// rules are the methods of a game or module that take a <c>ReducerContext</c>, and all code of the same project that
+/// they reach.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
@@ -139,7 +140,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
 
     private static bool IsRule(ISymbol member) =>
         member is IMethodSymbol method
-        && GameReader.DerivesFromGame(method.ContainingType)
+        && GameReader.IsGameOrModule(method.ContainingType)
         && method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.World.ReducerContext");
 
     private static ISymbol Definition(ISymbol symbol) =>

@@ -7,16 +7,16 @@ using Microsoft.CodeAnalysis.Text;
 namespace Egregore.Generator;
 
 /// <summary>
-/// Completes the class of a game, derived from <c>Egregore.Game</c>: its records become tables, its methods reducers
-/// and queries (docs/game.md). A declaration that it cannot honour is an error at its place.
+/// Completes a class derived from <c>Egregore.Game</c> or <c>Egregore.Module</c>: its records become tables, its
+/// methods reducers and queries (docs/game.md). A declaration that it cannot honour is an error at its place.
 /// </summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class GameGenerator : IIncrementalGenerator
 {
     private static readonly Dictionary<GameErrorKind, DiagnosticDescriptor> Descriptors = new()
     {
-        [GameErrorKind.NotPartial] = Describe("EGGAME001", "A game's class is not partial"),
-        [GameErrorKind.OutsideOfGame] = Describe("EGGAME002", "A table or reducer outside of a game"),
+        [GameErrorKind.NotPartial] = Describe("EGGAME001", "A game or module is not partial"),
+        [GameErrorKind.OutsideOfGame] = Describe("EGGAME002", "A table or reducer outside of a game or module"),
         [GameErrorKind.NoRecord] = Describe("EGGAME003", "A table that is no partial record of its fields"),
         [GameErrorKind.Key] = Describe("EGGAME004", "A table without one key"),
         [GameErrorKind.Type] = Describe("EGGAME005", "A type that cannot be stored or sent"),
@@ -43,12 +43,12 @@ public sealed class GameGenerator : IIncrementalGenerator
         var models = games.Select((game, _) => game.Game).Where(game => game is not null);
         context.RegisterSourceOutput(models, (output, game) =>
             output.AddSource(
-                $"{game!.FullName.Replace("@", "")}.g.cs",
+                $"{game!.FullName.Replace("@", "").Replace('<', '(').Replace('>', ')')}.g.cs",
                 SourceText.From(GameEmitter.Emit(game), Encoding.UTF8)
             )
         );
         context.RegisterSourceOutput(games.SelectMany((game, _) => game.Errors!), Report);
-        foreach (var attribute in new[] { "Table", "Reducer", "Query" })
+        foreach (var attribute in GameReader.Declarations)
         {
             context.RegisterSourceOutput(
                 context
@@ -67,7 +67,7 @@ public sealed class GameGenerator : IIncrementalGenerator
     {
         if (
             found.SemanticModel.GetDeclaredSymbol(found.Node) is not INamedTypeSymbol type
-            || !GameReader.IsGame(type)
+            || !(GameReader.IsGame(type) || GameReader.IsModuleWithDeclarations(type))
             // It registers its tables and reducers itself.
             || type.GetMembers("Register").Length > 0
             // A class may name its base in several of its parts.
@@ -81,12 +81,12 @@ public sealed class GameGenerator : IIncrementalGenerator
     }
 
     private static GameError? Misplaced(ISymbol symbol, string attribute) =>
-        GameReader.IsGame(symbol.ContainingType)
+        GameReader.IsGame(symbol.ContainingType) || GameReader.IsModule(symbol.ContainingType)
             ? null
             : new GameError(
                 GameErrorKind.OutsideOfGame,
                 Place.Of(symbol),
-                $"move {symbol.Name} into the class of a game: [{attribute}] has no effect elsewhere"
+                $"move {symbol.Name} into the class of a game or module: [{attribute}] has no effect elsewhere"
             );
 
     private static void Report(SourceProductionContext output, GameError error) =>

@@ -1,8 +1,8 @@
 namespace Egregore;
 
 /// <summary>
-/// Makes a partial record a table of the game: each value of it is a row. Rows are kept, sent to players and read by
-/// reducers through a property that the build adds to the game: <c>Coins</c> for a record <c>Coin</c>.
+/// Makes a partial record a table of a game or module: each value is a row. Rows are stored, sent to players and read
+/// by reducers through a property that the build adds to the class: <c>Coins</c> for a record <c>Coin</c>.
 /// </summary>
 /// <remarks>
 /// Parameters of the record are the row's fields, in their order. A world that has rows can take new parameters at the
@@ -37,7 +37,7 @@ public sealed class RenamedFromAttribute(params string[] names) : Attribute
 }
 
 /// <summary>
-/// On a game's class: declares tables that were removed on purpose. Their rows stay in the journal, and return with a
+/// On a game or module: declares tables that were removed on purpose. Their rows stay in the journal, and return with a
 /// version that has the table again. Without it, the server refuses to start when a table with rows is missing.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
@@ -77,7 +77,7 @@ public sealed class GoneAttribute(params int[] fields) : Attribute
 }
 
 /// <summary>
-/// Makes a method of the game a reducer: what players ask for, decided by the server in one transaction. Its first
+/// Makes a method of a game or module a reducer: players call it, and the server runs it in one transaction. Its first
 /// parameter is the <see cref="World.ReducerContext"/>; the others are what the player sends.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
@@ -99,9 +99,9 @@ public sealed class ReducerAttribute : Attribute
 public sealed class AllowNonFiniteAttribute : Attribute;
 
 /// <summary>
-/// Makes a method of the game a query: it reads rows and gives a value. A page calls it as <c>world.winner()</c>, and
-/// it runs at once, in the page's own .NET and on the rows that the player sees. Parameters and result have the types
-/// of a row's fields.
+/// Makes a method of a game or module a query: it reads rows and returns a value. A page calls it as
+/// <c>world.winner()</c>, and it runs at once, in the page's own .NET and on the rows that the player sees. Parameters
+/// and result have the types of a row's fields.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class QueryAttribute : Attribute;

@@ -55,10 +55,14 @@ public abstract class Game : IGame
     /// The optional features that the game uses, such as chat or a leaderboard. Read once for each world, on the
     /// server and on every client. Default: none.
     /// </summary>
+    /// <remarks>
+    /// The game does not start if two modules have the same name, or if a table, reducer or query of a module has a
+    /// name that the game or another module uses.
+    /// </remarks>
     public virtual IReadOnlyList<Module> Modules => [];
 
     /// <summary>The instances of <see cref="Modules"/> that belong to this game's world.</summary>
-    internal IReadOnlyList<Module> ActiveModules => _modules ??= Modules;
+    internal IReadOnlyList<Module> ActiveModules => _modules ??= Module.Check(Modules);
 
     /// <summary>
     /// Makes a player whom the game plays itself. Default: one that holds down something else every second.
@@ -108,6 +112,9 @@ public abstract class Game : IGame
         var text = new StringBuilder();
         foreach (var c in name)
         {
+            // A generic class is named Shop`1.
+            if (c == '`')
+                break;
             if (char.IsAsciiLetterUpper(c) && text.Length > 0)
                 text.Append('-');
             text.Append(char.ToLowerInvariant(c));

@@ -18,6 +18,8 @@ namespace Egregore;
 /// </remarks>
 public abstract class Module
 {
+    private const int NameLengthMax = 32;
+
     /// <summary>
     /// Identifies its messages: 1 to 32 lower-case letters, digits and hyphens, unique in the game. Default: the
     /// class's name in lower case and without a final <c>Module</c>, as in <c>guest-book</c>.
@@ -40,9 +42,47 @@ public abstract class Module
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>
     protected virtual void Register(WorldBuilder world) { }
 
-    internal void Define(WorldBuilder world) => Register(world);
+    /// <summary>Returns a game's list of modules if it is valid.</summary>
+    /// <exception cref="ArgumentException">An entry is null, or has an invalid or duplicate name.</exception>
+    internal static IReadOnlyList<Module> Check(IReadOnlyList<Module>? modules)
+    {
+        if (modules is null)
+            throw new ArgumentException("Game.Modules is null: return [] for a game without modules.");
+        for (var i = 0; i < modules.Count; i++)
+        {
+            if (modules[i] is not { } module)
+                throw new ArgumentException($"Game.Modules[{i}] is null: create the module, or remove the entry.");
+            if (!IsName(module.Name))
+            {
+                throw new ArgumentException(
+                    $"The module {module.GetType().Name} is named '{module.Name}': override Name with 1 to "
+                        + $"{NameLengthMax} lower-case letters, digits and hyphens."
+                );
+            }
+            for (var earlier = 0; earlier < i; earlier++)
+            {
+                if (modules[earlier].Name == module.Name)
+                {
+                    throw new ArgumentException(
+                        $"Game.Modules has two modules named {module.Name}: remove one, or override its Name."
+                    );
+                }
+            }
+        }
+        return modules;
+    }
+
+    internal void Define(WorldBuilder world)
+    {
+        world.Owner = $"the module {Name}";
+        Register(world);
+    }
 
     internal void Joined(ReducerContext ctx) => OnJoin(ctx);
 
     internal void Left(ReducerContext ctx) => OnLeave(ctx);
+
+    private static bool IsName(string? name) =>
+        name is { Length: > 0 and <= NameLengthMax }
+        && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-');
 }

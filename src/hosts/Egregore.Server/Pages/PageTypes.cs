@@ -104,7 +104,7 @@ public static class PageTypes
         var fields = GameDescription.PropertiesOf(table.Schema, row).ToArray();
         var keyType = fields.First(field => field.Name == key).Property.PropertyType;
         types.Declare(row, fields, key);
-        return $"readonly {CamelCase(table.Name)}: Table<Game.{row.Name}, {types.Given(keyType, isKey: true)}>;";
+        return $"readonly {CamelCase(table.Name)}: Table<Game.{types.NameOf(row)}, {types.Given(keyType, isKey: true)}>;";
     }
 
     private static string DeclareCall(ReducerDefinition reducer, GameTypes types) =>
@@ -154,10 +154,22 @@ public static class PageTypes
     private sealed class GameTypes
     {
         private readonly SortedDictionary<string, string> _types = new(StringComparer.Ordinal);
+        private readonly Dictionary<Type, string> _names = [];
+
+        /// <summary>The type's own name. Modules may use a name again; later types get a number, as in Kind2.</summary>
+        public string NameOf(Type type)
+        {
+            if (_names.TryGetValue(type, out var name))
+                return name;
+            name = type.Name;
+            for (var number = 2; _names.ContainsValue(name); number++)
+                name = type.Name + number;
+            return _names[type] = name;
+        }
 
         public void Declare(Type row, IEnumerable<(string Name, PropertyInfo Property)> fields, string key) =>
             Declare(
-                row.Name,
+                NameOf(row),
                 fields.Select(field => (field.Name, Read(field.Property.PropertyType, isKey: field.Name == key)))
             );
 
@@ -185,8 +197,8 @@ public static class PageTypes
                 // A combination of flags has no name.
                 if (type.IsDefined(typeof(FlagsAttribute)))
                     values = values.Append(Read(Enum.GetUnderlyingType(type)));
-                _types[type.Name] = $"    type {type.Name} = {string.Join(" | ", values)};\n";
-                return "Game." + type.Name;
+                _types[NameOf(type)] = $"    type {NameOf(type)} = {string.Join(" | ", values)};\n";
+                return "Game." + NameOf(type);
             }
 
             switch (Type.GetTypeCode(type))
@@ -198,8 +210,8 @@ public static class PageTypes
                 case TypeCode.Int64 or TypeCode.UInt64:
                     return isGiven ? "bigint | number" : "bigint";
                 case TypeCode.Object:
-                    Declare(type.Name, GameDescription.PartsOf(type).Select(part => (part.Name, Read(part.Type))));
-                    return "Game." + type.Name;
+                    Declare(NameOf(type), GameDescription.PartsOf(type).Select(part => (part.Name, Read(part.Type))));
+                    return "Game." + NameOf(type);
                 default:
                     return "number";
             }

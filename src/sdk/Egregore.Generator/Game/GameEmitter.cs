@@ -24,7 +24,7 @@ internal static class GameEmitter
         }
         EmitRegister(code, game, tables);
         code.Line();
-        code.Line("/// <summary>Calls of the game's reducers, to send or to schedule.</summary>");
+        code.Line("/// <summary>Calls of the reducers, to send or to schedule.</summary>");
         code.Open("public static class Calls");
         foreach (var reducer in game.Reducers.Where(reducer => tables.ContainsKey(reducer.Arguments)))
         {
@@ -132,6 +132,10 @@ internal static class GameEmitter
         code.Line();
         code.Line("/// <inheritdoc/>");
         code.Open($"protected override void Register({World}WorldBuilder world)");
+        if (game.IsModule)
+        {
+            code.Line("base.Register(world);");
+        }
         foreach (var table in game.Tables.Where(table => tables.ContainsKey(table.Record)))
         {
             var indexes = string.Concat(

@@ -21,6 +21,9 @@ internal sealed record GameModel(
     ValueList<QueryModel> Queries
 )
 {
+    /// <summary>Whether it is a module, which may inherit tables and reducers.</summary>
+    public bool IsModule { get; init; }
+
     /// <summary>The names in the world of tables that the game declares as removed.</summary>
     public ValueList<string> RemovedTables { get; init; } = new([]);
 }

@@ -4,10 +4,13 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Egregore.Generator.Game;
 
-/// <summary>Reads what a game's class declares, and what is wrong with it.</summary>
+/// <summary>Reads what the class of a game or module declares, and what is wrong with it.</summary>
 internal sealed partial class GameReader
 {
     private const string Arguments = "Args";
+
+    /// <summary>The attributes that declare something in a game or module.</summary>
+    public static readonly string[] Declarations = ["Table", "Reducer", "Query"];
 
     /// <summary>What the build adds to each game.</summary>
     private static readonly string[] Added = ["Calls", "Schema"];
@@ -29,19 +32,26 @@ internal sealed partial class GameReader
     }
 
     /// <summary>Whether a class is a game that the server can make.</summary>
-    public static bool IsGame(INamedTypeSymbol? type) => DerivesFromGame(type) && !type!.IsAbstract;
+    public static bool IsGame(INamedTypeSymbol? type) => DerivesFrom(type, "Game") && !type!.IsAbstract;
 
-    public static bool DerivesFromGame(INamedTypeSymbol? type)
-    {
-        var isGame = false;
-        for (var ancestor = type?.BaseType; ancestor is not null; ancestor = ancestor.BaseType)
-        {
-            isGame |=
-                ancestor is { Name: "Game", ContainingNamespace: { Name: "Egregore" } space }
-                && space.ContainingNamespace.IsGlobalNamespace;
-        }
-        return isGame;
-    }
+    public static bool IsModule(INamedTypeSymbol? type) => DerivesFrom(type, "Module");
+
+    /// <summary>A module without tables, reducers and queries needs no generated code, and need not be partial.</summary>
+    public static bool IsModuleWithDeclarations(INamedTypeSymbol type) =>
+        IsModule(type)
+        && (
+            Find(type, "RemovedTable") is not null
+            || type.GetMembers().Any(member => Declarations.Any(attribute => Find(member, attribute) is not null))
+        );
+
+    public static bool IsGameOrModule(INamedTypeSymbol? type) => DerivesFrom(type, "Game") || IsModule(type);
+
+    private static bool DerivesFrom(INamedTypeSymbol? type, string name) =>
+        type?.BaseType is { } parent
+        && (
+            (parent.Name == name && parent.ContainingNamespace.ToDisplayString() == "Egregore")
+            || DerivesFrom(parent, name)
+        );
 
     public static AttributeData? Find(ISymbol symbol, string attribute) =>
         symbol
@@ -83,12 +93,13 @@ internal sealed partial class GameReader
             }
             heads.Insert(0, $"partial {KindOf(type)} {type.ToDisplayString(Minimal)}");
         }
-        if (
-            _game.IsGenericType
-            || !_game.InstanceConstructors.Any(constructor =>
+        var isModule = IsModule(_game);
+        var canBeCreated =
+            !_game.IsGenericType
+            && _game.InstanceConstructors.Any(constructor =>
                 constructor.Parameters.IsEmpty && constructor.DeclaredAccessibility == Accessibility.Public
-            )
-        )
+            );
+        if (!isModule && !canBeCreated)
         {
             Fail(
                 GameErrorKind.Constructor,
@@ -96,7 +107,7 @@ internal sealed partial class GameReader
                 $"the server makes the game with 'new {_game.Name}()': give it a public constructor without parameters"
             );
         }
-        if (_game.IsGenericType)
+        if (!isModule && _game.IsGenericType)
         {
             return null;
         }
@@ -112,7 +123,7 @@ internal sealed partial class GameReader
         {
             if (Added.Contains(member.Name))
             {
-                Fail(GameErrorKind.Taken, member, $"the build adds {member.Name} to the game: choose another name");
+                Fail(GameErrorKind.Taken, member, $"the build adds {member.Name} to the class: choose another name");
             }
             if (member is INamedTypeSymbol record && Find(record, "Table") is { } table)
             {
@@ -150,6 +161,7 @@ internal sealed partial class GameReader
             new ValueList<QueryModel>(_queries)
         )
         {
+            IsModule = isModule,
             RemovedTables = new ValueList<string>(Names(_game, "RemovedTable").Select(GameNames.Snake)),
         };
     }

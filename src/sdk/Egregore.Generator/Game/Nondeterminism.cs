@@ -178,7 +178,7 @@ internal static class Nondeterminism
     private static bool IsLongLived(IOperation operation, Compilation compilation) =>
         operation is IMemberReferenceOperation { Member: { ContainingType: { } type } member }
         && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
-        && (member.IsStatic || GameReader.DerivesFromGame(type))
+        && (member.IsStatic || GameReader.IsGameOrModule(type))
         && (member is IFieldSymbol || (member is IPropertySymbol property && GameReader.IsAutomatic(property)));
 
     private static bool IsAssignable(ISymbol member) =>
