@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Numerics;
 using Egregore.Physics;
+using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Movement;
 using static VoxelArena.VoxelArenaGame;
 
 namespace VoxelArena;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore;
+using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Movement;
 using static VoxelArena.VoxelArenaGame;
 
 namespace VoxelArena;

@@ -1,7 +1,7 @@
 using Egregore;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Movement;
 
 namespace VoxelArena;
 

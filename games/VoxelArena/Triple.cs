@@ -1,4 +1,5 @@
-using Egregore.World.Movement;
+using Egregore;
+using Egregore.Voxels;
 
 namespace VoxelArena;
 

@@ -1,6 +1,6 @@
 using Egregore;
+using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Movement;
 
 namespace VoxelArena;
 

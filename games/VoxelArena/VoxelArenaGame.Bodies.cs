@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Egregore;
+using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Movement;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;

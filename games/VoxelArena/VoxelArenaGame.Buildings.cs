@@ -1,5 +1,5 @@
+using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Movement;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;

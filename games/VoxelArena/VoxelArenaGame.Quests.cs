@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Egregore;
 using Egregore.Content;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Movement;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;

@@ -3,6 +3,7 @@ using Egregore.Content.Sharing;
 using Egregore.Judges;
 using Egregore.Photos;
 using Egregore.Physics;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Movement;

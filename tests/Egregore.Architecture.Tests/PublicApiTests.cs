@@ -17,6 +17,7 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Kernels")]
     [InlineData("Egregore.Sandbox")]
     [InlineData("Egregore.Physics")]
+    [InlineData("Egregore.Voxels")]
     [InlineData("Egregore.World")]
     [InlineData("Egregore.Immunity")]
     [InlineData("Egregore.Judges")]

@@ -27,6 +27,7 @@ public sealed class ReferenceTests
             "Egregore",
             "Egregore.Immunity",
         ],
+        ["Egregore.Voxels"] = ["Egregore.Wire", "Egregore.World", "Egregore"],
         ["Egregore.Work"] = ["Egregore.Wire"],
         ["Egregore.Sandbox"] = ["Egregore.Wire", "Egregore.Work", "Egregore.Wasm"],
         ["Egregore.Helpers.Worker"] = ["Egregore.Wire", "Egregore.Work", "Egregore.Sandbox"],
@@ -155,7 +156,7 @@ public sealed class ReferenceTests
             "Egregore.Peer",
             "Egregore.Work",
             "Egregore.Kernels",
-            "Egregore.Physics",
+            "Egregore.Physics", "Egregore.Voxels"
         ],
         ["Egregore.Bench.Tab"] =
         [
@@ -163,7 +164,7 @@ public sealed class ReferenceTests
             "Egregore.Wire",
             "Egregore.World",
             "Egregore.Immunity",
-            "Egregore",
+            "Egregore", "Egregore.Voxels"
         ],
         ["Egregore.Bench"] =
         [
@@ -192,7 +193,7 @@ public sealed class ReferenceTests
             "Egregore.Work",
             "Egregore.Kernels",
             "Egregore.Sandbox",
-            "Egregore.Physics",
+            "Egregore.Physics", "Egregore.Voxels"
         ],
         ["Egregore.Content.Server"] =
         [

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Movement;
 
 namespace Egregore.Immunity.Tests;
 

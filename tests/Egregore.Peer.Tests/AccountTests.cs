@@ -1,7 +1,7 @@
 using Egregore.Immunity;
 using Egregore.Mesh;
+using Egregore.Voxels;
 using Egregore.Wire;
-using Egregore.World.Movement;
 
 namespace Egregore.Peer.Tests;
 

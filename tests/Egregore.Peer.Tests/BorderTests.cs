@@ -1,5 +1,5 @@
+using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Movement;
 
 namespace Egregore.Peer.Tests;
 

@@ -1,5 +1,5 @@
+using Egregore.Voxels;
 using Egregore.Wire;
-using Egregore.World.Movement;
 using VoxelArena;
 
 namespace Egregore.Peer.Tests;

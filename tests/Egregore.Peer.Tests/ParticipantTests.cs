@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Egregore.Mesh;
+using Egregore.Voxels;
 using Egregore.Wire;
-using Egregore.World.Movement;
 using VoxelArena;
 using static VoxelArena.VoxelArenaGame;
 

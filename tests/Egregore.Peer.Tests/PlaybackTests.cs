@@ -1,6 +1,6 @@
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Movement;
 using VoxelArena;
 
 namespace Egregore.Peer.Tests;

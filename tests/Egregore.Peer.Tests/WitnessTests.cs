@@ -1,6 +1,6 @@
 using Egregore.Immunity;
+using Egregore.Voxels;
 using Egregore.Wire;
-using Egregore.World.Movement;
 
 namespace Egregore.Peer.Tests;
 

@@ -1,8 +1,8 @@
 using System.Numerics;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
-using Egregore.World.Movement;
 
 namespace Egregore.Physics.Tests;
 

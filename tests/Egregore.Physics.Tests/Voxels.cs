@@ -1,4 +1,4 @@
-using Egregore.World.Movement;
+using Egregore.Voxels;
 
 namespace Egregore.Physics.Tests;
 

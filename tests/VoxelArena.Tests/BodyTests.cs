@@ -1,8 +1,8 @@
 using System.Numerics;
 using Egregore.Physics;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Movement;
 using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;

@@ -1,10 +1,10 @@
 using System.Numerics;
 using Egregore.Physics;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Journal;
-using Egregore.World.Movement;
 
 namespace VoxelArena.Tests;
 

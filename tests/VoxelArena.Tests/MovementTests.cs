@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
+using Egregore.Voxels;
 using Egregore.World;
 using Egregore.World.Crowds;
-using Egregore.World.Movement;
 using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;

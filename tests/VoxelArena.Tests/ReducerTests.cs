@@ -1,7 +1,7 @@
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Client;
-using Egregore.World.Movement;
 using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
-using Egregore.World.Movement;
+using Egregore;
+using Egregore.Voxels;
 using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Egregore.Content;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Movement;
 
 namespace VoxelArena.Tests;
 

@@ -1,4 +1,4 @@
-using Egregore.World.Movement;
+using Egregore.Voxels;
 using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;

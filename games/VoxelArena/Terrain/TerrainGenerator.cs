@@ -1,3 +1,5 @@
+using Egregore;
+
 namespace VoxelArena.Terrain;
 
 /// <summary>
@@ -96,7 +98,7 @@ public sealed class TerrainGenerator
         const int outer = PlazaRadius + PlazaSlope;
         if (distance >= outer * outer)
             return height;
-        var beyond = Math.Max(0, (int)Egregore.World.Movement.IntegerMath.Sqrt((ulong)distance) - PlazaRadius);
+        var beyond = Math.Max(0, (int)IntegerMath.Sqrt((ulong)distance) - PlazaRadius);
         return PlazaLevel + ((height - PlazaLevel) * beyond / PlazaSlope);
     }
 

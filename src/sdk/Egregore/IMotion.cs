@@ -6,7 +6,7 @@ namespace Egregore;
 
 /// <summary>
 /// How players of a game move: a rule that the player's own machine runs, and that neighbours and the server run again.
-/// Derive from <see cref="Motion{TState, TInput}"/> or <see cref="Voxel{TVoxels}"/> instead of implementing it.
+/// Derive from <see cref="Motion{TState, TInput}"/> instead of implementing it.
 /// </summary>
 public interface IMotion : IReflexRules, IReflexKeeper
 {

@@ -4,7 +4,7 @@ using Egregore.World;
 namespace Egregore;
 
 /// <summary>Keeps where each player was seen last, so that whoever comes back does so there.</summary>
-internal static class KeptPlaces
+public static class KeptPlaces
 {
     // Finding who was seen longest ago takes a look at all rows, so a part of them goes at once.
     private const int ForgottenParts = 16;
@@ -15,7 +15,7 @@ internal static class KeptPlaces
 
     /// <param name="world">The game's world.</param>
     /// <param name="placesMax">Players whose place is kept; those seen longest ago make room.</param>
-    public static void Register(WorldBuilder world, int placesMax)
+    internal static void Register(WorldBuilder world, int placesMax)
     {
         var places = world.Table<KeptPlace, PeerId>(TableName, PlayerOf).Hidden();
         world.Reducer<KeptPlace>(ReducerName, (ctx, place) => Put(ctx.Table(places), place, placesMax)).Internal();
@@ -31,6 +31,7 @@ internal static class KeptPlaces
             motion.Start(player, state);
     }
 
+    /// <summary>Stores a player's motion state, in a transaction of its own.</summary>
     public static void Keep(IMotion motion, Truth truth, PeerId player, ReadOnlySpan<byte> state, long nowMs) =>
         truth.Run(
             ReducerName,

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Movement;
 
 namespace Egregore;
 

@@ -1,6 +1,5 @@
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Movement;
 
 namespace Egregore;
 

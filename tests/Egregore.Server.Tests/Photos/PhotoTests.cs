@@ -2,6 +2,7 @@ using Egregore.Kernels;
 using Egregore.Photos.Server;
 using Egregore.Sandbox;
 using Egregore.Server.Tests.Support;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.Work;
 using Egregore.World;

@@ -1,7 +1,7 @@
 using Egregore.Immunity;
 using Egregore.Immunity.Detectors;
+using Egregore.Voxels;
 using Egregore.Wire;
-using Egregore.World.Movement;
 
 namespace Egregore.Simulation.Immunity;
 

@@ -1,7 +1,7 @@
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Crowds;
-using Egregore.World.Movement;
 
 namespace Egregore.Tools;
 

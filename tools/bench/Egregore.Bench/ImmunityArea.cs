@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Egregore.Bench.Tab;
+using Egregore.Voxels;
 using Egregore.Wire;
-using Egregore.World.Movement;
 
 namespace Egregore.Bench;
 

@@ -25,6 +25,7 @@ internal sealed class GameFiles
     private const string Content = "Egregore.Content";
     private const string Judges = "Egregore.Judges";
     private const string Physics = "Egregore.Physics";
+    private const string Voxels = "Egregore.Voxels";
 
     private readonly Dictionary<string, FileInfo> _assemblies = new(StringComparer.Ordinal);
 

@@ -1,4 +1,4 @@
-namespace Egregore.World.Movement;
+namespace Egregore.Voxels;
 
 public static partial class VoxelMovement
 {

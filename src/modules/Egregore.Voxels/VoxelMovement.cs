@@ -1,4 +1,4 @@
-namespace Egregore.World.Movement;
+namespace Egregore.Voxels;
 
 /// <summary>
 /// How a body moves among voxels: one fixed tick, integers only, the same on every host. Truth, neighbours and the

@@ -1,4 +1,4 @@
-namespace Egregore.World.Movement;
+namespace Egregore.Voxels;
 
 /// <summary>What a ray met.</summary>
 /// <param name="X">The voxel.</param>

@@ -1,4 +1,4 @@
-namespace Egregore.World.Movement;
+namespace Egregore.Voxels;
 
 /// <summary>
 /// The numbers of movement for one tick rate, in 1/4096 block and ticks. Part of the rules: every node of a world uses

@@ -1,4 +1,4 @@
-namespace Egregore.World.Movement;
+namespace Egregore.Voxels;
 
 /// <summary>
 /// What movement needs to know of a voxel. The low bits are one of the first four; <see cref="Uncertain"/> may be

@@ -3,9 +3,8 @@ using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Crowds;
-using Egregore.World.Movement;
 
-namespace Egregore;
+namespace Egregore.Voxels;
 
 /// <summary>
 /// Players are bodies among blocks: they walk, run, jump, fall and swim (<see cref="VoxelMovement"/>). The game says

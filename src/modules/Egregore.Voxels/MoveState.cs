@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Egregore.World.Movement;
+namespace Egregore.Voxels;
 
 /// <summary>What a player holds down. The values are on the wire.</summary>
 [Flags]

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using Egregore.World.Movement;
 
-namespace Egregore;
+namespace Egregore.Voxels;
 
 /// <summary>What a player of a <see cref="Voxel{TVoxels}"/> game holds down.</summary>
 /// <param name="Yaw">Heading, 65,536 to the turn: 0 looks to -z, a quarter turn to -x.</param>

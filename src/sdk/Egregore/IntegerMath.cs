@@ -1,4 +1,4 @@
-namespace Egregore.World.Movement;
+namespace Egregore;
 
 /// <summary>Sine and square root in integers: the same on every host by construction.</summary>
 public static class IntegerMath
