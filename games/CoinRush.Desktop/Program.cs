@@ -1,6 +1,5 @@
 using Egregore;
 using Egregore.Client;
-using Egregore.Wire;
 using Microsoft.Xna.Framework;
 using Microsoft.Xna.Framework.Graphics;
 using Microsoft.Xna.Framework.Input;

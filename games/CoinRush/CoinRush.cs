@@ -1,6 +1,4 @@
 using Egregore;
-using Egregore.Wire;
-using Egregore.World;
 
 /// <summary>Twenty coins lie about; whoever is there first has one, and a new one falls somewhere else.</summary>
 public sealed partial class CoinRush : Game

@@ -1,6 +1,4 @@
 using Egregore;
-using Egregore.Wire;
-using Egregore.World;
 
 /// <summary>Two players drop discs into seven columns; four in a row win.</summary>
 public sealed partial class FourInARow : Game

@@ -1,6 +1,4 @@
 using Egregore;
-using Egregore.Wire;
-using Egregore.World;
 
 /// <summary>
 /// A long valley, cut into zones: players plant trees anywhere, and pick what hangs on those of others.

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Numerics;
+using Egregore;
 using Egregore.Physics;
 using Egregore.Voxels;
 using Egregore.World;

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Egregore;
 using Egregore.Voxels;
-using Egregore.World;
 using static VoxelArena.VoxelArenaGame;
 
 namespace VoxelArena;

@@ -1,7 +1,5 @@
 using Egregore;
 using Egregore.Voxels;
-using Egregore.Wire;
-using Egregore.World;
 
 namespace VoxelArena;
 

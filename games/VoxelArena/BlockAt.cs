@@ -1,4 +1,4 @@
-using Egregore.World;
+using Egregore;
 
 namespace VoxelArena;
 

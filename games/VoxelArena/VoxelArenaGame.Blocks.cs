@@ -1,6 +1,5 @@
 using Egregore;
 using Egregore.Voxels;
-using Egregore.World;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;

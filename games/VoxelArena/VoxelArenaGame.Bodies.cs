@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Egregore;
 using Egregore.Voxels;
-using Egregore.World;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;

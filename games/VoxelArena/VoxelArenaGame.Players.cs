@@ -1,5 +1,4 @@
 using Egregore;
-using Egregore.World;
 
 namespace VoxelArena;
 

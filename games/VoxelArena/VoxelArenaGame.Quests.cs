@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Egregore;
 using Egregore.Content;
 using Egregore.Voxels;
-using Egregore.Wire;
-using Egregore.World;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;

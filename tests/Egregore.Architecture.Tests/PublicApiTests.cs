@@ -33,9 +33,10 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Cluster")]
     [InlineData("Egregore.Client")]
     [InlineData("Egregore.Game")]
-    public void Public_api_is_as_pinned(string name)
+    public void Public_api_is_as_pinned(string name) => AssertPinned(name, PublicApi.Print(Assembly.Load(name)));
+
+    internal static void AssertPinned(string name, string actual)
     {
-        var actual = PublicApi.Print(Assembly.Load(name));
         var path = Path.Combine(Repository.Snapshots, name + ".txt");
         if (Environment.GetEnvironmentVariable("EGREGORE_UPDATE_API") == "1")
         {

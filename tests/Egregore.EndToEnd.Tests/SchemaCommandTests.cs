@@ -9,7 +9,7 @@ public sealed class SchemaCommandTests
     public async Task It_prints_the_schema_of_a_game_and_says_what_is_no_game()
     {
         Assert.Equal((0, CoinRush.Schema, ""), await RunAsync(typeof(CoinRush).Assembly.Location));
-        var (code, output, error) = await RunAsync(typeof(Wire.PeerId).Assembly.Location);
+        var (code, output, error) = await RunAsync(typeof(PeerId).Assembly.Location);
         Assert.Equal((69, ""), (code, output));
         Assert.Contains("derived from Egregore.Game", error, StringComparison.Ordinal);
     }

@@ -13,8 +13,6 @@ internal static class GameCompilation
         global using System.Collections.Generic;
         global using System.Collections.Immutable;
         global using Egregore;
-        global using Egregore.Wire;
-        global using Egregore.World;
         """;
 
     private static readonly PortableExecutableReference[] References =

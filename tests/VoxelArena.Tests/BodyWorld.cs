@@ -1,4 +1,5 @@
 using System.Numerics;
+using Egregore;
 using Egregore.Physics;
 using Egregore.Voxels;
 using Egregore.Wire;

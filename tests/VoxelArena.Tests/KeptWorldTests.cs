@@ -1,3 +1,4 @@
+using Egregore;
 using Egregore.Storage.Sqlite;
 using Egregore.Wire;
 using Egregore.World;

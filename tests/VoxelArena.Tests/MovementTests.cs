@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Egregore;
 using Egregore.Voxels;
 using Egregore.World;
 using Egregore.World.Crowds;

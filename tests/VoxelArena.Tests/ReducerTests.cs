@@ -1,3 +1,4 @@
+using Egregore;
 using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;

@@ -79,7 +79,7 @@ public sealed class TerrainTests
             var land = Walk.Land(seed);
             for (ulong peer = 1; peer < 200; peer++)
             {
-                var spawn = VoxelArenaGame.Spawn(new Egregore.Wire.PeerId(9, peer));
+                var spawn = VoxelArenaGame.Spawn(new PeerId(9, peer));
                 var after = VoxelMovement.Step(
                     spawn,
                     new MoveInput(MoveButtons.None, spawn.Yaw, 0),
@@ -107,7 +107,7 @@ public sealed class TerrainTests
             Assert.Equal(at, BlockAt.Of(at.Packed));
         }
 
-        Assert.Equal(new Egregore.World.Cell(-1, 1), new BlockAt(-1, 3, 16).Chunk);
+        Assert.Equal(new Cell(-1, 1), new BlockAt(-1, 3, 16).Chunk);
     }
 
     [Fact]

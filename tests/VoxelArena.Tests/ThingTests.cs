@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Egregore;
 using Egregore.Content;
 using Egregore.Voxels;
 using Egregore.Wire;

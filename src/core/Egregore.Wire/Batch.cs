@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Egregore.Wire;
 
@@ -6,6 +7,7 @@ namespace Egregore.Wire;
 /// Packs envelopes one behind the other, each after its length (u32, little-endian), into the caller's buffer: the
 /// payload of <see cref="Kind.Batch"/>. A batch holds no batch.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct BatchWriter
 {
     private readonly Span<byte> _buffer;
@@ -38,6 +40,7 @@ public ref struct BatchWriter
 }
 
 /// <summary>Takes a batch from a peer apart. The envelopes within are not verified yet.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct BatchReader
 {
     private ReadOnlySpan<byte> _rest;

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Egregore.Wire;
 
 /// <summary>
 /// Exponential decay with the same bits on every host: square roots and multiplications alone, which IEEE 754 rounds
 /// exactly.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Decay
 {
     private const int Bits = 12;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Egregore.Wire;
 
@@ -7,6 +8,7 @@ namespace Egregore.Wire;
 /// A header and a payload alone take 32 bytes around the payload: <c>root 4 | vtable 8 | table 16 | payload length
 /// 4</c>.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EnvelopeCodec
 {
     /// <summary>The length of a signature: ECDSA P-256, r then s.</summary>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
 
-namespace Egregore.Wire;
+namespace Egregore;
 
 /// <summary>
 /// Names a peer in the whole network: the first 16 bytes of the SHA-256 of its raw public key (65 bytes, 0x04 || X ||

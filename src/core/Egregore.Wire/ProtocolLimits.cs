@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore.Wire;
 
 /// <summary>Bounds that are part of the protocol: servers and clients share them, and no option changes them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProtocolLimits
 {
     /// <summary>Longest message between a player and the server, in either direction, in bytes.</summary>

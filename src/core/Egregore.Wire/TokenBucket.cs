@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.Wire;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace Egregore.Wire;
 /// <param name="perSecond">Tokens a second.</param>
 /// <param name="burst">Most tokens that are kept.</param>
 /// <param name="nowMs">The host's clock, milliseconds.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public struct TokenBucket(int perSecond, int burst, long nowMs)
 {
     private long _milliTokens = burst * 1000L;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.Wire;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Egregore.Wire;
 /// probability, with evidence that loses weight. Prior Beta(1, 1); r weight of right deeds and w of wrong ones give
 /// Beta(1 + r, 1 + w), mean (1 + r) / (2 + r + w) (Jøsang and Ismail, The Beta Reputation System, 2002).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public struct TrustPosterior
 {
     private double _right;

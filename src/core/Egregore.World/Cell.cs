@@ -1,4 +1,4 @@
-namespace Egregore.World;
+namespace Egregore;
 
 /// <summary>A cell of the area-of-interest grid, in cells (a game chooses how many blocks one holds).</summary>
 public readonly record struct Cell(int X, int Z) : IComparable<Cell>

@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Egregore.Wire;
+using Egregore.World;
 
-namespace Egregore.World;
+namespace Egregore;
 
 /// <summary>One write of one row: null before is an insert, null after a delete.</summary>
 internal readonly record struct RowChange(Table Table, object? Before, object? After)

@@ -1,6 +1,7 @@
 using System.Numerics;
+using Egregore.World;
 
-namespace Egregore.World;
+namespace Egregore;
 
 /// <summary>
 /// Repeatable random numbers. As <see cref="ReducerContext.Random"/> on the server, they are cryptographic. Made from a

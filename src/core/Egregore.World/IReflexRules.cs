@@ -1,62 +1,13 @@
+using System.ComponentModel;
+
 namespace Egregore.World;
-
-/// <summary>What a check of one reflex state against the one before it says.</summary>
-public enum VerdictKind : byte
-{
-    /// <summary>The rules allow the step.</summary>
-    Accept = 0,
-
-    /// <summary>The rules forbid the step; the reason says which.</summary>
-    Reject = 1,
-
-    /// <summary>Cannot be judged (a gap, a late state, terrain not known here); never held against a peer.</summary>
-    Ignore = 2,
-}
-
-/// <summary>A verdict and, for a rejection, its reason.</summary>
-public readonly record struct Verdict(VerdictKind Kind, string Reason)
-{
-    /// <summary>The rules allow the step.</summary>
-    public static Verdict Accept { get; } = new(VerdictKind.Accept, "");
-
-    /// <summary>Cannot be judged here.</summary>
-    public static Verdict Ignore { get; } = new(VerdictKind.Ignore, "");
-
-    /// <summary>The rules forbid the step.</summary>
-    /// <param name="reason">A constant text that names the rule: verdicts are on a hot path and do not format.</param>
-    public static Verdict Reject(string reason) => new(VerdictKind.Reject, reason);
-}
-
-/// <summary>A position in 1/256 block, or unit of the game: what all movement is counted in.</summary>
-public readonly record struct ReflexPosition(int X, int Y, int Z)
-{
-    /// <summary>Whether another position is at most so far away, in 1/256 block.</summary>
-    public bool IsWithin(int distance, ReflexPosition other)
-    {
-        long dx = Math.Abs((long)X - other.X),
-            dy = Math.Abs((long)Y - other.Y),
-            dz = Math.Abs((long)Z - other.Z);
-        // Each alone first: the squares of the rest cannot overflow.
-        return dx <= distance
-            && dy <= distance
-            && dz <= distance
-            && (ulong)(dx * dx) + (ulong)(dy * dy) + (ulong)(dz * dz) <= (ulong)((long)distance * distance);
-    }
-
-    /// <summary>How far away a place is; all in whole blocks or units of the game.</summary>
-    /// <remarks>The same on every machine: IEEE 754 rounds each of these operations exactly.</remarks>
-    public double DistanceTo(double x, double y, double z = 0)
-    {
-        (var dx, var dy, var dz) = ((X / 256.0) - x, (Y / 256.0) - y, (Z / 256.0) - z);
-        return Math.Sqrt((dx * dx) + (dy * dy) + (dz * dz));
-    }
-}
 
 /// <summary>
 /// The rules of a game's reflex states (position, aim: what its owner decides and every neighbour re-runs). States are
 /// the game's own fixed-size struct as raw bytes. Implementations are pure, allocate nothing and use integers only, so
 /// that truth, peers and tabs agree.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IReflexRules
 {
     /// <summary>Bytes of one state; constant.</summary>

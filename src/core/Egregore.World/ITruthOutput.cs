@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World;
@@ -5,6 +6,7 @@ namespace Egregore.World;
 /// <summary>
 /// Where truth's messages go; implemented by its host. Called only inside calls of <see cref="Truth"/>, on its thread.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITruthOutput
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.World.Journal;
 
 namespace Egregore.World;
@@ -12,6 +13,7 @@ namespace Egregore.World;
 /// <param name="StateHash">Hash of the state that running the reducers again gives.</param>
 /// <param name="JournalHash">Hash of the state that the journal's changes give.</param>
 /// <param name="Damage">Where the journal is damaged, or null; the replay ends there.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReplayReport(
     ulong Snapshot,
     long Transactions,
@@ -28,6 +30,7 @@ public sealed record ReplayReport(
 }
 
 /// <summary>A transaction that came out differently.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReplayMismatch(ulong Transaction, string Reducer, string Reason);
 
 /// <summary>
@@ -35,6 +38,7 @@ public sealed record ReplayMismatch(ulong Transaction, string Reducer, string Re
 /// Each transaction's changes are compared with the journal's byte for byte, and at the end the hash of all tables.
 /// Reads only.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalReplay
 {
     private const int MismatchesMax = 100;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Text;
 using Egregore.Wire;
 
@@ -9,6 +10,7 @@ namespace Egregore.World;
 /// "Keys").
 /// </summary>
 /// <typeparam name="TKey">A key: immutable, compared and hashed by value.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class KeyCodec<TKey>
 {
     /// <summary>Most bytes <see cref="Write"/> writes for this key.</summary>
@@ -24,6 +26,7 @@ public abstract class KeyCodec<TKey>
 }
 
 /// <summary>The codecs that come with the engine.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KeyCodec
 {
     /// <summary>

@@ -2,7 +2,7 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
-namespace Egregore.World;
+namespace Egregore;
 
 /// <summary>
 /// A map sorted by key: the order of iteration depends on its content alone, never on its history, so that truth, a

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World;
@@ -12,6 +13,7 @@ namespace Egregore.World;
 /// One thread. Truth's host puts in states that it has judged, and nothing that a peer merely claims; a client puts in
 /// its own state and those of its neighbours, for its predictions.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerStates
 {
     // In a journal: u64, u64 peer | u16 bytes of the state, 0: not known | state.

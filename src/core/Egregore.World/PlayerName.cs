@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Egregore.World;
+namespace Egregore;
 
 /// <summary>
 /// What others may show as a player's name: names as people write them, in any script, and nothing that draws nothing,

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World;
 
 /// <summary>What a game registered of a query: it reads rows and gives a value.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class QueryDefinition
 {
     private protected QueryDefinition(string name) => Name = name;

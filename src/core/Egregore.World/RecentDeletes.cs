@@ -1,4 +1,6 @@
-namespace Egregore.World;
+using Egregore.World;
+
+namespace Egregore;
 
 /// <summary>
 /// When reducers deleted the last 4,096 to 8,192 rows of a table. Movement is judged seconds later, and whoever stood

@@ -1,4 +1,6 @@
-namespace Egregore.World;
+using Egregore.World;
+
+namespace Egregore;
 
 /// <summary>
 /// A reducer with its arguments: what a client sends and <see cref="ReducerContext"/> schedules. Games get typed ones

@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using Egregore.Wire;
+using Egregore.World;
 
-namespace Egregore.World;
+namespace Egregore;
 
 /// <summary>
 /// What a reducer may use: the tables, who calls, where players are, the time of the world and seeded random numbers.

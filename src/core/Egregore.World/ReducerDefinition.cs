@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text;
 using Egregore.Wire;
 
 namespace Egregore.World;
 
 /// <summary>What a game registered of a reducer.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ReducerDefinition
 {
     private protected ReducerDefinition(string name)
@@ -66,6 +68,7 @@ public abstract class ReducerDefinition
 }
 
 /// <summary>A reducer with arguments of <typeparamref name="TArgs"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReducerDefinition<TArgs> : ReducerDefinition
     where TArgs : class, IFlatTable<TArgs>
 {

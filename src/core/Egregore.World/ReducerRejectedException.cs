@@ -1,4 +1,4 @@
-namespace Egregore.World;
+namespace Egregore;
 
 /// <summary>
 /// A reducer said no: its transaction leaves no trace and the caller gets the reason. Thrown by

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
+using Egregore.World;
 
-namespace Egregore.World;
+namespace Egregore;
 
 /// <summary>
 /// A scheduled call: when, and a number unique in its world. Ordered by time, then by number: the order in which they

@@ -1,9 +1,12 @@
+using System.ComponentModel;
 using Egregore.Wire;
+using Egregore.World;
 using Egregore.World.Journal;
 
-namespace Egregore.World;
+namespace Egregore;
 
 /// <summary>The rows of one table in one <see cref="Database"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class Table
 {
     private protected Table(TableDefinition definition, Database database)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Egregore.Wire;
 
@@ -7,6 +8,7 @@ namespace Egregore.World;
 /// What a game registered of a table. Games hold the typed <see cref="TableDefinition{TRow, TKey}"/> as the handle to
 /// its rows: <c>ctx.Table(blocks)</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class TableDefinition
 {
     private protected TableDefinition(string name, int ordinal, TableSchema schema)
@@ -68,6 +70,7 @@ public abstract class TableDefinition
 /// A table's registration: rows of <typeparamref name="TRow"/> by a primary key. Add to it only inside
 /// <see cref="IGame.Define"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TableDefinition<TRow, TKey> : TableDefinition
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull, IComparable<TKey>

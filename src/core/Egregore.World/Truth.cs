@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Egregore.Wire;
 using Egregore.World.Feeds;
@@ -15,6 +16,7 @@ namespace Egregore.World;
 /// group is being written while the next one fills. Times handed in are milliseconds since the Unix epoch; one that
 /// lies behind the last is taken as the last.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Truth
 {
     private readonly TruthOptions _options;
@@ -408,13 +410,8 @@ public sealed partial class Truth
     }
 }
 
-/// <summary>What running a reducer gave.</summary>
-/// <param name="Code">None, or why it left no trace.</param>
-/// <param name="Text">The reason.</param>
-/// <param name="Transaction">Durable once <see cref="Truth.DurableTransaction"/> has reached it; 0: refused.</param>
-public readonly record struct ActionOutcome(RefusalCode Code, string Text, ulong Transaction);
-
 /// <summary>What a truth has done so far; read by the host's meters.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TruthCounters
 {
     /// <summary>Transactions executed, those undone later included.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Egregore.World;
 
 /// <summary>
 /// Bounds of a truth. Every queue, cache and message has one; over it the caller is refused with a reason.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TruthOptions
 {
     // Predictions keep to the same bounds.

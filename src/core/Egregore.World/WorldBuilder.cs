@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World;
 
 /// <summary>Where a game registers its tables, reducers and rules; handed to <see cref="IGame.Define"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorldBuilder
 {
     internal const string ConnectName = "$connect";

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World;
@@ -6,6 +7,7 @@ namespace Egregore.World;
 /// <summary>
 /// Everything that a game registered; immutable. Databases, truths, caches and replays are made from it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorldDefinition
 {
     private readonly Dictionary<string, ReducerDefinition> _reducers = new(StringComparer.Ordinal);

@@ -1,4 +1,6 @@
-namespace Egregore.World;
+using Egregore.World;
+
+namespace Egregore;
 
 /// <summary>What a host tells a game of the world that it defines (<see cref="WorldBuilder.Options"/>).</summary>
 public sealed record WorldOptions

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Egregore.World.Journal;
 
 namespace Egregore.World;
 
 /// <summary>How a world is opened.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecoveryOptions
 {
     /// <summary>
@@ -18,6 +20,7 @@ public sealed record RecoveryOptions
 /// <param name="SetAside">Where the damaged journal is kept, or null.</param>
 /// <param name="Snapshot">The number of the snapshot it began from; 0 for a new world.</param>
 /// <param name="Transactions">Transactions applied on top of the snapshot.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RecoveredWorld(
     Truth Truth,
     SchemaPlan Schema,
@@ -28,6 +31,7 @@ public sealed record RecoveredWorld(
 );
 
 /// <summary>The rows kept cannot be those of this version of the game; nothing was changed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SchemaRefusedException : Exception
 {
     public SchemaRefusedException() { }
@@ -43,6 +47,7 @@ public sealed class SchemaRefusedException : Exception
 /// Opens a world from its journal: the newest good snapshot, then every change behind it (no game code runs). A damaged
 /// journal gives its last good transaction; its file is kept aside.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorldRecovery
 {
     /// <summary>Opens a world, or begins a new one in an empty store.</summary>

@@ -35,6 +35,6 @@ internal sealed class PlayerViews(IMotion motion, Participant participant, OwnMo
             ? View(neighbour.Peer, neighbour.Name, place, state)
             : null;
 
-    private static GamePlayer View(Wire.PeerId id, string name, ShownPlace place, ReadOnlySpan<byte> state) =>
+    private static GamePlayer View(PeerId id, string name, ShownPlace place, ReadOnlySpan<byte> state) =>
         new(id, name, place.X / Unit, place.Y / Unit, place.Z / Unit, state.ToArray());
 }

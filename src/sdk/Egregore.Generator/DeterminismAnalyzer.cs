@@ -141,7 +141,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
     private static bool IsRule(ISymbol member) =>
         member is IMethodSymbol method
         && GameReader.IsGameOrModule(method.ContainingType)
-        && method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.World.ReducerContext");
+        && method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.ReducerContext");
 
     private static ISymbol Definition(ISymbol symbol) =>
         ((symbol as IMethodSymbol)?.PartialDefinitionPart ?? symbol).OriginalDefinition;

@@ -59,7 +59,7 @@ public sealed class KeyAttribute : Attribute;
 public sealed class IndexAttribute : Attribute;
 
 /// <summary>
-/// Marks the <see cref="World.Cell"/> that a row is in, a field or a property that the record calculates from its
+/// Marks the <see cref="Cell"/> that a row is in, a field or a property that the record calculates from its
 /// fields: players are sent the rows around them alone. A cell is 16 units wide.
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
@@ -78,7 +78,7 @@ public sealed class GoneAttribute(params int[] fields) : Attribute
 
 /// <summary>
 /// Makes a method of a game or module a reducer: players call it, and the server runs it in one transaction. Its first
-/// parameter is the <see cref="World.ReducerContext"/>; the others are what the player sends.
+/// parameter is the <see cref="ReducerContext"/>; the others are what the player sends.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class ReducerAttribute : Attribute

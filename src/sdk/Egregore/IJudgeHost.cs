@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore;
 
 /// <summary>What a <see cref="GamePart"/> has besides if it judges players.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IJudgeHost : IPartHost
 {
     /// <summary>How players may move.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore;
 
 /// <summary>Keeps where each player was seen last, so that whoever comes back does so there.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KeptPlaces
 {
     // Finding who was seen longest ago takes a look at all rows, so a part of them goes at once.

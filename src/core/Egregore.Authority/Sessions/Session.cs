@@ -78,7 +78,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
     public bool IsOpen { get; set; }
 
     /// <summary>When its client was last told of a zone ahead, and where the player stood then.</summary>
-    public (long AtMs, World.ReflexPosition Position) Announced { get; set; }
+    public (long AtMs, ReflexPosition Position) Announced { get; set; }
 
     /// <summary>Whether the player goes to another zone: what it asks for is done there.</summary>
     public bool IsMoving { get; set; }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Egregore.Wire;
 
@@ -10,6 +11,7 @@ namespace Egregore.Wire;
 /// <param name="First">Sequence of the first state covered.</param>
 /// <param name="Count">States covered, without a gap.</param>
 /// <param name="Head">The link of the last state covered.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ChainCheckpoint(PeerId Peer, ulong Chain, uint First, ushort Count, ChainHash Head)
 {
     /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>

@@ -1,9 +1,11 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Security.Cryptography;
 
 namespace Egregore.Wire;
 
 /// <summary>A link of a peer's chain of states: a SHA-256 value, held without an allocation.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ChainHash
 {
     /// <summary>Its length.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore.Wire;
 
 /// <summary>What became of a state given to a <see cref="ChainVerifier"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum StateVerdict : byte
 {
     /// <summary>Kept until a checkpoint covers it.</summary>
@@ -23,6 +26,7 @@ public enum StateVerdict : byte
 }
 
 /// <summary>What a signed checkpoint says of the states received.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CheckpointVerdict : byte
 {
     /// <summary>Exactly the states received are what the sender signed.</summary>
@@ -59,6 +63,7 @@ public enum CheckpointVerdict : byte
 /// <param name="statesMax">States kept; the newest win. At least <see cref="StateChain.CheckpointStatesMax"/> is of
 /// use.</param>
 /// <param name="stateBytesMax">Longest state kept, in bytes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ChainVerifier(PeerId peer, int statesMax = StateChain.CheckpointStatesMax, int stateBytesMax = 64)
 {
     private readonly Slot[] _slots = new Slot[statesMax];

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 
@@ -13,6 +14,7 @@ namespace Egregore.Wire;
 /// threads at once.
 /// </remarks>
 [UnsupportedOSPlatform("browser")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EcdsaP256 : IDisposable
 {
     /// <summary>The length of a raw public key.</summary>

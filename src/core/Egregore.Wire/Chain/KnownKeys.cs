@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 
@@ -9,6 +10,7 @@ namespace Egregore.Wire;
 /// </summary>
 /// <param name="max">Keys kept, from 1. The one read first goes first.</param>
 [UnsupportedOSPlatform("browser")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KnownKeys(int max = 64) : IDisposable
 {
     private readonly Dictionary<PeerId, ECDsa> _keys = [];

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.Wire;
 
 /// <summary>
@@ -9,6 +11,7 @@ namespace Egregore.Wire;
 /// Sans-I/O: <see cref="TryCheckpoint"/> gives what is to be signed (<see cref="ChainCheckpoint.WriteSigningBytes"/>);
 /// the host signs. Appending allocates nothing. One thread.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StateChain
 {
     /// <summary>Longest state, in bytes.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Egregore.Wire;
@@ -5,6 +6,7 @@ namespace Egregore.Wire;
 /// <summary>
 /// Upper bounds of what parts of a FlatBuffer take, alignment included; generated <c>SizeMax</c> adds them up.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FlatSize
 {
     /// <summary>The root's offset.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -14,6 +15,7 @@ namespace Egregore.Wire;
 /// offset of field 0, 1, ...</c> Reads copy nothing but the value asked for. Over an unverified buffer a read may throw
 /// or give nonsense, but stays inside of the span.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct FlatTableReader
 {
     private readonly ReadOnlySpan<byte> _buffer;
@@ -138,6 +140,7 @@ public readonly ref struct FlatTableReader
 }
 
 /// <summary>Reads blittable values from spans, whatever their address's alignment.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FlatReader
 {
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Text;
 
@@ -7,6 +8,7 @@ namespace Egregore.Wire;
 
 /// <summary>A vector of scalars, enums or structs, in place.</summary>
 /// <typeparam name="T">A blittable type with FlatBuffers' layout.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct FlatVector<T>
     where T : unmanaged
 {
@@ -39,6 +41,7 @@ public readonly ref struct FlatVector<T>
 }
 
 /// <summary>A vector of bools, in place: any byte but 0 is true.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct FlatBoolVector
 {
     /// <summary>Over the elements' bytes.</summary>
@@ -66,6 +69,7 @@ public readonly ref struct FlatBoolVector
 }
 
 /// <summary>A vector of offsets to tables or strings, in place.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct FlatOffsetVector
 {
     private readonly ReadOnlySpan<byte> _buffer;
@@ -101,6 +105,7 @@ public readonly ref struct FlatOffsetVector
 }
 
 /// <summary>A vector of strings, in place.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct FlatStringVector
 {
     private readonly FlatOffsetVector _offsets;

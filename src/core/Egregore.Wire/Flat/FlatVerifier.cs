@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Text.Unicode;
 
@@ -11,6 +12,7 @@ namespace Egregore.Wire;
 /// <remarks>
 /// Layout: https://flatbuffers.dev/internals. Positions count from the buffer's first byte; alignment does too.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct FlatVerifier
 {
     private readonly ReadOnlySpan<byte> _buffer;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -13,6 +14,7 @@ namespace Egregore.Wire;
 /// Every byte written is defined (padding is zero). Nothing is allocated. A span that is too small ends in
 /// <see cref="ArgumentException"/>, and what was written so far is then without meaning.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct FlatWriter
 {
     private readonly Span<byte> _buffer;

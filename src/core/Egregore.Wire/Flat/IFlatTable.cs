@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 
 namespace Egregore.Wire;
 
@@ -7,6 +8,7 @@ namespace Egregore.Wire;
 /// path.
 /// </summary>
 /// <typeparam name="TSelf">The record itself.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IFlatTable<TSelf>
     where TSelf : class, IFlatTable<TSelf>
 {
@@ -38,6 +40,7 @@ public interface IFlatTable<TSelf>
 /// <param name="Fields">By id.</param>
 /// <param name="Hash">64-bit FNV-1a over the table's fields and everything they refer to; the same on every machine and
 /// build.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TableSchema(string Name, ImmutableArray<FieldSchema> Fields, ulong Hash)
 {
     /// <summary>
@@ -58,6 +61,7 @@ public sealed record TableSchema(string Name, ImmutableArray<FieldSchema> Fields
 /// <param name="Default">As in the schema; empty when it names none, <c>null</c> for an optional scalar.</param>
 /// <param name="Required">Whether a buffer without it is refused.</param>
 /// <param name="Deprecated">Whether it keeps its slot but is neither read nor written.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct FieldSchema(
     int Id,
     string Name,
@@ -72,6 +76,7 @@ public readonly record struct FieldSchema(
 }
 
 /// <summary>Helpers over <see cref="IFlatTable{TSelf}"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FlatTable
 {
     /// <summary>The value's FlatBuffer as an array of its own.</summary>

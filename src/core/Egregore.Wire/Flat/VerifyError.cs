@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Egregore.Wire;
 
 /// <summary>
 /// Why a buffer was refused before any of its fields was read. Only <see cref="None"/> means that reading is safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum VerifyError : byte
 {
     /// <summary>The buffer is sound.</summary>
@@ -66,6 +69,7 @@ public enum VerifyError : byte
 /// <param name="SizeBytesMax">Longest buffer, in bytes.</param>
 /// <param name="DepthMax">Deepest nesting of tables; the root is 1.</param>
 /// <param name="TablesMax">Most tables in one buffer.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct VerifyLimits(int SizeBytesMax, int DepthMax, int TablesMax)
 {
     /// <summary>64 KiB, 16 levels, 4096 tables.</summary>

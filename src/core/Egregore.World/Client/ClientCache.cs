@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World.Client;
@@ -11,6 +12,7 @@ namespace Egregore.World.Client;
 /// Sans-I/O, also in a tab; one thread. Bytes from truth are verified all the same: what is not sound is refused with a
 /// reason.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClientCache
 {
     private readonly ClientCacheOptions _options;

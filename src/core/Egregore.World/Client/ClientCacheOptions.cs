@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Client;
 
 /// <summary>Bounds of a client's cache.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClientCacheOptions
 {
     /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>

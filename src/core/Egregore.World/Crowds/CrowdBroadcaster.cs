@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Crowds;
 
 /// <summary>
@@ -16,6 +18,7 @@ namespace Egregore.World.Crowds;
 /// One thread. Allocates when a slot is used for the first time or a crowd grows, and nothing after that. A frame costs
 /// O(attended), a look around O(in sight).
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CrowdBroadcaster
 {
     private const int CreditMax = 16 * CrowdViewer.Due;

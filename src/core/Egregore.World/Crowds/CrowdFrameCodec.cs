@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World.Crowds;
@@ -6,6 +7,7 @@ namespace Egregore.World.Crowds;
 /// Writes the payload of a <see cref="Kind.Crowd"/> envelope without an object for it; readers use the generated
 /// <c>CrowdFrameView</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CrowdFrameCodec
 {
     /// <summary>Bytes of a <c>CrowdFrame</c> besides its states: root 4, vtable 12, table 20, length 4.</summary>

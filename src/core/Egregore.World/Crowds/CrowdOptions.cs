@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Crowds;
 
 /// <summary>
 /// The bounds of a <see cref="CrowdBroadcaster"/>. Distances are in blocks, rates in Hz of the world's tick, sizes in
 /// bytes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CrowdOptions
 {
     /// <summary>

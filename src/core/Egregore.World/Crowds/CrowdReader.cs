@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Crowds;
 
 /// <summary>
@@ -14,6 +16,7 @@ namespace Egregore.World.Crowds;
 /// One for each connection; frames in the order of their arrival. Allocates for a body that it meets, and nothing after
 /// that.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CrowdReader
 {
     private readonly Dictionary<ushort, int> _slots = [];

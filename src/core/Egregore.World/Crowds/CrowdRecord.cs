@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Crowds;
 
 /// <summary>
 /// One body's packed state out of a crowd frame, as <see cref="CrowdReader"/> gives it. Positions are in 1/256 block.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct CrowdRecord
 {
     /// <summary>Edge of a frame's cell, in blocks.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Crowds;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Egregore.World.Crowds;
 /// them.
 /// </summary>
 /// <param name="destination">Receives the records.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct CrowdWriter(Span<byte> destination)
 {
     private readonly Span<byte> _destination = destination;

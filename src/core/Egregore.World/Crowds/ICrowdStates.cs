@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Crowds;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Egregore.World.Crowds;
 /// <remarks>
 /// Pure, allocates nothing, the same on every host. What is unpacked is for drawing: nobody is judged by it.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICrowdStates
 {
     /// <summary>Bytes of the packed part, behind handle and position; 0 to 64, constant.</summary>
@@ -26,6 +29,7 @@ public interface ICrowdStates
 }
 
 /// <summary>For games that do not pack: a record carries the whole state behind its handle and position.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WholeCrowdStates(int stateSizeBytes) : ICrowdStates
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World.Crowds;
@@ -8,6 +9,7 @@ namespace Egregore.World.Crowds;
 /// session.
 /// </summary>
 /// <remarks>Called on truth's thread only.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IReflexKeeper
 {
     /// <summary>

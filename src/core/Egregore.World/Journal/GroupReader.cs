@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Security.Cryptography;
 using Egregore.Wire;
 
@@ -9,6 +10,7 @@ namespace Egregore.World.Journal;
 /// <param name="Transaction">The first transaction that is lost.</param>
 /// <param name="Byte">Where in the group's bytes; -1 when the store could not hand out the group at all.</param>
 /// <param name="Reason">What is wrong there.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record JournalDamage(ulong Group, ulong Transaction, long Byte, string Reason)
 {
     /// <summary>One line for a person.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Journal;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace Egregore.World.Journal;
 /// <remarks>
 /// Called by one thread at a time. After a failed call the store stays usable: the next call tries anew.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IJournalStore : IDisposable
 {
     /// <summary>Bytes that the journal and its snapshots take.</summary>
@@ -52,9 +55,11 @@ public interface IJournalStore : IDisposable
 }
 
 /// <summary>A group as stored.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StoredGroup(ulong Group, ReadOnlyMemory<byte> Bytes);
 
 /// <summary>Storage said no: its message is one clear line for a person.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalStoreException : Exception
 {
     public JournalStoreException() { }

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Journal;
 
 /// <summary>Inspects a journal without its game, as a backup has to. Changes nothing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalCheck
 {
     /// <summary>Verifies the checksums of everything that recovery would read; null: it is intact.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Numerics;
 
 namespace Egregore.World.Journal;
@@ -12,6 +13,7 @@ namespace Egregore.World.Journal;
 /// | 32 bytes head of the group before | records | 32 bytes SHA-256 of all that</c>, which is this group's head.
 /// Record: <c>u32 length | u32 CRC-32C | body</c>. All integers are little-endian.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JournalFormat
 {
     /// <summary>"EGJ1".</summary>
@@ -88,6 +90,7 @@ public static class JournalFormat
 }
 
 /// <summary>What a record stands for.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RecordKind : byte
 {
     /// <summary>A peer's action, or the host's own.</summary>

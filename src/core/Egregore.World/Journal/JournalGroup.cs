@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Security.Cryptography;
 using Egregore.Wire;
 
@@ -9,6 +10,7 @@ namespace Egregore.World.Journal;
 /// group is read only between <see cref="Truth.TakeGroup"/> and <see cref="Truth.Persisted"/> or
 /// <see cref="Truth.Failed"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JournalGroup
 {
     private byte[] _bytes = new byte[4 * 1024];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text;
 using Egregore.Wire;
 
@@ -12,6 +13,7 @@ namespace Egregore.World.Journal;
 /// A digest has one entry for each field and enum member: the hash of its owner and position in the high 32 bits, and
 /// the hash of its name, type and default in the low 32. Positions that only one side has are compatible.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SchemaDigest
 {
     /// <summary>Entries of a digest, at 8 bytes each. Those of reducers come first.</summary>

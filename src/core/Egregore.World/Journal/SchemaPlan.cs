@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World.Journal;
 
 /// <summary>What a step of a <see cref="SchemaPlan"/> does.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum SchemaStepKind
 {
     /// <summary>A table that the kept rows do not have; it begins empty.</summary>
@@ -32,11 +34,13 @@ public enum SchemaStepKind
 }
 
 /// <summary>One step, with a text for a person.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SchemaStep(SchemaStepKind Kind, string Table, string Text);
 
 /// <summary>
 /// What lies between the rows kept and this version of the game: shown before it is applied, and never a wipe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
 {
     /// <summary>Whether there is nothing to do.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Security.Cryptography;
 
 namespace Egregore.World.Journal;
@@ -11,6 +12,7 @@ namespace Egregore.World.Journal;
 /// Part: <c>u32 "EGS1" | u16 version | u16 kind | u32 length | u32 CRC-32C | payload</c>. Kinds: 1 header, 2 rows, 3
 /// sessions, 4 end with the number of rows and the hash chain over all parts before.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SnapshotJob
 {
     internal const int PartBytes = 256 * 1024;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Wire;
 
 namespace Egregore.World.Zones;
@@ -6,6 +7,7 @@ namespace Egregore.World.Zones;
 /// <param name="Cells">Cells that are told whole: rows that are not among the others are gone.</param>
 /// <param name="Rows">Rows with a cell, as the journal writes changes.</param>
 /// <param name="Players">Players who came into sight, changed or went.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BorderNews(
     IReadOnlyList<Cell> Cells,
     ReadOnlyMemory<byte> Rows,
@@ -17,10 +19,12 @@ public sealed record BorderNews(
 /// <param name="Number">How many borders the player has crossed.</param>
 /// <param name="IsThere">Whether it can be seen.</param>
 /// <param name="Rows">All that goes with the player.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BorderPlayer(PeerId Peer, uint Number, bool IsThere, ReadOnlyMemory<byte> Rows);
 
 /// <summary>Where a player is.</summary>
 /// <param name="Zone">Name of the zone; empty: here.</param>
 /// <param name="Number">How many borders the player had crossed then.</param>
 /// <param name="Parcel">What is on its way there; empty: it has arrived.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Whereabouts(string Zone, uint Number, ReadOnlyMemory<byte> Parcel);

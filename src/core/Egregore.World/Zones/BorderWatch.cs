@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World.Journal;
 
@@ -8,6 +9,7 @@ namespace Egregore.World.Zones;
 /// all of it, a part at a time, and then what changes.
 /// </summary>
 /// <remarks>Truth's thread only.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BorderWatch
 {
     private const int NewsBytesMax = 256 * 1024;

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Zones;
 
 /// <summary>What a zone has given up to carry its load. Each step includes the ones before it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum LoadStep : byte
 {
     /// <summary>Nothing.</summary>
@@ -20,6 +23,7 @@ public enum LoadStep : byte
 }
 
 /// <summary>When a zone sheds load, and when it recovers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LoadOptions
 {
     /// <summary>From this load on a zone is busy, percent of its thread's time, 2 to 100. Default 80.</summary>
@@ -48,6 +52,7 @@ public sealed record LoadOptions
 }
 
 /// <summary>The splits and merges that a <see cref="LoadLadder"/> asks for.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IZoneLand
 {
     /// <summary>Splits a quarter off; false: that is not possible, or would not help.</summary>
@@ -63,6 +68,7 @@ public interface IZoneLand
 /// </summary>
 /// <param name="options">The bounds.</param>
 /// <param name="land">Splits and merges.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LoadLadder(LoadOptions options, IZoneLand land)
 {
     // Time catches up by a tenth, so that timers do not bring the load back at once.

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Egregore.World.Zones;
@@ -6,6 +7,7 @@ namespace Egregore.World.Zones;
 /// <param name="X">Counted in squares of its own size.</param>
 /// <param name="Z">The same.</param>
 /// <param name="Depth">0: a square of the game's grid; 1: a quarter of one; 2: a quarter of that.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ZoneId(int X, int Z, int Depth = 0)
 {
     /// <summary>How often a square can be quartered.</summary>
@@ -61,6 +63,7 @@ public readonly record struct ZoneId(int X, int Z, int Depth = 0)
 /// <param name="Number">
 /// How often it has changed hands. Odd: it is a zone of its own. Even: its parent has it. The higher number is newer.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Deed(ZoneId Quarter, uint Number)
 {
     /// <summary>The zone that has the land, or is to take it.</summary>
@@ -70,4 +73,5 @@ public readonly record struct Deed(ZoneId Quarter, uint Number)
 /// <summary>A quarter on its way between its own zone and its parent.</summary>
 /// <param name="Deed">The land, and the number of this move.</param>
 /// <param name="Rows">Its rows and scheduled calls, and copies of the rows in sight of it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LandParcel(Deed Deed, ReadOnlyMemory<byte> Rows);

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Egregore.World.Zones;
 
 /// <summary>
@@ -10,6 +12,7 @@ namespace Egregore.World.Zones;
 /// </remarks>
 /// <param name="sideCells">Cells along one side of a square of the grid, at least 1.</param>
 /// <param name="here">The zone whose map this is.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ZoneMap(int sideCells, ZoneId here)
 {
     private const int HeardMax = 4_096;

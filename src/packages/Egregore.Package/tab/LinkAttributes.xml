@@ -1,5 +1,5 @@
 <linker>
-  <!-- Only compilers and file managers read these attributes. The trimmer takes them out of all assemblies. -->
+  <!-- Only compilers, editors and file managers read these attributes. The trimmer takes them out of all assemblies. -->
   <assembly fullname="*">
     <type fullname="System.Runtime.CompilerServices.NullableAttribute">
       <attribute internal="RemoveAttributeInstances" />
@@ -14,6 +14,9 @@
       <attribute internal="RemoveAttributeInstances" />
     </type>
     <type fullname="System.Runtime.CompilerServices.TupleElementNamesAttribute">
+      <attribute internal="RemoveAttributeInstances" />
+    </type>
+    <type fullname="System.ComponentModel.EditorBrowsableAttribute">
       <attribute internal="RemoveAttributeInstances" />
     </type>
     <type fullname="System.Reflection.AssemblyMetadataAttribute">

@@ -40,6 +40,17 @@ internal sealed class CodeWriter
         _depth++;
     }
 
+    /// <summary>Opens a type of a schema. The engine's own types are hidden from completion.</summary>
+    public void OpenType(Declaration declaration, string head)
+    {
+        if (declaration.IsHidden)
+        {
+            const string Browsable = "global::System.ComponentModel.EditorBrowsable";
+            Line($"[{Browsable}({Browsable}State.Never)]");
+        }
+        Open(head);
+    }
+
     public void Close(string tail = "}")
     {
         _depth--;

@@ -6,7 +6,7 @@ internal static class EnumEmitter
 {
     public static string Emit(EnumDeclaration declaration)
     {
-        var code = CodeWriter.ForFile(declaration.Namespace);
+        var code = CodeWriter.ForFile(declaration.CSharpNamespace);
         code.Summary(
             declaration.Documentation,
             $"Enum <c>{declaration.Name}</c> of the schema; values that this build does not know may arrive."
@@ -15,7 +15,7 @@ internal static class EnumEmitter
         {
             code.Line("[global::System.Flags]");
         }
-        code.Open($"public enum {CSharpNames.Identifier(declaration.TypeName)} : {declaration.Underlying.CSharp}");
+        code.OpenType(declaration, $"public enum {CSharpNames.Identifier(declaration.TypeName)} : {declaration.Underlying.CSharp}");
         foreach (var value in declaration.Values)
         {
             code.Summary(value.Documentation, $"Value {value.Value}.");

@@ -12,9 +12,9 @@ internal static class RecordEmitter
     public static string Emit(TableDeclaration table)
     {
         var fields = table.LiveFields;
-        var code = CodeWriter.ForFile(table.Namespace);
+        var code = CodeWriter.ForFile(table.CSharpNamespace);
         code.Summary(table.Documentation, $"Table <c>{table.Name}</c> of the schema, in its object form.");
-        code.Open(
+        code.OpenType(table, 
             $"public sealed partial record {CSharpNames.Identifier(table.TypeName)} : {Wire}IFlatTable<{table.CSharp}>"
         );
         EmitSchema(code, table);

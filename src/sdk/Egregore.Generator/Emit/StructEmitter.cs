@@ -10,7 +10,7 @@ internal static class StructEmitter
     public static string Emit(StructDeclaration declaration)
     {
         var name = CSharpNames.Identifier(declaration.TypeName);
-        var code = CodeWriter.ForFile(declaration.Namespace);
+        var code = CodeWriter.ForFile(declaration.CSharpNamespace);
         List<Field> fields = [.. declaration.Fields.Where(f => !f.IsDeprecated)];
         var parameters = string.Join(", ", fields.Select(f => $"{f.Type.CSharp} {f.Property}"));
         code.Summary(
@@ -22,7 +22,7 @@ internal static class StructEmitter
             "[global::System.Runtime.InteropServices.StructLayout("
                 + $"global::System.Runtime.InteropServices.LayoutKind.Explicit, Size = {declaration.Size})]"
         );
-        code.Open($"public readonly partial record struct {name}");
+        code.OpenType(declaration, $"public readonly partial record struct {name}");
         code.Line("/// <summary>Its length in a buffer.</summary>");
         code.Line($"public const int SizeBytes = {declaration.Size};");
         code.Line();

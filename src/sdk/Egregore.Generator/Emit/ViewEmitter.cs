@@ -12,12 +12,12 @@ internal static class ViewEmitter
     public static string Emit(TableDeclaration table)
     {
         var view = table.CSharpView;
-        var code = CodeWriter.ForFile(table.Namespace);
+        var code = CodeWriter.ForFile(table.CSharpNamespace);
         code.Line(
             $"/// <summary>Reads a verified <see cref=\"{table.CSharp}\"/> in place; the default value has no "
                 + $"fields.</summary>"
         );
-        code.Open($"public readonly ref struct {table.ViewName}");
+        code.OpenType(table, $"public readonly ref struct {table.ViewName}");
         code.Line($"private readonly {Wire}FlatTableReader _table;");
         code.Line();
         code.Line("/// <summary>A face of a table that was verified as this one.</summary>");

@@ -6,6 +6,7 @@ namespace Egregore.Generator.Game;
 /// <summary>Writes a game's other half: tables, calls, and the registration of both.</summary>
 internal static class GameEmitter
 {
+    private const string Sdk = "global::Egregore.";
     private const string World = "global::Egregore.World.";
 
     public static string Emit(GameModel game)
@@ -113,14 +114,14 @@ internal static class GameEmitter
         code.Line(
             $"/// <summary>Rows of <see cref=\"{table.Record}\"/>; open while a reducer or query runs.</summary>"
         );
-        code.Line($"private {World}Table{types} {table.Property} =>");
-        code.Line($"    {World}ReducerContext.Current.Table(_tableOf{table.Property});");
+        code.Line($"private {Sdk}Table{types} {table.Property} =>");
+        code.Line($"    {Sdk}ReducerContext.Current.Table(_tableOf{table.Property});");
         foreach (var index in table.Indexes)
         {
             code.Line();
             code.Line($"/// <summary>Rows with this <c>{index.Member}</c>, by rising key.</summary>");
             code.Line(
-                $"private {World}OrderedMap<{table.KeyType}, {table.CSharp}> {table.Property}By{index.Member}("
+                $"private {Sdk}OrderedMap<{table.KeyType}, {table.CSharp}> {table.Property}By{index.Member}("
                     + $"{index.Type} value) =>"
             );
             code.Line($"    {table.Property}.Where({CodeWriter.Quote(index.Name)}, {index.Cast}value);");
@@ -187,11 +188,11 @@ internal static class GameEmitter
         var values = string.Join(", ", reducer.Parameters.Select(parameter => parameter.Name));
         code.Line($"/// <summary>A call of <c>{reducer.Name}</c>.</summary>");
         code.Line(
-            $"{(reducer.IsPublic ? "public" : "internal")} static {World}ReducerCall {reducer.Method}("
+            $"{(reducer.IsPublic ? "public" : "internal")} static {Sdk}ReducerCall {reducer.Method}("
                 + $"{string.Join(", ", parameters)}) =>"
         );
         code.Line(
-            $"    new {World}ReducerCall({CodeWriter.Quote(reducer.Name)}, "
+            $"    new {Sdk}ReducerCall({CodeWriter.Quote(reducer.Name)}, "
                 + $"global::Egregore.Wire.FlatTable.ToArray(new {reducer.Arguments}({values})));"
         );
         code.Line();

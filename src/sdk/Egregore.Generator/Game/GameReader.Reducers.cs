@@ -23,7 +23,7 @@ internal sealed partial class GameReader
             );
             return;
         }
-        if (method.Parameters.FirstOrDefault()?.Type.ToDisplayString() != "Egregore.World.ReducerContext")
+        if (method.Parameters.FirstOrDefault()?.Type.ToDisplayString() != "Egregore.ReducerContext")
         {
             Fail(
                 GameErrorKind.Context,

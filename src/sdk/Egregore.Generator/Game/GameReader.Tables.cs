@@ -16,8 +16,8 @@ internal sealed partial class GameReader
         "byte",
         "bool",
         "string",
-        "Egregore.Wire.PeerId",
-        "Egregore.World.Cell",
+        "Egregore.PeerId",
+        "Egregore.Cell",
     ];
 
     private void ReadTable(INamedTypeSymbol record, AttributeData attribute)
@@ -150,7 +150,7 @@ internal sealed partial class GameReader
         {
             return "";
         }
-        if (cells.Length == 1 && TypeOf(cells[0]).ToDisplayString() == "Egregore.World.Cell")
+        if (cells.Length == 1 && TypeOf(cells[0]).ToDisplayString() == "Egregore.Cell")
         {
             return cells[0].Name;
         }

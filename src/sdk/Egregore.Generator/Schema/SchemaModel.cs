@@ -49,6 +49,12 @@ internal abstract class Declaration
 
     public string FullName => Namespace.Length == 0 ? Name : Namespace + "." + Name;
 
+    /// <summary>The schema's namespace, except for the one type of the protocol that games use.</summary>
+    public string CSharpNamespace => FullName == "Egregore.Wire.PeerId" ? "Egregore" : Namespace;
+
+    /// <summary>Whether only the engine uses it, although games refer to its assembly.</summary>
+    public bool IsHidden => Namespace is "Egregore" or "Egregore.Wire" or "Egregore.World" && CSharpNamespace == Namespace;
+
     /// <summary>The name of the type in C#; <see cref="CSharpNames"/> gives it.</summary>
     public string TypeName { get; set; } = "";
 
@@ -65,7 +71,7 @@ internal abstract class Declaration
     /// <summary>All types that the declaration becomes, with their namespace.</summary>
     public virtual IEnumerable<string> FullTypeNames => [FullTypeName];
 
-    public string InNamespace(string name) => Namespace.Length == 0 ? name : Namespace + "." + name;
+    public string InNamespace(string name) => Namespace.Length == 0 ? name : CSharpNamespace + "." + name;
 
     protected string Write(string type) => "global::" + CSharpNames.Dotted(InNamespace(type));
 }
