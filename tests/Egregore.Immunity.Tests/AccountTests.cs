@@ -153,12 +153,10 @@ public sealed class AccountTests
             : VoxelClass.Air;
     }
 
-    private sealed class Nothing : IGame
+    private sealed class Nothing : Game
     {
-        public string Name => "nothing";
+        public override string Name => "nothing";
 
-        public int Version => 1;
-
-        public void Define(WorldBuilder world) { }
+        protected override void Register(WorldBuilder world) { }
     }
 }

@@ -154,13 +154,11 @@ public sealed class MovementProofTests : IDisposable
         return Judge(account.ToArray()).Error == AccusationError.None ? account : null;
     }
 
-    private sealed class Nothing : IGame
+    private sealed class Nothing : Game
     {
-        public string Name => "nothing";
+        public override string Name => "nothing";
 
-        public int Version => 1;
-
-        public void Define(WorldBuilder world) { }
+        protected override void Register(WorldBuilder world) { }
     }
 
     private static byte[] Sign(EcdsaP256 key, ChainCheckpoint checkpoint)

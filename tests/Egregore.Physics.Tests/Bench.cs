@@ -145,13 +145,11 @@ internal sealed class Bench : IBodies, IIslandWork
 
     public void Cancel(ulong key) => Cancelled.Add(key);
 
-    private sealed class EmptyGame : IGame
+    private sealed class EmptyGame : Game
     {
-        public string Name => "empty";
+        public override string Name => "empty";
 
-        public int Version => 1;
-
-        public void Define(WorldBuilder world) { }
+        protected override void Register(WorldBuilder world) { }
     }
 
     private sealed class NoOutput : ITruthOutput

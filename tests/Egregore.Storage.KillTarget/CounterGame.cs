@@ -3,15 +3,13 @@ using Egregore.World;
 namespace Egregore.Storage.KillTarget;
 
 /// <summary>The smallest world: counters that grow.</summary>
-public sealed class CounterGame : IGame
+public sealed class CounterGame : Game
 {
-    public string Name => "counter";
-
-    public int Version => 1;
+    public override string Name => "counter";
 
     public TableDefinition<Counter, ulong> Counters { get; private set; } = null!;
 
-    public void Define(WorldBuilder world)
+    protected override void Register(WorldBuilder world)
     {
         Counters = world
             .Table<Counter, ulong>("counter", counter => counter.Id)

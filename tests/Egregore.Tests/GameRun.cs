@@ -14,7 +14,7 @@ internal sealed class GameRun : ITruthOutput
 
     /// <param name="game">Its rules.</param>
     /// <param name="store">Where its world is kept; null: nowhere.</param>
-    public GameRun(IGame game, IJournalStore? store = null)
+    public GameRun(Game game, IJournalStore? store = null)
     {
         _store = store;
         var world = WorldDefinition.Of(game);

@@ -282,7 +282,7 @@ public sealed class SchemaChangeTests : IDisposable
     private static IEnumerable<int> Counts(RecoveredWorld world, params string[] tables) =>
         tables.Select(name => world.Truth.Db.Find(name)!.Count);
 
-    private static IGame FirstGame() => (IGame)Activator.CreateInstance(Filling.Value)!;
+    private static Game FirstGame() => (Game)Activator.CreateInstance(Filling.Value)!;
 
     /// <summary>Fills a new world with the first version, and returns the hash of its state.</summary>
     private byte[] Play(bool snapshot)
@@ -297,14 +297,14 @@ public sealed class SchemaChangeTests : IDisposable
         return run.Db.StateHash();
     }
 
-    private RecoveredWorld Open(IGame game)
+    private RecoveredWorld Open(Game game)
     {
         using var store = new SqliteJournalStore(Journal);
         var output = new GameRun(game);
         return WorldRecovery.Open(WorldDefinition.Of(game), store, output);
     }
 
-    private static IGame Compile(string edits)
+    private static Game Compile(string edits)
     {
         var code = First;
         foreach (var edit in edits.Split(" && ").Select(edit => edit.Split(" -> ")))
@@ -313,6 +313,6 @@ public sealed class SchemaChangeTests : IDisposable
             code = code.Replace(edit[0], edit[1], StringComparison.Ordinal);
         }
         using var library = new MemoryStream(GameCompilation.Emit(GameCompilation.Of(code)));
-        return (IGame)new AssemblyLoadContext("game").LoadFromStream(library).CreateInstance("G")!;
+        return (Game)new AssemblyLoadContext("game").LoadFromStream(library).CreateInstance("G")!;
     }
 }

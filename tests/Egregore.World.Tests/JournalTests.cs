@@ -234,7 +234,7 @@ public sealed class JournalTests
         world.Truth.Run("take-item", new TakeItem { Id = 2 }, default, world.Now);
         world.Persist();
         Assert.True(JournalReplay.Run(world.Definition, world.Store).IsEqual);
-        var report = JournalReplay.Run(WorldDefinition.Of(new ChangedGame()), world.Store);
+        var report = JournalReplay.Run(ChangedGame(), world.Store);
         Assert.False(report.IsEqual);
         Assert.Equal(3, report.Transactions);
         Assert.Equal([1ul, 2ul, 3ul], report.Mismatches.Select(mismatch => mismatch.Transaction));
@@ -242,13 +242,8 @@ public sealed class JournalTests
     }
 
     /// <summary>The same tables, but items count double and cannot be taken.</summary>
-    private sealed class ChangedGame : IGame
-    {
-        public string Name => "test-game";
-
-        public int Version => 2;
-
-        public void Define(WorldBuilder world)
+    private static WorldDefinition ChangedGame() =>
+        WorldDefinition.Create("test-game", 2, world =>
         {
             world.Table<Block, long>("block", block => block.Key);
             world.Table<Friend, ulong>("friend", friend => friend.Id);
@@ -264,6 +259,5 @@ public sealed class JournalTests
                             Name = args.Name,
                         }
                     ));
-        }
-    }
+        });
 }

@@ -11,7 +11,7 @@ public sealed class PlaceTests : IDisposable
     private static readonly PeerId Ann = new(1, 1);
     private static readonly PeerId Bob = new(1, 2);
 
-    private readonly WorldDefinition _game = WorldDefinition.Of(new PlaceGame(asks: true));
+    private readonly WorldDefinition _game = new PlaceGame(asks: true).Build();
     private readonly MemoryStore _store = new();
 
     public void Dispose() => _store.Dispose();
@@ -43,7 +43,7 @@ public sealed class PlaceTests : IDisposable
     [Fact]
     public void A_journal_from_before_places_were_kept_is_replayed_as_it_is()
     {
-        var before = WorldDefinition.Of(new PlaceGame(asks: false));
+        var before = new PlaceGame(asks: false).Build();
         var truth = WorldRecovery.Open(before, _store, new Output()).Truth;
         Assert.Equal("", Put(truth, 1).Text);
         Assert.Equal("", Put(truth, 2).Text);
@@ -127,19 +127,17 @@ public sealed class PlaceTests : IDisposable
     }
 
     /// <summary>Players on a line; an item is named after where its maker stands, and how many are near.</summary>
-    private sealed class PlaceGame(bool asks) : IGame, IReflexRules
+    private sealed class PlaceGame(bool asks) : IReflexRules
     {
         public const int StateBytes = 4;
-
-        public string Name => "place-game";
-
-        public int Version => 1;
 
         public int StateSizeBytes => StateBytes;
 
         public int TickRateHz => 20;
 
-        public void Define(WorldBuilder world)
+        public WorldDefinition Build() => WorldDefinition.Create("place-game", 1, Define);
+
+        private void Define(WorldBuilder world)
         {
             var items = world.Table<Item, ulong>("item", item => item.Id);
             world

@@ -23,7 +23,7 @@ public sealed class RandomTests
     public void Numbers_of_one_transaction_do_not_reveal_the_next_ones()
     {
         var game = new DiceGame();
-        var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Output());
+        var truth = new Truth(game.Build(), new TruthOptions(), new Output());
         Roll(truth, count: 600);
         Assert.InRange(LinearComplexity([.. game.Drawn.Select(number => (Unscramble(number) & 1) != 0)]), 280, 330);
     }
@@ -35,7 +35,7 @@ public sealed class RandomTests
     public void First_numbers_do_not_reveal_the_seeds_of_later_calls(bool areRejected)
     {
         var game = new DiceGame();
-        var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Output());
+        var truth = new Truth(game.Build(), new TruthOptions(), new Output());
         for (var i = 0; i < 600; i++)
             Roll(truth, count: 1, areRejected);
         Assert.InRange(
@@ -53,7 +53,7 @@ public sealed class RandomTests
     public void A_rejected_call_shows_numbers_that_no_other_call_gets()
     {
         var game = new DiceGame();
-        var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Output());
+        var truth = new Truth(game.Build(), new TruthOptions(), new Output());
         for (var i = 0; i < 10; i++)
             Assert.Equal(i < 9 ? RefusalCode.Rejected : RefusalCode.None, Roll(truth, 20, isRejected: i < 9).Code);
         Assert.Equal(200, game.Drawn.Distinct().Count());
@@ -130,15 +130,13 @@ public sealed class RandomTests
     }
 
     /// <summary>Draws <c>Sides</c> numbers and keeps their sum; rejects the id 0 after it has drawn.</summary>
-    private sealed class DiceGame : IGame
+    private sealed class DiceGame
     {
-        public string Name => "dice";
-
-        public int Version => 1;
-
         public List<ulong> Drawn { get; } = [];
 
-        public void Define(WorldBuilder world)
+        public WorldDefinition Build() => WorldDefinition.Create("dice", 1, Define);
+
+        private void Define(WorldBuilder world)
         {
             var items = world.Table<Item, ulong>("items", item => item.Id);
             world.Reducer<Roll>("draw", (ctx, args) =>

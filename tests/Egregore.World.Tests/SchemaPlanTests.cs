@@ -9,7 +9,7 @@ public sealed class SchemaPlanTests
     public void Added_fields_and_tables_are_taken_over_and_removed_tables_are_kept()
     {
         var world = Played();
-        var later = WorldDefinition.Of(new LaterGame(Items.Gone));
+        var later = LaterGame(Items.Gone);
         var preview = SchemaPlan.Preview(later, world.Store);
         Assert.False(preview.IsRefused);
         Assert.Equal(
@@ -28,7 +28,7 @@ public sealed class SchemaPlanTests
         Assert.Equal((5L, (byte)2, 15), (block.Key, block.Kind, block.Light));
         // The plan is applied once, and a version that has the table again finds its rows.
         Assert.True(SchemaPlan.Preview(later, world.Store).IsEmpty);
-        recovered = WorldRecovery.Open(WorldDefinition.Of(new LaterGame(Items.AsBefore)), world.Store, new Output());
+        recovered = WorldRecovery.Open(LaterGame(Items.AsBefore), world.Store, new Output());
         Assert.Contains(recovered.Schema.Steps, step =>
             step is { Table: "item", Text: "is back; its rows were kept aside" }
         );
@@ -41,14 +41,14 @@ public sealed class SchemaPlanTests
     public void Removed_tables_are_dropped_when_asked()
     {
         var world = Played();
-        var later = WorldDefinition.Of(new LaterGame(Items.Gone));
+        var later = LaterGame(Items.Gone);
         WorldRecovery.Open(
             later,
             world.Store,
             new Output(),
             recovery: new RecoveryOptions { DropRemovedTables = true }
         );
-        var back = WorldRecovery.Open(WorldDefinition.Of(new LaterGame(Items.AsBefore)), world.Store, new Output());
+        var back = WorldRecovery.Open(LaterGame(Items.AsBefore), world.Store, new Output());
         Assert.Equal(0, back.Truth.Db.Table<Item, ulong>().Count);
         Assert.Equal(1, back.Truth.Db.Table<Two.Block, long>().Count);
     }
@@ -59,7 +59,7 @@ public sealed class SchemaPlanTests
         var world = Played();
         var before = world.Truth.Db.StateHash();
         var exception = Assert.Throws<SchemaRefusedException>(() =>
-            WorldRecovery.Open(WorldDefinition.Of(new LaterGame(Items.Changed)), world.Store, new Output())
+            WorldRecovery.Open(LaterGame(Items.Changed), world.Store, new Output())
         );
         Assert.Contains(
             "item: field count (id 2) was int and is long now",
@@ -96,13 +96,8 @@ public sealed class SchemaPlanTests
         Changed,
     }
 
-    private sealed class LaterGame(Items items) : IGame
-    {
-        public string Name => "test-game";
-
-        public int Version => 2;
-
-        public void Define(WorldBuilder world)
+    private static WorldDefinition LaterGame(Items items) =>
+        WorldDefinition.Create("test-game", 2, world =>
         {
             world.Table<Two.Block, long>("block", block => block.Key);
             world.Table<Two.Chest, ulong>("chest", chest => chest.Id);
@@ -116,6 +111,5 @@ public sealed class SchemaPlanTests
             {
                 world.Table<Two.Item, ulong>("item", item => item.Id);
             }
-        }
-    }
+        });
 }

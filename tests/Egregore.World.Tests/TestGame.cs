@@ -4,12 +4,8 @@ using Egregore.World.Tests.One;
 namespace Egregore.World.Tests;
 
 /// <summary>Blocks with cells, items by owner, secrets that only their owner and the owner's friends see.</summary>
-public sealed class TestGame : IGame
+public sealed class TestGame
 {
-    public string Name => "test-game";
-
-    public int Version => 1;
-
     public TableDefinition<Block, long> Blocks { get; private set; } = null!;
 
     public TableDefinition<Item, ulong> Items { get; private set; } = null!;
@@ -21,10 +17,12 @@ public sealed class TestGame : IGame
     public static (TestGame Game, WorldDefinition Definition) Create()
     {
         var game = new TestGame();
-        return (game, WorldDefinition.Of(game));
+        return (game, game.Build());
     }
 
-    public void Define(WorldBuilder world)
+    public WorldDefinition Build() => WorldDefinition.Create("test-game", 1, Define);
+
+    private void Define(WorldBuilder world)
     {
         Blocks = world
             .Table<Block, long>("block", block => block.Key)

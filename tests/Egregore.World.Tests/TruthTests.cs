@@ -267,7 +267,7 @@ public sealed class TruthTests
     {
         const long StartMs = 1_000_000;
         var game = new LoopGame();
-        var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Output());
+        var truth = new Truth(game.Build(), new TruthOptions(), new Output());
         truth.Run("step", new Later(), default, StartMs);
         for (var tick = 1; tick <= 200; tick++)
         {
@@ -484,15 +484,13 @@ public sealed class TruthTests
         Assert.Equal(Convert.ToHexStringLower(world.Truth.Db.StateHash()), replay.StateHash);
     }
 
-    private sealed class LoopGame : IGame
+    private sealed class LoopGame
     {
-        public string Name => "loop";
-
-        public int Version => 1;
-
         public List<long> Times { get; } = [];
 
-        public void Define(WorldBuilder world) => world.Reducer<Later>("step", (ctx, args) =>
+        public WorldDefinition Build() => WorldDefinition.Create("loop", 1, Define);
+
+        private void Define(WorldBuilder world) => world.Reducer<Later>("step", (ctx, args) =>
             {
                 Times.Add(ctx.WorldTimeMs);
                 ctx.Schedule("step", args, ctx.WorldTimeMs + 50);

@@ -85,7 +85,7 @@ public sealed partial class ZoneTests
     [InlineData(3, false)]
     public void An_older_version_takes_rows_only_while_their_new_column_has_its_default(int light, bool isTaken)
     {
-        var (newer, older) = (new OneZone(default, new LitCoinGame()), new OneZone(Quarter));
+        var (newer, older) = (new OneZone(default, LitCoinGame()), new OneZone(Quarter));
         newer.Truth.Run(
             "mint",
             new Two.Block
@@ -101,32 +101,26 @@ public sealed partial class ZoneTests
         newer.Restart();
 
         Assert.Equal(isTaken, older.Truth.TakeLand(newer.Truth.LandParcels.Single(), 0));
-        var upgraded = new OneZone(Quarter, new LitCoinGame());
+        var upgraded = new OneZone(Quarter, LitCoinGame());
         newer.SendTo(upgraded);
         Assert.Equal(light, upgraded.Truth.Db.Table<Two.Block, long>().Find(1)!.Light);
     }
 
-    private sealed class LitCoinGame : IGame
-    {
-        public string Name => "coins";
-
-        public int Version => 1;
-
-        public void Define(WorldBuilder world)
+    private static WorldDefinition LitCoinGame() =>
+        WorldDefinition.Create("coins", 1, world =>
         {
             var coins = world.Table<Two.Block, long>("coin", coin => coin.Key).Cell(coin => new Cell(coin.X, coin.Z));
             world.Reducer<Two.Block>("mint", (ctx, coin) => ctx.Table(coins).Insert(coin));
             world.Zones(SideCells);
-        }
-    }
+        });
 
     private sealed class OneZone
     {
-        private readonly IGame _game;
+        private readonly WorldDefinition _game;
 
-        public OneZone(ZoneId at, IGame? game = null)
+        public OneZone(ZoneId at, WorldDefinition? game = null)
         {
-            _game = game ?? new CoinGame();
+            _game = game ?? new CoinGame().Build();
             Truth = Open(at);
         }
 
@@ -157,7 +151,7 @@ public sealed partial class ZoneTests
 
         private Truth Open(ZoneId at)
         {
-            var truth = WorldRecovery.Open(WorldDefinition.Of(_game), Store, new Output()).Truth;
+            var truth = WorldRecovery.Open(_game, Store, new Output()).Truth;
             truth.EnterZone(at, splits: true, 0);
             return truth;
         }

@@ -71,17 +71,15 @@ public sealed partial class ZoneTests
     }
 
     /// <summary>Coins lie in three zones in a row; whoever takes one has it. Each is polished once, later.</summary>
-    private sealed class CoinGame : IGame
+    private sealed class CoinGame
     {
-        public string Name => "coins";
-
-        public int Version => 1;
-
         public TableDefinition<Block, long> Coins { get; private set; } = null!;
 
         public TableDefinition<Purse, PeerId> Purses { get; private set; } = null!;
 
-        public void Define(WorldBuilder world)
+        public WorldDefinition Build() => WorldDefinition.Create("coins", 1, Define);
+
+        private void Define(WorldBuilder world)
         {
             Coins = world.Table<Block, long>("coin", coin => coin.Key).Cell(coin => new Cell(coin.X, coin.Z));
             Purses = world.Table<Purse, PeerId>("purse", purse => new PeerId(purse.High, purse.Low));
@@ -153,7 +151,7 @@ public sealed partial class ZoneTests
         {
             _splits = splits;
             _random = new DeterministicRandom(seed);
-            _definition = WorldDefinition.Of(_game);
+            _definition = _game.Build();
             for (var i = 0; i < Squares; i++)
                 Find(new ZoneId(i, 0));
             _clients = [.. Enumerable.Range(1, Players).Select(id => new Client { Peer = new PeerId(1, (ulong)id) })];

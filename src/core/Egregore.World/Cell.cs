@@ -1,3 +1,5 @@
+using Egregore.World.Crowds;
+
 namespace Egregore;
 
 /// <summary>A cell of the area-of-interest grid, in cells (a game chooses how many blocks one holds).</summary>
@@ -5,7 +7,7 @@ public readonly record struct Cell(int X, int Z) : IComparable<Cell>
 {
     /// <summary>The cell of 16 units that holds a position. A flat game has its plane in x and y.</summary>
     public static Cell Of(ReflexPosition position, bool isFlat) =>
-        new(Crowds.CrowdRecord.CellOf(position.X), Crowds.CrowdRecord.CellOf(isFlat ? position.Y : position.Z));
+        new(CrowdRecord.CellOf(position.X), CrowdRecord.CellOf(isFlat ? position.Y : position.Z));
 
     /// <summary>
     /// Distance in cells: the larger of the two axes, so that a radius is a square. Does not overflow.

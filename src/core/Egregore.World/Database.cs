@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Journal;
 
 namespace Egregore;
 
@@ -109,8 +110,8 @@ public sealed class Database
             {
                 continue;
             }
-            Journal.JournalFormat.WriteUInt32(buffer, table.Definition.Id);
-            Journal.JournalFormat.WriteUInt32(buffer.AsSpan(4), (uint)image.Count);
+            JournalFormat.WriteUInt32(buffer, table.Definition.Id);
+            JournalFormat.WriteUInt32(buffer.AsSpan(4), (uint)image.Count);
             hash.AppendData(buffer, 0, 8);
             for (var row = 0; row < image.Count; row++)
             {
@@ -120,7 +121,7 @@ public sealed class Database
                     buffer = new byte[size * 2];
                 }
                 var length = image.Write(row, buffer.AsSpan(4));
-                Journal.JournalFormat.WriteUInt32(buffer, (uint)length);
+                JournalFormat.WriteUInt32(buffer, (uint)length);
                 hash.AppendData(buffer, 0, length + 4);
             }
         }

@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Client;
+using Egregore.World.Feeds;
 using Egregore.World.Journal;
 
 namespace Egregore;
@@ -120,9 +122,9 @@ public abstract class Table
 
     internal abstract void CopyFrom(Table other);
 
-    internal abstract Feeds.TableFeed CreateFeed();
+    internal abstract TableFeed CreateFeed();
 
-    internal abstract Client.TableWatch CreateWatch();
+    internal abstract TableWatch CreateWatch();
 
     /// <summary>Deletes every row, logged as each other write.</summary>
     internal abstract void DeleteAll();
@@ -372,9 +374,9 @@ public sealed class Table<TRow, TKey> : Table
         }
     }
 
-    internal override Feeds.TableFeed CreateFeed() => new Feeds.TableFeed<TRow, TKey>(this);
+    internal override TableFeed CreateFeed() => new TableFeed<TRow, TKey>(this);
 
-    internal override Client.TableWatch CreateWatch() => new Client.TableWatch<TRow, TKey>(this);
+    internal override TableWatch CreateWatch() => new TableWatch<TRow, TKey>(this);
 
     internal override void DeleteAll()
     {

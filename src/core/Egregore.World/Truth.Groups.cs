@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World.Journal;
 
 namespace Egregore.World;
 
 /// <content>Group commit: what is executed becomes durable, or is undone.</content>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Truth
 {
     private readonly byte[] _head = new byte[JournalFormat.HashBytes];

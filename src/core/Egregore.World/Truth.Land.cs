@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
@@ -9,7 +8,6 @@ namespace Egregore.World;
 /// Splits and merges. A quarter moves between its parent and its own zone as players do: in a numbered parcel, which
 /// the giver's journal keeps until the taker's journal has it.
 /// </content>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Truth
 {
     // A row is read with the bounds of a message, 64 KiB.

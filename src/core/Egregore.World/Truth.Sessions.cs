@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World.Feeds;
 using Egregore.World.Journal;
@@ -6,7 +5,6 @@ using Egregore.World.Journal;
 namespace Egregore.World;
 
 /// <content>Sessions, subscriptions and the tick.</content>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Truth
 {
     // A call that is later than this sees the present, so that a loop does not make up for a pause.
@@ -368,7 +366,6 @@ public sealed partial class Truth
 /// <param name="SameSession">Whether it is the session asked for: what the client has no answer for may be sent again,
 /// and is not run twice.</param>
 /// <param name="Resumed">Whether subscriptions go on as before; else the client subscribes anew.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SessionOpening(
     RefusalCode Code,
     string Text,

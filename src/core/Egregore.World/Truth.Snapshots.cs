@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Egregore.World.Journal;
 
 namespace Egregore.World;
 
 /// <content>Snapshots: taken at a group's end, handed out once that group is durable.</content>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Truth
 {
     private bool _snapshotRequested;

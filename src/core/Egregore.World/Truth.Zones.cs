@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
@@ -9,7 +8,6 @@ namespace Egregore.World;
 /// <content>
 /// One zone of a larger world: players come and go with their rows, and what lies behind its borders can be read.
 /// </content>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Truth
 {
     /// <summary>Shortest side of a zone, in cells: a border's strip on either side, and some between.</summary>

@@ -138,13 +138,13 @@ public sealed class WorldBuilder
         }
     }
 
-    internal WorldDefinition Build(IGame game)
+    internal WorldDefinition Build(string name, int version)
     {
         foreach (var table in _tables)
         {
             table.Frozen = true;
         }
-        return new WorldDefinition(game.Name, game.Version, [.. _tables], [.. _reducers], Scheduled, _reflex, Options)
+        return new WorldDefinition(name, version, [.. _tables], [.. _reducers], Scheduled, _reflex, Options)
         {
             Queries = [.. _queries],
             ZoneCells = _zoneCells,

@@ -89,11 +89,21 @@ public sealed class WorldDefinition
     /// <param name="game">The game.</param>
     /// <param name="options">What it is told of the world.</param>
     /// <exception cref="ArgumentException">Names that clash or are no names.</exception>
-    public static WorldDefinition Of(IGame game, WorldOptions? options = null)
+    public static WorldDefinition Of(IGame game, WorldOptions? options = null) =>
+        Create(game.Name, game.Version, game.Define, options);
+
+    /// <summary>Collects everything that <paramref name="define"/> registers.</summary>
+    /// <exception cref="ArgumentException">A name is invalid, or is used twice.</exception>
+    internal static WorldDefinition Create(
+        string name,
+        int version,
+        Action<WorldBuilder> define,
+        WorldOptions? options = null
+    )
     {
         var builder = new WorldBuilder(options ?? new WorldOptions());
-        game.Define(builder);
-        return builder.Build(game);
+        define(builder);
+        return builder.Build(name, version);
     }
 
     /// <summary>

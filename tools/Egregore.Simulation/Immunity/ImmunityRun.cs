@@ -96,12 +96,10 @@ public sealed partial class ImmunityRun
         In(us, action);
     }
 
-    private sealed class NoGame : IGame
+    private sealed class NoGame : Game
     {
-        public string Name => "immunity";
+        public override string Name => "immunity";
 
-        public int Version => 1;
-
-        public void Define(WorldBuilder world) { }
+        protected override void Register(WorldBuilder world) { }
     }
 }

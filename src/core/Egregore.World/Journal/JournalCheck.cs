@@ -11,7 +11,7 @@ public static class JournalCheck
     public static JournalDamage? FindDamage(IJournalStore store)
     {
         var loading = new WorldRecovery.Loading(
-            WorldDefinition.Of(new NoGame()),
+            WorldDefinition.Create("none", 1, _ => { }),
             store,
             new TruthOptions(),
             new RecoveryOptions { DropRemovedTables = true }
@@ -32,13 +32,4 @@ public static class JournalCheck
             )
             .DefaultIfEmpty()
             .Min();
-
-    private sealed class NoGame : IGame
-    {
-        public string Name => "none";
-
-        public int Version => 1;
-
-        public void Define(WorldBuilder world) { }
-    }
 }

@@ -218,13 +218,11 @@ public sealed class TruthArea : IBenchArea
             LatenciesMs[Math.Min(LatenciesMs.Length - 1, (int)(LatenciesMs.Length * part))];
     }
 
-    private sealed class Bank : IGame
+    private sealed class Bank : Game
     {
-        public string Name => "bank";
+        public override string Name => "bank";
 
-        public int Version => 1;
-
-        public void Define(WorldBuilder world)
+        protected override void Register(WorldBuilder world)
         {
             var accounts = world.Table<Account, ulong>("account", account => account.Id);
             world.Reducer<Deposit>("deposit", (ctx, args) =>

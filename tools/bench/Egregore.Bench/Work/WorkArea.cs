@@ -289,12 +289,10 @@ public sealed class WorkArea : IBenchArea
         return self.WorkingSet64;
     }
 
-    private sealed class EmptyGame : IGame
+    private sealed class EmptyGame : Game
     {
-        public string Name => "bench";
+        public override string Name => "bench";
 
-        public int Version => 1;
-
-        public void Define(WorldBuilder world) { }
+        protected override void Register(WorldBuilder world) { }
     }
 }
