@@ -1,6 +1,6 @@
 using System.Numerics;
+using Egregore;
 using Egregore.Photos;
-using Egregore.World;
 using VoxelArena.Terrain;
 using static VoxelArena.VoxelArenaGame;
 

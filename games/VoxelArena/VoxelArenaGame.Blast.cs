@@ -4,7 +4,7 @@ using Egregore.Voxels;
 namespace VoxelArena;
 
 // A blast breaks blocks into bodies.
-public sealed partial class VoxelArenaGame
+public partial class VoxelArenaGame
 {
     /// <summary>How far a player's eyes may be from the middle of a blast, in blocks.</summary>
     public const int BlastReachBlocks = 24;

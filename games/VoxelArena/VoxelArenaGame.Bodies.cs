@@ -6,7 +6,7 @@ using VoxelArena.Terrain;
 namespace VoxelArena;
 
 // Crates, and what all bodies have in common: ids, room, waking, where physics brought them, and when they go.
-public sealed partial class VoxelArenaGame
+public partial class VoxelArenaGame
 {
     /// <summary>
     /// Bodies in the world. Where one more comes, the oldest rubble goes, and without rubble the oldest crate.

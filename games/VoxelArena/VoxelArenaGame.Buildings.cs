@@ -5,7 +5,7 @@ using VoxelArena.Terrain;
 namespace VoxelArena;
 
 // Maps become buildings on free ground, around the player who stands at the entry.
-public sealed partial class VoxelArenaGame
+public partial class VoxelArenaGame
 {
     /// <summary>Tiles of a map that can be built.</summary>
     public const int BuildingTilesMax = 1_024;

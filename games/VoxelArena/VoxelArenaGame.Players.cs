@@ -3,7 +3,7 @@ using Egregore;
 namespace VoxelArena;
 
 // Who is here, under which name, and where they come back to.
-public sealed partial class VoxelArenaGame
+public partial class VoxelArenaGame
 {
     private const int WorldRadius = 65_000;
 

@@ -7,7 +7,7 @@ using VoxelArena.Terrain;
 namespace VoxelArena;
 
 // Quests: a character gives them, each step is done at a place around the character, and truth keeps how far one is.
-public sealed partial class VoxelArenaGame
+public partial class VoxelArenaGame
 {
     private const int GoalBlocksMin = 12;
     private const int GoalBlocksMax = 28;

@@ -6,7 +6,7 @@ using Egregore.Voxels;
 namespace VoxelArena;
 
 // What players bring from their workshop: characters who stand about and talk, and items that lie on the ground.
-public sealed partial class VoxelArenaGame
+public partial class VoxelArenaGame
 {
     /// <summary>Things in the world. Where one more comes, the oldest of those whose makers are away goes.</summary>
     public const int ThingsMax = 512;

@@ -4,9 +4,6 @@ using Egregore.Judges;
 using Egregore.Photos;
 using Egregore.Physics;
 using Egregore.Voxels;
-using Egregore.Wire;
-using Egregore.World;
-using Egregore.World.Movement;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;
@@ -15,7 +12,7 @@ namespace VoxelArena;
 /// The arena: a land from a seed in which players walk, dig, build, throw crates and blast. Its rows are the players,
 /// every block that differs from the land, and the bodies.
 /// </summary>
-public sealed partial class VoxelArenaGame : Game
+public partial class VoxelArenaGame : Game
 {
     // kernels/examples. A machine compiles each array once.
     private static readonly ReadOnlyMemory<byte> Spoon = Kernel("spoon");

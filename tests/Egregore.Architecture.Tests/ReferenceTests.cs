@@ -32,7 +32,15 @@ public sealed class ReferenceTests
         ["Egregore.Sandbox"] = ["Egregore.Wire", "Egregore.Work", "Egregore.Wasm"],
         ["Egregore.Helpers.Worker"] = ["Egregore.Wire", "Egregore.Work", "Egregore.Sandbox"],
         ["Egregore.Kernels"] = ["Egregore.Work"],
-        ["Egregore.Physics"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Work", "Egregore.Kernels"],
+        ["Egregore.Physics"] =
+        [
+            "Egregore",
+            "Egregore.Wire",
+            "Egregore.World",
+            "Egregore.Work",
+            "Egregore.Kernels",
+            "Egregore.Voxels",
+        ],
         ["Egregore.Peer"] =
         [
             "Egregore",
@@ -105,6 +113,7 @@ public sealed class ReferenceTests
             "Egregore.Kernels",
             "Egregore.Helpers",
             "Egregore.Photos",
+            "Egregore.Voxels",
         ],
         ["Egregore.Physics.Server"] =
         [
@@ -132,6 +141,7 @@ public sealed class ReferenceTests
             "Egregore.Judges",
             "Egregore.Photos",
             "Egregore.Physics",
+            "Egregore.Voxels",
         ],
         ["Egregore.Browser"] = ["Egregore.Wire", "Egregore.Peer"],
         ["Egregore.Tab"] =
@@ -156,7 +166,8 @@ public sealed class ReferenceTests
             "Egregore.Peer",
             "Egregore.Work",
             "Egregore.Kernels",
-            "Egregore.Physics", "Egregore.Voxels"
+            "Egregore.Physics",
+            "Egregore.Voxels",
         ],
         ["Egregore.Bench.Tab"] =
         [
@@ -164,7 +175,8 @@ public sealed class ReferenceTests
             "Egregore.Wire",
             "Egregore.World",
             "Egregore.Immunity",
-            "Egregore", "Egregore.Voxels"
+            "Egregore",
+            "Egregore.Voxels",
         ],
         ["Egregore.Bench"] =
         [
@@ -193,7 +205,8 @@ public sealed class ReferenceTests
             "Egregore.Work",
             "Egregore.Kernels",
             "Egregore.Sandbox",
-            "Egregore.Physics", "Egregore.Voxels"
+            "Egregore.Physics",
+            "Egregore.Voxels",
         ],
         ["Egregore.Content.Server"] =
         [
@@ -249,6 +262,7 @@ public sealed class ReferenceTests
         "Egregore.Authority",
         "Egregore.Testing",
         "Egregore",
+        "Egregore.Voxels",
     ];
 
     [Fact]

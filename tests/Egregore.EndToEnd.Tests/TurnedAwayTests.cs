@@ -23,7 +23,7 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
         await player.UntilAsync("window.egregore.stats().pendingActions === 1");
 
         await using var next = await EgregoreServer.StartAsync(
-            new NextVersion(new VoxelArenaGame()),
+            new NextVersion(),
             new ServerOptions
             {
                 Url = server.Address,
@@ -73,12 +73,8 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
     }
 
     /// <summary>The same game, one version later.</summary>
-    private sealed class NextVersion(VoxelArenaGame game) : IGame
+    private sealed class NextVersion : VoxelArenaGame
     {
-        public string Name => game.Name;
-
-        public int Version => game.Version + 1;
-
-        public void Define(WorldBuilder world) => ((IGame)game).Define(world);
+        public override int Version => base.Version + 1;
     }
 }

@@ -1,5 +1,6 @@
 using Egregore.Voxels;
 using Egregore.World;
+using VoxelArena;
 
 namespace Egregore.Peer.Tests;
 
@@ -24,16 +25,8 @@ public sealed class BorderTests
     }
 }
 
-/// <summary>A game, cut into zones.</summary>
-internal sealed class Zoned(IGame game, int cells) : IGame
+/// <summary>The arena, cut into zones.</summary>
+internal sealed class ZonedArena(int cells) : VoxelArenaGame
 {
-    public string Name => game.Name;
-
-    public int Version => game.Version;
-
-    public void Define(WorldBuilder world)
-    {
-        game.Define(world);
-        world.Zones(cells);
-    }
+    public override int ZoneCells => cells;
 }

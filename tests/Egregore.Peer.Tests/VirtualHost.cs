@@ -215,8 +215,8 @@ internal sealed class VirtualHost : IParticipantHost
         _key = key ?? EcdsaP256.Create();
         _network = network;
         _clockAheadMs = clockAheadMs;
-        Game = new VoxelArenaGame();
-        var world = WorldDefinition.Of(new Zoned(Game, network.ZoneCells));
+        Game = new ZonedArena(network.ZoneCells);
+        var world = WorldDefinition.Of(Game);
         Participant = new Participant(
             _key.PublicKey,
             name,

@@ -60,12 +60,4 @@ public sealed class GameFilesTests
         using var engine = await server.Http.GetAsync("/_egregore/game/Egregore.Server.dll");
         Assert.Equal(HttpStatusCode.NotFound, engine.StatusCode);
     }
-
-    [Fact]
-    public async Task A_game_that_is_no_class_of_the_sdk_has_none()
-    {
-        await using var server = await TestServer.StartAsync();
-        using var answer = await server.Http.GetAsync("/_egregore/game.json");
-        Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
-    }
 }

@@ -177,7 +177,7 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task A_game_that_is_no_class_of_the_sdk_has_no_rooms()
+    public async Task A_game_with_no_players_per_room_has_no_rooms()
     {
         await using var server = await TestServer.StartAsync();
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, new RoomRequest("blue")));

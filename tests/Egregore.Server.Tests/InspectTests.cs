@@ -66,13 +66,6 @@ public sealed class InspectTests
         }
     }
 
-    [Fact]
-    public async Task A_game_that_is_no_class_of_the_sdk_is_not_looked_into()
-    {
-        await using var server = await TestServer.StartAsync();
-        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, "/api/inspect"));
-    }
-
     private static Task<TestServer> StartAsync() =>
         TestServer.StartAsync(
             options => options with { ApiKeys = [new ApiKey("maker", Secret)] },

@@ -6,7 +6,7 @@ using Egregore.World;
 namespace Egregore.Storage.KillTarget;
 
 /// <summary>The smallest program on truth's thread: runs what was posted, and ticks.</summary>
-public sealed class Inbox(Truth truth) : ITruthWork
+internal sealed class Inbox(Truth truth) : ITruthWork
 {
     private readonly ConcurrentQueue<Action<Truth, long>> _posted = new();
     private volatile TaskCompletionSource _ticked = new(TaskCreationOptions.RunContinuationsAsynchronously);

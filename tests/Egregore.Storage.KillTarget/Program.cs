@@ -1,3 +1,4 @@
+using Egregore;
 using Egregore.Authority.Loop;
 using Egregore.Storage.KillTarget;
 using Egregore.Storage.Sqlite;

@@ -60,7 +60,10 @@ public sealed partial class ModuleTests : IDisposable
         var run = new GameRun(new Host { List = [module] });
         run.Join(Ada);
         Assert.Equal("", run.Call(Ada, GuestBook.Calls.Sign("Hello")));
-        Assert.Equal(("stamped-book", 1, 1), (module.Name, run.Db.Find("entries")!.Count, run.Db.Find("stamps")!.Count));
+        Assert.Equal(
+            ("stamped-book", 1, 1),
+            (module.Name, run.Db.Find("entries")!.Count, run.Db.Find("stamps")!.Count)
+        );
     }
 
     [Fact]
@@ -166,7 +169,13 @@ public sealed partial class ModuleTests : IDisposable
     private sealed partial class StampedBook<T>() : GuestBook(lifeMs: 1)
     {
         [Table]
-        public partial record Stamp([Key] PeerId Player);
+        public partial record Stamp([Key] PeerId Player, Ink Ink = Ink.Blue);
+
+        public enum Ink
+        {
+            Red,
+            Blue,
+        }
 
         protected override void OnJoin(ReducerContext ctx) => Stamps.Put(new(ctx.Sender));
     }

@@ -96,8 +96,7 @@ public sealed class SchemaPlanTests
         Changed,
     }
 
-    private static WorldDefinition LaterGame(Items items) =>
-        WorldDefinition.Create("test-game", 2, world =>
+    private static WorldDefinition LaterGame(Items items) => WorldDefinition.Create("test-game", 2, world =>
         {
             world.Table<Two.Block, long>("block", block => block.Key);
             world.Table<Two.Chest, ulong>("chest", chest => chest.Id);

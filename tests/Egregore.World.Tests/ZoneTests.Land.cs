@@ -106,8 +106,7 @@ public sealed partial class ZoneTests
         Assert.Equal(light, upgraded.Truth.Db.Table<Two.Block, long>().Find(1)!.Light);
     }
 
-    private static WorldDefinition LitCoinGame() =>
-        WorldDefinition.Create("coins", 1, world =>
+    private static WorldDefinition LitCoinGame() => WorldDefinition.Create("coins", 1, world =>
         {
             var coins = world.Table<Two.Block, long>("coin", coin => coin.Key).Cell(coin => new Cell(coin.X, coin.Z));
             world.Reducer<Two.Block>("mint", (ctx, coin) => ctx.Table(coins).Insert(coin));

@@ -52,7 +52,7 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
     public Table<Block, ulong> Blocks => Truth.Db.Table<Block, ulong>();
 
     /// <summary>What physics works with.</summary>
-    public IBodies Physics => ((IPhysicsGame)Game).Bodies;
+    public IBodies Physics => Game.RigidBodies;
 
     public List<Body> Bodies => [.. Rows.Rows];
 

@@ -8,24 +8,30 @@ namespace Egregore.Authority;
 internal static class GameBounds
 {
     /// <summary>Has a game register its tables, reducers and motion for the main world.</summary>
-    /// <exception cref="EgregoreEnvironmentException">A setting is out of its bounds.</exception>
-    public static WorldDefinition Define(IGame game, AuthorityOptions options)
+    /// <exception cref="EgregoreEnvironmentException">A setting, a module or a name is invalid.</exception>
+    public static WorldDefinition Define(Game game, AuthorityOptions options)
     {
-        var definition = WorldDefinition.Of(
-            game,
-            new WorldOptions { Seed = options.Seed, CacheBytesMax = options.GameCacheBytesMax }
-        );
+        WorldDefinition definition;
+        try
+        {
+            definition = WorldDefinition.Of(
+                game,
+                new WorldOptions { Seed = options.Seed, CacheBytesMax = options.GameCacheBytesMax }
+            );
+        }
+        catch (ArgumentException error)
+        {
+            throw new EgregoreEnvironmentException($"The game {game.Name} cannot start: {error.Message}", error);
+        }
         if ((ProblemOf(game) ?? ProblemOf(definition)) is { } problem)
             throw new EgregoreEnvironmentException($"The game {game.Name} cannot start: {problem}.");
         return definition;
     }
 
     // A closed match knows its members by their kept names.
-    private static string? ProblemOf(IGame any) =>
-        any is Game game
-            ? Range(game.PlayersMax, 0, KeptNames.NamesMax, nameof(game.PlayersMax))
-                ?? Range(game.KeptPlacesMax, 1, 1_000_000, nameof(game.KeptPlacesMax))
-            : null;
+    private static string? ProblemOf(Game game) =>
+        Range(game.PlayersMax, 0, KeptNames.NamesMax, nameof(game.PlayersMax))
+        ?? Range(game.KeptPlacesMax, 1, 1_000_000, nameof(game.KeptPlacesMax));
 
     private static string? ProblemOf(WorldDefinition definition)
     {

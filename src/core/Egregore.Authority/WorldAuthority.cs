@@ -89,7 +89,6 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             setup.Schedulers
         );
         _commands.Woken = _host.Wake;
-        var game = setup.Game as Game;
         if (setup.Room is null && Definition.ZoneCells > 0 && _crowd is not null)
         {
             var zone = ZoneId.TryParse(options.World, out var named) ? named : default;
@@ -99,7 +98,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 _crowd,
                 _sessions,
                 services,
-                game?.ZoneCellsMin ?? 0,
+                setup.Game.ZoneCellsMin,
                 options,
                 _host.Wake,
                 SendOn,
@@ -109,7 +108,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         }
 
         Router = new MessageRouter(options, Definition, _sessions, _commands, services, Zone?.Guests);
-        _modules = ModuleHost.CreateAll(game?.ActiveModules ?? [], this, services.ForModules);
+        _modules = ModuleHost.CreateAll(setup.Game.ActiveModules, this, services.ForModules);
         if (setup.HostReports is { } hostReports)
         {
             Statistics = new WorldStatistics(options, Definition, _host, _conduct, nowMs => new Dictionary<

@@ -13,7 +13,7 @@ namespace Egregore.Authority;
 /// <param name="Schedulers">Run its loop and its journal writer.</param>
 /// <param name="Log">Its log.</param>
 internal sealed record WorldSetup(
-    IGame Game,
+    Game Game,
     WorldDefinition Definition,
     AuthorityOptions Options,
     IJournalStore Store,

@@ -68,7 +68,7 @@ public abstract class TableDefinition
 
 /// <summary>
 /// A table's registration: rows of <typeparamref name="TRow"/> by a primary key. Add to it only inside
-/// <see cref="IGame.Define"/>.
+/// the game's <c>Register</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TableDefinition<TRow, TKey> : TableDefinition
@@ -195,7 +195,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     {
         if (Frozen)
         {
-            throw new InvalidOperationException($"Table {Name} is complete: add to it inside IGame.Define.");
+            throw new InvalidOperationException($"Table {Name} is complete: add to it inside Register.");
         }
     }
 }

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.World;
 
-/// <summary>Where a game registers its tables, reducers and rules; handed to <see cref="IGame.Define"/>.</summary>
+/// <summary>Where the generated code of a game or module registers its tables, reducers and queries.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorldBuilder
 {
@@ -97,13 +97,13 @@ public sealed class WorldBuilder
     }
 
     /// <summary>Runs when a peer opens a new session; a rejection refuses the session.</summary>
-    public void OnConnect(Action<ReducerContext> body) => Add(new LifecycleReducer(ConnectName, body));
+    internal void OnConnect(Action<ReducerContext> body) => Add(new LifecycleReducer(ConnectName, body));
 
     /// <summary>Runs when a session ends for good (after the time in which it may be resumed).</summary>
-    public void OnDisconnect(Action<ReducerContext> body) => Add(new LifecycleReducer(DisconnectName, body));
+    internal void OnDisconnect(Action<ReducerContext> body) => Add(new LifecycleReducer(DisconnectName, body));
 
     /// <summary>Registers the rules of reflex states.</summary>
-    public void Reflex(IReflexRules rules)
+    internal void Reflex(IReflexRules rules)
     {
         if (_reflex is not null)
         {
@@ -120,7 +120,7 @@ public sealed class WorldBuilder
     /// Cuts the world into square zones, each with a truth of its own, so that several machines can carry it.
     /// </summary>
     /// <param name="sideCells">Cells along one side, at least 32; 0: the world stays whole.</param>
-    public void Zones(int sideCells) => _zoneCells = sideCells;
+    internal void Zones(int sideCells) => _zoneCells = sideCells;
 
     internal static void CheckName(string name, string what)
     {

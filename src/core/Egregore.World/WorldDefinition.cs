@@ -85,13 +85,6 @@ public sealed class WorldDefinition
 
     internal ReducerDefinition? OnDisconnect { get; }
 
-    /// <summary>Asks a game for everything it registers.</summary>
-    /// <param name="game">The game.</param>
-    /// <param name="options">What it is told of the world.</param>
-    /// <exception cref="ArgumentException">Names that clash or are no names.</exception>
-    public static WorldDefinition Of(IGame game, WorldOptions? options = null) =>
-        Create(game.Name, game.Version, game.Define, options);
-
     /// <summary>Collects everything that <paramref name="define"/> registers.</summary>
     /// <exception cref="ArgumentException">A name is invalid, or is used twice.</exception>
     internal static WorldDefinition Create(

@@ -69,7 +69,7 @@ public sealed class EgregoreServer : IAsyncDisposable
     /// <exception cref="EgregoreEnvironmentException">The environment does not let it run; the message is one line for
     /// the person.</exception>
     public static async Task<EgregoreServer> StartAsync(
-        IGame game,
+        Game game,
         ServerOptions options,
         Action<IServiceCollection>? configure = null,
         CancellationToken cancellationToken = default
@@ -131,7 +131,7 @@ public sealed class EgregoreServer : IAsyncDisposable
     /// <param name="cancellationToken">Ends it.</param>
     /// <exception cref="EgregoreEnvironmentException">The environment does not let it run.</exception>
     public static async Task RunAsync(
-        IGame game,
+        Game game,
         ServerOptions options,
         Action<EgregoreServer>? started = null,
         CancellationToken cancellationToken = default

@@ -35,7 +35,7 @@ public static class EgregoreServices
     /// <see cref="IJournalStore"/>).
     /// </summary>
     /// <exception cref="EgregoreEnvironmentException">An option is out of its bounds.</exception>
-    public static IServiceCollection AddEgregore(this IServiceCollection services, IGame game, ServerOptions options)
+    public static IServiceCollection AddEgregore(this IServiceCollection services, Game game, ServerOptions options)
     {
         if (options.Problem() is { } problem)
             throw new EgregoreEnvironmentException(problem);
@@ -166,8 +166,7 @@ public static class EgregoreServices
         AccessApi.Map(api);
         AppealApi.Map(api);
         RoomApi.Map(app, api);
-        if (app.Services.GetRequiredService<IGame>() is Game)
-            InspectApi.Map(app, api);
+        InspectApi.Map(app, api);
         HealthApi.Map(app);
         NodeApi.Map(app);
         app.MapOpenApi("/openapi/{documentName}.json");

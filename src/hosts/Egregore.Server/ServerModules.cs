@@ -18,12 +18,12 @@ public sealed class ServerModules : ReadOnlyCollection<ServerModule>
     /// </summary>
     /// <param name="game">Null: only the application's modules.</param>
     /// <exception cref="EgregoreEnvironmentException">A class is missing, or cannot be created.</exception>
-    public static ServerModules Of(IGame? game)
+    public static ServerModules Of(Game? game)
     {
         var modules = new List<ServerModule>();
         foreach (var assembly in new[] { Assembly.GetEntryAssembly(), game?.GetType().Assembly }.OfType<Assembly>())
             Add(assembly.GetCustomAttributes<ServerModuleAttribute>(), assembly);
-        foreach (var type in ((game as Game)?.Modules ?? []).OfType<Module>().Select(module => module.GetType()))
+        foreach (var type in (game?.Modules ?? []).OfType<Module>().Select(module => module.GetType()))
             Add(type.GetCustomAttributes<ServerModuleAttribute>(), type.Assembly);
         return new ServerModules(modules);
 

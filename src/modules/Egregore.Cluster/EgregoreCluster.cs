@@ -35,7 +35,7 @@ public static class EgregoreCluster
     /// <exception cref="EgregoreEnvironmentException">The environment does not let it run; the message is one line for
     /// the person.</exception>
     public static async Task<EgregoreServer> StartAsync(
-        IGame game,
+        Game game,
         ServerOptions options,
         ClusterOptions cluster,
         ulong? seed = null,

@@ -4,10 +4,10 @@ using Egregore.Helpers;
 using Egregore.Kernels;
 using Egregore.Kernels.Rays;
 using Egregore.Modules;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.Work;
 using Egregore.World;
-using Egregore.World.Movement;
 
 namespace Egregore.Photos.Server;
 

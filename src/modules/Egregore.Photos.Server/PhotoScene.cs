@@ -1,9 +1,9 @@
 using System.Numerics;
 using Egregore.Kernels.Rays;
 using Egregore.Photos;
+using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Movement;
 
 namespace Egregore.Photos.Server;
 

@@ -7,7 +7,7 @@ namespace Egregore;
 /// A game: derive a partial class from it, and declare its <see cref="TableAttribute">tables</see> and
 /// <see cref="ReducerAttribute">reducers</see> in it. The same class runs on the server and on players' machines.
 /// </summary>
-public abstract class Game : IGame
+public abstract class Game
 {
     private IMotion? _motion;
     private IReadOnlyList<Module>? _modules;
@@ -75,8 +75,7 @@ public abstract class Game : IGame
     /// <summary>Runs when a player has left for good, as a reducer.</summary>
     protected virtual void OnLeave(ReducerContext ctx) { }
 
-    /// <inheritdoc/>
-    void IGame.Define(WorldBuilder world)
+    internal void Define(WorldBuilder world)
     {
         Options = world.Options;
         Register(world);
@@ -107,14 +106,13 @@ public abstract class Game : IGame
     /// <summary>A class name in lower case, with hyphens between its words.</summary>
     internal static string Lower(string name, string suffix = "")
     {
+        // A generic class is named Shop`1.
+        name = name.Split('`')[0];
         if (name.Length > suffix.Length && name.EndsWith(suffix, StringComparison.Ordinal))
             name = name[..^suffix.Length];
         var text = new StringBuilder();
         foreach (var c in name)
         {
-            // A generic class is named Shop`1.
-            if (c == '`')
-                break;
             if (char.IsAsciiLetterUpper(c) && text.Length > 0)
                 text.Append('-');
             text.Append(char.ToLowerInvariant(c));

@@ -6,7 +6,6 @@ using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.Work;
 using Egregore.World;
-using Egregore.World.Movement;
 using Microsoft.Extensions.DependencyInjection;
 using PhotoEnd = Egregore.Photos.Server.PhotoEnd;
 using PhotoRequest = Egregore.Photos.Server.PhotoRequest;

@@ -44,7 +44,7 @@ internal sealed class TestServer : IAsyncDisposable
         Func<ServerOptions, ServerOptions>? change = null,
         string? folder = null,
         bool pipes = false,
-        World.IGame? game = null,
+        Game? game = null,
         World.Journal.IJournalStore? store = null,
         TestLog? log = null,
         Action<IServiceCollection>? configure = null

@@ -237,8 +237,7 @@ internal sealed class ServeCommand : Command
         if (ownKey is not null)
             options = options with { ApiKeys = [ownKey] };
         await using var server = await StartAsync(game, options, result.GetValue(_seed), cancel);
-        var page = game is Game ? "inspect" : "dashboard";
-        Announce(server, options, inside: ownKey is null ? page : $"{page}#key={ownKey.Secret}");
+        Announce(server, options, inside: ownKey is null ? "inspect" : $"inspect#key={ownKey.Secret}");
         await server.WaitForShutdownAsync(cancel);
         return ExitCodes.Success;
     }

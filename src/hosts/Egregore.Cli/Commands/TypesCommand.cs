@@ -24,9 +24,7 @@ internal sealed class TypesCommand : Command
     private int Run(ParseResult result)
     {
         var library = result.GetValue(_game)!;
-        var types = PageTypes.Write(
-            GameLibrary.Load(library) as Game ?? throw new EgregoreEnvironmentException($"{library} has no game")
-        );
+        var types = PageTypes.Write(GameLibrary.Load(library));
         if (result.GetValue(_out) is not { } file)
         {
             Console.Write(types);

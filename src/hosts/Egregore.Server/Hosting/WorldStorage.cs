@@ -31,7 +31,7 @@ internal static class WorldStorage
         var threads = HostThreads.Dedicated();
         try
         {
-            var setup = new WorldSetup(services.GetRequiredService<IGame>(), definition, options, store, threads, log)
+            var setup = new WorldSetup(services.GetRequiredService<Game>(), definition, options, store, threads, log)
             {
                 HostReports = (players, nowMs) => modules.Reports(services, players, nowMs),
             };

@@ -29,14 +29,12 @@ internal sealed class GameFiles
 
     private readonly Dictionary<string, FileInfo> _assemblies = new(StringComparer.Ordinal);
 
-    /// <param name="game">The game; only a <see cref="Game"/> has files.</param>
+    /// <param name="game">The game.</param>
     /// <param name="world">What it registered.</param>
     /// <param name="options">The server's: where the game's pages are.</param>
     /// <exception cref="EgregoreEnvironmentException">They were published with another build of the game.</exception>
-    public GameFiles(IGame game, WorldDefinition world, ServerOptions options)
+    public GameFiles(Game game, WorldDefinition world, ServerOptions options)
     {
-        if (game is not Game)
-            return;
         var assembly = game.GetType().Assembly;
         Collect(assembly, assembly);
         var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -64,8 +62,8 @@ internal sealed class GameFiles
     /// <summary>Where .NET for the tab lies that has the game in it; null: the game is loaded by any game's.</summary>
     public string? TabFolder { get; }
 
-    /// <summary>The description; null: the game has none.</summary>
-    public byte[]? DescriptionJson { get; }
+    /// <summary>The description.</summary>
+    public byte[] DescriptionJson { get; }
 
     /// <summary>The assembly behind a request's path, or null.</summary>
     public FileInfo? Find(string path) =>
@@ -111,7 +109,7 @@ internal sealed class GameFiles
         {
             var beside = Path.Combine(Path.GetDirectoryName(game.Location)!, name.Name + ".dll");
             var isOwn =
-                name.Name is Content or Judges or Physics or "Egregore.Photos"
+                name.Name is Content or Judges or Physics or Voxels or "Egregore.Photos"
                 || !name.Name!.StartsWith("Egregore", StringComparison.Ordinal);
             if (isOwn && File.Exists(beside))
                 Collect(AssemblyLoadContext.GetLoadContext(game)!.LoadFromAssemblyName(name), game);

@@ -64,10 +64,10 @@ internal sealed partial class PageFiles : IDisposable
         // What browsers ask for where a page names no icon.
         if (path == "/favicon.ico" && _gamePages?.GetFileInfo(path).Exists != true)
             path = "/icon.svg";
-        if (path == GameFiles.Description && _game.DescriptionJson is { } description)
+        if (path == GameFiles.Description)
         {
             context.Response.Headers.CacheControl = "no-cache";
-            await TypedResults.Bytes(description, "application/json; charset=utf-8").ExecuteAsync(context);
+            await TypedResults.Bytes(_game.DescriptionJson, "application/json; charset=utf-8").ExecuteAsync(context);
             return true;
         }
 

@@ -104,7 +104,8 @@ public static class PageTypes
         var fields = GameDescription.PropertiesOf(table.Schema, row).ToArray();
         var keyType = fields.First(field => field.Name == key).Property.PropertyType;
         types.Declare(row, fields, key);
-        return $"readonly {CamelCase(table.Name)}: Table<Game.{types.NameOf(row)}, {types.Given(keyType, isKey: true)}>;";
+        var name = types.NameOf(row);
+        return $"readonly {CamelCase(table.Name)}: Table<Game.{name}, {types.Given(keyType, isKey: true)}>;";
     }
 
     private static string DeclareCall(ReducerDefinition reducer, GameTypes types) =>

@@ -11,7 +11,7 @@ namespace Egregore.Server.Rooms;
 /// Starts the worlds of rooms: each has a game and a journal of its own, and shares its threads with others.
 /// </summary>
 internal sealed class RoomWaker(
-    IGame game,
+    Game game,
     ServerOptions options,
     AuthorityServices services,
     ILoggerFactory logs,
@@ -24,7 +24,7 @@ internal sealed class RoomWaker(
     private readonly RoomThreads _threads = new();
 
     /// <summary>Players of one room at once, as the game says; 0: the game has no rooms.</summary>
-    public int PlayersMax { get; } = (game as Game)?.PlayersMax ?? 0;
+    public int PlayersMax { get; } = game.PlayersMax;
 
     /// <summary>Whether all rooms run here, so that whoever enters one may wake it.</summary>
     public bool IsAlone => nodes is null;
@@ -49,7 +49,7 @@ internal sealed class RoomWaker(
         if (!isZone)
             own = own with { SessionsMax = PlayersMax };
 
-        var instance = (IGame)Activator.CreateInstance(game.GetType())!;
+        var instance = (Game)Activator.CreateInstance(game.GetType())!;
         var definition = WorldDefinition.Of(instance, new WorldOptions { Seed = options.Seed });
         var store = nodes?.OpenJournal(room) ?? WorldStorage.OpenStore(own);
         try

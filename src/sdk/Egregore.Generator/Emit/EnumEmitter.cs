@@ -15,7 +15,10 @@ internal static class EnumEmitter
         {
             code.Line("[global::System.Flags]");
         }
-        code.OpenType(declaration, $"public enum {CSharpNames.Identifier(declaration.TypeName)} : {declaration.Underlying.CSharp}");
+        code.OpenType(
+            declaration,
+            $"public enum {CSharpNames.Identifier(declaration.TypeName)} : {declaration.Underlying.CSharp}"
+        );
         foreach (var value in declaration.Values)
         {
             code.Summary(value.Documentation, $"Value {value.Value}.");

@@ -14,7 +14,8 @@ internal static class RecordEmitter
         var fields = table.LiveFields;
         var code = CodeWriter.ForFile(table.CSharpNamespace);
         code.Summary(table.Documentation, $"Table <c>{table.Name}</c> of the schema, in its object form.");
-        code.OpenType(table, 
+        code.OpenType(
+            table,
             $"public sealed partial record {CSharpNames.Identifier(table.TypeName)} : {Wire}IFlatTable<{table.CSharp}>"
         );
         EmitSchema(code, table);

@@ -34,7 +34,7 @@ internal static class ArgumentChecks
             var number = $"({GameTypes.CSharp(underlying)}){value}";
             return Refuse(IsUndefined(named, number), $"{path} must be a value of {named.Name}.");
         }
-        if (!named.IsGenericType)
+        if (named.Arity == 0)
         {
             return string.Concat(
                 GameTypes

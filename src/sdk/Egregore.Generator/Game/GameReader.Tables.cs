@@ -86,7 +86,7 @@ internal sealed partial class GameReader
 
     /// <summary>The parameters of a record that can be a table; null: it cannot.</summary>
     private static ImmutableArray<IParameterSymbol>? FieldsOf(INamedTypeSymbol record) =>
-        record is { IsRecord: true, IsValueType: false, IsGenericType: false, IsAbstract: false }
+        record is { IsRecord: true, IsValueType: false, Arity: 0, IsAbstract: false }
         && record.BaseType?.SpecialType == SpecialType.System_Object
         && IsPartial(record)
             ? record

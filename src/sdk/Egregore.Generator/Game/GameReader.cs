@@ -36,7 +36,9 @@ internal sealed partial class GameReader
 
     public static bool IsModule(INamedTypeSymbol? type) => DerivesFrom(type, "Module");
 
-    /// <summary>A module without tables, reducers and queries needs no generated code, and need not be partial.</summary>
+    /// <summary>
+    /// A module without tables, reducers and queries needs no generated code, and need not be partial.
+    /// </summary>
     public static bool IsModuleWithDeclarations(INamedTypeSymbol type) =>
         IsModule(type)
         && (

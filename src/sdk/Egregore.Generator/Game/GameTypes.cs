@@ -120,7 +120,7 @@ internal sealed class GameTypes(List<GameError> errors)
         {
             return null;
         }
-        if (named.IsGenericType)
+        if (named.Arity > 0)
         {
             var element = named.TypeArguments[0];
             var isBytes = element.SpecialType == SpecialType.System_Byte;
@@ -129,7 +129,7 @@ internal sealed class GameTypes(List<GameError> errors)
                 "System.ReadOnlyMemory<T>" when isBytes => "[ubyte]",
                 "System.Collections.Immutable.ImmutableArray<T>"
                     when !isBytes
-                        && element is not INamedTypeSymbol { IsGenericType: true }
+                        && element is not INamedTypeSymbol { Arity: > 0 }
                         && NameOf(element, place) is { } name => $"[{name}]",
                 _ => null,
             };
@@ -213,7 +213,7 @@ internal sealed class GameTypes(List<GameError> errors)
     }
 
     private string? StructPart(ITypeSymbol type, Place place) =>
-        type is INamedTypeSymbol { IsValueType: true, IsGenericType: false } ? NameOf(type, place) : null;
+        type is INamedTypeSymbol { IsValueType: true, Arity: 0 } ? NameOf(type, place) : null;
 
     /// <summary>
     /// The parameters that make a struct, each also a property of it: those of a readonly record struct. Empty: it is

@@ -53,7 +53,8 @@ internal abstract class Declaration
     public string CSharpNamespace => FullName == "Egregore.Wire.PeerId" ? "Egregore" : Namespace;
 
     /// <summary>Whether only the engine uses it, although games refer to its assembly.</summary>
-    public bool IsHidden => Namespace is "Egregore" or "Egregore.Wire" or "Egregore.World" && CSharpNamespace == Namespace;
+    public bool IsHidden =>
+        Namespace is "Egregore" or "Egregore.Wire" or "Egregore.World" && CSharpNamespace == Namespace;
 
     /// <summary>The name of the type in C#; <see cref="CSharpNames"/> gives it.</summary>
     public string TypeName { get; set; } = "";

@@ -1,0 +1,319 @@
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Client;
+using Egregore.World.Feeds;
+using Egregore.World.Journal;
+
+namespace Egregore;
+
+/// <summary>The rows of one table. Rows are immutable records: to change one, put another with the same key.</summary>
+/// <remarks>
+/// Writing is possible inside a transaction only (in a reducer). One thread. Iteration is by rising key, and may change
+/// the table as it goes.
+/// </remarks>
+public sealed class Table<TRow, TKey> : Table
+    where TRow : class, IFlatTable<TRow>
+    where TKey : notnull, IComparable<TKey>
+{
+    private readonly OrderedMap<TKey, TRow> _rows = new();
+    private readonly TableIndex<TRow, TKey>[] _indexes;
+    private RecentDeletes<TKey>? _deletes;
+    private readonly TableIndex<TRow, TKey, Cell>? _cells;
+    private readonly Func<TRow, TKey> _key;
+
+    internal Table(TableDefinition<TRow, TKey> definition, Database database, TableIndex<TRow, TKey>[] indexes)
+        : base(definition, database)
+    {
+        Typed = definition;
+        _key = definition.Key;
+        _indexes = indexes;
+        _cells = definition.CellOf is null
+            ? null
+            : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>());
+    }
+
+    /// <inheritdoc/>
+    public override int Count => _rows.Count;
+
+    /// <inheritdoc/>
+    public override IEnumerable<object> Objects => _rows;
+
+    /// <summary>All rows by rising key.</summary>
+    public OrderedMap<TKey, TRow> Rows => _rows;
+
+    internal TableDefinition<TRow, TKey> Typed { get; }
+
+    internal TableIndex<TRow, TKey>[] Indexes => _indexes;
+
+    internal TableIndex<TRow, TKey, Cell>? Cells => _cells;
+
+    /// <summary>
+    /// When not null: the row that each key had when it was first written, for a cache's net changes.
+    /// </summary>
+    internal Dictionary<TKey, TRow?>? Touched { get; set; }
+
+    /// <summary>The row of a key, or null.</summary>
+    public TRow? Find(TKey key) => _rows.Find(key);
+
+    /// <summary>Whether a key has a row.</summary>
+    public bool Contains(TKey key) => _rows.Find(key) is not null;
+
+    /// <summary>Adds a row.</summary>
+    /// <exception cref="ReducerRejectedException">Its key has a row already.</exception>
+    public void Insert(TRow row)
+    {
+        var key = _key(row);
+        if (_rows.Find(key) is not null)
+        {
+            throw new ReducerRejectedException($"{Typed.Name}: there is a row with this key already");
+        }
+        Write(key, null, row);
+    }
+
+    /// <summary>Replaces the row with the same key.</summary>
+    /// <exception cref="ReducerRejectedException">Its key has no row.</exception>
+    public void Update(TRow row)
+    {
+        var key = _key(row);
+        var before = _rows.Find(key)
+            ?? throw new ReducerRejectedException($"{Typed.Name}: there is no row with this key");
+        Write(key, before, row);
+    }
+
+    /// <summary>Adds a row or replaces the one with the same key.</summary>
+    public void Put(TRow row)
+    {
+        var key = _key(row);
+        Write(key, _rows.Find(key), row);
+    }
+
+    /// <summary>Deletes a key's row; false when there was none.</summary>
+    public bool Delete(TKey key)
+    {
+        var before = _rows.Find(key);
+        if (before is null)
+        {
+            return false;
+        }
+        Write(key, before, null);
+        return true;
+    }
+
+    /// <summary>Rows whose value of an index equals <paramref name="value"/>, by rising key.</summary>
+    /// <exception cref="ArgumentException">No index of that name and type.</exception>
+    public OrderedMap<TKey, TRow> Where<TIndex>(string index, TIndex value)
+        where TIndex : notnull
+    {
+        foreach (var candidate in _indexes)
+        {
+            if (candidate.Name == index && candidate is TableIndex<TRow, TKey, TIndex> typed)
+            {
+                return typed.Rows(value);
+            }
+        }
+        throw new ArgumentException($"Table {Typed.Name} has no index {index} of {typeof(TIndex)}.", nameof(index));
+    }
+
+    /// <summary>Rows of one area-of-interest cell, by rising key.</summary>
+    /// <exception cref="InvalidOperationException">The table's rows have no cells.</exception>
+    public OrderedMap<TKey, TRow> InCell(Cell cell) =>
+        (_cells ?? throw new InvalidOperationException($"Table {Typed.Name} has no cells.")).Rows(cell);
+
+    /// <summary>For the rules of movement: what reducers have deleted here since the first call.</summary>
+    public RecentDeletes<TKey> TrackDeletes() => _deletes ??= new RecentDeletes<TKey>();
+
+    internal override void Undo(in RowChange change) =>
+        SetRow(_key((TRow)(change.Before ?? change.After)!), (TRow?)change.After, (TRow?)change.Before);
+
+    internal override int KeySizeMax(in RowChange change) =>
+        Typed.Codec.SizeBytes(_key((TRow)(change.Before ?? change.After)!));
+
+    internal override int WriteKey(in RowChange change, Span<byte> destination) =>
+        Typed.Codec.Write(_key((TRow)(change.Before ?? change.After)!), destination);
+
+    internal override int RowSizeMax(object row) => ((TRow)row).SizeMax;
+
+    internal override int WriteRow(object row, Span<byte> destination) => ((TRow)row).Write(destination);
+
+    internal override bool TryPutBytes(ReadOnlySpan<byte> row)
+    {
+        if (TRow.TryRead(row, out var value) != VerifyError.None)
+        {
+            return false;
+        }
+        var key = _key(value!);
+        ApplyRow(key, value);
+        return true;
+    }
+
+    internal override bool TryRestore(ReadOnlySpan<byte> key, ReadOnlySpan<byte> row)
+    {
+        const int stackBytes = 256;
+        if (TRow.TryRead(row, out var value) != VerifyError.None)
+        {
+            return false;
+        }
+        var own = _key(value!);
+        var size = Typed.Codec.SizeBytes(own);
+        var bytes = size <= stackBytes ? stackalloc byte[stackBytes] : new byte[size];
+        if (!key.SequenceEqual(bytes[..Typed.Codec.Write(own, bytes)]))
+        {
+            return false;
+        }
+        ApplyRow(own, value);
+        return true;
+    }
+
+    internal override object? TryPatchBytes(
+        scoped ReadOnlySpan<byte> key,
+        ref ReadOnlySpan<byte> patches,
+        ref uint check
+    )
+    {
+        const int stackBytes = 512;
+        if (!Typed.Codec.TryRead(key, out var value) || _rows.Find(value) is not { } before)
+        {
+            return null;
+        }
+        var size = before.SizeMax;
+        var bytes = size <= stackBytes ? stackalloc byte[stackBytes] : new byte[size];
+        bytes = bytes[..before.Write(bytes)];
+        if (
+            !RowPatch.TryApply(bytes, ref patches)
+            || TRow.TryRead(bytes, out var after) != VerifyError.None
+            || _key(after!).CompareTo(value) != 0
+        )
+        {
+            return null;
+        }
+        check = JournalFormat.CrcMore(check, bytes);
+        return after;
+    }
+
+    internal override void Put(object row) => ApplyRow(_key((TRow)row), (TRow)row);
+
+    internal override bool TryDeleteBytes(ReadOnlySpan<byte> key)
+    {
+        if (!Typed.Codec.TryRead(key, out var value))
+        {
+            return false;
+        }
+        ApplyRow(value, null);
+        return true;
+    }
+
+    internal override TableImage Image() => new TableImage<TRow, TKey>(Typed, _rows.ToArray());
+
+    internal override object? FindBytes(ReadOnlySpan<byte> key) =>
+        Typed.Codec.TryRead(key, out var value) ? _rows.Find(value) : null;
+
+    internal override Cell? CellOf(object row) => Typed.CellOf?.Invoke((TRow)row);
+
+    internal override IEnumerable<object> RowsIn(Cell cell) => _cells is null ? [] : _cells.Rows(cell);
+
+    internal override PeerId? OwnerOf(object row) =>
+        Owner is { } ownerOf && ownerOf((TRow)row) is { IsNone: false } owner ? owner : null;
+
+    internal override bool Travels => _cells is not null || Owner is not null;
+
+    internal override object? ReadRow(ReadOnlySpan<byte> row) =>
+        TRow.TryRead(row, out var value) == VerifyError.None ? value : null;
+
+    internal override IEnumerable<object> RowsOf(PeerId owner)
+    {
+        if (Owner is null || owner.IsNone)
+        {
+            return [];
+        }
+        if (owner is TKey key)
+        {
+            return _rows.Find(key) is { } row ? [row] : [];
+        }
+        return Owners!.Rows(owner);
+    }
+
+    /// <summary>The player with whom a row goes from zone to zone; null: rows stay.</summary>
+    private Func<TRow, PeerId>? Owner =>
+        _cells is not null || Typed.IsSystem ? null : _key as Func<TRow, PeerId> ?? Owners?.Selector;
+
+    private TableIndex<TRow, TKey, PeerId>? Owners =>
+        _indexes.OfType<TableIndex<TRow, TKey, PeerId>>().FirstOrDefault();
+
+    internal override void Drop(object row) => ApplyRow(_key((TRow)row), null);
+
+    internal override void CopyFrom(Table other)
+    {
+        foreach (var row in ((Table<TRow, TKey>)other)._rows)
+        {
+            var key = _key(row);
+            SetRow(key, _rows.Find(key), row);
+        }
+    }
+
+    internal override TableFeed CreateFeed() => new TableFeed<TRow, TKey>(this);
+
+    internal override TableWatch CreateWatch() => new TableWatch<TRow, TKey>(this);
+
+    internal override void DeleteAll()
+    {
+        foreach (var row in _rows.ToArray())
+        {
+            ApplyRow(_key(row), null);
+        }
+    }
+
+    /// <summary>Writes without a transaction's bounds: recovery, and a cache that applies what truth sent.</summary>
+    internal void ApplyRow(TKey key, TRow? after)
+    {
+        var before = _rows.Find(key);
+        if (before is not null || after is not null)
+        {
+            SetRow(key, before, after);
+            Database.Log(new RowChange(this, before, after));
+        }
+    }
+
+    private void Write(TKey key, TRow? before, TRow? after)
+    {
+        Database.CheckWrite(this, after is null ? 0 : after.SizeMax);
+        // UTF-8 stores every lone surrogate as U+FFFD, so two such keys would become one row in the journal.
+        if (typeof(TKey) == typeof(string) && after is not null && HasLoneSurrogate((string)(object)key))
+        {
+            throw new ReducerRejectedException($"{Typed.Name}: a key must not contain half of a surrogate pair");
+        }
+        if (Database.Guard is { } guard)
+        {
+            guard(this, before ?? after!);
+            guard(this, after ?? before!);
+        }
+        if (after is null)
+        {
+            _deletes?.Add(key, Database.ReducerTimeMs);
+        }
+        SetRow(key, before, after);
+        Database.Log(new RowChange(this, before, after));
+    }
+
+    private static bool HasLoneSurrogate(string text)
+    {
+        for (var i = 0; i < text.Length; i++)
+        {
+            if (char.IsSurrogate(text[i]) && !char.IsSurrogatePair(text, i++))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void SetRow(TKey key, TRow? before, TRow? after)
+    {
+        Touched?.TryAdd(key, before);
+        _rows.Set(key, after);
+        foreach (var index in _indexes)
+        {
+            index.Change(key, before, after);
+        }
+        _cells?.Change(key, before, after);
+    }
+}
