@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Content;
 using Egregore.Content.Sharing;
 using Egregore.Judges;
 using Egregore.Photos;
@@ -29,11 +30,13 @@ public partial class VoxelArenaGame : Game
     }
 
     /// <inheritdoc/>
-    public override IReadOnlyList<GamePart> Parts =>
-        [new ContentPart(new ContentOptions { Generators = [Spoon], Validators = [ShortNames] }), new JudgePart()];
-
-    /// <inheritdoc/>
-    public override IReadOnlyList<Module> Modules => [new PhysicsModule(_bodies), new PhotosModule(Photos)];
+    public override IReadOnlyList<Module> Modules =>
+        [
+            new PhysicsModule(_bodies),
+            new PhotosModule(Photos),
+            new ContentModule(new ContentOptions { Generators = [Spoon], Validators = [ShortNames] }),
+            new JudgesModule(),
+        ];
 
     /// <summary>A block that differs from the land: placed, or dug.</summary>
     /// <param name="At">Where, as <see cref="BlockAt"/> packs it.</param>

@@ -49,8 +49,8 @@ public sealed class CheatTests
     public void Without_a_server_the_others_remove_whoever_is_too_fast()
     {
         JudgePart[] judges = [new(), new()];
-        _ada.Participant.Add(judges[0]);
-        _bob.Participant.Add(judges[1]);
+        _ada.Participant.Modules.Add("judges", judges[0]);
+        _bob.Participant.Modules.Add("judges", judges[1]);
         _world.StopServer();
         RunUntil(() => Array.TrueForAll(judges, judge => judge.Removed.Contains(_mallory.Id)) && IsGone());
 

@@ -78,24 +78,6 @@ public sealed class GeneratorTests
         Assert.DoesNotContain("trait:timid", ContentTags.Of(torn));
     }
 
-    [Fact]
-    public void A_cache_knows_recipes_by_value_and_forgets_the_oldest()
-    {
-        var cache = new ContentCache(capacity: 2);
-        var first = cache.Make(Wanting(1, "class:bard"));
-        cache.Make(Wanting(2));
-        Assert.Same(first, cache.Make(Wanting(1, "class:bard")));
-        Assert.NotEqual(first, cache.Make(Wanting(1, "class:mage")));
-        Assert.Same(first, cache.Make(Wanting(1, "class:bard")));
-
-        var many = cache.MakeMany([Wanting(2), Wanting(3), Wanting(1, "class:bard")]);
-        Assert.Equal(first, many[2]);
-        Assert.NotSame(first, many[2]);
-
-        static Recipe Wanting(ulong seed, params string[] tags) =>
-            new(ThingType.Character, seed) { Wanted = [.. tags] };
-    }
-
     internal static Recipe Recipe(ThingType kind, int seed) =>
         new(kind, (ulong)seed)
         {

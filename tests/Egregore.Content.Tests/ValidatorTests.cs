@@ -225,12 +225,14 @@ public sealed class ValidatorTests
     public void Damaged_bytes_never_throw()
     {
         var random = new DeterministicRandom(7);
-        var cache = new ContentCache();
+        var things = Enumerable
+            .Range(0, 50)
+            .Select(i => ContentGenerator.Make(GeneratorTests.Recipe((ThingType)(1 + (i % 5)), i)))
+            .ToArray();
         var refused = 0;
         for (var i = 0; i < 20_000; i++)
         {
-            var kind = (ThingType)(1 + (i % 5));
-            var bytes = cache.Make(GeneratorTests.Recipe(kind, i % 50)).ToArray();
+            var bytes = things[i % things.Length].ToArray();
             for (var damages = random.Next(1, 6); damages > 0; damages--)
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
             refused += ContentValidator.Check(bytes.AsSpan(0, bytes.Length - random.Next(2)), out _) is null ? 0 : 1;

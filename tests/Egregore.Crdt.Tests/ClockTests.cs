@@ -74,21 +74,17 @@ public sealed class ClockTests
     [Fact]
     public void Of_two_writes_the_later_wins_and_the_higher_writer_breaks_a_tie()
     {
-        var low = new LwwRegister<string>("low", HlcTimestamp.Of(1), new(0, 1));
-        var high = new LwwRegister<string>("high", HlcTimestamp.Of(1), new(1, 0));
-        var late = new LwwRegister<string>("late", HlcTimestamp.Of(1, 1), new(0, 1));
-        LwwRegister<string>[] all = [low, high, late];
-        foreach (var a in all)
+        // In the order in which they win.
+        (HlcTimestamp Time, ReplicaId Writer)[] writes =
+        [
+            (HlcTimestamp.Of(1), new(0, 1)),
+            (HlcTimestamp.Of(1), new(1, 0)),
+            (HlcTimestamp.Of(1, 1), new(0, 1)),
+        ];
+        for (var a = 0; a < writes.Length; a++)
         {
-            Assert.Equal(a, a.Merge(a));
-            foreach (var b in all)
-            {
-                Assert.Equal(a.Merge(b), b.Merge(a));
-                foreach (var c in all)
-                    Assert.Equal(a.Merge(b).Merge(c), a.Merge(b.Merge(c)));
-            }
+            for (var b = 0; b < writes.Length; b++)
+                Assert.Equal(a > b, LwwOrder.Wins(writes[a].Time, writes[a].Writer, writes[b].Time, writes[b].Writer));
         }
-        Assert.Equal("high", low.Merge(high).Value);
-        Assert.Equal("late", high.Merge(late).Value);
     }
 }

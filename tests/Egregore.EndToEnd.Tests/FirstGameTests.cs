@@ -84,7 +84,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
 
         // One line more, and players have a workshop.
         const string Workshop =
-            "public override IReadOnlyList<GamePart> Parts => [new Egregore.Content.Sharing.ContentPart()];";
+            "public override IReadOnlyList<Module> Modules => [new Egregore.Content.ContentModule()];";
         await AddAsync(Workshop, starts: 4);
         await using (var kate = await browser.VisitAsync(maker.Address + "/studio"))
             await kate.UntilAsync("document.querySelector('main:not([hidden])') !== null");

@@ -103,7 +103,10 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         foreach (var player in honest)
         {
             await player.UntilAsync("window.egregore.others().filter(o => o.direct).length === 3");
-            await player.UntilAsync($"(await {CoinRushPlayer.World}).parts.judges");
+            // A request throws until the page has started the module.
+            await player.UntilAsync(
+                $"{CoinRushPlayer.World}.then((w) => !!w.module('judges').request(new Uint8Array())).catch(() => false)"
+            );
         }
 
         await server.KillAsync();

@@ -300,8 +300,9 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         var answers = await player.Page.EvaluateAsync<string[]>(
             """
             async (bytes) => {
-              const { content } = (await (await import('/egregore.js')).join()).parts;
-              return Array.from({ length: 10 }, () => new TextDecoder().decode(content.ask(new Uint8Array(bytes))));
+              const content = await (await (await import('/egregore.js')).join()).module('content').load();
+              return Array.from({ length: 10 }, () => content.request(new Uint8Array(bytes)))
+                .map((answer) => new TextDecoder().decode(answer));
             }
             """,
             Array.ConvertAll(question, unit => (int)unit)

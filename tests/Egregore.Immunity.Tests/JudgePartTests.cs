@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Egregore.Immunity.Votes;
 using Egregore.Judges;
+using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -93,7 +94,7 @@ public sealed class JudgePartTests : IDisposable
         Assert.Null(machine.Part.PenaltyOf(_key.Peer));
 
         // It sees the same: now they agree.
-        machine.Part.Notice(Kind.Vote, Ballot);
+        machine.Part.OnViolation(Kind.Vote, Ballot);
         machine.Part.Tick();
         machine.NowMs += 31_000;
         machine.Part.Tick();
@@ -105,7 +106,7 @@ public sealed class JudgePartTests : IDisposable
     {
         var machine = new Machine(_key.Peer);
         Watch(machine, 10);
-        machine.Part.Notice(Kind.Vote, Ballot);
+        machine.Part.OnViolation(Kind.Vote, Ballot);
         machine.Part.Tick();
         for (ulong i = 0; i < 4_000; i++)
             machine.Part.Receive(new PeerId(9, i), [2, .. Ballot], isDirect: false);
@@ -140,7 +141,7 @@ public sealed class JudgePartTests : IDisposable
         public Machine(PeerId other)
         {
             _other = other;
-            Part.Begin(this);
+            Part.Start(this);
         }
 
         public JudgePart Part { get; } = new();
@@ -190,8 +191,8 @@ public sealed class JudgePartTests : IDisposable
 
         public void Admit(PeerId player) { }
 
-        public void Keep(ReadOnlySpan<byte> state) { }
+        public void Save(ReadOnlySpan<byte> state) { }
 
-        public void Tell(ReadOnlySpan<byte> news) { }
+        public void Emit(ReadOnlySpan<byte> news) { }
     }
 }

@@ -1,5 +1,6 @@
 using Egregore.Immunity;
 using Egregore.Judges;
+using Egregore.Modules;
 using Egregore.Voxels;
 using Egregore.Wire;
 
@@ -23,8 +24,8 @@ public sealed class JudgeTests
         _mallory = _network.Add("Mallory", isLawless: true);
         _judges = [.. _honest.Select(_ => new JudgePart())];
         for (var i = 0; i < _honest.Length; i++)
-            _honest[i].Participant.Add(_judges[i]);
-        _mallory.Participant.Add(_liar);
+            _honest[i].Participant.Modules.Add("judges", _judges[i]);
+        _mallory.Participant.Modules.Add("judges", _liar);
         _walker = new Walker(_network, _mallory);
         Meet();
     }
@@ -150,13 +151,11 @@ public sealed class JudgeTests
     }
 
     /// <summary>Mallory's machine hears the others, and says what she wants.</summary>
-    private sealed class Liar : GamePart
+    private sealed class Liar : ClientModule
     {
         public List<byte[]> Heard { get; } = [];
 
-        public IPartHost Mail => Host;
-
-        public override string Name => "judges";
+        public IClientHost Mail => Host;
 
         public override bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect)
         {

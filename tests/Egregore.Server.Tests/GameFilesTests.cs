@@ -1,5 +1,7 @@
 using System.Net;
 using System.Text.Json;
+using Egregore.Judges;
+using Egregore.Modules;
 using Egregore.Server.Tests.Support;
 using Egregore.World;
 
@@ -59,5 +61,42 @@ public sealed class GameFilesTests
         Assert.Equal("the game's page", await server.Http.GetStringAsync("/"));
         using var engine = await server.Http.GetAsync("/_egregore/game/Egregore.Server.dll");
         Assert.Equal(HttpStatusCode.NotFound, engine.StatusCode);
+    }
+
+    [Theory]
+    [InlineData(typeof(ServerOnly), "server-only", true)]
+    [InlineData(typeof(WithClient), "with-client", false)]
+    [InlineData(typeof(WithTable), "with-table", false)]
+    public async Task An_assembly_loads_on_demand_unless_a_module_is_needed_at_once(Type other, string name, bool waits)
+    {
+        var game = new JudgedGame((Module)Activator.CreateInstance(other)!);
+        await using var server = await TestServer.StartAsync(game: game);
+        using var json = JsonDocument.Parse(await server.Http.GetStringAsync("/_egregore/game.json"));
+        Assert.Equal(typeof(JudgedGame), Type.GetType(json.RootElement.GetProperty("class").GetString()!));
+        Assert.Equal(["judges", name], List("modules"));
+        Assert.Equal(waits, List("onDemand").Contains("Egregore.Judges.dll"));
+        Assert.Equal(!waits, List("files").Contains("Egregore.Judges.dll"));
+        Assert.NotEmpty(await server.Http.GetByteArrayAsync("/_egregore/game/Egregore.Judges.dll"));
+
+        string[] List(string property) => json.RootElement.GetProperty(property).Deserialize<string[]>()!;
+    }
+
+    private sealed class JudgedGame(Module other) : Game
+    {
+        public override IReadOnlyList<Module> Modules => [new JudgesModule(), other];
+
+        protected override void Register(WorldBuilder world) { }
+    }
+
+    private sealed class ServerOnly : Module;
+
+    private sealed class WithClient : Module
+    {
+        public override ClientModule CreateClient() => new JudgePart();
+    }
+
+    private sealed class WithTable : Module
+    {
+        protected override void Register(WorldBuilder world) => world.Table<Mark, uint>("marks", mark => mark.Id);
     }
 }

@@ -1,4 +1,4 @@
-using Egregore.Work.Frames;
+using Egregore.Simulation.Work;
 
 namespace Egregore.Work.Tests;
 

@@ -53,8 +53,6 @@ export interface JoinOptions extends LoadOptions {
   private?: boolean;
   /** A room in which others wait for somebody to play with. */
   match?: boolean;
-  /** Whether the page takes part in what the game brings along from the beginning: see `world.takePart`. */
-  parts?: boolean;
   /**
    * Whether other players are not to learn this machine's network address: direct links then go through the world's
    * TURN server, and where it has none, the server relays.
@@ -150,18 +148,10 @@ export interface Members {
    * keeps nothing. Also calls back with what was to be said before.
    */
   onNotice(listener: (text: string) => void): () => void;
-  /**
-   * Asks helpers for a traced picture, in games that have one (`IPhotoGame`); one at a time. Returns a function that
-   * gives it up.
-   */
-  photo(view: PhotoView, listener: PhotoListener): () => void;
-  /** What the game brings along, by name; none before the page takes part in it. */
-  readonly parts: Readonly<Record<string, Part>>;
-  /**
-   * Loads what the game brings along, and takes part in it from now on; gives `parts`. Queries that need the same code
-   * work from then on, too.
-   */
-  takePart(): Promise<Readonly<Record<string, Part>>>;
+  /** The names of the game's modules. */
+  readonly modules: readonly string[];
+  /** One of the game's modules. Throws if the game has none of that name. */
+  module(name: string): Module;
   /** How the game is connected, for a panel that shows it a few times a second. */
   figures(): Figures;
   /** What the browser says of each direct link. */
@@ -174,10 +164,24 @@ export interface Members {
   leave(): void;
 }
 
-/** What a game brings along. Both questions and answers are bytes that the part describes. */
-export interface Part {
-  ask(question: Uint8Array): Uint8Array;
-  onNews(listener: (news: Uint8Array) => void): () => void;
+/** One of the game's modules. Each module defines what its bytes mean. */
+export interface Module {
+  /**
+   * Sends at most 60,000 bytes to the module on the server. Messages share the rate limit of reducer calls, and are not
+   * repeated after a lost connection. False: there is no connection, it is too long, or the rate limit is reached.
+   */
+  send(message: Uint8Array): boolean;
+  /** Calls back with each later message from the module on the server. Returns a function that ends it. */
+  onMessage(listener: (message: Uint8Array) => void): () => void;
+  /**
+   * Downloads the modules that load on demand, and starts their C# client parts. Queries that use their code work from
+   * then on. For other modules it resolves at once. `send` and `onMessage` do not need it.
+   */
+  load(): Promise<Module>;
+  /** Calls the module's C# client part, which answers at once. Throws if that part is not running. */
+  request(request: Uint8Array): Uint8Array;
+  /** Calls back with each event of the module's C# client part. Returns a function that ends it. */
+  onEvent(listener: (event: Uint8Array) => void): () => void;
 }
 
 /** JSON values by key. The last write wins, and any player may write any key. */
@@ -246,51 +250,6 @@ export interface Trace {
     readonly atMs: number;
     readonly path: 'Direct' | 'Relay' | 'Truth';
   }[];
-}
-
-/** What is to be in a picture. */
-export interface PhotoView {
-  /** The eye, in the game's units. */
-  x: number;
-  y: number;
-  z: number;
-  /** Radians: 0 looks to -z, and grows to the left. */
-  yaw: number;
-  /** Radians, upwards. */
-  pitch: number;
-  /** Tangent of half the angle that the picture is high. */
-  halfHeight: number;
-  /** Pixels. */
-  width: number;
-  height: number;
-  /** Rays a pixel. */
-  samples: number;
-}
-
-export interface PhotoListener {
-  /** A part has come; one that comes twice puts the first one right. */
-  onPart(part: PhotoPart): void;
-  onProgress(progress: PhotoProgress): void;
-}
-
-/** A part of a picture. */
-export interface PhotoPart {
-  readonly left: number;
-  readonly top: number;
-  readonly width: number;
-  readonly height: number;
-  /** Row by row, 4 bytes a pixel: red, green, blue and an exponent e; light is red / 256 * 2^(e - 128). */
-  readonly pixels: Uint8Array;
-}
-
-/** How far a picture is. */
-export interface PhotoProgress {
-  /** `None` while it is under way. */
-  readonly end: 'None' | 'Whole' | 'Cancelled' | 'Refused' | 'Unfinished';
-  readonly tiles: number;
-  readonly helpers: number;
-  /** Why it is refused or unfinished. */
-  readonly text: string;
 }
 
 /** What a player has said. */

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
 import { camelCase, type GameDescription } from '../src/client/description';
-import { Ways } from '../src/client/frame';
+import { NeighbourPath } from '../src/client/frame_generated';
 import { inputWriter, Players } from '../src/client/players';
 import { RowFormat } from '../src/client/rows';
 import { Table } from '../src/client/table';
@@ -161,14 +161,14 @@ describe('players', () => {
   } satisfies GameDescription['motion'];
 
   const player = (handle: number, x: number, speed: number, jump: number) => {
-    const view = new DataView(new ArrayBuffer(44));
-    view.setUint32(0, handle, true);
-    view.setFloat64(4, x, true);
+    const view = new DataView(new ArrayBuffer(43));
+    view.setFloat64(0, x, true);
+    view.setUint32(24, handle, true);
     view.setFloat32(28, handle * 12.5 || -1, true);
     view.setUint8(32, 1);
-    view.setInt32(36, x * 256, true);
-    view.setInt16(40, speed, true);
-    view.setUint8(43, jump);
+    view.setInt32(35, x * 256, true);
+    view.setInt16(39, speed, true);
+    view.setUint8(42, jump);
     return [...new Uint8Array(view.buffer)];
   };
   const frame = (...players: number[][]) => new DataView(Uint8Array.from(players.flat()).buffer);
@@ -189,8 +189,15 @@ describe('players', () => {
   });
 
   it('have a name for each way that the C# side tells', () => {
-    const ways = readFileSync(new URL('../../src/core/Egregore.Peer/Neighbour.cs', import.meta.url), 'utf8');
-    expect([...ways.matchAll(/^ {4}\w+ = \d,$/gm)]).toHaveLength(Ways.length);
+    const players = new Players(motion, 'aa', 'Ada');
+    players.introduce(1, 'bb', 'Bob');
+    const ways = Object.values(NeighbourPath).map((path) => {
+      const view = frame(player(1, 0, 0, 0));
+      view.setUint8(32, path);
+      players.read(view);
+      return players.all[0]!.way;
+    });
+    expect(ways).toEqual(['direct', 'relay', 'server', 'others']);
   });
 
   it('move by what the game knows', () => {

@@ -55,12 +55,14 @@ internal sealed partial class WorldAuthority
                 if (world._failureLines.TryTake(1, nowMs))
                     LogModule(world._log, module.ModuleName, e);
                 if (session.Connection is { } connection)
+                {
                     Refuse(
                         connection,
                         RefusalCode.Internal,
                         $"module {module.ModuleName} failed",
                         CloseStatus.InternalError
                     );
+                }
             }
 
             return;

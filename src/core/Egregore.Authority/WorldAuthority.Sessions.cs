@@ -89,21 +89,32 @@ internal sealed partial class WorldAuthority
     private bool IsHere(Connection connection, Greeting greeting)
     {
         if (!Zone!.TryFind(greeting.Peer, out var path))
+        {
             _onTheWay.Enqueue((connection, greeting));
-        else if (path is not null)
-            Refuse(connection, RefusalCode.Moved, path, CloseStatus.GoingAway);
-        else
+            return false;
+        }
+
+        if (path is null)
             return true;
+        ServerMeter.Refused(RefusalCode.Moved);
+        HandOff(connection, new Handoff { Path = path });
         return false;
     }
 
     /// <summary>The session goes on in another zone, where its client is to connect.</summary>
-    private void SendOn(Session session, string path)
+    private void SendOn(Session session, Handoff next)
     {
         var connection = session.Connection;
         Detach(session, NowMs);
         End(session);
-        connection?.Close(RefusalCode.Moved, path, CloseStatus.GoingAway);
+        if (connection is not null)
+            HandOff(connection, next);
+    }
+
+    private static void HandOff(Connection connection, Handoff next)
+    {
+        connection.Send(Kind.Handoff, 0, next.ToArray());
+        connection.Close(RefusalCode.Moved, "the session continues in another zone", CloseStatus.GoingAway);
     }
 
     /// <summary>Whether a room has a seat for a player. A seat is never taken from a player who may resume.</summary>

@@ -68,7 +68,7 @@ public sealed class HybridLogicalClock
 
     /// <summary>
     /// Raises the clock to the host's time without an event, and promises that every later event is above the result:
-    /// what a replica reports to a <see cref="StabilityTracker"/>.
+    /// its bound for the time of a <see cref="StableCut"/>.
     /// </summary>
     public HlcTimestamp Observe(long nowMs)
     {

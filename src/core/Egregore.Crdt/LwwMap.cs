@@ -176,7 +176,7 @@ public sealed partial class LwwMap : IDeltaItems
     /// Forgets the removed keys that every member of the store has seen removed. False: this replica does not cover the
     /// cut yet, and nothing changed.
     /// </summary>
-    /// <param name="cut">From a <see cref="StabilityTracker"/> that knows all members.</param>
+    /// <param name="cut">A cut that all members have passed.</param>
     public bool Compact(StableCut cut)
     {
         if (!_table.Covers(cut.Vector))

@@ -58,7 +58,7 @@ public sealed partial class JudgePart
             if (nowMs - votedMs >= VoteAgainMs)
             {
                 _removed[accused] = nowMs;
-                Notice(Kind.Vote, message);
+                OnViolation(Kind.Vote, message);
             }
 
             return true;

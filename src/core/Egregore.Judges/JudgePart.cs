@@ -1,4 +1,5 @@
 using Egregore.Immunity;
+using Egregore.Modules;
 using Egregore.Wire;
 
 namespace Egregore.Judges;
@@ -11,7 +12,7 @@ namespace Egregore.Judges;
 /// <remarks>
 /// As soon as a server is there, it decides again: it is shown what this machine has proved, and removals end here.
 /// </remarks>
-public sealed partial class JudgePart : GamePart
+public sealed partial class JudgePart : ClientModule
 {
     private const int LookMs = 1_000;
     private const int NoticesMax = 64;
@@ -53,28 +54,25 @@ public sealed partial class JudgePart : GamePart
         Watched,
     }
 
-    /// <inheritdoc/>
-    public override string Name => "judges";
-
     /// <summary>Players who are removed here, in no order.</summary>
     public IReadOnlyCollection<PeerId> Removed => _removed.Keys;
 
     /// <summary>What a player has to bear now, as this machine sees it; null: nothing.</summary>
     public Penalty? PenaltyOf(PeerId player) => _penalties.Find(player, Host.NowMs);
 
-    private IJudgeHost Machine => _machine ?? throw new InvalidOperationException($"{Name} has not begun.");
+    private IJudgeHost Machine => _machine ?? throw new InvalidOperationException("The judges have not started.");
 
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">The host cannot remove players.</exception>
-    public override void Begin(IPartHost host)
+    public override void Start(IClientHost host)
     {
         _machine = host as IJudgeHost ?? throw new ArgumentException("it cannot remove players", nameof(host));
         _rate = new TokenBucket(_options.ProofsPerSecond, 2 * _options.ProofsPerSecond, host.NowMs);
-        base.Begin(host);
+        base.Start(host);
     }
 
     /// <inheritdoc/>
-    public override void Notice(Kind kind, ReadOnlySpan<byte> message)
+    public override void OnViolation(Kind kind, ReadOnlySpan<byte> message)
     {
         // Told at the next tick: now the mesh may be in the middle of something.
         if (_notices.Count < NoticesMax)

@@ -17,17 +17,6 @@ internal sealed class LinkTable(MeshOptions options)
 
     public Link? Find(PeerId peer) => _byPeer.GetValueOrDefault(peer);
 
-    public Link? BySlot(int slot)
-    {
-        foreach (var link in All)
-        {
-            if (link.Slot == slot)
-                return link;
-        }
-
-        return null;
-    }
-
     public Link Add(PeerId peer, long nowMs)
     {
         if (Full)

@@ -1,3 +1,4 @@
+using Egregore.Modules;
 using Egregore.Wire;
 
 namespace Egregore.Peer;
@@ -37,10 +38,10 @@ public interface IParticipantHost
     /// <summary>Verify a signature; the answer comes through <see cref="Participant.Verified"/>.</summary>
     void Verify(uint request, ReadOnlySpan<byte> publicKey, ReadOnlySpan<byte> signature, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Whether the host runs kernels for the game's parts.</summary>
+    /// <summary>Whether the host runs kernels for client modules.</summary>
     bool RunsKernels => false;
 
-    /// <summary>As <see cref="IPartHost.RunKernel"/>.</summary>
+    /// <summary>As <see cref="IClientHost.RunKernel"/>.</summary>
     byte[]? RunKernel(ReadOnlyMemory<byte> kernel, ReadOnlySpan<byte> input, long fuelMax, int outputBytesMax) => null;
 }
 

@@ -32,7 +32,7 @@ public sealed class OwnMotion(IMotion motion, Participant participant)
         else
             motion.Start(participant.Self, _now);
         _now.CopyTo(_before, 0);
-        participant.WasPut = true;
+        participant.Motion.WasPut = true;
         HasBegun = true;
     }
 
@@ -60,7 +60,7 @@ public sealed class OwnMotion(IMotion motion, Participant participant)
             (_before, _now) = (_now, _before);
             motion.Step(_before, input, participant.Cache.Db, _now);
             participant.SendReflex(_now, (long)nowMs, IsForeseen());
-            if (!participant.IsStepWaiting)
+            if (!participant.Mesh.IsReflexWaiting)
                 _now.CopyTo(_foreseen, 0);
         }
     }

@@ -126,13 +126,13 @@ public sealed record ParticipantOptions
     public int BroadcastsPerSecond { get; init; } = 10;
 
     /// <summary>
-    /// Messages to all that a part of the game may send for one player, a second, averaged. Default 20; bursts of four
+    /// Messages to all that client modules may send for one player, a second, averaged. Default 20; bursts of four
     /// seconds pass, and who sends more is muted.
     /// </summary>
-    public int PartMessagesPerSecond { get; init; } = 20;
+    public int ModuleMessagesPerSecond { get; init; } = 20;
 
     /// <summary>The same of all others together. Default 500; bursts of two seconds pass.</summary>
-    public int PartMessagesPerSecondMax { get; init; } = 500;
+    public int ModuleMessagesPerSecondMax { get; init; } = 500;
 
     /// <summary>Texts of one player that are heard at once. Default 8; this player says half as many at once.</summary>
     public int SayBurst { get; init; } = 8;

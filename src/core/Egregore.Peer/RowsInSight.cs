@@ -77,7 +77,7 @@ public sealed class RowsInSight
     }
 
     /// <summary>Whoever walks waits for the moment at which truth is told what can wait.</summary>
-    private bool IsFar(long cells) => cells > SlackCells || (cells == SlackCells && _participant.IsTurn);
+    private bool IsFar(long cells) => cells > SlackCells || (cells == SlackCells && _participant.Motion.IsTurn);
 
     /// <summary>Without one of its tables the game cannot run, and joining would never end.</summary>
     private void Refused(Refusal refusal)
@@ -85,7 +85,10 @@ public sealed class RowsInSight
         if (refusal.Subscription == 0 || refusal.Subscription > _tables.Length)
             return;
         var table = _tables[refusal.Subscription - 1].Name;
-        _participant.GiveUp(RefusalCode.Rejected, $"The server does not send the table {table}: {refusal.Text}.");
+        _participant.Server.GiveUp(
+            RefusalCode.Rejected,
+            $"The server does not send the table {table}: {refusal.Text}."
+        );
     }
 
     private static uint IdOf(int table) => (uint)table + 1;

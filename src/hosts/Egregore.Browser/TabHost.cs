@@ -40,7 +40,7 @@ public sealed class TabHost : IParticipantHost
     private readonly Dictionary<PeerId, int> _indexes = [];
     private readonly Dictionary<int, (PeerId Peer, uint Connection)> _links = [];
     private string _socketUrl;
-    private NextTruth? _next;
+    private Handoff? _next;
 
     // Few: those that the game brings along.
     private readonly Dictionary<ReadOnlyMemory<byte>, int> _kernels = [];
@@ -267,7 +267,7 @@ public sealed class TabHost : IParticipantHost
         {
             var next = _next;
             _next = null;
-            _ticket = next?.Ticket ?? await Session.TicketAsync(_socketUrl);
+            _ticket = next is { Ticket.Length: > 0 } ? next.Ticket : await Session.TicketAsync(_socketUrl);
             _socket = Socket.Open(next?.Node + _socketUrl);
             _openingAtMs = NowMs;
         }

@@ -41,7 +41,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     private readonly ConcurrentDictionary<uint, TaskCompletionSource> _calls = [];
     private readonly Queue<(TaskCompletionSource Call, string? Refusal)> _answered = new();
     private readonly byte[] _input;
-    private readonly KeptParts? _kept;
+    private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
     private int _idleChecks;
     private bool _hasLeft;
@@ -81,9 +81,9 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
             (long)NowMs
         );
         _host.Participant = Participant;
-        foreach (var part in game.Parts)
-            Participant.Add(part);
-        _kept = options.PartsFolder is { } folder ? new KeptParts(folder) : null;
+        Participant.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);
+        Participant.Modules.Start(game);
+        _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
         _own = new OwnMotion(_motion, Participant);
         _views = new PlayerViews(_motion, Participant, _own);
         Participant.IceServersTold += _host.UseIce;
@@ -124,8 +124,8 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     /// <summary>Players to whom there is a direct link now.</summary>
     public int DirectLinkCount => _host.Links?.OpenCount ?? 0;
 
-    /// <summary>Why <see cref="GameClientOptions.PartsFolder"/> could not be written last; null: it could.</summary>
-    public string? PartsProblem => _kept?.Problem;
+    /// <summary>Why <see cref="GameClientOptions.ModulesFolder"/> could not be written last; null: it could.</summary>
+    public string? ModulesProblem => _store?.Problem;
 
     private double NowMs => _startMs + _time.GetElapsedTime(_startStamp).TotalMilliseconds;
 
@@ -136,7 +136,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     /// <param name="time">Where time comes from; the system's by default.</param>
     /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="HttpRequestException">The server is not there, or refuses; the message says why.</exception>
-    /// <exception cref="IOException">The key's file or the parts' folder cannot be read or written.</exception>
+    /// <exception cref="IOException">The key's file or the modules' folder cannot be read or written.</exception>
     /// <exception cref="CryptographicException">It holds no key.</exception>
     public static async Task<GameClient> JoinAsync(
         Uri server,
@@ -159,7 +159,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
             // Last, since a place in a match is kept for some seconds only.
             var room = await login.RoomAsync(options, limit.Token);
             client = new GameClient(server, game, http, key, seed, room, options, time ?? TimeProvider.System);
-            client._kept?.Attach(client.Participant, (long)client.NowMs);
+            client._store?.Attach(client.Participant, (long)client.NowMs);
             await client._host.ConnectAsync((long)client.NowMs, limit.Token);
             await client.EnterAsync(limit);
             return client;
@@ -241,6 +241,25 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         var isSaid = Participant.Say(text, (long)NowMs);
         _host.Flush();
         return isSaid;
+    }
+
+    /// <summary>
+    /// Raised in <see cref="Update"/> with a module's name and a message from its part on the server.
+    /// </summary>
+    public event Action<string, ReadOnlyMemory<byte>>? ModuleMessageReceived;
+
+    /// <summary>
+    /// Sends a message to a module's part on the server. Messages share the rate limit of reducer calls, and are not
+    /// repeated after a lost connection.
+    /// </summary>
+    /// <param name="module">The module's name, such as <c>guest-book</c>.</param>
+    /// <param name="message">At most 60,000 bytes.</param>
+    /// <returns>False if there is no connection, the message is too long, or the rate limit is reached.</returns>
+    public bool SendToModule(string module, ReadOnlySpan<byte> message)
+    {
+        var isSent = Participant.Modules.SendToServer(module, message, (long)NowMs);
+        _host.Flush();
+        return isSent;
     }
 
     /// <summary>

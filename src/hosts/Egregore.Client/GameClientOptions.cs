@@ -27,10 +27,10 @@ public sealed record GameClientOptions
     public string? KeyFile { get; init; }
 
     /// <summary>
-    /// A folder for what the game's parts keep, such as the library and agents' memories; made where it is missing.
+    /// A folder for the saved state of client modules, such as the content library. Created if it is missing.
     /// Default null: nothing is kept.
     /// </summary>
-    public string? PartsFolder { get; init; }
+    public string? ModulesFolder { get; init; }
 
     /// <summary>
     /// Whether to link directly to players near by, over WebRTC. It needs OpenSSL 3; without it the server relays.

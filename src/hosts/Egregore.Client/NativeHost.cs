@@ -54,7 +54,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     private Task<(ClientWebSocket Socket, string Ticket)>? _reconnecting;
     private long _retryAtMs;
     private int _retryMs = RetryMaxMs;
-    private NextTruth? _next;
+    private Handoff? _next;
     private SpareSocket? _spare;
     private string _path = room.Length == 0 ? "/ws" : $"/ws/{room}";
 
@@ -178,14 +178,15 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
 
     private async Task<(ClientWebSocket Socket, string Ticket)> OpenAsync(CancellationToken cancel)
     {
-        var next = _next;
+        // Without a ticket, the client finds the zone as it does on joining.
+        var next = _next is { Ticket.Length: > 0 } ? _next : null;
         _next = null;
-        var socketUri = next?.Ticket is null ? await login.FindAsync(_path, cancel) : login.Turn(next.Node, _path);
+        var socketUri = next is null ? await login.FindAsync(_path, cancel) : login.Turn(next.Node, _path);
         // The node may hang from now on. The first login has its caller's limit.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(LoginMsMax);
         var ticket = next?.Ticket ?? await login.TicketAsync(key, _socket is null ? cancel : limit.Token);
-        if (next?.Ticket is null || _spare?.To(next) is not { } spare)
+        if (next is null || _spare?.To(next) is not { } spare)
             return (await DialOrExplainAsync(socketUri, cancel), ticket);
         _spare = null;
         return (await spare, ticket);
@@ -210,7 +211,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         }
     }
 
-    private async Task<ClientWebSocket> DialAsync(NextTruth next) =>
+    private async Task<ClientWebSocket> DialAsync(Handoff next) =>
         await DialAsync(login.SocketAt(next.Node, next.Path), _stop.Token);
 
     private static async Task<ClientWebSocket> DialAsync(Uri socketUri, CancellationToken cancel)

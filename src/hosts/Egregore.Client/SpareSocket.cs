@@ -1,5 +1,5 @@
 using System.Net.WebSockets;
-using Egregore.Peer;
+using Egregore.Wire;
 
 namespace Egregore.Client;
 
@@ -7,7 +7,7 @@ namespace Egregore.Client;
 /// <param name="next">As truth announced it.</param>
 /// <param name="opening">The handshake.</param>
 /// <param name="openedMs">When that began.</param>
-internal sealed class SpareSocket(NextTruth next, Task<ClientWebSocket> opening, long openedMs)
+internal sealed class SpareSocket(Handoff next, Task<ClientWebSocket> opening, long openedMs)
 {
     // Truth announces a border only where it waits five seconds for a hello.
     private const int KeptMs = 3_500;
@@ -15,7 +15,7 @@ internal sealed class SpareSocket(NextTruth next, Task<ClientWebSocket> opening,
     public bool IsOld(long nowMs) => nowMs - openedMs > KeptMs;
 
     /// <summary>The socket, if it leads there and its handshake has not failed; the caller then owns it.</summary>
-    public Task<ClientWebSocket>? To(NextTruth moved) =>
+    public Task<ClientWebSocket>? To(Handoff moved) =>
         moved.Path == next.Path && moved.Node == next.Node && !opening.IsFaulted && !opening.IsCanceled
             ? opening
             : null;

@@ -8,23 +8,29 @@ internal static partial class Frame
     private static GameTab? s_tab;
 
     /// <summary>Loads the game and begins to connect; gives the player's id.</summary>
-    /// <param name="assembly">The game's assembly, without <c>.dll</c>; the page has loaded it.</param>
+    /// <param name="type">The assembly-qualified name of the game's class. The page has loaded the assembly.</param>
     /// <param name="seed">The world's seed, as decimal text.</param>
     /// <param name="name">The player's name.</param>
     /// <param name="socket">Path of the world's WebSocket.</param>
     /// <param name="tables">Names of the tables that the page wants; records name a table by its place here.</param>
+    /// <param name="modules">Names of the game's modules; records name a module by its index here.</param>
+    /// <param name="defersModules">Whether the modules' assemblies are loaded later.</param>
     /// <param name="nowMs">The page's clock.</param>
     [JSExport]
     internal static string Start(
-        string assembly,
+        string type,
         string seed,
         string name,
         string socket,
         string[] tables,
+        string[] modules,
+        bool defersModules,
         double nowMs
     )
     {
-        s_tab = new GameTab(GameLoader.Load(assembly), ulong.Parse(seed), name, socket, tables, (long)nowMs);
+        var game = (Game)Activator.CreateInstance(Type.GetType(type, throwOnError: true)!, nonPublic: true)!;
+        game.AreModulesDeferred = defersModules;
+        s_tab = new GameTab(game, ulong.Parse(seed), name, socket, tables, modules, (long)nowMs);
         return s_tab.Self;
     }
 
@@ -45,10 +51,6 @@ internal static partial class Frame
     /// <summary>How far rows are watched, in cells around the player's own.</summary>
     [JSExport]
     internal static void View(int cells) => Tab.View = cells;
-
-    /// <summary>Asks for a picture, or gives one up, by a <c>PhotoRequest</c>; false: there is no session.</summary>
-    [JSExport]
-    internal static bool Photo(byte[] request) => Tab.Photo(request);
 
     /// <summary>See <see cref="LinkFigures.ToJson"/>.</summary>
     [JSExport]
@@ -80,16 +82,14 @@ internal static partial class Frame
     [JSExport]
     internal static bool Share(string key, string? value) => Tab.Share(key, value);
 
-    /// <summary>
-    /// Takes part in what the game brings along (<see cref="Game.Parts"/>), once the page has loaded it; gives the
-    /// parts' names.
-    /// </summary>
     [JSExport]
-    internal static string[] TakePart() => Tab.TakePart();
+    internal static void StartModules() => Tab.StartModules();
 
-    /// <summary>Asks a part, by its place among the names.</summary>
     [JSExport]
-    internal static byte[] AskPart(int part, byte[] question) => Tab.AskPart(part, question);
+    internal static bool SendToModule(string module, byte[] message) => Tab.SendToModule(module, message);
+
+    [JSExport]
+    internal static byte[] RequestModule(string module, byte[] request) => Tab.RequestModule(module, request);
 
     [JSExport]
     internal static void Leave(double nowMs, bool mayReturn) => Tab.Leave((long)nowMs, mayReturn);

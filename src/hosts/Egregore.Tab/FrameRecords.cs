@@ -1,12 +1,15 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text;
 using Egregore.Browser.Interop;
+using Egregore.Tab.Format;
 
 namespace Egregore.Tab;
 
 /// <summary>
-/// What a frame tells the page: records as <see cref="RecordReader"/> reads them; web/src/client/frame.ts describes
-/// them. It grows with the rows that changed, which the cache bounds.
+/// The records of one frame, packed as <see cref="RecordReader"/> reads them; <see cref="RecordType"/> lists them. The
+/// buffer grows with the rows that changed, which the cache bounds.
 /// </summary>
 internal sealed class FrameRecords
 {
@@ -28,12 +31,16 @@ internal sealed class FrameRecords
         return record[RecordReader.HeadBytes..];
     }
 
-    /// <summary>Appends a record whose body ends with a text; gives the part before it.</summary>
-    public Span<byte> Add(RecordType type, int headBytes, string text)
+    /// <summary>Appends a record whose body is a struct and a text.</summary>
+    public void Add<THead>(RecordType type, THead head, string text)
+        where THead : unmanaged => MemoryMarshal.Write(AddText(type, text, Unsafe.SizeOf<THead>()), head);
+
+    /// <summary>Appends a record whose body ends with a text, and returns the body.</summary>
+    public Span<byte> AddText(RecordType type, string text, int headBytes = 0)
     {
         var body = Add(type, 0, headBytes + Encoding.UTF8.GetByteCount(text));
         Encoding.UTF8.GetBytes(text, body[headBytes..]);
-        return body[..headBytes];
+        return body;
     }
 
     /// <summary>Everything since the last call.</summary>
@@ -43,23 +50,4 @@ internal sealed class FrameRecords
         _length = 0;
         return taken;
     }
-}
-
-/// <summary>As in web/src/client/frame.ts.</summary>
-internal enum RecordType : byte
-{
-    Row = 0,
-    RowGone = 1,
-    Result = 2,
-    Status = 3,
-    Person = 4,
-    Players = 5,
-    Said = 6,
-    Refused = 7,
-    PhotoTile = 8,
-    PhotoState = 9,
-    Part = 10,
-    Broadcast = 11,
-    Shared = 12,
-    PredictionFailed = 13,
 }

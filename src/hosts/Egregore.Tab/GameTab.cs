@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Egregore.Browser;
 using Egregore.Browser.Interop;
 using Egregore.Peer;
+using Egregore.Tab.Format;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -13,10 +14,6 @@ namespace Egregore.Tab;
 /// </summary>
 internal sealed class GameTab
 {
-    private const int StatusBytes = 12;
-    private const int ResultBytes = 5;
-    private const int PeerBytes = 16;
-
     private readonly TabHost _host;
     private readonly Participant _participant;
     private readonly FrameRecords _records = new();
@@ -25,13 +22,14 @@ internal sealed class GameTab
     private readonly IMotion _motion;
     private readonly RowsInSight _rows;
     private readonly Game _game;
-    private GamePart[] _parts = [];
+    private readonly string[] _modules;
     private StateTrace? _trace;
     private long _nowMs;
 
-    public GameTab(Game game, ulong seed, string name, string socket, string[] tables, long nowMs)
+    public GameTab(Game game, ulong seed, string name, string socket, string[] tables, string[] modules, long nowMs)
     {
         _game = game;
+        _modules = modules;
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed });
         _motion = (IMotion)world.Reflex!;
         _nowMs = nowMs;
@@ -53,18 +51,17 @@ internal sealed class GameTab
             Rtc.Configure(string.Join('\n', ice.Urls), ice.TurnUsername, ice.TurnPassword);
         _participant.Welcomed += OnWelcome;
         _participant.Corrected += state => _own.Begin(state.Span);
-        _participant.Heard += OnHeard;
-        _participant.BroadcastHeard += (peer, text) => TellOf(RecordType.Broadcast, peer, text);
+        _participant.Heard += (peer, text) => _records.Add(RecordType.Said, new SenderHead { Id = peer }, text);
+        _participant.BroadcastHeard += (peer, text) =>
+            _records.Add(RecordType.Broadcast, new SenderHead { Id = peer }, text);
         _participant.SharedChanged += OnShared;
-        _participant.RefusedByTruth += refusal => _records.Add(RecordType.Refused, 0, refusal.Text);
-        _participant.PhotoTileCame += tile => Pass(RecordType.PhotoTile, tile.ToArray());
-        _participant.PhotoChanged += state => Pass(RecordType.PhotoState, state.ToArray());
+        _participant.RefusedByTruth += refusal => _records.AddText(RecordType.Refused, refusal.Text);
         _participant.Cache.Settled = OnSettled;
         _participant.Cache.PredictionFailed = (reducer, exception) =>
-            _records.Add(RecordType.PredictionFailed, 0, $"The prediction of {reducer} failed: {exception}");
-        _participant.PartSaid += (part, news) =>
-            news.Span.CopyTo(_records.Add(RecordType.Part, Array.IndexOf(_parts, part), news.Length));
-        _participant.PartKept += (part, state) => _ = Store.SaveAsync(KeyOf(part), state.ToArray());
+            _records.AddText(RecordType.PredictionFailed, $"The prediction of {reducer} failed: {exception}");
+        _participant.Modules.MessageReceived += (module, body) => Pass(RecordType.ModuleMessage, module, body);
+        _participant.Modules.Emitted += (module, body) => Pass(RecordType.ModuleEvent, module, body);
+        _participant.Modules.Saved += (module, state) => _ = Store.SaveAsync(KeyOf(module), state.ToArray());
         _rows = new RowsInSight(_participant, tables.Select((table, i) => Watch(world, table, i)).ToArray());
     }
 
@@ -116,10 +113,6 @@ internal sealed class GameTab
             ?? throw new ArgumentException($"{_participant.World.Name} has no query {query}.", nameof(query))
         ).Ask(_participant.Cache.Db, arguments);
 
-    /// <summary>Asks truth for a picture that helpers trace, or gives one up; false: there is no session.</summary>
-    public bool Photo(byte[] request) =>
-        PhotoRequest.TryRead(request, out var asked) == VerifyError.None && _participant.AskPhoto(asked!);
-
     /// <summary>JSON of when states left and came since the last call.</summary>
     public string Trace() => (_trace ??= new StateTrace()).Take();
 
@@ -159,36 +152,38 @@ internal sealed class GameTab
         return isShared;
     }
 
-    /// <summary>Begins with what the game brings along; records and calls name a part by its place here.</summary>
-    public string[] TakePart()
+    /// <summary>Starts the client parts of the game's modules. The page has loaded their assemblies.</summary>
+    public void StartModules()
     {
-        if (_parts.Length == 0)
-        {
-            foreach (var part in _game.Parts)
-                _participant.Add(part);
-            _parts = _participant.Parts;
-            foreach (var part in _parts)
-                _ = RestoreAsync(part);
-        }
-
-        return Array.ConvertAll(_parts, static part => part.Name);
+        _game.AreModulesDeferred = false;
+        _participant.Modules.Start(_game);
+        foreach (var module in _participant.Modules.Names)
+            _ = RestoreAsync(module);
     }
 
-    /// <summary>Asks one of them.</summary>
-    public byte[] AskPart(int part, byte[] question)
+    /// <summary>See <see cref="ClientModules.SendToServer"/>.</summary>
+    public bool SendToModule(string module, byte[] message)
     {
-        var answer = _participant.Ask(_parts[part], question, _nowMs);
+        var isSent = _participant.Modules.SendToServer(module, message, _nowMs);
+        _host.Flush();
+        return isSent;
+    }
+
+    /// <summary>See <see cref="ClientModules.Request"/>.</summary>
+    public byte[] RequestModule(string module, byte[] request)
+    {
+        var answer = _participant.Modules.Request(module, request, _nowMs);
         _host.Flush();
         return answer;
     }
 
-    private async Task RestoreAsync(GamePart part)
+    private async Task RestoreAsync(string module)
     {
-        if (await Store.LoadAsync(KeyOf(part)) > 0)
-            _participant.Restore(part, Store.Take(KeyOf(part)), _nowMs);
+        if (await Store.LoadAsync(KeyOf(module)) > 0)
+            _participant.Modules.Restore(module, Store.Take(KeyOf(module)), _nowMs);
     }
 
-    private static string KeyOf(GamePart part) => "part/" + part.Name;
+    private static string KeyOf(string module) => "part/" + module;
 
     /// <summary>The page goes.</summary>
     public void Leave(long nowMs, bool mayReturn) => _host.Leave(nowMs, mayReturn);
@@ -200,7 +195,11 @@ internal sealed class GameTab
         _trace?.Read(_participant.Neighbours, nowMs);
     }
 
-    private void Pass(RecordType type, byte[] message) => message.CopyTo(_records.Add(type, 0, message.Length));
+    private void Pass(RecordType type, string module, ReadOnlyMemory<byte> body)
+    {
+        if (Array.IndexOf(_modules, module) is >= 0 and var index)
+            body.Span.CopyTo(_records.Add(type, index, body.Length));
+    }
 
     private TableDefinition Watch(WorldDefinition world, string name, int index)
     {
@@ -218,37 +217,30 @@ internal sealed class GameTab
             _own.Begin(welcome.State.Span);
     }
 
-    private void OnSettled(ActionResult result)
-    {
-        var head = _records.Add(RecordType.Result, ResultBytes, result.Text);
-        BinaryPrimitives.WriteUInt32LittleEndian(head, result.Request);
-        head[4] = (byte)result.Code;
-    }
-
-    private void OnHeard(PeerId speaker, string text) => TellOf(RecordType.Said, speaker, text);
-
-    private void TellOf(RecordType type, PeerId player, string text)
-    {
-        var head = _records.Add(type, PeerBytes, text);
-        BinaryPrimitives.WriteUInt64LittleEndian(head, player.High);
-        BinaryPrimitives.WriteUInt64LittleEndian(head[8..], player.Low);
-    }
+    private void OnSettled(ActionResult result) =>
+        _records.Add(RecordType.Result, new ResultHead { Request = result.Request, Code = result.Code }, result.Text);
 
     private void OnShared(string key)
     {
         var value = _participant.Shared(key);
-        var head = _records.Add(RecordType.Shared, sizeof(int), key + value);
-        BinaryPrimitives.WriteInt32LittleEndian(head, value is null ? -key.Length : key.Length);
+        _records.Add(
+            RecordType.Shared,
+            new SharedHead { KeyLength = key.Length, IsRemoved = value is null },
+            key + value
+        );
     }
 
     private void TellStatus()
     {
-        var head = _records.Add(RecordType.Status, StatusBytes, _participant.TruthRefusal?.Text ?? "");
-        // Whoever crosses a border inside the world is not told that there is one.
-        head[0] = (byte)(_participant.TruthMoved is null ? _participant.TruthState : TruthState.Greeting);
-        head[1] = (byte)(_participant.TruthRefusal?.Code ?? RefusalCode.None);
-        head[2] = (byte)(_own.HasBegun && _rows.AreHere ? 1 : 0);
-        BinaryPrimitives.WriteSingleLittleEndian(head[4..], (float)_participant.TruthRttMs);
-        BinaryPrimitives.WriteInt32LittleEndian(head[8..], _host.RetryInMs);
+        var head = new StatusHead
+        {
+            // The page does not see a zone handoff as a lost connection.
+            State = _participant.TruthMoved is null ? _participant.TruthState : TruthState.Greeting,
+            Code = _participant.TruthRefusal?.Code ?? RefusalCode.None,
+            IsReady = _own.HasBegun && _rows.AreHere,
+            RttMs = (float)_participant.TruthRttMs,
+            RetryInMs = _host.RetryInMs,
+        };
+        _records.Add(RecordType.Status, head, _participant.TruthRefusal?.Text ?? "");
     }
 }

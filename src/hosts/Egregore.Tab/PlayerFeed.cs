@@ -1,5 +1,7 @@
-using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Egregore.Peer;
+using Egregore.Tab.Format;
 using Egregore.World;
 
 namespace Egregore.Tab;
@@ -13,7 +15,6 @@ internal sealed class PlayerFeed(
     FrameRecords records
 )
 {
-    private const int HeadBytes = 36;
     private const double Unit = 256;
 
     /// <summary>Nothing was heard of a player for so long.</summary>
@@ -36,35 +37,36 @@ internal sealed class PlayerFeed(
         ForgetGone();
         links.Read(nowMs);
 
-        var size = HeadBytes + motion.StateSizeBytes;
+        var size = Unsafe.SizeOf<PlayerHead>() + motion.StateSizeBytes;
         var body = records.Add(RecordType.Players, 0, size * (1 + _shown.Count));
-        Write(body, 0, own.Place(nowMs), own.Now);
+        Write(body, default, own.Place(nowMs), own.Now);
         foreach ((var neighbour, var shown) in _shown)
         {
             body = body[size..];
-            WriteWay(body, neighbour, nowMs);
             shown.Playback.TryShow(nowMs, participant.LagMs(neighbour), out var place, out var state);
-            Write(body, shown.Handle, place, state);
+            Write(body, HeadOf(neighbour, shown.Handle, nowMs), place, state);
         }
     }
 
-    private static void Write(Span<byte> to, uint handle, ShownPlace place, ReadOnlySpan<byte> state)
+    private static void Write(Span<byte> to, PlayerHead head, ShownPlace place, ReadOnlySpan<byte> state)
     {
-        BinaryPrimitives.WriteUInt32LittleEndian(to, handle);
-        BinaryPrimitives.WriteDoubleLittleEndian(to[4..], place.X / Unit);
-        BinaryPrimitives.WriteDoubleLittleEndian(to[12..], place.Y / Unit);
-        BinaryPrimitives.WriteDoubleLittleEndian(to[20..], place.Z / Unit);
-        state.CopyTo(to[HeadBytes..]);
+        (head.X, head.Y, head.Z) = (place.X / Unit, place.Y / Unit, place.Z / Unit);
+        MemoryMarshal.Write(to, head);
+        state.CopyTo(to[Unsafe.SizeOf<PlayerHead>()..]);
     }
 
-    private void WriteWay(Span<byte> to, Neighbour neighbour, double nowMs)
+    private PlayerHead HeadOf(Neighbour neighbour, uint handle, double nowMs)
     {
-        BinaryPrimitives.WriteSingleLittleEndian(to[28..], (float)links.RttMs(neighbour));
-        to[32] = (byte)neighbour.Path;
-        // Truth says nothing of those who stand still.
+        // The server sends nothing about players who stand still.
         var isQuiet = neighbour is { IsInSight: true, Path: NeighbourPath.Truth };
-        to[33] = (byte)(!isQuiet && nowMs - neighbour.Track.NewestAtMs > StaleMs ? 1 : 0);
-        to[34] = (byte)(nowMs - neighbour.RejectedAtMs < CorrectedMs ? 1 : 0);
+        return new PlayerHead
+        {
+            Handle = handle,
+            RttMs = (float)links.RttMs(neighbour),
+            Path = neighbour.Path,
+            IsStale = !isQuiet && nowMs - neighbour.Track.NewestAtMs > StaleMs,
+            IsCorrected = nowMs - neighbour.RejectedAtMs < CorrectedMs,
+        };
     }
 
     /// <summary>Whoever has a place is shown, once truth or the mesh has said the name.</summary>
@@ -81,10 +83,7 @@ internal sealed class PlayerFeed(
         if (shown.Name == neighbour.Name)
             return;
         shown.Name = neighbour.Name;
-        var head = records.Add(RecordType.Person, 4 + 16, neighbour.Name);
-        BinaryPrimitives.WriteUInt32LittleEndian(head, shown.Handle);
-        BinaryPrimitives.WriteUInt64LittleEndian(head[4..], neighbour.Peer.High);
-        BinaryPrimitives.WriteUInt64LittleEndian(head[12..], neighbour.Peer.Low);
+        records.Add(RecordType.Person, new PersonHead { Id = neighbour.Peer, Handle = shown.Handle }, neighbour.Name);
     }
 
     private void ForgetGone()

@@ -46,12 +46,6 @@ public abstract class Game
     protected virtual IMotion Motion => new Still();
 
     /// <summary>
-    /// What players' machines do among themselves, beside the rows and the motion. Asked once for each player's
-    /// machine.
-    /// </summary>
-    public virtual IReadOnlyList<GamePart> Parts => [];
-
-    /// <summary>
     /// The optional features that the game uses, such as chat or a leaderboard. Read once for each world, on the
     /// server and on every client. Default: none.
     /// </summary>
@@ -62,7 +56,10 @@ public abstract class Game
     public virtual IReadOnlyList<Module> Modules => [];
 
     /// <summary>The instances of <see cref="Modules"/> that belong to this game's world.</summary>
-    internal IReadOnlyList<Module> ActiveModules => _modules ??= Module.Check(Modules);
+    internal IReadOnlyList<Module> ActiveModules => AreModulesDeferred ? [] : _modules ??= Module.Check(Modules);
+
+    /// <summary>While true, <see cref="Modules"/> is not read: a browser has not loaded their assemblies yet.</summary>
+    internal bool AreModulesDeferred { get; set; }
 
     /// <summary>
     /// Makes a player whom the game plays itself. Default: one that holds down something else every second.

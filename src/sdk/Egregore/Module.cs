@@ -27,7 +27,7 @@ public abstract class Module
     public virtual string Name => Game.Lower(GetType().Name, suffix: "Module");
 
     /// <summary>Creates the part that runs on a client, once for each client. Default: there is none.</summary>
-    public virtual GamePart? CreateClient() => null;
+    public virtual ClientModule? CreateClient() => null;
 
     /// <summary>Creates the part that runs on the server, each time a world opens. Default: there is none.</summary>
     /// <param name="world">The world. It stays valid until <see cref="WorldModule.Stop"/>.</param>

@@ -35,11 +35,7 @@ public sealed class TestPlayer
             client,
             client.NowMs
         );
-        foreach (var module in game.ActiveModules)
-        {
-            if (module.CreateClient() is { } part)
-                Participant.Add(part);
-        }
+        Participant.Modules.Start(game);
 
         _own = new OwnMotion(_motion, Participant);
         Participant.Welcomed += OnWelcome;

@@ -124,8 +124,10 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         _retryMs = Participant.TruthLive ? RetryFirstMs : RetryMaxMs;
         Participant.TruthClosed(NowMs);
         _connectAtMs = NowMs + _retryMs;
-        if (Participant.TruthMoved is { } next)
-            (_world, _ticket, _connectAtMs) = (next.Path["/ws".Length..].TrimStart('/'), next.Ticket, NowMs);
+        if (Participant.TruthMoved is not { } next)
+            return;
+        _world = next.Path["/ws".Length..].TrimStart('/');
+        (_ticket, _connectAtMs) = (next.Ticket.Length > 0 ? next.Ticket : null, NowMs);
     }
 
     public void SendTruth(ReadOnlySpan<byte> message)

@@ -148,7 +148,7 @@ public sealed class ContentKernelTests : IDisposable
 
     private static Answer Ask(Villager villager, Request request)
     {
-        var bytes = villager.Part.Ask(new Question { Request = request }.ToArray());
+        var bytes = villager.Part.HandleRequest(new Question { Request = request }.ToArray());
         Assert.Equal(VerifyError.None, Answer.TryRead(bytes, out var answer));
         return answer!;
     }

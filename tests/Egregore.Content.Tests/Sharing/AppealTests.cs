@@ -228,7 +228,7 @@ public sealed class AppealTests
     private static Listed? Asked(Villager player)
     {
         var question = new Question { Request = Request.Appeals(new Appeals()) }.ToArray();
-        Assert.Equal(VerifyError.None, Answer.TryRead(player.Part.Ask(question), out var answer));
+        Assert.Equal(VerifyError.None, Answer.TryRead(player.Part.HandleRequest(question), out var answer));
         return answer!.Listed.SingleOrDefault();
     }
 

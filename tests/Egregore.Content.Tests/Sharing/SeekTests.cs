@@ -21,7 +21,7 @@ public sealed class SeekTests
         foreach (var villager in villagers)
         {
             _town.Villagers.Add(villager);
-            villager.Part.Begin(villager);
+            villager.Part.Start(villager);
         }
 
         _town.Run(2_000);
@@ -137,7 +137,7 @@ public sealed class SeekTests
     private ImmutableArray<Listed> Browse()
     {
         var request = Request.Browse(new Browse { Text = _name, Count = 100 });
-        var answer = _late.Part.Ask(new Question { Request = request }.ToArray());
+        var answer = _late.Part.HandleRequest(new Question { Request = request }.ToArray());
         Assert.Equal(VerifyError.None, Answer.TryRead(answer, out var read));
         return read!.Listed;
     }

@@ -1,4 +1,5 @@
 using Egregore.Content.Sharing;
+using Egregore.Modules;
 using Egregore.Wire;
 
 namespace Egregore.Content.Tests.Sharing;
@@ -24,7 +25,7 @@ internal sealed class Town
     {
         var villager = new Villager(this, name, options) { IsBot = isBot, Kernels = kernels };
         Villagers.Add(villager);
-        villager.Part.Begin(villager);
+        villager.Part.Start(villager);
         // They greet each other.
         Run(1_200);
         return villager;
@@ -52,7 +53,7 @@ internal sealed class Town
 }
 
 /// <summary>One player's machine.</summary>
-internal sealed class Villager(Town town, string name, ContentOptions? options) : IPartHost
+internal sealed class Villager(Town town, string name, ContentOptions? options) : IClientHost
 {
     private readonly EcdsaP256 _key = EcdsaP256.Create();
     private readonly Random _random = new(name[0]);
@@ -61,7 +62,7 @@ internal sealed class Villager(Town town, string name, ContentOptions? options) 
 
     public Town Town => town;
 
-    public ContentPart Part { get; } = new(options);
+    public ContentClient Part { get; } = new(options);
 
     /// <summary>Nobody hears this one, and it hears nobody.</summary>
     public bool IsAway { get; set; }
@@ -198,9 +199,9 @@ internal sealed class Villager(Town town, string name, ContentOptions? options) 
 
     public byte[] Kept { get; private set; } = [];
 
-    public void Keep(ReadOnlySpan<byte> state) => Kept = state.ToArray();
+    public void Save(ReadOnlySpan<byte> state) => Kept = state.ToArray();
 
-    public void Tell(ReadOnlySpan<byte> news)
+    public void Emit(ReadOnlySpan<byte> news)
     {
         Assert.Equal(VerifyError.None, Answer.TryRead(news, out var answer));
         Told.AddRange(answer!.Listed);

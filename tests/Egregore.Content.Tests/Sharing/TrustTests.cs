@@ -54,7 +54,7 @@ public sealed class TrustTests : IDisposable
     {
         var before = _town.Add("Ada");
         TellAll(Signed(_truth, time: 2, before));
-        before.Part.Ask(new Question { Request = Request.MyTaste(new MyTaste { Erase = true }) }.ToArray());
+        before.Part.HandleRequest(new Question { Request = Request.MyTaste(new MyTaste { Erase = true }) }.ToArray());
         before.IsAway = true;
 
         var (ada, old) = (_town.Add("Ada"), _town.Add("Old"));

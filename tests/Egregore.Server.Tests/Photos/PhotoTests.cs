@@ -7,10 +7,6 @@ using Egregore.Wire;
 using Egregore.Work;
 using Egregore.World;
 using Microsoft.Extensions.DependencyInjection;
-using PhotoEnd = Egregore.Photos.Server.PhotoEnd;
-using PhotoRequest = Egregore.Photos.Server.PhotoRequest;
-using PhotoState = Egregore.Photos.Server.PhotoState;
-using PhotoTile = Egregore.Photos.Server.PhotoTile;
 
 namespace Egregore.Server.Tests.Photos;
 

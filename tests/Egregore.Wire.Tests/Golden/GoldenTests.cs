@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using Egregore.Photos.Server;
 using Egregore.Wire.Tests.Everything;
 using Egregore.Wire.Tests.Everything.Inner;
 
@@ -205,7 +206,7 @@ public sealed class GoldenTests
     }
 
     private static IEnumerable<string> Enums() =>
-        from type in typeof(Envelope).Assembly.GetTypes()
+        from type in typeof(Envelope).Assembly.GetTypes().Append(typeof(PhotoEnd))
         where
             type.IsEnum
             && type != typeof(VerifyError)
@@ -225,7 +226,9 @@ public sealed class GoldenTests
             + $"{field.Name} {field.FieldType.Name}";
 
     private static IEnumerable<string> Tables() =>
-        from type in Hostile.Corpus.TypesOf(typeof(Envelope))
+        from type in Hostile
+            .Corpus.TypesOf(typeof(Envelope))
+            .Concat([typeof(PhotoRequest), typeof(PhotoTile), typeof(PhotoState)])
         let schema = (TableSchema)type.GetProperty("Schema")!.GetValue(null)!
         from field in schema.Fields
         let required = field.Required ? "required" : ""

@@ -1,4 +1,5 @@
 using Egregore.Judges;
+using Egregore.Modules;
 using Egregore.Wire;
 
 namespace Egregore.Simulation.Immunity;
@@ -81,7 +82,7 @@ public sealed partial class ImmunityRun
         public JudgeMachine(ImmunityRun run, VirtualPlayer player)
         {
             (_run, _player) = (run, player);
-            Part.Begin(this);
+            Part.Start(this);
         }
 
         public JudgePart Part { get; } = new();
@@ -143,8 +144,8 @@ public sealed partial class ImmunityRun
 
         public void Admit(PeerId player) { }
 
-        public void Keep(ReadOnlySpan<byte> state) { }
+        public void Save(ReadOnlySpan<byte> state) { }
 
-        public void Tell(ReadOnlySpan<byte> news) { }
+        public void Emit(ReadOnlySpan<byte> news) { }
     }
 }

@@ -198,7 +198,7 @@ public sealed partial class ImmunityRun
     {
         var verdict = Judge(player, viewer, account);
         if (verdict == AccountVerdict.Proof && !HasTruth)
-            viewer.Who!.Machine!.Part.Notice(Kind.Accusation, account);
+            viewer.Who!.Machine!.Part.OnViolation(Kind.Accusation, account);
         else if (verdict == AccountVerdict.Proof)
             SendReliably(viewer.Who, null, () => Prove(player, account));
         if (viewer.IsContradicted && HasTruth)

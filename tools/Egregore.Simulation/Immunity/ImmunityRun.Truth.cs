@@ -110,7 +110,10 @@ public sealed partial class ImmunityRun
     }
 
     private static void Notice(VirtualPlayer accuser, VirtualPlayer player, Offence offence) =>
-        accuser.Machine!.Part.Notice(Kind.Vote, new Vote { Peer = player.Peer, Offence = (byte)offence }.ToArray());
+        accuser.Machine!.Part.OnViolation(
+            Kind.Vote,
+            new Vote { Peer = player.Peer, Offence = (byte)offence }.ToArray()
+        );
 
     private void Accuse(PeerId accuser, VirtualPlayer player, Offence offence)
     {

@@ -7,7 +7,7 @@ namespace Egregore.Simulation.Sharing;
 
 /// <summary>
 /// Works with all others of its kind against the honest: says no to what is valid, or nothing, and yes to what is not.
-/// It writes its messages by hand, since a <see cref="ContentPart"/> would not send them.
+/// It writes its messages by hand, since a <see cref="ContentClient"/> would not send them.
 /// </summary>
 internal sealed class MaliciousPlayer(SharingRun run, VirtualKey key) : SharingPlayer(run, key)
 {

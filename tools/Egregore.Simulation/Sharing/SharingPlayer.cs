@@ -1,13 +1,14 @@
 using Egregore.Content.Sharing;
 using Egregore.Mesh;
+using Egregore.Modules;
 using Egregore.Wire;
 
 namespace Egregore.Simulation.Sharing;
 
 /// <summary>
-/// A player who shares things: hosts a <see cref="ContentPart"/> over the mesh as a participant does.
+/// A player who shares things: hosts a <see cref="ContentClient"/> over the mesh as a participant does.
 /// </summary>
-internal class SharingPlayer(SharingRun run, VirtualKey key) : IPeerProgram, IPartHost
+internal class SharingPlayer(SharingRun run, VirtualKey key) : IPeerProgram, IClientHost
 {
     private const byte Topic = 2;
     private const string PartName = "content";
@@ -18,7 +19,7 @@ internal class SharingPlayer(SharingRun run, VirtualKey key) : IPeerProgram, IPa
 
     public VirtualKey Key => key;
 
-    public ContentPart Part { get; } = new(run.Options);
+    public ContentClient Part { get; } = new(run.Options);
 
     public VirtualPeer Peer => _peer!;
 
@@ -94,9 +95,9 @@ internal class SharingPlayer(SharingRun run, VirtualKey key) : IPeerProgram, IPa
         run.Network.Later(Peer, IPeerProgram.SignatureUs, () => then(isRight));
     }
 
-    public void Keep(ReadOnlySpan<byte> state) { }
+    public void Save(ReadOnlySpan<byte> state) { }
 
-    public void Tell(ReadOnlySpan<byte> news) { }
+    public void Emit(ReadOnlySpan<byte> news) { }
 
     public GossipVerdict Judge(in GossipMessage message) =>
         message.Topic != Topic || Receive(message.Origin, message.Body, isDirect: false)
@@ -120,7 +121,7 @@ internal class SharingPlayer(SharingRun run, VirtualKey key) : IPeerProgram, IPa
 
     protected virtual void Start()
     {
-        Part.Begin(this);
+        Part.Start(this);
         Part.Accepted += creation => run.Accepted(this, ContentId.Of(creation.ToArray()));
         run.Network.Later(Peer, Random(TickUs), Tick);
     }

@@ -6,8 +6,8 @@ using Egregore.Wire;
 namespace Egregore.Simulation.Sharing;
 
 /// <summary>
-/// Players who share things and write to the shared state, with the production code of <see cref="ContentPart"/> and of
-/// the mesh. One thread, no clock: time is the queue's.
+/// Players who share things and write to the shared state, with the production code of <see cref="ContentClient"/> and
+/// of the mesh. One thread, no clock: time is the queue's.
 /// </summary>
 public sealed partial class SharingRun
 {

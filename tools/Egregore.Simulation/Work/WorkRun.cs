@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Egregore.Wire;
 using Egregore.Work;
 using Egregore.Work.Credits;
-using Egregore.Work.Frames;
 
 namespace Egregore.Simulation.Work;
 

@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
+using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Bench.Tab;
 
 /// <summary>
-/// A game that only measures: it counts what players do, and its part watches a neighbour when the page asks it to.
+/// A game that only measures: it counts what players do, and its module watches a neighbour when the page asks it to.
 /// </summary>
 public sealed partial class WatchGame : Game
 {
@@ -14,24 +15,25 @@ public sealed partial class WatchGame : Game
     public partial record Tally([Key] PeerId Player, int Count);
 
     /// <inheritdoc/>
-    public override IReadOnlyList<GamePart> Parts => [new WatchPart()];
+    public override IReadOnlyList<Module> Modules => [new Watch()];
 
     [Reducer]
     private void Act(ReducerContext ctx) =>
         Tallies.Put(new Tally(ctx.Sender, (Tallies.Find(ctx.Sender)?.Count ?? 0) + 1));
 
-    private sealed class WatchPart : GamePart
+    private sealed class Watch : Module
+    {
+        public override ClientModule CreateClient() => new WatchClient();
+    }
+
+    private sealed class WatchClient : ClientModule
     {
         private NeighbourWalk? _walk;
 
-        public override string Name => "watch";
-
-        public override bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect) => false;
-
-        /// <summary>Watches as many states as the question says, 32 bits, little-endian.</summary>
-        public override byte[] Ask(ReadOnlySpan<byte> question)
+        /// <summary>Watches as many states as the request says, 32 bits, little-endian.</summary>
+        public override byte[] HandleRequest(ReadOnlySpan<byte> request)
         {
-            var count = BinaryPrimitives.ReadInt32LittleEndian(question);
+            var count = BinaryPrimitives.ReadInt32LittleEndian(request);
             if (_walk?.States.Count != count)
                 _walk = new NeighbourWalk(count);
             return [_walk.Watch() ? (byte)1 : (byte)0];

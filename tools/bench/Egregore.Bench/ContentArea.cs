@@ -13,7 +13,6 @@ namespace Egregore.Bench;
 public sealed class ContentArea : IBenchArea
 {
     private const int Things = 10_000;
-    private const int Hits = 100_000;
     private const int Agents = 200;
     private const int TabThings = 200;
 
@@ -64,7 +63,6 @@ public sealed class ContentArea : IBenchArea
 
         yield return Measure.Alone("content.p50_ms", "ms", p50, "to make a thing of the slowest kind");
         yield return Measure.Alone("content.p99_ms", "ms", p99, "to make a thing of the slowest kind");
-        yield return Measure.Alone("content.cached_us", "us", Cached(), "to make it again");
         yield return Measure.Alone("content.invalid", "things", invalid, $"refused, of {Things} of each kind");
         yield return Measure.Alone(
             "content.distinct",
@@ -167,19 +165,5 @@ public sealed class ContentArea : IBenchArea
             times[i] = Stopwatch.GetElapsedTime(started).TotalMilliseconds;
         }
         return Figure.Of(times).Middle;
-    }
-
-    private static double Cached()
-    {
-        var cache = new ContentCache();
-        var recipes = Enumerable
-            .Range(0, ContentCache.DefaultCapacity)
-            .Select(i => RecipeOf(Kinds[i % Kinds.Length], i))
-            .ToArray();
-        cache.MakeMany(recipes);
-        var started = Stopwatch.GetTimestamp();
-        for (var i = 0; i < Hits; i++)
-            cache.Make(recipes[i * 7 % recipes.Length]);
-        return Stopwatch.GetElapsedTime(started).TotalMicroseconds / Hits;
     }
 }

@@ -13,7 +13,7 @@ await page.goto(url);
 
 const run = async ([states, signatures]) => {
   const { join } = await import('/egregore.js');
-  const { watch } = (await join({ parts: true })).parts;
+  const watch = (await join()).module('watch');
   const question = new Uint8Array(new Int32Array([states]).buffer);
   const seconds = async (work) => {
     const begun = performance.now();
@@ -22,8 +22,8 @@ const run = async ([states, signatures]) => {
   };
 
   // The first call also makes the walk.
-  if (watch.ask(question)[0] !== 1) throw new Error('an honest walk is held against the player');
-  const watchS = await seconds(() => watch.ask(question));
+  if (watch.request(question)[0] !== 1) throw new Error('an honest walk is held against the player');
+  const watchS = await seconds(() => watch.request(question));
 
   const way = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
   const keys = await crypto.subtle.generateKey(way, false, ['sign', 'verify']);

@@ -13,12 +13,12 @@ const [line] = await (async () => {
   for await (const read of createInterface({ input: process.stdin })) return [read];
 })();
 const medianMs = await page.evaluate(async (questions) => {
-  const { content } = (await (await import('/egregore.js')).join()).parts;
+  const content = await (await (await import('/egregore.js')).join()).module('content').load();
   return questions.map((batch) => {
     const times = batch.map((question) => {
       const bytes = Uint8Array.from(atob(question), (letter) => letter.charCodeAt(0));
       const begun = performance.now();
-      content.ask(bytes);
+      content.request(bytes);
       return performance.now() - begun;
     });
     return times.sort((a, b) => a - b)[times.length >> 1];

@@ -2,12 +2,14 @@
 export interface GameDescription {
   name: string;
   version: number;
-  /** The assembly with the game, without `.dll`. */
-  assembly: string;
+  /** The assembly-qualified name of the game's class. */
+  class: string;
   /** The game's own assemblies, under `/_egregore/game/`. */
   files: string[];
-  /** The same, for pages that take part in what the game brings along. */
-  parts: string[];
+  /** The assemblies that are loaded only when the page loads a module. */
+  onDemand: string[];
+  /** The names of the game's modules. */
+  modules: string[];
   /** Another one is another game: the page then starts anew. */
   hash: string;
   /** The world's seed, as decimal text: it does not fit a number. */

@@ -26,7 +26,8 @@ import { tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
 export type { Player } from './players';
-export type { Part, World } from './world';
+export type { Module } from './module';
+export type { World } from './world';
 
 export interface LoadOptions {
   /** The server's address, with its path prefix; by default, the folder that this script came from. */
@@ -39,15 +40,13 @@ export interface LoadOptions {
  */
 export interface JoinOptions extends RoomRequest, LoadOptions {
   name?: string;
-  /** Whether the page takes part in what the game brings along (`world.parts`); it is loaded only then. */
-  parts?: boolean;
   /**
    * Whether other players are not to learn this machine's network address: direct links then go through the world's
    * TURN server, and where it has none, the server relays.
    */
   hideAddress?: boolean;
   /**
-   * Whether to resolve before the server has answered, for pages whose parts work without it: rows may be missing.
+   * Whether to resolve before the server has answered, for pages whose modules work without it: rows may be missing.
    */
   early?: boolean;
   /** As `world.onStatus`, from the beginning. With it, the page waits for a place where the server is full. */
@@ -156,7 +155,7 @@ function start(): NonNullable<typeof loaded> {
     const booting = bootFrame<TabExports>({
       program: PROGRAM,
       files: game.files,
-      later: game.parts,
+      later: game.onDemand,
       imports: { sessionTicket: (socket: string) => currentTicket(game.hash, socket) },
     });
     return [game, await Promise.race([booting, serverGone(booting)])];
@@ -166,12 +165,10 @@ function start(): NonNullable<typeof loaded> {
 }
 
 async function enter(options: JoinOptions, progress: Progress): Promise<World> {
-  const { name = 'Guest', parts = false, hideAddress = false, early = false, onStatus } = options;
+  const { name = 'Guest', hideAddress = false, early = false, onStatus } = options;
   useServer(options);
   if (hideAddress) rtcHideAddress();
   const [game, { frame, load: loadLater }] = await startWhenBack(progress);
-  const loadParts = () => Promise.all(game.parts.map(loadLater));
-  if (parts) await loadParts();
   progress.begin('Joining the world…');
   // Last, since a place in a match is kept for some seconds only.
   const asked = { room: options.room, private: options.private, match: options.match };
@@ -180,7 +177,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   progress.signal.throwIfAborted();
   const entered = await enterWorld(game, frame, {
     name,
-    loadParts,
+    loadOnDemand: () => Promise.all(game.onDemand.map(loadLater)),
     room: room?.room ?? null,
     early,
     onStatus,
@@ -195,7 +192,6 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
     },
   });
   world = entered;
-  if (parts) await entered.takePart();
   return entered;
 }
 

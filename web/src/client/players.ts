@@ -1,6 +1,13 @@
 import { camelCase, type FixedField, type MotionDescription } from './description';
-import { PLAYER_HEAD_BYTES, Ways } from './frame';
+import { NeighbourPath, PLAYER_HEAD_BYTES, readPlayerHead } from './frame_generated';
 import { clamped, fixedValue } from './values';
+
+const WAYS = {
+  [NeighbourPath.Direct]: 'direct',
+  [NeighbourPath.Relay]: 'relay',
+  [NeighbourPath.Truth]: 'server',
+  [NeighbourPath.Hearsay]: 'others',
+} as const satisfies Record<(typeof NeighbourPath)[keyof typeof NeighbourPath], string>;
 
 /**
  * A player in sight: the same object from frame to frame. It also has what the game's state and input are made of;
@@ -18,7 +25,7 @@ export interface Player {
    * How the newest word of the player came: from browser to browser, through the server, from the server itself, or
    * from others who hear the player.
    */
-  way: (typeof Ways)[number] | null;
+  way: (typeof WAYS)[keyof typeof WAYS] | null;
   /** Round trip by that way; null while it is unknown, and for the own player. */
   latencyMs: number | null;
   /** Nothing was heard of the player for a second. */
@@ -68,16 +75,16 @@ export class Players {
     const came: Player[] = [];
     this.all.length = 0;
     for (let at = 0; at + size <= view.byteLength; at += size) {
-      const player = this.known.get(view.getUint32(at, true))!;
-      player.x = view.getFloat64(at + 4, true);
-      player.y = view.getFloat64(at + 12, true);
-      player.z = view.getFloat64(at + 20, true);
+      const head = readPlayerHead(view, at);
+      const player = this.known.get(head.handle)!;
+      player.x = head.x;
+      player.y = head.y;
+      player.z = head.z;
       if (player !== this.me) {
-        const latency = view.getFloat32(at + 28, true);
-        player.latencyMs = latency < 0 ? null : latency;
-        player.way = Ways[view.getUint8(at + 32)]!;
-        player.isStale = view.getUint8(at + 33) !== 0;
-        player.isCorrected = view.getUint8(at + 34) !== 0;
+        player.latencyMs = head.rttMs < 0 ? null : head.rttMs;
+        player.way = WAYS[head.path as keyof typeof WAYS];
+        player.isStale = head.isStale;
+        player.isCorrected = head.isCorrected;
       }
       for (const field of this.fields) player[field.name] = field.read(view, at + field.at);
       if (!before.delete(player) && player !== this.me) came.push(player);

@@ -8,8 +8,10 @@ import { socketClose, socketCounters } from '../edge/socket';
 import { storeOnDegraded } from '../edge/store';
 import { showBanner } from './banner';
 import { camelCase, type GameDescription } from './description';
-import { RecordType, TruthState, type LinkFigures, type StateTrace, type TabExports } from './frame';
-import { Photos, type PhotoListener, type PhotoView } from './photo';
+import type { LinkFigures, StateTrace, TabExports } from './frame';
+import * as format from './frame_generated';
+import { RecordType, TruthState } from './frame_generated';
+import { Module } from './module';
 import { inputWriter, Players, type Player } from './players';
 import type { Progress } from './progress';
 import { RowFormat } from './rows';
@@ -75,8 +77,8 @@ export interface Figures extends LinkFigures {
 
 export interface EnterOptions {
   name: string;
-  /** Loads what the game brings along. */
-  loadParts: () => Promise<unknown>;
+  /** Downloads the assemblies that are loaded on demand. */
+  loadOnDemand: () => Promise<unknown>;
   /** Null: the server's own world. */
   room: string | null;
   /** Whether the page has use for a world that the server has not answered yet. */
@@ -87,14 +89,6 @@ export interface EnterOptions {
   progress: Progress;
   /** Called once, when the world has ended for this page. */
   onEnd: (code: ErrorCode) => void;
-}
-
-/** What a game brings along, such as its library of things that players make (`Game.Parts`). */
-export interface Part {
-  /** Asks it; both are bytes that the part describes. It answers at once. */
-  ask(question: Uint8Array): Uint8Array;
-  /** It tells its page something. */
-  onNews(listener: (news: Uint8Array) => void): () => void;
 }
 
 interface Entering {
@@ -135,9 +129,10 @@ export class World {
   readonly queries: Readonly<Record<string, Query>>;
   /** A map that all players' pages share. */
   readonly shared: SharedMap;
-  readonly #loadParts: () => Promise<unknown>;
-  #news: Set<(news: Uint8Array) => void>[] = [];
-  #parts: Readonly<Record<string, Part>> = {};
+  /** The names of the game's modules. */
+  readonly modules: readonly string[];
+  readonly #modules: readonly Module[];
+  #areModulesStarted = false;
   readonly #program: TabExports;
   readonly #options: EnterOptions;
   readonly #inSight: Players;
@@ -145,7 +140,6 @@ export class World {
   readonly #live: readonly Table[];
   readonly #calls = new Map<number, { resolve: () => void; reject: (reason: Error) => void }>();
   readonly #writeInput: (input: Record<string, unknown>) => Uint8Array;
-  readonly #photos: Photos;
   readonly #loop: Loop;
   readonly #listeners: Listeners = {
     change: new Set(),
@@ -171,11 +165,19 @@ export class World {
   #retryInMs = 0;
 
   constructor(game: GameDescription, tab: TabExports, options: EnterOptions, entering: Entering) {
-    const { name, loadParts, room, early, progress } = options;
+    const { name, room, early, progress } = options;
     current = options;
     this.#program = tab;
     this.#options = options;
-    this.#loadParts = loadParts;
+    this.modules = game.modules;
+    this.#modules = game.modules.map(
+      (module) =>
+        new Module(
+          module,
+          () => this.#tab,
+          () => this.#loadModules(),
+        ),
+    );
     this.#entering = entering;
     this.room = room;
     storeOnDegraded((reason) => this.#notice(reason));
@@ -190,18 +192,20 @@ export class World {
       for (const [member, value] of Object.entries(members))
         // A promise would take a world with `then` for another promise, and never resolve with it.
         if (!(member in this) && member !== 'then') Object.defineProperty(this, member, { value, enumerable: true });
-    this.#photos = new Photos((request) => tab.photo(request));
     this.#writeInput = inputWriter(game.motion);
     const nothing = this.#writeInput({});
     this.#input = () => nothing;
     this.self = tab.start(
-      game.assembly,
+      game.class,
       game.seed,
       name,
       room === null ? '/ws' : `/ws/${room}`,
       game.tables.map((table) => table.name),
+      game.modules,
+      game.onDemand.length > 0,
       clockNow(),
     );
+    if (game.onDemand.length === 0) this.#startModules();
     this.shared = new SharedMap((key, value) => tab.share(key, value));
     this.#inSight = new Players(game.motion, this.self, name);
     this.#loop = new Loop({
@@ -238,23 +242,11 @@ export class World {
     return this.#change.status;
   }
 
-  /** What the game brings along, by name; none before the page takes part in it. */
-  get parts(): Readonly<Record<string, Part>> {
-    return this.#parts;
-  }
-
-  /**
-   * Loads what the game brings along, and takes part in it from now on; gives `parts`. Queries that need the same code
-   * work from then on, too.
-   */
-  async takePart(): Promise<Readonly<Record<string, Part>>> {
-    await this.#loadParts();
-    if (this.#news.length === 0) {
-      const parts = this.#tab.takePart();
-      this.#news = parts.map(() => new Set());
-      this.#parts = Object.fromEntries(parts.map((part, i) => [part, this.#part(i)]));
-    }
-    return this.#parts;
+  /** One of the game's modules. Throws if the game has none of that name. */
+  module(name: string): Module {
+    const module = this.#modules[this.modules.indexOf(name)];
+    if (!module) throw new TypeError(`The game has no module ${name}, only [${this.modules.join(', ')}].`);
+    return module;
   }
 
   /** Round trip to the server; null until it is known. */
@@ -386,14 +378,6 @@ export class World {
     return stop;
   }
 
-  /**
-   * Asks helpers for a traced picture, in games that have one (`IPhotoGame`); one at a time. Returns a function that
-   * gives it up.
-   */
-  photo(view: PhotoView, listener: PhotoListener): () => void {
-    return this.#photos.ask(view, listener);
-  }
-
   figures(): Figures {
     return {
       ...(JSON.parse(this.#tab.figures()) as LinkFigures),
@@ -436,15 +420,15 @@ export class World {
       });
   }
 
-  #part(index: number): Part {
-    const listeners = this.#news[index]!;
-    return {
-      ask: (question) => this.#tab.askPart(index, question),
-      onNews: (listener) => {
-        listeners.add(listener);
-        return () => listeners.delete(listener);
-      },
-    };
+  async #loadModules(): Promise<void> {
+    await this.#options.loadOnDemand();
+    this.#startModules();
+  }
+
+  #startModules(): void {
+    if (this.#areModulesStarted) return;
+    this.#areModulesStarted = true;
+    this.#tab.startModules();
   }
 
   #query({ name, arguments: fields, result }: GameDescription['queries'][number]): Query {
@@ -483,25 +467,24 @@ export class World {
       if (type === RecordType.Row || type === RecordType.RowGone) {
         changed = true;
         told.push(this.#live[source]!.change(this.#formats[source]!.read(body), type === RecordType.Row));
-      } else if (type === RecordType.Result) told.push(() => this.#settle(view, text(body, 5)));
-      else if (type === RecordType.Status) told.push(() => this.#readStatus(view, text(body, 12)));
-      else if (type === RecordType.Person) this.#introduce(view, text(body, 20));
-      else if (type === RecordType.Said) told.push(() => this.#hear(playerId(view, 0), text(body, 16)));
+      } else if (type === RecordType.Result) told.push(() => this.#settle(view, text(body, format.RESULT_HEAD_BYTES)));
+      else if (type === RecordType.Status)
+        told.push(() => this.#readStatus(view, text(body, format.STATUS_HEAD_BYTES)));
+      else if (type === RecordType.Person) this.#introduce(view, text(body, format.PERSON_HEAD_BYTES));
+      else if (type === RecordType.Said)
+        told.push(() => this.#hear(format.readSenderHead(view).id, text(body, format.SENDER_HEAD_BYTES)));
       else if (type === RecordType.Broadcast) {
-        const [id, value] = [playerId(view, 0), parsed(text(body, 16))];
+        const [id, value] = [format.readSenderHead(view).id, parsed(text(body, format.SENDER_HEAD_BYTES))];
         if (value !== undefined) told.push(() => this.#tell('broadcast', { id, name: this.nameOf(id), value }));
       } else if (type === RecordType.Shared) {
-        const [length, all] = [view.getInt32(0, true), text(body, 4)];
-        const key = all.slice(0, Math.abs(length));
-        told.push(this.shared.take(key, length < 0 ? null : all.slice(length)));
+        const { keyLength, isRemoved } = format.readSharedHead(view);
+        const all = text(body, format.SHARED_HEAD_BYTES);
+        told.push(this.shared.take(all.slice(0, keyLength), isRemoved ? null : all.slice(keyLength)));
       } else if (type === RecordType.Refused) told.push(() => this.#notice(text(body, 0)));
       else if (type === RecordType.PredictionFailed) console.error(text(body, 0));
-      else if (type === RecordType.PhotoTile) told.push(() => this.#photos.readPart(body));
-      else if (type === RecordType.PhotoState) told.push(() => this.#photos.readProgress(body));
-      else if (type === RecordType.Part) {
-        const news = body.slice();
-        for (const listener of this.#news[source]!) told.push(() => call(() => listener(news)));
-      } else if (type === RecordType.Players) {
+      else if (type === RecordType.ModuleMessage) told.push(() => this.#modules[source]!.messages.raise(body));
+      else if (type === RecordType.ModuleEvent) told.push(() => this.#modules[source]!.events.raise(body));
+      else if (type === RecordType.Players) {
         const { came, went } = this.#inSight.read(view);
         for (const player of came) told.push(() => this.#tell('join', player));
         for (const player of went) told.push(() => this.#tell('leave', player));
@@ -512,7 +495,8 @@ export class World {
   }
 
   #introduce(view: DataView, name: string): void {
-    this.#inSight.introduce(view.getUint32(0, true), playerId(view, 4), name);
+    const { handle, id } = format.readPersonHead(view);
+    this.#inSight.introduce(handle, id, name);
   }
 
   #hear(id: string, text: string): void {
@@ -520,22 +504,19 @@ export class World {
   }
 
   #settle(view: DataView, reason: string): void {
-    const request = view.getUint32(0, true);
+    const { request, code } = format.readResultHead(view);
     const waiting = this.#calls.get(request);
     this.#calls.delete(request);
-    const code = view.getUint8(4);
     if (code === 0) waiting?.resolve();
     else waiting?.reject(new EgregoreError(callCode(code), reason || `The server refused it (${code}).`));
   }
 
   #readStatus(view: DataView, reason: string): void {
-    const truth = view.getUint8(0);
-    const rtt = view.getFloat32(4, true);
-    this.#rttMs = rtt < 0 ? null : rtt;
+    const { state: truth, code, rttMs, retryInMs, isReady } = format.readStatusHead(view);
+    this.#rttMs = rttMs < 0 ? null : rttMs;
     // A listener of the same frame may have left the world.
     if (this.status === 'refused') return;
-    const refusal = readRefusal(view.getUint8(1), reason, this.room !== null);
-    const retryInMs = view.getInt32(8, true);
+    const refusal = readRefusal(code, reason, this.room !== null);
     const hasFailed = retryInMs > this.#retryInMs;
     this.#retryInMs = retryInMs;
     if (truth === TruthState.Refused) {
@@ -546,7 +527,7 @@ export class World {
       this.#end(refusal.errorCode, awayText(refusal));
       return;
     }
-    if (view.getUint8(2) !== 0) this.#enter();
+    if (isReady) this.#enter();
     if (truth === TruthState.Live) this.#become({ status: 'live', text: '' });
     else if (truth === TruthState.Down) {
       const seconds = Math.ceil(retryInMs / 1000);
@@ -628,11 +609,6 @@ export class World {
 }
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-
-function playerId(view: DataView, at: number): string {
-  const half = (start: number) => view.getBigUint64(start, true).toString(16).padStart(16, '0');
-  return half(at) + half(at + 8);
-}
 
 function text(body: Uint8Array, start: number): string {
   return decoder.decode(body.subarray(start));

@@ -43,8 +43,13 @@ interface Loader {
   dotnet: DotnetBuilder;
 }
 
+interface Resources {
+  assembly: { virtualPath: string }[];
+  lazyAssembly?: { virtualPath: string }[];
+}
+
 interface DotnetBuilder {
-  withConfig(config: { resources: { assembly: object[]; lazyAssembly: object[] } }): DotnetBuilder;
+  withOnConfigLoaded(change: (config: { resources: Resources }) => void): DotnetBuilder;
   withModuleConfig(config: { onAbort(reason: unknown): void }): DotnetBuilder;
   create(): Promise<DotnetRuntime>;
 }
@@ -83,11 +88,7 @@ export async function bootFrame<Exports>({
   let runtime: DotnetRuntime;
   try {
     const { dotnet } = (await import(/* @vite-ignore */ sessionAddress(LOADER, ''))) as Loader;
-    // Names are relative to the loader's. They carry no hash: the browser asks each time whether they have changed.
-    const resource = (file: string) => ({ name: `game/${file}`, virtualPath: file, cache: 'no-cache' });
-    const resources = { assembly: files.map(resource), lazyAssembly: later.map(resource) };
-    const builder = files.length > 0 ? dotnet.withConfig({ resources }) : dotnet;
-    runtime = await create(builder);
+    runtime = await create(dotnet.withOnConfigLoaded(({ resources }) => addGame(resources, files, later)));
     runtime.setModuleImports('egregore', { ...edgeImports, ...imports });
     exported = await runtime.getAssemblyExports(`${program}.dll`);
   } catch (error) {
@@ -102,6 +103,15 @@ export async function bootFrame<Exports>({
     frame: lowerInitials(frame as Record<string, unknown>) as Exports,
     load: (assembly) => runtime.INTERNAL.loadLazyAssembly(assembly),
   };
+}
+
+/** A runtime that was published with the game lists its assemblies already, and `files` is empty. */
+function addGame(resources: Resources, files: readonly string[], later: readonly string[]): void {
+  // Names are relative to the loader's. They carry no hash: the browser asks each time whether they have changed.
+  const resource = (file: string) => ({ name: `game/${file}`, virtualPath: file, cache: 'no-cache' });
+  const all = [...resources.assembly, ...(files.length > 0 ? [...files, ...later].map(resource) : [])];
+  resources.lazyAssembly = all.filter(({ virtualPath }) => later.includes(virtualPath.replace(/\.wasm$/, '.dll')));
+  resources.assembly = all.filter((assembly) => !resources.lazyAssembly!.includes(assembly));
 }
 
 /** If an assembly fails to download, the loader's promise stays pending: only an unhandled rejection tells. */

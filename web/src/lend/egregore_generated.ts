@@ -19,9 +19,9 @@ export enum Kind {
   Crowd = 11,
   Neighbours = 12,
   MeshReport = 13,
-  PhotoRequest = 14,
-  PhotoTile = 15,
-  PhotoState = 16,
+  Reserved14 = 14,
+  Reserved15 = 15,
+  Reserved16 = 16,
   Accusation = 17,
   Unseen = 18,
   Attend = 19,
@@ -44,6 +44,8 @@ export enum Kind {
   Witnesses = 45,
   Attestation = 46,
   Trust = 47,
+  Module = 48,
+  Handoff = 49,
   HelperHello = 50,
   HelperWelcome = 51,
   WorkPark = 52,
@@ -95,14 +97,6 @@ export enum LinkType {
   Direct = 0,
   Relay = 1,
   Silent = 2
-}
-
-export enum PhotoEnd {
-  None = 0,
-  Whole = 1,
-  Cancelled = 2,
-  Refused = 3,
-  Unfinished = 4
 }
 
 export enum HelperTier {
@@ -884,6 +878,85 @@ static endRefusal(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
+}
+
+export class Handoff {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Handoff {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsHandoff(bb:flatbuffers.ByteBuffer, obj?:Handoff):Handoff {
+  return (obj || new Handoff()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsHandoff(bb:flatbuffers.ByteBuffer, obj?:Handoff):Handoff {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Handoff()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+path():string|null
+path(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+path(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+ticket():string|null
+ticket(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+ticket(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+node():string|null
+node(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+node(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+isAhead():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+static startHandoff(builder:flatbuffers.Builder) {
+  builder.startObject(4);
+}
+
+static addPath(builder:flatbuffers.Builder, pathOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, pathOffset, 0);
+}
+
+static addTicket(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, ticketOffset, 0);
+}
+
+static addNode(builder:flatbuffers.Builder, nodeOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, nodeOffset, 0);
+}
+
+static addIsAhead(builder:flatbuffers.Builder, isAhead:boolean) {
+  builder.addFieldInt8(3, +isAhead, +false);
+}
+
+static endHandoff(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createHandoff(builder:flatbuffers.Builder, pathOffset:flatbuffers.Offset, ticketOffset:flatbuffers.Offset, nodeOffset:flatbuffers.Offset, isAhead:boolean):flatbuffers.Offset {
+  Handoff.startHandoff(builder);
+  Handoff.addPath(builder, pathOffset);
+  Handoff.addTicket(builder, ticketOffset);
+  Handoff.addNode(builder, nodeOffset);
+  Handoff.addIsAhead(builder, isAhead);
+  return Handoff.endHandoff(builder);
+}
 }
 
 export class Ping {
@@ -2576,359 +2649,6 @@ static createAttend(builder:flatbuffers.Builder, every:number, ticks:number, tog
 }
 }
 
-export class PhotoRequest {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):PhotoRequest {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsPhotoRequest(bb:flatbuffers.ByteBuffer, obj?:PhotoRequest):PhotoRequest {
-  return (obj || new PhotoRequest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsPhotoRequest(bb:flatbuffers.ByteBuffer, obj?:PhotoRequest):PhotoRequest {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new PhotoRequest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-photo():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-cancel():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
-}
-
-x():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
-}
-
-y():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
-}
-
-z():number {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
-  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
-}
-
-yaw():number {
-  const offset = this.bb!.__offset(this.bb_pos, 14);
-  return offset ? this.bb!.readFloat32(this.bb_pos + offset) : 0.0;
-}
-
-pitch():number {
-  const offset = this.bb!.__offset(this.bb_pos, 16);
-  return offset ? this.bb!.readFloat32(this.bb_pos + offset) : 0.0;
-}
-
-halfHeight():number {
-  const offset = this.bb!.__offset(this.bb_pos, 18);
-  return offset ? this.bb!.readFloat32(this.bb_pos + offset) : 0.0;
-}
-
-width():number {
-  const offset = this.bb!.__offset(this.bb_pos, 20);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-height():number {
-  const offset = this.bb!.__offset(this.bb_pos, 22);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-samples():number {
-  const offset = this.bb!.__offset(this.bb_pos, 24);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
-}
-
-static startPhotoRequest(builder:flatbuffers.Builder) {
-  builder.startObject(11);
-}
-
-static addPhoto(builder:flatbuffers.Builder, photo:number) {
-  builder.addFieldInt32(0, photo, 0);
-}
-
-static addCancel(builder:flatbuffers.Builder, cancel:boolean) {
-  builder.addFieldInt8(1, +cancel, +false);
-}
-
-static addX(builder:flatbuffers.Builder, x:number) {
-  builder.addFieldInt32(2, x, 0);
-}
-
-static addY(builder:flatbuffers.Builder, y:number) {
-  builder.addFieldInt32(3, y, 0);
-}
-
-static addZ(builder:flatbuffers.Builder, z:number) {
-  builder.addFieldInt32(4, z, 0);
-}
-
-static addYaw(builder:flatbuffers.Builder, yaw:number) {
-  builder.addFieldFloat32(5, yaw, 0.0);
-}
-
-static addPitch(builder:flatbuffers.Builder, pitch:number) {
-  builder.addFieldFloat32(6, pitch, 0.0);
-}
-
-static addHalfHeight(builder:flatbuffers.Builder, halfHeight:number) {
-  builder.addFieldFloat32(7, halfHeight, 0.0);
-}
-
-static addWidth(builder:flatbuffers.Builder, width:number) {
-  builder.addFieldInt16(8, width, 0);
-}
-
-static addHeight(builder:flatbuffers.Builder, height:number) {
-  builder.addFieldInt16(9, height, 0);
-}
-
-static addSamples(builder:flatbuffers.Builder, samples:number) {
-  builder.addFieldInt8(10, samples, 0);
-}
-
-static endPhotoRequest(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createPhotoRequest(builder:flatbuffers.Builder, photo:number, cancel:boolean, x:number, y:number, z:number, yaw:number, pitch:number, halfHeight:number, width:number, height:number, samples:number):flatbuffers.Offset {
-  PhotoRequest.startPhotoRequest(builder);
-  PhotoRequest.addPhoto(builder, photo);
-  PhotoRequest.addCancel(builder, cancel);
-  PhotoRequest.addX(builder, x);
-  PhotoRequest.addY(builder, y);
-  PhotoRequest.addZ(builder, z);
-  PhotoRequest.addYaw(builder, yaw);
-  PhotoRequest.addPitch(builder, pitch);
-  PhotoRequest.addHalfHeight(builder, halfHeight);
-  PhotoRequest.addWidth(builder, width);
-  PhotoRequest.addHeight(builder, height);
-  PhotoRequest.addSamples(builder, samples);
-  return PhotoRequest.endPhotoRequest(builder);
-}
-}
-
-export class PhotoTile {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):PhotoTile {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsPhotoTile(bb:flatbuffers.ByteBuffer, obj?:PhotoTile):PhotoTile {
-  return (obj || new PhotoTile()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsPhotoTile(bb:flatbuffers.ByteBuffer, obj?:PhotoTile):PhotoTile {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new PhotoTile()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-photo():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-left():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-top():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-width():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-height():number {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-pixels(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 14);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-pixelsLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 14);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-pixelsArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 14);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-static startPhotoTile(builder:flatbuffers.Builder) {
-  builder.startObject(6);
-}
-
-static addPhoto(builder:flatbuffers.Builder, photo:number) {
-  builder.addFieldInt32(0, photo, 0);
-}
-
-static addLeft(builder:flatbuffers.Builder, left:number) {
-  builder.addFieldInt16(1, left, 0);
-}
-
-static addTop(builder:flatbuffers.Builder, top:number) {
-  builder.addFieldInt16(2, top, 0);
-}
-
-static addWidth(builder:flatbuffers.Builder, width:number) {
-  builder.addFieldInt16(3, width, 0);
-}
-
-static addHeight(builder:flatbuffers.Builder, height:number) {
-  builder.addFieldInt16(4, height, 0);
-}
-
-static addPixels(builder:flatbuffers.Builder, pixelsOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(5, pixelsOffset, 0);
-}
-
-static createPixelsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startPixelsVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static endPhotoTile(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createPhotoTile(builder:flatbuffers.Builder, photo:number, left:number, top:number, width:number, height:number, pixelsOffset:flatbuffers.Offset):flatbuffers.Offset {
-  PhotoTile.startPhotoTile(builder);
-  PhotoTile.addPhoto(builder, photo);
-  PhotoTile.addLeft(builder, left);
-  PhotoTile.addTop(builder, top);
-  PhotoTile.addWidth(builder, width);
-  PhotoTile.addHeight(builder, height);
-  PhotoTile.addPixels(builder, pixelsOffset);
-  return PhotoTile.endPhotoTile(builder);
-}
-}
-
-export class PhotoState {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):PhotoState {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsPhotoState(bb:flatbuffers.ByteBuffer, obj?:PhotoState):PhotoState {
-  return (obj || new PhotoState()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsPhotoState(bb:flatbuffers.ByteBuffer, obj?:PhotoState):PhotoState {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new PhotoState()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-photo():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
-}
-
-tiles():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-done():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-helpers():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
-}
-
-end():PhotoEnd {
-  const offset = this.bb!.__offset(this.bb_pos, 12);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : PhotoEnd.None;
-}
-
-text():string|null
-text(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
-text(optionalEncoding?:any):string|Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 14);
-  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
-}
-
-static startPhotoState(builder:flatbuffers.Builder) {
-  builder.startObject(6);
-}
-
-static addPhoto(builder:flatbuffers.Builder, photo:number) {
-  builder.addFieldInt32(0, photo, 0);
-}
-
-static addTiles(builder:flatbuffers.Builder, tiles:number) {
-  builder.addFieldInt16(1, tiles, 0);
-}
-
-static addDone(builder:flatbuffers.Builder, done:number) {
-  builder.addFieldInt16(2, done, 0);
-}
-
-static addHelpers(builder:flatbuffers.Builder, helpers:number) {
-  builder.addFieldInt16(3, helpers, 0);
-}
-
-static addEnd(builder:flatbuffers.Builder, end:PhotoEnd) {
-  builder.addFieldInt8(4, end, PhotoEnd.None);
-}
-
-static addText(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(5, textOffset, 0);
-}
-
-static endPhotoState(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createPhotoState(builder:flatbuffers.Builder, photo:number, tiles:number, done:number, helpers:number, end:PhotoEnd, textOffset:flatbuffers.Offset):flatbuffers.Offset {
-  PhotoState.startPhotoState(builder);
-  PhotoState.addPhoto(builder, photo);
-  PhotoState.addTiles(builder, tiles);
-  PhotoState.addDone(builder, done);
-  PhotoState.addHelpers(builder, helpers);
-  PhotoState.addEnd(builder, end);
-  PhotoState.addText(builder, textOffset);
-  return PhotoState.endPhotoState(builder);
-}
-}
-
 export class PeerJoin {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
@@ -3504,6 +3224,84 @@ static createContentShare(builder:flatbuffers.Builder, idOffset:flatbuffers.Offs
   ContentShare.addId(builder, idOffset);
   ContentShare.addBody(builder, bodyOffset);
   return ContentShare.endContentShare(builder);
+}
+}
+
+export class ModuleMessage {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):ModuleMessage {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsModuleMessage(bb:flatbuffers.ByteBuffer, obj?:ModuleMessage):ModuleMessage {
+  return (obj || new ModuleMessage()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsModuleMessage(bb:flatbuffers.ByteBuffer, obj?:ModuleMessage):ModuleMessage {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new ModuleMessage()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+name():string|null
+name(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+name(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+body(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+bodyLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+bodyArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startModuleMessage(builder:flatbuffers.Builder) {
+  builder.startObject(2);
+}
+
+static addName(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, nameOffset, 0);
+}
+
+static addBody(builder:flatbuffers.Builder, bodyOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, bodyOffset, 0);
+}
+
+static createBodyVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startBodyVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static endModuleMessage(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  builder.requiredField(offset, 4) // name
+  return offset;
+}
+
+static createModuleMessage(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset, bodyOffset:flatbuffers.Offset):flatbuffers.Offset {
+  ModuleMessage.startModuleMessage(builder);
+  ModuleMessage.addName(builder, nameOffset);
+  ModuleMessage.addBody(builder, bodyOffset);
+  return ModuleMessage.endModuleMessage(builder);
 }
 }
 

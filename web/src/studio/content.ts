@@ -1,12 +1,15 @@
 import { ByteBuffer } from 'flatbuffers';
 import { Creation } from './content_generated';
-import type { Part } from '../client/main';
+import type { Module } from '../client/main';
 import { draw } from './draw';
 import { browse, readAnswer } from './wire';
 
-/** What players have let in, the newest first; the part is `world.parts.content`. A map's name is empty. */
-export function newestThings(part: Pick<Part, 'ask'>, count: number): { name: string; creation: Uint8Array }[] {
-  return readAnswer(part.ask(browse('', 0, 0, count))).things.map(({ texts: [name = ''], creation }) => ({
+/** What players have let in, the newest first; from `world.module('content')`. A map's name is empty. */
+export function newestThings(
+  content: Pick<Module, 'request'>,
+  count: number,
+): { name: string; creation: Uint8Array }[] {
+  return readAnswer(content.request(browse('', 0, 0, count))).things.map(({ texts: [name = ''], creation }) => ({
     name,
     creation,
   }));

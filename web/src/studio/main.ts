@@ -1,6 +1,6 @@
 import './studio.css';
 import { ByteBuffer } from 'flatbuffers';
-import type { Part, World } from '../client/main';
+import type { Module, World } from '../client/main';
 import { Creation } from './content_generated';
 import { draw } from './draw';
 import { beginMeeting } from './meet';
@@ -49,7 +49,7 @@ const PROSE = 'api/prose';
 let canTell = false;
 const own = new OwnKernels();
 let kept: Promise<void> | undefined;
-let content: Part;
+let content: Module;
 /** Puts a thing into the world, in games that have a reducer for it (docs/content.md). */
 let putThing: ((creation: Uint8Array) => Promise<void>) | undefined;
 
@@ -70,16 +70,14 @@ async function begin(): Promise<void> {
     const { join } = (await import(/* @vite-ignore */ client)) as { join: (options: object) => Promise<World> };
     const world = await join({
       name: makerName(),
-      parts: true,
       early: true,
       onStatus: showStatus,
     });
-    const part = world.parts['content'];
-    if (!part) {
+    if (!world.modules.includes('content')) {
       say('This game has no workshop.', 'lost');
       return;
     }
-    content = part;
+    content = await world.module('content').load();
     putThing = world.reducers['putThing'];
     beginMeeting(world, element('meet'));
     if (!location.search.includes('identity=') && /^tab:(?!1$)/.test(tabName()))
@@ -95,7 +93,7 @@ async function begin(): Promise<void> {
     ({ status }) => (canTell = status === 204),
     () => {},
   );
-  content.onNews((news) => {
+  content.onEvent((news) => {
     const { things, text } = readAnswer(news);
     things.forEach(take);
     if (text) showNotice(text);
@@ -257,7 +255,7 @@ function say(text: string, state: string): void {
 }
 
 function asked(question: Uint8Array): Reply {
-  return readAnswer(content.ask(question));
+  return readAnswer(content.request(question));
 }
 
 function choice(kind: string, index: number): HTMLElement {

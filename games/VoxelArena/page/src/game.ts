@@ -1,4 +1,5 @@
 import { join, load, type Input as Held, type Player, type StatusChange, type World } from '/egregore.js';
+import { Photos } from '/modules/photos.js';
 import { besideFace } from './aim';
 import { KINDS, type BlockKind } from './blocks';
 import { BodyRows } from './body';
@@ -114,7 +115,7 @@ export class VoxelArena {
     this.quality = this.scene.software
       ? new AutoQuality(FIRST.software, SOFTWARE_MAX)
       : new AutoQuality(FIRST.graphics);
-    this.photo = new PhotoMode(world);
+    this.photo = new PhotoMode(new Photos(world.module('photos')));
     this.bodies = new BodyRows(world.self);
     this.bindInput();
     this.bindScreens();
@@ -174,7 +175,10 @@ export class VoxelArena {
     if (this.isJudging || walkingAfterMs === 0 || now - walkingAfterMs < JUDGES_AFTER_MS) return;
     if (world.status !== 'live' || world.players.length < 2) return;
     this.isJudging = true;
-    world.takePart().catch(() => this.hud.toast('warning', 'A part of the game did not load. Reload the page.'));
+    world
+      .module('judges')
+      .load()
+      .catch(() => this.hud.toast('warning', 'A part of the game did not load. Reload the page.'));
   }
 
   private loadThings(): Promise<Things | null> {

@@ -1,4 +1,4 @@
-import type { PhotoPart, PhotoProgress, PhotoView, World } from '/egregore.js';
+import type { PhotoPart, PhotoProgress, Photos, PhotoView } from '/modules/photos.js';
 import { element } from './hud';
 
 /** Rays a pixel, and pixels of a picture at most: some ten seconds of one good core. */
@@ -50,7 +50,7 @@ export class PhotoMode {
   state: PhotoProgress = nothing();
   /** Tiles that are drawn. */
   readonly drawn = new Set<string>();
-  private readonly world: Pick<World, 'photo'>;
+  private readonly photos: Photos;
   private readonly host = element('photo');
   private readonly picture = element('photo-picture') as HTMLCanvasElement;
   private readonly text = element('photo-text');
@@ -62,8 +62,8 @@ export class PhotoMode {
   private endedMs = 0;
   private camera: PhotoCamera | null = null;
 
-  constructor(world: Pick<World, 'photo'>) {
-    this.world = world;
+  constructor(photos: Photos) {
+    this.photos = photos;
     this.saveButton.addEventListener('click', () => this.save());
     this.againButton.addEventListener('click', () => this.ask());
     element('photo-close').addEventListener('click', () => this.close());
@@ -133,7 +133,7 @@ export class PhotoMode {
     this.state = nothing();
     this.startedMs = performance.now();
     this.show();
-    this.giveUp = this.world.photo(
+    this.giveUp = this.photos.request(
       { ...this.camera, width, height, samples: SAMPLES },
       { onPart: (part) => this.draw(part), onProgress: (state) => this.progress(state) },
     );

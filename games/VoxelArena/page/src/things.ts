@@ -33,7 +33,7 @@ export class Things {
 
   /** Loads the rules by which characters speak, and shows what is there. */
   static async begin(world: World, scene: WorldScene, input: Input, hud: Hud): Promise<Things> {
-    await world.takePart();
+    await world.module('content').load();
     return new Things(world, scene, input, hud);
   }
 
@@ -199,8 +199,7 @@ export class Things {
   /** What players have let in, to be put where the player stands. */
   openLibrary(): void {
     const { world, panel } = this;
-    const part = world.parts['content'];
-    const things = part ? newestThings(part, LIBRARY_MAX) : [];
+    const things = newestThings(world.module('content'), LIBRARY_MAX);
     const choices: Choice[] = things.map(({ name, creation }) => ({
       text: name || 'A map',
       creation,

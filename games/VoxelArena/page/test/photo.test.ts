@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PhotoProgress } from '/egregore.js';
+import type { PhotoProgress } from '/modules/photos.js';
 import { develop, photoText } from '../src/photo';
 
 describe('a photo on a screen', () => {

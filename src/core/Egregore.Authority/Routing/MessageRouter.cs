@@ -107,14 +107,18 @@ internal sealed partial class MessageRouter(
         }
 
         if (MessageKinds.Find(header.Kind) is { } kind)
+        {
             Dispatch(kind, connection, session, header, envelope.Payload);
+        }
         else
+        {
             Refuse(
                 connection,
                 RefusalCode.Malformed,
                 header.Sequence,
                 "the server takes no message of this kind without a target"
             );
+        }
     }
 
     private void Dispatch(

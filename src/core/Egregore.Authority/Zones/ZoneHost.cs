@@ -45,7 +45,7 @@ internal sealed partial class ZoneHost
     private readonly AuthorityServices _services;
     private readonly ZoneMail _mail;
     private readonly ZoneLand _land;
-    private readonly Action<Session, string> _moved;
+    private readonly Action<Session, Handoff> _moved;
     private readonly Action _wake;
     private readonly int _sight;
     private readonly int _sessionsMax;
@@ -74,7 +74,7 @@ internal sealed partial class ZoneHost
         int sideCellsMin,
         AuthorityOptions options,
         Action wake,
-        Action<Session, string> moved,
+        Action<Session, Handoff> moved,
         ILogger log,
         long nowMs
     )
@@ -115,7 +115,7 @@ internal sealed partial class ZoneHost
     public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || Guests.HasRelays || _truth.IsLandOnTheWay;
 
     /// <summary>
-    /// Where a player who wants to come in has to go, as what follows <c>/ws</c>; null: here. False: it is on its way,
+    /// Where a player who wants to come in has to go, as a WebSocket's path; null: here. False: it is on its way,
     /// and cannot come in anywhere for the moment.
     /// </summary>
     public bool TryFind(PeerId peer, out string? path)
@@ -124,7 +124,7 @@ internal sealed partial class ZoneHost
         path = place switch
         {
             // Everybody begins in the main world, and is known there.
-            null => _zone == default ? null : "",
+            null => _zone == default ? null : "/ws",
             { Zone: "" } => null,
             { Zone: var zone } => PathOf(zone),
         };
@@ -170,8 +170,8 @@ internal sealed partial class ZoneHost
             Cancel();
     }
 
-    /// <summary>The path of a zone's WebSocket, after <c>/ws</c>.</summary>
-    private static string PathOf(string zone) => zone == default(ZoneId).ToString() ? "" : $"/{zone}";
+    /// <summary>The path of a zone's WebSocket.</summary>
+    private static string PathOf(string zone) => zone == default(ZoneId).ToString() ? "/ws" : $"/ws/{zone}";
 
     /// <summary>What other zones say and answer.</summary>
     public void Take(long nowMs)
@@ -317,16 +317,13 @@ internal sealed partial class ZoneHost
         {
             if (!_announces)
                 return;
-            var text = $"{PathOf(next.ToString())}  {reply.Node}";
-            session.Send(
-                Kind.Refusal,
-                new Refusal
-                {
-                    Code = RefusalCode.Moved,
-                    Sequence = 1,
-                    Text = text,
-                }.ToArray()
-            );
+            var ahead = new Handoff
+            {
+                Path = PathOf(next.ToString()),
+                Node = reply.Node,
+                IsAhead = true,
+            };
+            session.Send(Kind.Handoff, ahead.ToArray());
             session.Flush();
         }
     }
@@ -363,7 +360,7 @@ internal sealed partial class ZoneHost
     }
 
     /// <summary>The client connects again, and says again what was not answered.</summary>
-    private void GoOnHere(Session session) => _moved(session, PathOf(_zone.ToString()));
+    private void GoOnHere(Session session) => _moved(session, new Handoff { Path = PathOf(_zone.ToString()) });
 
     /// <summary>Sends everybody on whom the next zone may not have yet.</summary>
     private void Resume()
@@ -425,8 +422,8 @@ internal sealed partial class ZoneHost
             return;
         if (next != _zone)
             Guests.SeeOff(session, next, _crowd, nowMs);
-        var path = PathOf(next.ToString());
-        _moved(session, reply.Ticket.Length == 0 ? path : $"{path} {reply.Ticket} {reply.Node}");
+        var handoff = new Handoff { Path = PathOf(next.ToString()) };
+        _moved(session, reply.Ticket.Length == 0 ? handoff : handoff with { Ticket = reply.Ticket, Node = reply.Node });
     }
 
     private void Take(ZoneMessage message, PendingReply done, long nowMs)

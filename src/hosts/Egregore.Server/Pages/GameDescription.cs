@@ -12,9 +12,10 @@ namespace Egregore.Server.Pages;
 /// </summary>
 /// <param name="Name">The game's name.</param>
 /// <param name="Version">The game's version.</param>
-/// <param name="Assembly">The assembly with the game's class.</param>
+/// <param name="Class">The assembly-qualified name of the game's class.</param>
 /// <param name="Files">Assemblies that a tab loads beside the engine's, under <c>/_egregore/game/</c>.</param>
-/// <param name="Parts">The same, for pages that take part in what the game brings along.</param>
+/// <param name="OnDemand">The assemblies that it loads only when the page loads a module.</param>
+/// <param name="Modules">The names of the game's modules.</param>
 /// <param name="Hash">Of these files: another one is another game.</param>
 /// <param name="Seed">The world's seed, as decimal text: it does not fit a JSON number.</param>
 /// <param name="TickRateHz">Movement ticks a second.</param>
@@ -26,9 +27,10 @@ namespace Egregore.Server.Pages;
 internal sealed record GameDescription(
     string Name,
     int Version,
-    string Assembly,
+    string Class,
     IReadOnlyList<string> Files,
-    IReadOnlyList<string> Parts,
+    IReadOnlyList<string> OnDemand,
+    IReadOnlyList<string> Modules,
     string Hash,
     string Seed,
     int TickRateHz,
@@ -44,9 +46,10 @@ internal sealed record GameDescription(
 
     public static GameDescription Of(
         WorldDefinition world,
-        string assembly,
+        string type,
         IReadOnlyList<string> files,
-        IReadOnlyList<string> parts,
+        IReadOnlyList<string> onDemand,
+        IReadOnlyList<string> modules,
         string hash
     )
     {
@@ -54,9 +57,10 @@ internal sealed record GameDescription(
         return new GameDescription(
             world.Name,
             world.Version,
-            assembly,
+            type,
             files,
-            parts,
+            onDemand,
+            modules,
             hash,
             world.Options.Seed.ToString(CultureInfo.InvariantCulture),
             motion.TickRateHz,

@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Runtime.Loader;
 using System.Security.Cryptography;
 using System.Text.Json;
+using Egregore.Modules;
 using Egregore.World;
 
 namespace Egregore.Server.Pages;
@@ -21,11 +22,19 @@ internal sealed class GameFiles
         DefaultIgnoreCondition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull,
     };
 
-    // What games may refer to of the engine and not every tab has. The first two are for those only who take part.
-    private const string Content = "Egregore.Content";
-    private const string Judges = "Egregore.Judges";
-    private const string Physics = "Egregore.Physics";
-    private const string Voxels = "Egregore.Voxels";
+    // The engine's assemblies that every browser has, and those that only run on the server.
+    private static readonly string[] NotSent =
+    [
+        typeof(Game).Assembly.GetName().Name!,
+        "Egregore.Crdt",
+        "Egregore.Immunity",
+        "Egregore.Mesh",
+        "Egregore.Peer",
+        "Egregore.Wire",
+        "Egregore.World",
+        "Egregore.Authority",
+        "Egregore.Server",
+    ];
 
     private readonly Dictionary<string, FileInfo> _assemblies = new(StringComparer.Ordinal);
 
@@ -35,8 +44,11 @@ internal sealed class GameFiles
     /// <exception cref="EgregoreEnvironmentException">They were published with another build of the game.</exception>
     public GameFiles(Game game, WorldDefinition world, ServerOptions options)
     {
+        var modules = game.ActiveModules;
         var assembly = game.GetType().Assembly;
-        Collect(assembly, assembly);
+        var all = Collect(assembly, static _ => true);
+        var atStart = modules.All(CanWait) ? Collect(assembly, other => !IsOnDemand(other)) : all;
+        _assemblies = all.ToDictionary(NameOf, each => new FileInfo(each.Location), StringComparer.Ordinal);
         var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach ((_, var file) in _assemblies.OrderBy(pair => pair.Key, StringComparer.Ordinal))
             hash.AppendData(File.ReadAllBytes(file.FullName));
@@ -44,15 +56,13 @@ internal sealed class GameFiles
         var isInTab = IsIn(published, assembly, options.BrowserFolder);
         if (isInTab)
             TabFolder = published;
-        var names = _assemblies
-            .Keys.Order(StringComparer.Ordinal)
-            .ToLookup(name => Path.GetFileNameWithoutExtension(name) is Content or Judges);
         DescriptionJson = JsonSerializer.SerializeToUtf8Bytes(
             GameDescription.Of(
                 world,
-                assembly.GetName().Name!,
-                isInTab ? [] : [.. names[false]],
-                [.. names[true]],
+                $"{game.GetType().FullName}, {assembly.GetName().Name}",
+                isInTab ? [] : [.. atStart.Select(NameOf)],
+                [.. all.Except(atStart).Select(NameOf)],
+                [.. modules.Select(module => module.Name)],
                 Convert.ToHexStringLower(hash.GetHashAndReset().AsSpan(0, 8))
             ),
             Json
@@ -99,20 +109,44 @@ internal sealed class GameFiles
                 .Equals(hash, StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>The game's assembly, and those it refers to that lie beside it and are not the engine's.</summary>
-    private void Collect(Assembly assembly, Assembly game)
+    private static string NameOf(Assembly assembly) => Path.GetFileName(assembly.Location);
+
+    private static bool IsOnDemand(Assembly assembly) => assembly.IsDefined(typeof(LoadOnDemandAttribute));
+
+    /// <summary>Whether a browser can join before it has created the module.</summary>
+    private static bool CanWait(Module module)
     {
-        var path = assembly.Location;
-        if (path.Length == 0 || !_assemblies.TryAdd(Path.GetFileName(path), new FileInfo(path)))
-            return;
-        foreach (var name in assembly.GetReferencedAssemblies())
+        var type = module.GetType();
+        return !Overrides("Register", typeof(WorldBuilder))
+            && (IsOnDemand(type.Assembly) || !Overrides(nameof(Module.CreateClient)));
+
+        bool Overrides(string method, params Type[] parameters)
         {
-            var beside = Path.Combine(Path.GetDirectoryName(game.Location)!, name.Name + ".dll");
-            var isOwn =
-                name.Name is Content or Judges or Physics or Voxels or "Egregore.Photos"
-                || !name.Name!.StartsWith("Egregore", StringComparison.Ordinal);
-            if (isOwn && File.Exists(beside))
-                Collect(AssemblyLoadContext.GetLoadContext(game)!.LoadFromAssemblyName(name), game);
+            const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+            return type.GetMethod(method, Instance, parameters)!.DeclaringType != typeof(Module);
         }
+    }
+
+    /// <summary>
+    /// The game's assembly and its transitive references, as far as they lie in its folder. That leaves out .NET and
+    /// ASP.NET Core, and the server parts of modules, which nothing references.
+    /// </summary>
+    private static List<Assembly> Collect(Assembly game, Func<Assembly, bool> follows)
+    {
+        List<Assembly> found = game.Location.Length > 0 ? [game] : [];
+        for (var i = 0; i < found.Count; i++)
+        {
+            foreach (var name in found[i].GetReferencedAssemblies())
+            {
+                var beside = Path.Combine(Path.GetDirectoryName(game.Location)!, name.Name + ".dll");
+                if (NotSent.Contains(name.Name) || !File.Exists(beside))
+                    continue;
+                var assembly = AssemblyLoadContext.GetLoadContext(game)!.LoadFromAssemblyName(name);
+                if (!found.Contains(assembly) && follows(assembly))
+                    found.Add(assembly);
+            }
+        }
+
+        return found;
     }
 }

@@ -60,11 +60,11 @@ public static class PageTypes
             }
 
             declare module '*/content.js' {
-              import type { Part } from 'egregore';
+              import type { Module } from 'egregore';
 
-              /** What players have let in, the newest first; the part is `world.parts.content`. */
+              /** What players have let in, the newest first; pass the loaded `world.module('content')`. */
               export function newestThings(
-                part: Pick<Part, 'ask'>,
+                content: Pick<Module, 'request'>,
                 count: number,
               ): { name: string; creation: Uint8Array }[];
 

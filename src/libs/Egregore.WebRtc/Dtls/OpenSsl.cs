@@ -99,9 +99,6 @@ internal static unsafe partial class OpenSsl
     public static partial int SSL_do_handshake(nint ssl);
 
     [LibraryImport(Ssl)]
-    public static partial int SSL_is_init_finished(nint ssl);
-
-    [LibraryImport(Ssl)]
     public static partial int SSL_read(nint ssl, byte* to, int length);
 
     [LibraryImport(Ssl)]
@@ -112,9 +109,6 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Ssl)]
     public static partial int SSL_shutdown(nint ssl);
-
-    [LibraryImport(Ssl)]
-    public static partial int SSL_get_shutdown(nint ssl);
 
     [LibraryImport(Ssl)]
     public static partial nint SSL_ctrl(nint ssl, int command, nint number, nint pointer);

@@ -63,7 +63,7 @@ internal sealed class Round(ReadOnlyMemory<byte> bytes, Proposal proposal, Creat
             var times = new SortedDictionary<string, int>(StringComparer.Ordinal);
             foreach (var ballot in _ballots.Where(ballot => !ballot.Yes))
                 times[ballot.Reason] = times.GetValueOrDefault(ballot.Reason) + 1;
-            return [.. times.Keys.Where(ContentPart.IsDecent).OrderByDescending(reason => times[reason]).Take(4)];
+            return [.. times.Keys.Where(ContentClient.IsDecent).OrderByDescending(reason => times[reason]).Take(4)];
         }
     }
 

@@ -1,5 +1,5 @@
 <linker>
-  <!-- Only compilers, editors and file managers read these attributes. The trimmer takes them out of all assemblies. -->
+  <!-- Only tools and the server read these attributes. The trimmer takes them out of all assemblies. -->
   <assembly fullname="*">
     <type fullname="System.Runtime.CompilerServices.NullableAttribute">
       <attribute internal="RemoveAttributeInstances" />
@@ -26,6 +26,12 @@
       <attribute internal="RemoveAttributeInstances" />
     </type>
     <type fullname="System.Reflection.AssemblyTitleAttribute">
+      <attribute internal="RemoveAttributeInstances" />
+    </type>
+    <type fullname="Egregore.Modules.ServerModuleAttribute">
+      <attribute internal="RemoveAttributeInstances" />
+    </type>
+    <type fullname="Egregore.Modules.LoadOnDemandAttribute">
       <attribute internal="RemoveAttributeInstances" />
     </type>
   </assembly>

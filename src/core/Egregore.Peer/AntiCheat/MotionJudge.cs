@@ -1,0 +1,267 @@
+using System.Text;
+using Egregore.Immunity;
+using Egregore.Immunity.Detectors;
+using Egregore.Mesh;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Peer;
+
+/// <summary>Checks the neighbours' motion states against the game's rules, and reports cheaters.</summary>
+internal sealed class MotionJudge(Participant client)
+{
+    /// <summary>Truth's rows are here after so long: what is against the rules for longer is held against the
+    /// neighbour.</summary>
+    private const int RowsLateMs = 1_000;
+
+    /// <summary>Actions go to truth, which counts them.</summary>
+    private const int ActionsPerSecond = 1_000;
+
+    /// <summary>Gaps are judged as if they were at most an hour: rules need not reckon with more.</summary>
+    private const int ReachMsMax = 3_600_000;
+
+    /// <summary>A tick so far behind the newest one is no late message but a new count.</summary>
+    public uint RestartTicks => (uint)(2 * client.Rules.TickRateHz);
+
+    /// <summary>
+    /// Steps that waited for each other count as if each had come by itself; so no more may have waited than
+    /// <see cref="MeshOptions.ReflexTogether"/>.
+    /// </summary>
+    public void ReceiveReflexes(PeerId from, uint tick, ReadOnlySpan<byte> states, long nowMs)
+    {
+        var size = client.Rules.StateSizeBytes;
+        var count = (uint)(states.Length / size);
+        if (
+            count == 0
+            || count > client.Mesh.Options.ReflexTogether
+            || tick < count
+            || states.Length % size != 0
+            || client.Nearby.Meet(from, nowMs) is not { } neighbour
+        )
+        {
+            client.Stats.ReflexRefused++;
+            return;
+        }
+
+        for (var waited = count; waited-- > 0; states = states[size..])
+            ReceiveReflex(neighbour, tick - waited, states[..size], nowMs - (waited * 1_000 / client.Rules.TickRateHz));
+    }
+
+    private void ReceiveReflex(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs)
+    {
+        var from = neighbour.Peer;
+        neighbour.Chain.Add(tick, state);
+        if (IsBelied(neighbour, tick, nowMs))
+        {
+            // Truth and others say where it is, until it behaves.
+            Watch(neighbour, tick, Verdict.Ignore, nowMs);
+            return;
+        }
+
+        if (!Follows(neighbour, tick))
+        {
+            neighbour.Watch = null;
+            if (IsOutOfReach(neighbour, state, nowMs))
+            {
+                neighbour.Doubted++;
+                return;
+            }
+
+            // Others who hear it count its ticks as it does, but what they say is no state to judge the next one by.
+            if (neighbour.Path != NeighbourPath.Hearsay || tick <= neighbour.Track.NewestTick)
+                neighbour.Track.Clear();
+        }
+        else
+        {
+            var verdict = Judge(neighbour, tick, state, nowMs);
+            switch (verdict.Kind)
+            {
+                case VerdictKind.Reject:
+                    // Soft correction: what breaks the rules is not shown; the neighbour stays where the rules last had
+                    // it.
+                    neighbour.Rejected++;
+                    neighbour.LastRejection = verdict.Reason;
+                    neighbour.RejectedAtMs = nowMs;
+                    client.Accounts.AskForAccount(neighbour, tick, nowMs);
+                    return;
+                case VerdictKind.Accept:
+                    neighbour.Accepted++;
+                    break;
+                default:
+                    neighbour.Unjudged++;
+                    break;
+            }
+        }
+
+        neighbour.Know(state, nowMs);
+        client.Cache.States.Set(from, state);
+        neighbour.CrowdWaits = false;
+        neighbour.Path = client.Mesh.IsLinked(from, LinkKind.Direct) ? NeighbourPath.Direct : NeighbourPath.Relay;
+        neighbour.MeshAtMs = neighbour.HeardItselfMs = nowMs;
+        neighbour.Track.Add(tick, state, nowMs);
+    }
+
+    /// <summary>Whether a neighbour's own word is not taken, although each step obeys the rules.</summary>
+    private bool IsBelied(Neighbour neighbour, uint tick, long nowMs)
+    {
+        if (!client.Server.IsLive || neighbour.Watch is not { } watch)
+            return false;
+        if (watch.IsGuilty(Offence.Withholding))
+        {
+            (neighbour.LastRejection, neighbour.RejectedAtMs) = ("signs other movement than it sends, or none", nowMs);
+            client.Accounts.AskForAccount(neighbour, tick, nowMs);
+            return true;
+        }
+
+        // It may be the line's fault: nothing is held against it.
+        return watch.IsGuilty(Offence.Delay);
+    }
+
+    private Verdict Judge(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs)
+    {
+        var track = neighbour.Track;
+        var told = tick - track.NewestTick;
+        if (neighbour.Watch?.IsGuilty(Offence.Pace) is true)
+        {
+            // Whose clock runs too fast comes no farther than time does.
+            Watch(neighbour, tick, Verdict.Ignore, nowMs);
+            // A tenth of a tick more: on clocks of whole milliseconds, honest ticks come a little early, too.
+            var passed = (uint)Math.Max(0, (((nowMs - track.NewestAtMs) * client.Rules.TickRateHz) + 100) / 1_000);
+            return
+                passed == 0
+                || client.Rules.Check(track.Newest, state, (int)Math.Min(told, passed), client.Cache.Db)
+                    is { Kind: VerdictKind.Reject }
+                ? Verdict.Reject("more movement than time")
+                : Verdict.Accept;
+        }
+
+        // The sender counts its own ticks: after a gap they reach no farther than the time that passed.
+        var ticks = (int)Math.Min(told, (uint)Math.Max(client.Rules.TickRateHz, TicksSince(neighbour, nowMs)));
+        var verdict = client.Rules.Check(track.Newest, state, ticks, client.Cache.Db);
+        // What the neighbour has dug or built may be on its way here.
+        if (verdict.Kind != VerdictKind.Reject)
+            neighbour.DoubtedSinceMs = null;
+        else
+            neighbour.DoubtedSinceMs ??= nowMs;
+        var counts =
+            verdict.Kind != VerdictKind.Reject
+            || (nowMs - neighbour.DoubtedSinceMs >= RowsLateMs && !neighbour.IsCleared);
+        Watch(neighbour, tick, counts ? verdict : Verdict.Ignore, nowMs);
+        return verdict;
+    }
+
+    /// <summary>Looks at a neighbour's stream, and tells truth if no honest player's looks so.</summary>
+    private void Watch(Neighbour neighbour, uint tick, in Verdict verdict, long nowMs)
+    {
+        if (!client.Mesh.IsLinked(neighbour.Peer, LinkKind.Direct))
+        {
+            neighbour.Watch = null;
+            return;
+        }
+
+        neighbour.Watch ??= new Watch(client.Rules.TickRateHz, ActionsPerSecond, nowMs);
+        Accuse(neighbour, neighbour.Watch.State(tick, verdict, nowMs));
+    }
+
+    public void Accuse(Neighbour neighbour, Offence? offence)
+    {
+        if (offence is null)
+            return;
+        client.Stats.Votes++;
+        Report(Kind.Vote, new Vote { Peer = neighbour.Peer, Offence = (byte)offence }.ToArray());
+    }
+
+    /// <summary>
+    /// Whether the state continues the track, and is not the first one, or the first after truth's frames, or one of a
+    /// life that began anew.
+    /// </summary>
+    private bool Follows(Neighbour neighbour, uint tick) =>
+        !neighbour.Track.IsEmpty
+        && neighbour.Path is not (NeighbourPath.Truth or NeighbourPath.Hearsay)
+        && tick > neighbour.Track.NewestTick - Math.Min(neighbour.Track.NewestTick, RestartTicks);
+
+    /// <summary>
+    /// A state that no state of the same count came before is judged by what else is known: where truth, or the peer
+    /// itself, last had it, and how far the rules let a body come since. What is farther is not shown, but held against
+    /// nobody, since truth may have moved the body and what it says comes late. Of whom nothing was known for
+    /// <see cref="ParticipantOptions.NeighbourForgetMs"/> nothing is evidence.
+    /// </summary>
+    private bool IsOutOfReach(Neighbour neighbour, ReadOnlySpan<byte> state, long nowMs) =>
+        nowMs - neighbour.KnownAtMs < client.Options.NeighbourForgetMs
+        && client.Rules.Check(neighbour.Known, state, TicksSince(neighbour, nowMs), client.Cache.Db).Kind
+            == VerdictKind.Reject;
+
+    /// <summary>The same for a place that others tell, which is rounded: a body may seem to touch a wall.</summary>
+    public bool IsFarOff(Neighbour neighbour, ReadOnlySpan<byte> state, long nowMs) =>
+        nowMs - neighbour.KnownAtMs < client.Options.NeighbourForgetMs
+        && client.Rules.CheckAnywhere(neighbour.Known, state, TicksSince(neighbour, nowMs)).Kind == VerdictKind.Reject;
+
+    /// <summary>
+    /// Ticks since the neighbour's whereabouts were known, with two seconds for the way there and for frames that come
+    /// once a second.
+    /// </summary>
+    private int TicksSince(Neighbour neighbour, long nowMs) =>
+        (int)(
+            (Math.Clamp(nowMs - (neighbour.KnownAtMs ?? nowMs), 0, ReachMsMax) + 2_000)
+            * client.Rules.TickRateHz
+            / 1_000
+        );
+
+    /// <summary>Sends what a neighbour can provoke, within a rate that leaves the player's allowance alone.</summary>
+    public void SendReport(Kind kind, ReadOnlySpan<byte> message)
+    {
+        if (client.Relay.Guard.MayReport(message.Length, client.NowMs))
+            client.Server.Send(kind, message);
+        else
+            client.Stats.ReportsDropped++;
+    }
+
+    /// <summary>Tells truth who breaks the rules, or the modules while there is no truth.</summary>
+    public void Report(Kind kind, byte[] message)
+    {
+        if (client.Server.IsLive)
+        {
+            SendReport(kind, message);
+            return;
+        }
+
+        client.Modules.OnViolation(kind, message);
+    }
+
+    public bool Report(PeerId peer, string reason)
+    {
+        if (
+            !client.Server.IsLive
+            || client.Nearby.Find(peer) is null
+            || string.IsNullOrWhiteSpace(reason)
+            || Encoding.UTF8.GetByteCount(reason) > ProtocolLimits.ReasonBytesMax
+        )
+        {
+            return false;
+        }
+
+        Testify(peer, reason, isInnocent: false);
+        return true;
+    }
+
+    /// <summary>
+    /// Truth asks about a player. Without a direct link, this machine has seen nothing and says nothing.
+    /// </summary>
+    public void Asked(in VoteView question)
+    {
+        if (client.Nearby.Find(question.Peer)?.Watch is { } watch)
+            Testify(question.Peer, "", !watch.IsGuiltyOfAny);
+    }
+
+    private void Testify(PeerId peer, string reason, bool isInnocent) =>
+        client.Server.Send(
+            Kind.Vote,
+            new Vote
+            {
+                Peer = peer,
+                Offence = (byte)Offence.Reported,
+                Reason = reason,
+                IsInnocent = isInnocent,
+            }.ToArray()
+        );
+}

@@ -1,0 +1,177 @@
+using System.Text;
+using Egregore.Mesh;
+using Egregore.Modules;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Peer;
+
+/// <summary>
+/// Runs the client parts of a game's modules, and carries modules' messages: between the same module on different
+/// clients, and between a client and the module's part on the server.
+/// </summary>
+public sealed class ClientModules
+{
+    /// <summary>The gossip topic of modules. The body is a <see cref="ContentShare"/>.</summary>
+    internal const byte Topic = 2;
+
+    private readonly Participant _client;
+    private readonly List<ModuleHost> _hosts = [];
+    private TrustSnapshot? _trust;
+
+    internal ClientModules(Participant client, ulong seed)
+    {
+        _client = client;
+        var options = client.Options;
+        Random = new DeterministicRandom(seed);
+        Crypto = new CryptoQueue(client, options.CryptoPendingMax);
+        Speakers = new Speakers(
+            options,
+            options.ModuleMessagesPerSecond,
+            4 * options.ModuleMessagesPerSecond,
+            options.ModuleMessagesPerSecondMax,
+            client.NowMs
+        );
+    }
+
+    /// <summary>
+    /// Raised with a module's name and a message from its part on the server, whether or not it has a client part.
+    /// </summary>
+    public event Action<string, ReadOnlyMemory<byte>>? MessageReceived;
+
+    /// <summary>Raised with a module's name when it calls <see cref="IClientHost.Emit"/>.</summary>
+    public event Action<string, ReadOnlyMemory<byte>>? Emitted;
+
+    /// <summary>Raised with a module's name when it calls <see cref="IClientHost.Save"/>.</summary>
+    public event Action<string, ReadOnlyMemory<byte>>? Saved;
+
+    /// <summary>The names of the modules whose client parts run, in the order in which they were added.</summary>
+    public string[] Names => [.. _hosts.ConvertAll(static host => host.Name)];
+
+    internal TrustSnapshot? Trust => _trust;
+
+    internal DeterministicRandom Random { get; }
+
+    internal CryptoQueue Crypto { get; }
+
+    internal Speakers Speakers { get; }
+
+    /// <summary>Creates and starts the client part of each of a game's modules that has one. Call it once.</summary>
+    public void Start(Game game)
+    {
+        foreach (var module in game.ActiveModules)
+        {
+            if (module.CreateClient() is { } client)
+                Add(module.Name, client);
+        }
+    }
+
+    /// <summary>Starts one client part under its module's name.</summary>
+    public void Add(string name, ClientModule module)
+    {
+        var host = new ModuleHost(_client, name, module);
+        _hosts.Add(host);
+        module.Start(host);
+        AskForTrust();
+    }
+
+    /// <summary>The running client part of a module, or null.</summary>
+    public ClientModule? Find(string name) => Find(Encoding.UTF8.GetBytes(name));
+
+    /// <summary>Calls <see cref="ClientModule.HandleRequest"/> of a module.</summary>
+    /// <exception cref="ArgumentException">No client part of that name runs.</exception>
+    public byte[] Request(string name, ReadOnlySpan<byte> request, long nowMs) =>
+        Enter(name, nowMs).HandleRequest(request);
+
+    /// <summary>Calls <see cref="ClientModule.Restore"/> of a module.</summary>
+    /// <exception cref="ArgumentException">No client part of that name runs.</exception>
+    public void Restore(string name, ReadOnlySpan<byte> state, long nowMs) => Enter(name, nowMs).Restore(state);
+
+    /// <summary>Sends a message to a module's part on the server, as <see cref="IClientHost.SendToServer"/>.</summary>
+    /// <returns>False if there is no session, the message is too long, or the rate limit is reached.</returns>
+    public bool SendToServer(string name, ReadOnlySpan<byte> message, long nowMs)
+    {
+        _client.NowMs = nowMs;
+        if (
+            !_client.Server.IsLive
+            || message.Length > ProtocolLimits.ModuleBytesMax
+            || !_client.Pacer.TryCharge(message.Length)
+        )
+        {
+            return false;
+        }
+
+        _client.Server.Send(Kind.Module, new ModuleMessage { Name = name, Body = message.ToArray() }.ToArray());
+        return true;
+    }
+
+    internal void Tick()
+    {
+        foreach (var host in _hosts)
+            host.Module.Tick();
+    }
+
+    internal void OnViolation(Kind kind, ReadOnlySpan<byte> message)
+    {
+        foreach (var host in _hosts)
+            host.Module.OnViolation(kind, message);
+    }
+
+    internal void ReceiveFromServer(in ModuleMessageView message)
+    {
+        Find(message.NameUtf8)?.ReceiveFromServer(message.Body);
+        MessageReceived?.Invoke(Encoding.UTF8.GetString(message.NameUtf8), message.Body.ToArray());
+    }
+
+    /// <summary>Returns whether to forward the message.</summary>
+    internal bool ReceiveGossip(in GossipMessage message) =>
+        Speakers.Admits(message.Origin, _client.NowMs)
+        && ReceiveFromPeer(message.Origin, message.Body, isDirect: false);
+
+    /// <summary>Returns whether to forward the message. One for a module that does not run here is forwarded.</summary>
+    internal bool ReceiveFromPeer(PeerId from, ReadOnlySpan<byte> message, bool isDirect) =>
+        ContentShareView.TryRead(message, out var share) == VerifyError.None
+        && (Find(share.IdUtf8)?.Receive(from, share.Body, isDirect) ?? true);
+
+    internal void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message)
+    {
+        if (ContentShareView.TryRead(message, out var share) == VerifyError.None)
+            Find(share.IdUtf8)?.ReceiveRouted(from, share.Body);
+    }
+
+    /// <summary>Only client modules use the trust snapshot, so a client without them does not request it.</summary>
+    internal void AskForTrust()
+    {
+        if (_client.Server.IsLive && _hosts.Count > 0)
+            _client.Server.Send(Kind.Trust, new TrustSnapshot { Time = _trust?.Time ?? 0 }.ToArray());
+    }
+
+    internal void RenewTrust()
+    {
+        if (_trust?.IsOld(_client.NowMs + _client.TruthOffsetMs) == true)
+            AskForTrust();
+    }
+
+    internal VerifyError ReceiveTrust(ReadOnlySpan<byte> payload) => TrustSnapshot.TryRead(payload, out _trust);
+
+    internal void RaiseEmitted(string name, ReadOnlySpan<byte> data) => Emitted?.Invoke(name, data.ToArray());
+
+    internal void RaiseSaved(string name, ReadOnlySpan<byte> state) => Saved?.Invoke(name, state.ToArray());
+
+    private ClientModule? Find(ReadOnlySpan<byte> nameUtf8)
+    {
+        foreach (var host in _hosts)
+        {
+            if (nameUtf8.SequenceEqual(host.NameUtf8))
+                return host.Module;
+        }
+
+        return null;
+    }
+
+    private ClientModule Enter(string name, long nowMs)
+    {
+        _client.NowMs = nowMs;
+        return Find(name) ?? throw new ArgumentException($"The module {name} has no client part running.");
+    }
+}

@@ -1,0 +1,122 @@
+using System.Text;
+using Egregore.Mesh;
+using Egregore.Modules;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Peer;
+
+/// <summary>The client core, as one <see cref="ClientModule"/> sees it.</summary>
+internal sealed class ModuleHost(Participant client, string name, ClientModule module) : IJudgeHost
+{
+    private const int PlayersMax = 1_024;
+    private const int EnvelopeBytes = 256;
+
+    /// <summary>A player has no weight for this long after an illegal move, in milliseconds.</summary>
+    private const int ForgivenMs = 60_000;
+
+    public string Name => name;
+
+    public byte[] NameUtf8 { get; } = Encoding.UTF8.GetBytes(name);
+
+    public ClientModule Module => module;
+
+    public PeerId Self => client.Self;
+
+    public ReadOnlyMemory<byte> PublicKey => client.PublicKey;
+
+    public long NowMs => client.NowMs + client.TruthOffsetMs;
+
+    public IReadOnlyList<PeerId> Players
+    {
+        get
+        {
+            var members = new MeshMember[Math.Min(PlayersMax, client.Mesh.MemberCount)];
+            var count = client.Mesh.CopyMembers(members);
+            return Array.ConvertAll(members[..count], static member => member.Peer);
+        }
+    }
+
+    public IReadOnlyList<PeerId> Linked
+    {
+        get
+        {
+            var links = new LinkStats[32];
+            var count = client.Mesh.CopyLinks(links);
+            return Array.ConvertAll(links[..count], static link => link.Peer);
+        }
+    }
+
+    public TrustSnapshot? Trust => client.Modules.Trust;
+
+    public IReflexRules Rules => client.Rules;
+
+    public bool HasServer => client.Server.IsLive;
+
+    public bool RunsKernels => client.Host.RunsKernels;
+
+    public int WeightOf(PeerId player) =>
+        client.Nearby.IsRemoved(player)
+        || (client.Nearby.Find(player) is { } seen && client.NowMs - seen.RejectedAtMs < ForgivenMs)
+            ? 0
+            : 1;
+
+    public int Random(int exclusiveMax) => client.Modules.Random.Next(exclusiveMax);
+
+    public bool Publish(ReadOnlySpan<byte> message)
+    {
+        var body = Pack(message);
+        return body.Length + EnvelopeBytes <= client.Options.Mesh.GossipBodyBytesMax
+            && client.Modules.Speakers.MaySpeak(client.NowMs)
+            && client.Mesh.Publish(ClientModules.Topic, body, client.NowMs) is SendResult.Sent or SendResult.NoLink;
+    }
+
+    public bool Send(PeerId player, ReadOnlySpan<byte> message) =>
+        client.Mesh.Send(player, Kind.ContentShare, 0, Pack(message), Reliability.Reliable) == SendResult.Sent;
+
+    public bool Route(PeerId player, ReadOnlySpan<byte> message) =>
+        client.Mesh.SendAcross(player, Pack(message)) == SendResult.Sent;
+
+    public bool SendToServer(ReadOnlySpan<byte> message) => client.Modules.SendToServer(name, message, client.NowMs);
+
+    public void Sign(ReadOnlySpan<byte> bytes, Action<ReadOnlyMemory<byte>> then)
+    {
+        if (client.Modules.Crypto.CanSign)
+            client.Modules.Crypto.Sign(bytes, then);
+        else
+            then(default);
+    }
+
+    public void Verify(
+        ReadOnlySpan<byte> publicKey,
+        ReadOnlySpan<byte> signature,
+        ReadOnlySpan<byte> bytes,
+        Action<bool> then
+    )
+    {
+        if (client.Modules.Crypto.CanVerify)
+            client.Modules.Crypto.Verify(publicKey, signature, bytes, then);
+        else
+            then(false);
+    }
+
+    public void Accuse(ReadOnlySpan<byte> accusation)
+    {
+        if (client.Server.IsLive)
+            client.Server.Send(Kind.Accusation, accusation);
+    }
+
+    public void Remove(PeerId player) => client.Nearby.Shun(player, client.NowMs);
+
+    public void Admit(PeerId player) => client.Nearby.Admit(player);
+
+    public byte[]? RunKernel(ReadOnlyMemory<byte> kernel, ReadOnlySpan<byte> input, long fuelMax, int outputBytesMax) =>
+        client.Host.RunKernel(kernel, input, fuelMax, outputBytesMax);
+
+    public void Save(ReadOnlySpan<byte> state) => client.Modules.RaiseSaved(name, state);
+
+    public void Emit(ReadOnlySpan<byte> data) => client.Modules.RaiseEmitted(name, data);
+
+    private byte[] Pack(ReadOnlySpan<byte> message) =>
+        new ContentShare { Id = name, Body = message.ToArray() }.ToArray();
+}

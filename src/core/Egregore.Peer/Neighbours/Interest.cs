@@ -1,0 +1,199 @@
+using Egregore.Mesh;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Crowds;
+
+namespace Egregore.Peer;
+
+/// <summary>
+/// The client's side of interest management: which players the server has declared relevant, their snapshots, and
+/// requests for the players that the mesh does not deliver.
+/// </summary>
+internal sealed class Interest(Participant client, ICrowdStates crowd)
+{
+    private const int UnseenAfterMs = 4_000;
+    private const int UnseenAgainMs = 5_000;
+    private const int UnseenFew = 3;
+
+    private readonly Dictionary<ushort, PeerId> _handles = [];
+    private readonly CrowdReader _crowdReader = new(crowd.LookBytes);
+    private readonly byte[] _crowdState = new byte[client.Rules.StateSizeBytes];
+    private readonly List<ushort> _unseen = [];
+    private long _unseenAtMs;
+    private int _unseenTold;
+
+    /// <summary>The neighbour that has this handle on the current connection, or null.</summary>
+    public Neighbour? FindByHandle(ushort handle) =>
+        _handles.TryGetValue(handle, out var peer) ? client.Nearby.Find(peer) : null;
+
+    /// <summary>Handles belong to one connection, so a new connection starts without any.</summary>
+    public void OnWelcome(long nowMs)
+    {
+        LoseSight(nowMs);
+        _handles.Clear();
+        foreach (var neighbour in client.Nearby.All)
+            neighbour.Handle = 0;
+    }
+
+    /// <summary>Applies the server's list of players who have come into range or left it.</summary>
+    public void OnNeighbours(Wire.Neighbours near, long nowMs)
+    {
+        foreach (var handle in near.Left)
+        {
+            if (_handles.Remove(handle, out var peer) && client.Nearby.Find(peer) is { } neighbour)
+            {
+                neighbour.Handle = 0;
+                neighbour.IsInSight = false;
+                // Nobody else would say where it is now.
+                if (!client.Mesh.IsLinked(peer))
+                    client.Nearby.Forget(neighbour);
+            }
+
+            _crowdReader.Forget(handle);
+        }
+
+        foreach (var one in near.Peers)
+        {
+            if (one.Peer == client.Self)
+                continue;
+            if (one.Handle != 0)
+                _handles[one.Handle] = one.Peer;
+            // Whoever truth lets in again has done their time.
+            client.Nearby.Admit(one.Peer);
+            if (client.Nearby.Meet(one.Peer, nowMs) is not { } neighbour)
+                break;
+            neighbour.Name = one.Name;
+            neighbour.Handle = one.Handle;
+            neighbour.IsInSight = one.Handle != 0;
+            neighbour.SightedMs = nowMs;
+            Introduced(neighbour, one, nowMs);
+            if (client.Server.Authority != AuthorityMode.Server)
+                client.Mesh.AddKnownPeer(one.Peer, one.Name, new MeshPosition(one.X, one.Y, one.Z), nowMs);
+        }
+    }
+
+    /// <summary>
+    /// Truth names who comes near, with its place where it knows one: what was known before was of another stay,
+    /// perhaps of another life.
+    /// </summary>
+    private void Introduced(Neighbour neighbour, in Wire.Neighbour introduction, long nowMs)
+    {
+        if (client.Rules is not ICrowdStates || introduction is { X: 0, Y: 0, Z: 0 })
+        {
+            neighbour.KnowNothing();
+            return;
+        }
+
+        Span<byte> look = stackalloc byte[crowd.LookBytes];
+        look.Clear();
+        crowd.Unpack(new ReflexPosition(introduction.X, introduction.Y, introduction.Z), look, _crowdState);
+        neighbour.Know(_crowdState, nowMs);
+    }
+
+    /// <summary>
+    /// Truth's view of those near: judged by truth already, and only used where the mesh brings nothing.
+    /// </summary>
+    public VerifyError ReceiveCrowd(ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (CrowdFrameView.TryRead(payload, out var frame) is var error && error != VerifyError.None)
+            return error;
+        _crowdReader.Begin(frame.CellX, frame.CellZ);
+        while (_crowdReader.TryNext(frame.States, out var record))
+        {
+            if (
+                !_handles.TryGetValue(record.Handle, out var peer)
+                || client.Nearby.Meet(peer, nowMs) is not { } neighbour
+            )
+            {
+                continue;
+            }
+
+            crowd.Unpack(new ReflexPosition(record.X, record.Y, record.Z), record.Look, _crowdState);
+            neighbour.Know(_crowdState, nowMs);
+            neighbour.CrowdTick = frame.Tick;
+            neighbour.CrowdWaits = true;
+            ShowCrowdState(neighbour, nowMs);
+        }
+
+        return _crowdReader.IsWhole ? VerifyError.None : VerifyError.VectorOutOfBounds;
+    }
+
+    /// <summary>
+    /// Shows what truth said last of a neighbour, where the neighbour itself is not heard. Truth does not say it again.
+    /// </summary>
+    private void ShowCrowdState(Neighbour neighbour, long nowMs)
+    {
+        if (!neighbour.CrowdWaits || nowMs - neighbour.MeshAtMs < NeighbourTable.PeersYieldMs)
+            return;
+        neighbour.CrowdWaits = false;
+        if (neighbour.Path != NeighbourPath.Truth)
+        {
+            // Truth counts its own ticks, the peer its own: the playback starts anew.
+            neighbour.Track.Clear();
+            neighbour.Path = NeighbourPath.Truth;
+        }
+
+        neighbour.Track.Add(neighbour.CrowdTick, neighbour.Known, nowMs);
+        client.Cache.States.Set(neighbour.Peer, neighbour.Known);
+    }
+
+    /// <summary>
+    /// Forgets who was silent for long. Whoever truth has in sight may be: it says nothing of those who stand still,
+    /// and tells when they leave.
+    /// </summary>
+    public void ForgetNeighbours(long nowMs)
+    {
+        for (var i = client.Nearby.All.Count - 1; i >= 0; i--)
+        {
+            var neighbour = client.Nearby.All[i];
+            ShowCrowdState(neighbour, nowMs);
+            if (!neighbour.IsInSight && nowMs - neighbour.HeardAtMs >= client.Options.NeighbourForgetMs)
+                client.Nearby.Forget(neighbour);
+        }
+    }
+
+    /// <summary>Truth no longer says who is in sight: from now on silence counts.</summary>
+    public void LoseSight(long nowMs)
+    {
+        _crowdReader.Clear();
+        foreach (var neighbour in client.Nearby.All)
+        {
+            if (!neighbour.IsInSight)
+                continue;
+            neighbour.IsInSight = false;
+            neighbour.HeardAtMs = nowMs;
+        }
+    }
+
+    /// <summary>Lets the next <see cref="AskForUnseen"/> send without waiting for its interval.</summary>
+    public void AskSoon() => _unseenAtMs = 0;
+
+    /// <summary>Truth shows those in sight of whom the mesh brings nothing, as long as it is asked to.</summary>
+    public void AskForUnseen(long nowMs)
+    {
+        if (!client.Server.IsLive || client.Server.Authority == AuthorityMode.Server)
+            return;
+        _unseen.Clear();
+        foreach (var neighbour in client.Nearby.All)
+        {
+            if (
+                neighbour.IsInSight
+                && nowMs - Math.Max(neighbour.MeshAtMs, neighbour.SightedMs) > UnseenAfterMs
+                && _unseen.Count < ProtocolLimits.UnseenMax
+            )
+            {
+                _unseen.Add(neighbour.Handle);
+            }
+        }
+
+        if (_unseen.Count == 0 && _unseenTold == 0)
+            return;
+        // A few more or less can wait; a whole crowd cannot, and truth need not go on for nobody.
+        var isUrgent = _unseen.Count == 0 || _unseen.Count > UnseenFew + (2 * _unseenTold);
+        if (!isUrgent && nowMs - _unseenAtMs < UnseenAgainMs)
+            return;
+        _unseenTold = _unseen.Count;
+        _unseenAtMs = nowMs;
+        client.Server.Send(Kind.Unseen, new Unseen { Handles = [.. _unseen] }.ToArray());
+    }
+}

@@ -1,0 +1,211 @@
+using System.Buffers.Binary;
+using Egregore.Immunity;
+using Egregore.Mesh;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Crowds;
+
+namespace Egregore.Peer;
+
+/// <summary>
+/// Positions of players without a link to this client. Peers relay them to each other, so the server need not.
+/// </summary>
+internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
+{
+    private const int TickBytes = sizeof(uint);
+    private const int FreshMs = 1_000;
+    private const int DisputeMs = 30_000;
+
+    /// <summary>Digests round places by less than this, in 1/256 block.</summary>
+    private const int Rounding = 64;
+
+    private readonly CrowdReader _digestReader = new(crowd.LookBytes + TickBytes);
+    private readonly byte[] _digestLook = new byte[crowd.LookBytes + TickBytes];
+    private readonly byte[] _crowdState = new byte[client.Rules.StateSizeBytes];
+    private readonly List<Neighbour> _passing = [];
+    private uint _crowdId;
+    private long _digestAtMs;
+    private long _comparedMs;
+
+    public void OnWelcome(Welcome welcome) => _crowdId = welcome.Crowd;
+
+    /// <summary>Tells all direct links where those are whom this participant has heard since.</summary>
+    public void PassOn(long nowMs)
+    {
+        if (nowMs - _digestAtMs < client.Options.DigestMs)
+            return;
+        _digestAtMs = nowMs;
+        _passing.Clear();
+        foreach (var neighbour in client.Nearby.All)
+        {
+            if (
+                neighbour is { Handle: not 0, Path: not NeighbourPath.Truth, Track.IsEmpty: false }
+                && neighbour.Track.NewestTick != neighbour.PassedTick
+                && nowMs - neighbour.Track.NewestAtMs < FreshMs
+            )
+            {
+                _passing.Add(neighbour);
+            }
+        }
+
+        if (_passing.Count == 0)
+            return;
+        // Those who wait longest, if not all fit.
+        if (_passing.Count > client.Options.DigestPlayersMax)
+        {
+            _passing.Sort(static (a, b) => a.PassedMs.CompareTo(b.PassedMs));
+            _passing.RemoveRange(client.Options.DigestPlayersMax, _passing.Count - client.Options.DigestPlayersMax);
+        }
+
+        _passing.Sort(static (a, b) => a.Handle.CompareTo(b.Handle));
+        SendDigest(nowMs);
+    }
+
+    private void SendDigest(long nowMs)
+    {
+        Span<byte> records = stackalloc byte[client.Options.DigestBytesMax];
+        Span<byte> frame = stackalloc byte[client.Options.DigestBytesMax + CrowdFrameCodec.OverheadBytes];
+        var writer = new CrowdWriter(records);
+        foreach (var neighbour in _passing)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(_digestLook, neighbour.Track.NewestTick);
+            crowd.Pack(neighbour.Track.Newest, _digestLook.AsSpan(TickBytes));
+            if (!writer.TryAdd(neighbour.Handle, Lying(client.Rules.Position(neighbour.Track.Newest)), _digestLook))
+                break;
+            (neighbour.PassedTick, neighbour.PassedMs) = (neighbour.Track.NewestTick, nowMs);
+        }
+
+        var here = Lying(new ReflexPosition(client.Mesh.Position.X, client.Mesh.Position.Y, client.Mesh.Position.Z));
+        var length = CrowdFrameCodec.Write(
+            frame,
+            _crowdId,
+            CrowdRecord.CellOf(here.X),
+            CrowdRecord.CellOf(here.Z),
+            records[..writer.Length]
+        );
+        client.Mesh.SendToAll(Kind.Digest, 0, frame[..length], Reliability.Unreliable);
+    }
+
+    /// <summary>Crowd frames have the plane in x and z; a flat game has it in x and y.</summary>
+    private ReflexPosition Lying(ReflexPosition position) =>
+        client.Rules.IsFlat ? new ReflexPosition(position.X, position.Z, position.Y) : position;
+
+    /// <summary>
+    /// Where others are, as a neighbour says. It may be mistaken or lie: whoever is heard itself is not taken from
+    /// others, and nobody is judged by it.
+    /// </summary>
+    public void ReceiveDigest(PeerId from, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (CrowdFrameView.TryRead(payload, out var frame) != VerifyError.None)
+        {
+            client.Stats.ReflexRefused++;
+            return;
+        }
+
+        // Links reach over borders and outlive a failover, and the same handle is somebody else there.
+        if (frame.Tick != _crowdId)
+            return;
+        _digestReader.Begin(frame.CellX, frame.CellZ);
+        while (_digestReader.TryNext(frame.States, out var record))
+        {
+            if (client.Interest.FindByHandle(record.Handle) is not { } neighbour)
+                continue;
+            var place = Lying(new ReflexPosition(record.X, record.Y, record.Z));
+            var tick = BinaryPrimitives.ReadUInt32LittleEndian(record.Look);
+            if (nowMs - neighbour.HeardItselfMs < NeighbourTable.PeersYieldMs)
+            {
+                Compare(neighbour, tick, place, nowMs);
+                continue;
+            }
+
+            crowd.Unpack(place, record.Look[TickBytes..], _crowdState);
+            if (!IsDisputed(neighbour, tick, nowMs) && TryTakeHearsay(neighbour, tick, nowMs))
+                client.Mesh.HeardOf(neighbour.Peer, from, new MeshPosition(place.X, place.Y, place.Z));
+        }
+    }
+
+    /// <summary>
+    /// If a digest has another place than the player sent here, the relay lies, or the player tells two stories. The
+    /// player is asked to sign this one.
+    /// </summary>
+    private void Compare(Neighbour neighbour, uint tick, ReflexPosition place, long nowMs)
+    {
+        if (
+            nowMs - _comparedMs < SignedAccounts.AskAgainMs
+            // The player could not answer for so old a state, and would seem to withhold it.
+            || tick + (SignedPast.StatesMax / 8) < neighbour.Track.NewestTick
+            || !neighbour.Chain.TryGet(tick, out var sent)
+            || client.Rules.Position(sent).IsWithin(Rounding, place)
+        )
+        {
+            return;
+        }
+
+        _comparedMs = nowMs;
+        neighbour.IsContradicted = true;
+        client.Accounts.AskForAccount(neighbour, tick, nowMs);
+    }
+
+    /// <summary>
+    /// Whether relays tell of places that nobody can have walked between. Nobody knows which relay lies, so none is
+    /// believed for a while, and truth shows the player.
+    /// </summary>
+    private bool IsDisputed(Neighbour neighbour, uint tick, long nowMs)
+    {
+        if (!client.Server.IsLive)
+            return false;
+        if (nowMs < neighbour.DisputedUntilMs)
+            return true;
+        var track = neighbour.Track;
+        if (neighbour.Path != NeighbourPath.Hearsay || track.IsEmpty || nowMs - track.NewestAtMs > FreshMs)
+            return false;
+        // A liar chooses the tick as well, so a gap counts for two seconds at most.
+        var isNewer = tick > track.NewestTick;
+        var ticks =
+            (int)Math.Min(isNewer ? tick - track.NewestTick : track.NewestTick - tick, client.Judge.RestartTicks)
+            + client.Rules.TickRateHz;
+        var verdict = isNewer
+            ? client.Rules.CheckAnywhere(track.Newest, _crowdState, ticks)
+            : client.Rules.CheckAnywhere(_crowdState, track.Newest, ticks);
+        if (verdict.Kind != VerdictKind.Reject)
+            return false;
+        neighbour.Doubted++;
+        neighbour.DisputedUntilMs = nowMs + DisputeMs;
+        neighbour.MeshAtMs = 0;
+        client.Interest.AskSoon();
+        return true;
+    }
+
+    private bool TryTakeHearsay(Neighbour neighbour, uint tick, long nowMs)
+    {
+        var track = neighbour.Track;
+        if (
+            neighbour.Path == NeighbourPath.Truth
+            || tick < track.NewestTick - Math.Min(track.NewestTick, client.Judge.RestartTicks)
+        )
+        {
+            track.Clear();
+        }
+        if (!track.IsEmpty)
+        {
+            // Nobody is ahead of its own time by more than a second.
+            var ticksMax = ((nowMs - track.NewestAtMs + FreshMs) * client.Rules.TickRateHz / 1_000) + 1;
+            if (tick <= track.NewestTick || tick - track.NewestTick > ticksMax)
+                return false;
+        }
+
+        if (client.Judge.IsFarOff(neighbour, _crowdState, nowMs))
+        {
+            neighbour.Doubted++;
+            return false;
+        }
+
+        neighbour.Know(_crowdState, nowMs);
+        neighbour.HeardAtMs = neighbour.MeshAtMs = nowMs;
+        neighbour.CrowdWaits = false;
+        neighbour.Path = NeighbourPath.Hearsay;
+        track.Add(tick, _crowdState, nowMs);
+        client.Cache.States.Set(neighbour.Peer, _crowdState);
+        return true;
+    }
+}

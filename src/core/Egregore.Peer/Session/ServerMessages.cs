@@ -1,0 +1,112 @@
+using Egregore.Wire;
+
+namespace Egregore.Peer;
+
+/// <summary>Verifies the server's messages, and dispatches each to the part of the client that handles it.</summary>
+internal sealed class ServerMessages(Participant client)
+{
+    public void Receive(ReadOnlySpan<byte> message, long nowMs)
+    {
+        client.Stats.TruthBytesIn += message.Length;
+        if (EnvelopeCodec.TryRead(message, out var view) != VerifyError.None)
+        {
+            client.Stats.TruthRefused++;
+            return;
+        }
+
+        if (view.Header.Kind != Kind.Batch)
+        {
+            Receive(view, message, nowMs);
+            return;
+        }
+
+        var batch = new BatchReader(view.Payload);
+        while (batch.TryNext(out var inner))
+        {
+            if (EnvelopeCodec.TryRead(inner, out var part) == VerifyError.None && part.Header.Kind != Kind.Batch)
+                Receive(part, inner, nowMs);
+            else
+                client.Stats.TruthRefused++;
+        }
+    }
+
+    private void Receive(in EnvelopeView view, ReadOnlySpan<byte> raw, long nowMs)
+    {
+        client.Server.OnMessage();
+        // The server stamps a relayed message with its sender.
+        if (view.HasSender && view.Sender != client.Self)
+            client.Relay.Receive(view, raw, nowMs);
+        else if (!TryDispatch(view.Header.Kind, view.Payload, nowMs))
+            client.Stats.TruthRefused++;
+    }
+
+    /// <summary>Returns false if the message is malformed or of an unknown kind.</summary>
+    private bool TryDispatch(Kind kind, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        const VerifyError Ok = VerifyError.None;
+        switch (kind)
+        {
+            case Kind.ActionResult or Kind.Delta:
+                return ReceiveRows(kind, payload) == RefusalCode.None;
+            case Kind.Crowd:
+                return client.Interest.ReceiveCrowd(payload, nowMs) == Ok;
+            case Kind.Welcome when Welcome.TryRead(payload, out var welcome) == Ok:
+                client.OnWelcome(welcome!);
+                return true;
+            case Kind.Refusal when Refusal.TryRead(payload, out var refusal) == Ok:
+                client.Server.OnRefusal(refusal!, nowMs);
+                return true;
+            case Kind.Handoff when Handoff.TryRead(payload, out var handoff) == Ok:
+                client.Server.OnHandoff(handoff!);
+                return true;
+            case Kind.Pong when Pong.TryRead(payload, out var pong) == Ok:
+                client.Server.OnPong(pong!, nowMs);
+                return true;
+            case Kind.Neighbours when Neighbours.TryRead(payload, out var near) == Ok:
+                client.Interest.OnNeighbours(near!, nowMs);
+                return true;
+            case Kind.IceServers when IceServers.TryRead(payload, out var ice) == Ok:
+                client.RaiseIceServers(ice!);
+                return true;
+            case Kind.Reflex when payload.Length == client.Rules.StateSizeBytes:
+                client.OnCorrection(payload);
+                return true;
+            case Kind.Module when ModuleMessageView.TryRead(payload, out var message) == Ok:
+                client.Modules.ReceiveFromServer(message);
+                return true;
+            case Kind.Trust:
+                return client.Modules.ReceiveTrust(payload) == Ok;
+            case Kind.Attend when AttendView.TryRead(payload, out var wish) == Ok:
+                client.Motion.Attended(wish);
+                return true;
+            case Kind.Witnesses when Witnesses.TryRead(payload, out var drawn) == Ok:
+                client.Witness.SetWitnesses(drawn);
+                return true;
+            case Kind.AccountRequest when AccountRequestView.TryRead(payload, out var request) == Ok:
+                client.Witness.Examined(request.Tick);
+                return true;
+            case Kind.Vote when VoteView.TryRead(payload, out var question) == Ok:
+                client.Judge.Asked(question);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private RefusalCode ReceiveRows(Kind kind, ReadOnlySpan<byte> payload)
+    {
+        var code = client.Cache.Receive(kind, payload);
+        if (code is RefusalCode.TooLarge or RefusalCode.Overloaded)
+        {
+            client.Server.GiveUp(
+                RefusalCode.TooLarge,
+                $"The world has more rows than this client can hold ({client.Options.Cache.RowsMax} rows, or "
+                    + $"{client.Options.Cache.BatchBytesMax >> 20} MiB)."
+            );
+        }
+
+        foreach (var subscription in client.Cache.TakeAgain())
+            client.Pacer.Send(subscription);
+        return code;
+    }
+}

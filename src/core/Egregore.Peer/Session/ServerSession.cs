@@ -1,0 +1,249 @@
+using Egregore.Mesh;
+using Egregore.Wire;
+
+namespace Egregore.Peer;
+
+/// <summary>The session with the server: hello, welcome, resumption, refusals, pings and the clock offset.</summary>
+internal sealed class ServerSession(Participant client)
+{
+    private const int PingsKept = 8;
+
+    /// <summary>At most this much of the time between two ticks counts as silence, in milliseconds.</summary>
+    private const int ListenMsMax = 1_000;
+
+    private uint _sequence;
+    private uint _ping;
+    private long _pingAtMs;
+    private long _listenedAtMs;
+    private long _silenceMs;
+    private bool _isPingOpen;
+
+    // The last message, if it was a refusal: the server gives its reason before it closes.
+    private Refusal? _lastWord;
+    private Handoff? _handoff;
+    private Handoff? _ahead;
+
+    public TruthState State { get; private set; }
+
+    public bool IsLive => State == TruthState.Live;
+
+    public bool IsSilent =>
+        State is TruthState.Live or TruthState.Greeting && _silenceMs >= client.Options.TruthSilenceMs;
+
+    public Refusal? Refusal { get; private set; }
+
+    public Handoff? Moved => Refusal?.Code == RefusalCode.Moved ? _handoff : null;
+
+    public ulong Id { get; private set; }
+
+    public AuthorityMode Authority { get; private set; } = AuthorityMode.Hybrid;
+
+    public ulong Seed { get; private set; }
+
+    public double RttMs { get; private set; } = -1;
+
+    public ushort WireRttMs => (ushort)Math.Clamp(Math.Ceiling(RttMs), 0, ushort.MaxValue);
+
+    public Handoff? TakeAhead()
+    {
+        (var ahead, _ahead) = (_ahead, null);
+        return ahead;
+    }
+
+    public void OnHandoff(Handoff handoff)
+    {
+        if (handoff.IsAhead)
+            _ahead = handoff;
+        else
+            _handoff = handoff;
+    }
+
+    public void OnOpened(string ticket, long nowMs)
+    {
+        State = TruthState.Greeting;
+        // A hello asks for an answer, as a ping does.
+        (_isPingOpen, _listenedAtMs) = (true, nowMs);
+        _silenceMs = 0;
+        _sequence = 0;
+        RttMs = -1;
+        var hello = new Hello
+        {
+            Ticket = ticket,
+            Protocol = 1,
+            Game = $"{client.World.Name}/{client.World.Version}",
+            Session = Id,
+            LastTransaction = client.Cache.Transaction,
+            Name = client.Name,
+            Motion = client.Rules.Fingerprint,
+            Schemas = client.Options.Schemas,
+        };
+        Send(Kind.Hello, hello.ToArray());
+    }
+
+    public void OnMissed(Refusal? refusal)
+    {
+        // A server that has announced its stop is not expected to answer.
+        if (refusal is null && Refusal?.Code == RefusalCode.Stopping)
+            return;
+        Refusal = refusal;
+        if (refusal is not null && IsFinal(refusal.Code))
+            State = TruthState.Refused;
+    }
+
+    public void OnClosed()
+    {
+        if (IsLive)
+            Refusal = _lastWord;
+        if (State != TruthState.Refused)
+            State = TruthState.Down;
+    }
+
+    /// <summary>Call it for every message from the server, before handling it.</summary>
+    public void OnMessage()
+    {
+        _lastWord = null;
+        _isPingOpen = false;
+        _silenceMs = 0;
+    }
+
+    /// <summary>Returns whether the previous session continues.</summary>
+    public bool OnWelcome(Welcome welcome, long nowMs)
+    {
+        var isSameSession = Id != 0 && Id == welcome.Session;
+        State = TruthState.Live;
+        Refusal = null;
+        Id = welcome.Session;
+        Authority = welcome.Authority;
+        Seed = welcome.Seed;
+        client.Mesh.TimeOffsetMs = (long)welcome.Time - nowMs;
+        _pingAtMs = 0;
+        return isSameSession;
+    }
+
+    public void OnRefusal(Refusal refusal, long nowMs)
+    {
+        // The first final reason stands.
+        if (State == TruthState.Refused)
+            return;
+        if (refusal is { Code: RefusalCode.UnknownTarget, Target: { } gone })
+        {
+            // Whoever left truth and has no direct link to us is no longer near.
+            client.Mesh.LinkClosed(gone, LinkKind.Relay, nowMs);
+            client.Mesh.ConnectFailed(gone, nowMs, refused: true);
+            if (!client.IsDirect(gone) && client.Nearby.Find(gone) is { } neighbour)
+                client.Nearby.Forget(neighbour);
+            return;
+        }
+
+        if (refusal is { Code: RefusalCode.Removed, Target: { } removed } && removed != client.Self)
+        {
+            client.Nearby.Shun(removed, nowMs);
+            return;
+        }
+
+        if (!IsLive || refusal.Code is RefusalCode.Replaced or RefusalCode.Removed)
+        {
+            State = TruthState.Down;
+            OnMissed(refusal);
+            return;
+        }
+
+        _lastWord = refusal;
+        if (refusal.Code is RefusalCode.Stopping or RefusalCode.Moved)
+            return;
+        if (refusal is { Code: RefusalCode.RateLimited or RefusalCode.Overloaded, Target: null })
+            client.Pacer.OnDropped();
+        if (refusal.Subscription != 0)
+            client.Cache.SubscriptionRefused(refusal.Subscription);
+        client.RaiseRefused(refusal);
+    }
+
+    public void OnPong(Pong pong, long nowMs)
+    {
+        if (pong.Id == 0 || pong.Id > _ping || _ping - pong.Id >= PingsKept || pong.Sent > (ulong)nowMs)
+            return;
+        var rtt = Math.Max(0, nowMs - (long)pong.Sent - pong.WaitedMs);
+        RttMs = RttMs < 0 ? rtt : RttMs + ((rtt - RttMs) / 4);
+        client.Mesh.TimeOffsetMs = (long)pong.Received - (long)pong.Sent - (rtt / 2);
+    }
+
+    public void Leave(bool mayReturn)
+    {
+        if (IsLive)
+        {
+            client.Motion.SendLast();
+            Send(Kind.PeerLeave, new PeerLeave { Peer = client.Self, Reason = mayReturn ? "reload" : "" }.ToArray());
+        }
+
+        Id = 0;
+    }
+
+    /// <summary>Ends the session for a reason that another attempt would meet again.</summary>
+    public void GiveUp(RefusalCode code, string text)
+    {
+        client.Leave(client.NowMs);
+        State = TruthState.Refused;
+        Refusal = new Refusal { Code = code, Text = text };
+    }
+
+    /// <summary>
+    /// Only time in which this participant ran counts: after a machine's sleep, what truth said is still on its way.
+    /// </summary>
+    public void Listen(long nowMs)
+    {
+        if (_isPingOpen)
+            _silenceMs += Math.Clamp(nowMs - _listenedAtMs, 0, ListenMsMax);
+        _listenedAtMs = nowMs;
+    }
+
+    /// <summary>Pings if the player's movement has not caused a ping for too long.</summary>
+    public void PingIfIdle(long nowMs)
+    {
+        if (nowMs - _pingAtMs >= client.Options.PingMs + client.Options.PlaceMs)
+            Ping(nowMs);
+    }
+
+    /// <summary>Pings if a ping is due. Periodic reports go with it, so the server handles them together.</summary>
+    public void Ping(long nowMs)
+    {
+        if (!IsLive || !MotionSender.IsDue(_pingAtMs, client.Options.PingMs, nowMs))
+            return;
+        _pingAtMs = nowMs;
+        _isPingOpen = true;
+        var ping = new Ping
+        {
+            Id = ++_ping,
+            Sent = (ulong)nowMs,
+            RttMs = WireRttMs,
+        };
+        Send(Kind.Ping, ping.ToArray());
+        client.Witness.OnPing();
+        if (Authority != AuthorityMode.Server)
+            client.Probes.ReportLinks(nowMs);
+        client.Modules.RenewTrust();
+        client.Pacer.RepeatDropped();
+    }
+
+    public void Send(Kind kind, ReadOnlySpan<byte> payload, PeerId target = default) =>
+        Send(kind, ++_sequence, payload, target);
+
+    public void Send(Kind kind, uint sequence, ReadOnlySpan<byte> payload, PeerId target = default)
+    {
+        var length = EnvelopeCodec.Write(client.Scratch, kind, sequence, payload, target: target);
+        client.Stats.TruthBytesOut += length;
+        client.Host.SendTruth(client.Scratch.AsSpan(0, length));
+    }
+
+    /// <summary>
+    /// Whether another attempt would end the same way, or would take the session from whoever has it now. A ticket that
+    /// ran out on the way, a full world or a rate pass.
+    /// </summary>
+    private static bool IsFinal(RefusalCode code) =>
+        code
+            is RefusalCode.VersionMismatch
+                or RefusalCode.Forbidden
+                or RefusalCode.Rejected
+                or RefusalCode.Internal
+                or RefusalCode.Replaced
+                or RefusalCode.Removed;
+}

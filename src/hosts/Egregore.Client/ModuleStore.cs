@@ -1,0 +1,48 @@
+using Egregore.Peer;
+
+namespace Egregore.Client;
+
+/// <summary>The saved state of client modules: one file each, replaced whole.</summary>
+internal sealed class ModuleStore(string folder)
+{
+    private const int BytesMax = 64 << 20;
+
+    /// <summary>Why the last write failed; null: it did not.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>Restores each module, and stores what it saves from now on.</summary>
+    /// <exception cref="IOException">The folder or a file cannot be read.</exception>
+    public void Attach(Participant participant, long nowMs)
+    {
+        Directory.CreateDirectory(folder);
+        foreach (var name in participant.Modules.Names)
+        {
+            if (new FileInfo(PathOf(name)) is { Exists: true, Length: <= BytesMax } file)
+                participant.Modules.Restore(name, File.ReadAllBytes(file.FullName), nowMs);
+        }
+
+        participant.Modules.Saved += Save;
+    }
+
+    private void Save(string name, ReadOnlyMemory<byte> state)
+    {
+        var path = PathOf(name);
+        try
+        {
+            using (var file = File.Create(path + ".new"))
+            {
+                file.Write(state.Span);
+                file.Flush(flushToDisk: true);
+            }
+
+            File.Move(path + ".new", path, overwrite: true);
+            Problem = null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Problem = $"{path} cannot be written, and stays as it was: {e.Message}";
+        }
+    }
+
+    private string PathOf(string name) => Path.Combine(folder, Uri.EscapeDataString(name) + ".part");
+}

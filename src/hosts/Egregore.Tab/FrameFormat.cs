@@ -1,0 +1,110 @@
+using System.Runtime.InteropServices;
+using Egregore.Peer;
+using Egregore.Wire;
+
+// The one definition of what a frame sends to the page. FrameFormatTests generates web/src/client/frame_generated.ts
+// from this file. A record's body starts with the struct named here, packed and little-endian. Texts are UTF-8.
+namespace Egregore.Tab.Format;
+
+internal enum RecordType : byte
+{
+    /// <summary>A row as a FlatBuffer. The record's source is the index of its table.</summary>
+    Row,
+
+    /// <summary>The same for a deleted row.</summary>
+    RowGone,
+
+    /// <summary>A <see cref="ResultHead"/> and the reason for a refusal.</summary>
+    Result,
+
+    /// <summary>A <see cref="StatusHead"/> and the reason why there is no session.</summary>
+    Status,
+
+    /// <summary>A <see cref="PersonHead"/> and a name: before a player's first frame, and after a rename.</summary>
+    Person,
+
+    /// <summary>For each visible player: a <see cref="PlayerHead"/>, its motion state and its last input.</summary>
+    Players,
+
+    /// <summary>A <see cref="SenderHead"/> and a chat message.</summary>
+    Said,
+
+    /// <summary>A <see cref="SenderHead"/> and a broadcast.</summary>
+    Broadcast,
+
+    /// <summary>A <see cref="SharedHead"/>, a key of the shared map, and its value.</summary>
+    Shared,
+
+    /// <summary>The reason why the server refused a message that is not a reducer call.</summary>
+    Refused,
+
+    /// <summary>The exception of a predicted reducer.</summary>
+    PredictionFailed,
+
+    /// <summary>A message from a module on the server. The record's source is the index of the module.</summary>
+    ModuleMessage,
+
+    /// <summary>The same for an event of a module's client part.</summary>
+    ModuleEvent,
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct ResultHead
+{
+    public uint Request;
+    public RefusalCode Code;
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct StatusHead
+{
+    /// <summary>The round trip to the server; -1 if unknown.</summary>
+    public float RttMs;
+
+    /// <summary>The time until the next attempt to connect; 0 if none is planned.</summary>
+    public int RetryInMs;
+    public RefusalCode Code;
+    public TruthState State;
+
+    /// <summary>Whether the player has a position, and all rows have arrived.</summary>
+    public bool IsReady;
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct PersonHead
+{
+    public PeerId Id;
+    public uint Handle;
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct PlayerHead
+{
+    /// <summary>The position, in the game's units.</summary>
+    public double X;
+    public double Y;
+    public double Z;
+
+    /// <summary>0 for this player, for which the following fields are unused.</summary>
+    public uint Handle;
+
+    /// <summary>The round trip to the player; -1 if unknown.</summary>
+    public float RttMs;
+    public NeighbourPath Path;
+    public bool IsStale;
+    public bool IsCorrected;
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct SenderHead
+{
+    public PeerId Id;
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct SharedHead
+{
+    /// <summary>In UTF-16 code units.</summary>
+    public int KeyLength;
+    public bool IsRemoved;
+}

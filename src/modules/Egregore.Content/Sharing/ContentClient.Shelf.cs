@@ -1,0 +1,125 @@
+using System.Collections.Immutable;
+using Egregore.Wire;
+
+namespace Egregore.Content.Sharing;
+
+// The library outlives the page.
+public sealed partial class ContentClient
+{
+    private const int KeepMs = 5_000;
+    private const int KeptBytesMax = 16 << 20;
+
+    private const string DamagedText =
+        "The library that this browser kept is damaged. You get it again from players who are here.";
+
+    private bool _isChanged;
+    private long _keptMs;
+
+    /// <summary>For the player's own changes: the page may be closed next.</summary>
+    private void KeepAtOnce()
+    {
+        (_isChanged, _keptMs) = (true, 0);
+        Keep();
+    }
+
+    /// <summary>Keeps the library now and then, if it has changed.</summary>
+    private void Keep()
+    {
+        var nowMs = Host.NowMs;
+        if (!_isChanged || nowMs - _keptMs < KeepMs)
+            return;
+        (_isChanged, _keptMs) = (false, nowMs);
+        Host.Save(
+            new Shelf
+            {
+                Things =
+                [
+                    .. _archive
+                        .Things.Concat(_library.Entries)
+                        .SelectMany(entry =>
+                            entry.Verdicts.Select(
+                                (verdict, i) =>
+                                    new KeptThing
+                                    {
+                                        Certificate = verdict.Certificate.ToArray(),
+                                        Reviews = i == 0 ? ReviewsOf(entry) : [],
+                                        IsHearsay = entry.IsHearsay,
+                                    }
+                            )
+                        ),
+                ],
+                Memories = _memories.Export(),
+                Profile = _taste.Export(Host.Self),
+                Trust = _trust.ToArray(),
+            }.ToArray()
+        );
+    }
+
+    private static ImmutableArray<Review> ReviewsOf(Entry entry) =>
+        entry.Own.Signature.IsEmpty || entry.Reviews.Contains(entry.Own)
+            ? [.. entry.Reviews]
+            : [.. entry.Reviews, entry.Own];
+
+    /// <summary>
+    /// Takes back what was kept. The machine is the player's own: signatures are not checked again, but everything else
+    /// is.
+    /// </summary>
+    public override void Restore(ReadOnlySpan<byte> state)
+    {
+        if (
+            state.Length > KeptBytesMax
+            || Shelf.TryRead(state, VerifyLimits.OfSize(state.Length), out var shelf) != VerifyError.None
+        )
+        {
+            Host.Emit(new Answer { Text = DamagedText }.ToArray());
+            return;
+        }
+
+        RestoreTrust(shelf!.Trust.Span);
+        _library.Load(() => RestoreThings(shelf));
+
+        // The profile knows better than the reviews what was erased, or brought from another device.
+        if (!shelf.Profile.IsEmpty)
+        {
+            ForgetRatings();
+            AddProfile(shelf.Profile.Span);
+        }
+
+        // Damaged ones are as good as none.
+        if (!shelf.Memories.IsEmpty)
+            _memories.Import(shelf.Memories.Span);
+        _isChanged = false;
+    }
+
+    private void RestoreThings(Shelf shelf)
+    {
+        foreach (var thing in shelf.Things)
+        {
+            if (
+                Certificate.TryRead(thing.Certificate.Span, out var certificate) != VerifyError.None
+                || Read(certificate!) is not { } round
+            )
+            {
+                continue;
+            }
+
+            foreach (var ballot in certificate!.Ballots.Where(IsWellFormed))
+                round.TryVote(PeerId.FromPublicKey(ballot.PublicKey.Span), ballot);
+            if (!round.IsAccepted)
+                continue;
+            Accept(round, certificate, thing.IsHearsay);
+            if (_library.Find(round.CreationId) is not { } entry)
+                continue;
+            foreach (var review in thing.Reviews.Where(IsWellFormed))
+            {
+                var player = PeerId.FromPublicKey(review.PublicKey.Span);
+                if (player == Host.Self)
+                    entry.Own = review;
+                Rate(entry, player, review.Stars);
+                _library.Add(entry, player, review);
+            }
+
+            Tell(entry);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using Egregore.Wire;
+
+namespace Egregore.Modules;
+
+/// <summary>
+/// The part of a <see cref="Module"/> that runs on every client, also while the server is down. It exchanges messages
+/// with the same module on other clients, with its <see cref="WorldModule"/>, and with the game's page.
+/// </summary>
+/// <remarks>
+/// All members are called on the client's thread, and spans are valid until the method returns. Use
+/// <see cref="Host"/> for time, randomness, the network and storage.
+/// </remarks>
+public abstract class ClientModule
+{
+    private IClientHost? _host;
+
+    /// <summary>The client that runs this module.</summary>
+    /// <exception cref="InvalidOperationException"><see cref="Start"/> has not been called.</exception>
+    protected IClientHost Host => _host ?? throw new InvalidOperationException("The client module has not started.");
+
+    /// <summary>Called once, before any other member. An override must call the base method.</summary>
+    public virtual void Start(IClientHost host) => _host = host;
+
+    /// <summary>Called at least ten times a second.</summary>
+    public virtual void Tick() { }
+
+    /// <summary>Handles a message from this module's <see cref="WorldModule"/> on the server.</summary>
+    public virtual void ReceiveFromServer(ReadOnlySpan<byte> message) { }
+
+    /// <summary>Handles a message from this module on another client.</summary>
+    /// <param name="from">The authenticated sender.</param>
+    /// <param name="message">Untrusted bytes: any player can modify its client.</param>
+    /// <param name="isDirect">True for <see cref="IClientHost.Send"/>, false for a message to all players.</param>
+    /// <returns>Whether to forward a message to all players. Default false.</returns>
+    public virtual bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect) => false;
+
+    /// <summary>Handles a message that other peers have forwarded (<see cref="IClientHost.Route"/>).</summary>
+    /// <param name="from">The claimed sender, which is not authenticated.</param>
+    /// <param name="message">Untrusted bytes.</param>
+    public virtual void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message) { }
+
+    /// <summary>Answers the page's <c>world.module(name).request(bytes)</c>. Default: no bytes.</summary>
+    public virtual byte[] HandleRequest(ReadOnlySpan<byte> request) => [];
+
+    /// <summary>
+    /// Called soon after <see cref="Start"/> with the state of the last <see cref="IClientHost.Save"/>, if there is
+    /// one. The state may be damaged, or from another version.
+    /// </summary>
+    public virtual void Restore(ReadOnlySpan<byte> state) { }
+
+    /// <summary>Called when the client detects a cheater while the server is down.</summary>
+    /// <param name="kind"><see cref="Kind.Accusation"/> for a proof, or <see cref="Kind.Vote"/>.</param>
+    /// <param name="message">The FlatBuffer of that kind, which the server would have got.</param>
+    public virtual void OnViolation(Kind kind, ReadOnlySpan<byte> message) { }
+}

@@ -1,0 +1,131 @@
+using Egregore.Modules;
+using Egregore.Wire;
+
+namespace Egregore.Peer.Tests;
+
+/// <summary>The client part of a module.</summary>
+public sealed class ClientModuleTests
+{
+    private readonly VirtualNetwork _network = new();
+    private readonly Postman _adas = new();
+    private readonly Postman _bobs = new();
+    private readonly VirtualHost _ada;
+    private readonly VirtualHost _bob;
+
+    public ClientModuleTests()
+    {
+        (_ada, _bob) = (_network.Add("Ada"), _network.Add("Bob"));
+        _ada.Participant.Modules.Add("postman", _adas);
+        _bob.Participant.Modules.Add("postman", _bobs);
+        _network.Welcome(_ada, _bob);
+        VirtualNetwork.Introduce(_ada, _bob);
+        _network.Run(3_000);
+        _network.TruthGoes();
+    }
+
+    [Fact]
+    public void It_speaks_with_itself_on_other_machines_and_with_its_page()
+    {
+        var news = new List<byte>();
+        _bob.Participant.Modules.Emitted += (_, said) => news.AddRange(said.Span);
+        Assert.True(_adas.Mail.Publish([1]));
+        Assert.True(_adas.Mail.Send(_bob.Participant.Self, [2]));
+        Assert.False(_adas.Mail.Send(default, [3]));
+        Assert.True(_adas.Mail.Route(_bob.Participant.Self, [4]));
+        _network.Run(500);
+        var ada = _ada.Participant.Self;
+        Assert.Equal([(ada, 1, false), (ada, 2, true)], _bobs.Letters.Order());
+        Assert.Equal<byte>([1, 2], [.. news.Order()]);
+        Assert.Equal([(ada, 4)], _bobs.Routed);
+        Assert.Equal([7], _bob.Participant.Modules.Request("postman", [6], _network.NowMs));
+        Assert.Equal([ada], _bobs.Mail.Players);
+    }
+
+    [Fact]
+    public void It_signs_and_verifies_with_the_players_key()
+    {
+        var answers = new List<bool>();
+        _adas.Mail.Sign([1, 2], signature =>
+        {
+            _bobs.Mail.Verify(_adas.Mail.PublicKey.Span, signature.Span, [1, 2], answers.Add);
+            _bobs.Mail.Verify(_adas.Mail.PublicKey.Span, signature.Span, [1, 3], answers.Add);
+        });
+        _network.Run(100);
+        Assert.Equal([true, false], answers);
+    }
+
+    [Fact]
+    public void Nobody_floods_the_others()
+    {
+        var sent = 0;
+        for (var i = 0; i < 100; i++)
+            sent += _adas.Mail.Publish([1]) ? 1 : 0;
+        _network.Run(500);
+        Assert.Equal(40, sent);
+        Assert.Equal(40, _bobs.Letters.Count);
+    }
+
+    [Fact]
+    public void Messages_from_the_server_reach_the_named_module_and_the_host()
+    {
+        var received = new List<(string, int)>();
+        _ada.Participant.Modules.MessageReceived += (name, body) => received.Add((name, body.Span[0]));
+        _network.Welcome(_ada);
+        VirtualNetwork.Tell(
+            _ada,
+            Kind.Module,
+            new ModuleMessage { Name = "postman", Body = new byte[] { 1 } }.ToArray()
+        );
+        VirtualNetwork.Tell(_ada, Kind.Module, new ModuleMessage { Name = "other", Body = new byte[] { 2 } }.ToArray());
+        Assert.Equal([1], _adas.FromServer);
+        Assert.Equal([("postman", 1), ("other", 2)], received);
+    }
+
+    [Fact]
+    public void Messages_to_the_server_need_a_session_and_stay_within_the_limits_of_calls()
+    {
+        Assert.False(_adas.Mail.SendToServer([1]));
+        _ada.Participant.TruthOpened("ticket", _ada.NowMs);
+        var welcome = new Welcome
+        {
+            Session = 2,
+            CallsPerSecond = 5,
+            BytesPerSecond = 100_000,
+        };
+        VirtualNetwork.Tell(_ada, Kind.Welcome, welcome.ToArray());
+        Assert.False(_adas.Mail.SendToServer(new byte[ProtocolLimits.ModuleBytesMax + 1]));
+        Assert.True(_adas.Mail.SendToServer(new byte[ProtocolLimits.ModuleBytesMax]));
+        Assert.False(_adas.Mail.SendToServer(new byte[ProtocolLimits.ModuleBytesMax]));
+        Assert.Equal(4, Enumerable.Range(0, 10).Count(_ => _adas.Mail.SendToServer([7])));
+        _network.Run(200);
+        Assert.True(_adas.Mail.SendToServer([8]));
+
+        var sent = _ada.Told.FindAll(message => message.Kind == Kind.Module);
+        Assert.Equal(6, sent.Count);
+        Assert.Equal(new ModuleMessage { Name = "postman", Body = new byte[] { 8 } }.ToArray(), sent[^1].Payload);
+    }
+
+    private sealed class Postman : ClientModule
+    {
+        public List<(PeerId From, int Letter, bool IsDirect)> Letters { get; } = [];
+
+        public List<(PeerId From, int Letter)> Routed { get; } = [];
+
+        public IClientHost Mail => Host;
+
+        public List<byte> FromServer { get; } = [];
+
+        public override void ReceiveFromServer(ReadOnlySpan<byte> message) => FromServer.AddRange(message);
+
+        public override bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect)
+        {
+            Letters.Add((from, message[0], isDirect));
+            Host.Emit(message);
+            return true;
+        }
+
+        public override void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message) => Routed.Add((from, message[0]));
+
+        public override byte[] HandleRequest(ReadOnlySpan<byte> question) => [(byte)(question[0] + 1)];
+    }
+}

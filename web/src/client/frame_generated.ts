@@ -1,0 +1,77 @@
+// Generated from src/hosts/Egregore.Tab/FrameFormat.cs by:
+// EGREGORE_UPDATE_GOLDEN=1 dotnet test tests/Egregore.Peer.Tests --filter FrameFormat
+import { fixedValue } from './values';
+
+export const RecordType = {
+  Row: 0,
+  RowGone: 1,
+  Result: 2,
+  Status: 3,
+  Person: 4,
+  Players: 5,
+  Said: 6,
+  Broadcast: 7,
+  Shared: 8,
+  Refused: 9,
+  PredictionFailed: 10,
+  ModuleMessage: 11,
+  ModuleEvent: 12,
+} as const;
+
+export const TruthState = {
+  Down: 0,
+  Greeting: 1,
+  Live: 2,
+  Refused: 3,
+} as const;
+
+export const NeighbourPath = {
+  Direct: 0,
+  Relay: 1,
+  Truth: 2,
+  Hearsay: 3,
+} as const;
+
+export const PERSON_HEAD_BYTES = 20;
+export const readPersonHead = (view: DataView, at = 0) => ({
+  id: fixedValue('peer').read(view, at + 0) as string,
+  handle: view.getUint32(at + 16, true),
+});
+
+export const PLAYER_HEAD_BYTES = 35;
+export const readPlayerHead = (view: DataView, at = 0) => ({
+  x: view.getFloat64(at + 0, true),
+  y: view.getFloat64(at + 8, true),
+  z: view.getFloat64(at + 16, true),
+  handle: view.getUint32(at + 24, true),
+  rttMs: view.getFloat32(at + 28, true),
+  path: view.getUint8(at + 32),
+  isStale: view.getUint8(at + 33) !== 0,
+  isCorrected: view.getUint8(at + 34) !== 0,
+});
+
+export const RESULT_HEAD_BYTES = 5;
+export const readResultHead = (view: DataView, at = 0) => ({
+  request: view.getUint32(at + 0, true),
+  code: view.getUint8(at + 4),
+});
+
+export const SENDER_HEAD_BYTES = 16;
+export const readSenderHead = (view: DataView, at = 0) => ({
+  id: fixedValue('peer').read(view, at + 0) as string,
+});
+
+export const SHARED_HEAD_BYTES = 5;
+export const readSharedHead = (view: DataView, at = 0) => ({
+  keyLength: view.getInt32(at + 0, true),
+  isRemoved: view.getUint8(at + 4) !== 0,
+});
+
+export const STATUS_HEAD_BYTES = 11;
+export const readStatusHead = (view: DataView, at = 0) => ({
+  rttMs: view.getFloat32(at + 0, true),
+  retryInMs: view.getInt32(at + 4, true),
+  code: view.getUint8(at + 8),
+  state: view.getUint8(at + 9),
+  isReady: view.getUint8(at + 10) !== 0,
+});

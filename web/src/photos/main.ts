@@ -1,0 +1,65 @@
+import { ReceivedBuffer, writeBuffer } from '../lend/buffer';
+import type * as api from './photos';
+import type { PhotoChannel, PhotoListener, PhotoView } from './photos';
+import { PhotoEnd, PhotoRequest, PhotoState, PhotoTile } from './photos_generated';
+
+/** A unit of the game has so many of the wire. */
+const UNITS = 4096;
+
+/** The first byte of a message from the server names the FlatBuffer that follows. */
+const TILE = 1;
+const STATE = 2;
+
+/** The script `/modules/photos.js`; photos.d.ts documents it. */
+export class Photos implements api.Photos {
+  private number = 0;
+  private listener: PhotoListener | null = null;
+  private readonly channel: PhotoChannel;
+
+  constructor(channel: PhotoChannel) {
+    this.channel = channel;
+    channel.onMessage((message) => {
+      if (message[0] === TILE) this.readPart(message.subarray(1));
+      else if (message[0] === STATE) this.readProgress(message.subarray(1));
+    });
+  }
+
+  request(view: PhotoView, listener: PhotoListener): () => void {
+    const number = ++this.number;
+    this.listener = listener;
+    const [x, y, z] = [view.x, view.y, view.z].map((at) => Math.round(at * UNITS)) as [number, number, number];
+    const { yaw, pitch, halfHeight, width, height, samples } = view;
+    const request = writeBuffer((to) =>
+      PhotoRequest.createPhotoRequest(to, number, false, x, y, z, yaw, pitch, halfHeight, width, height, samples),
+    );
+    if (!this.channel.send(request))
+      listener.onProgress({ end: 'Refused', tiles: 0, helpers: 0, text: 'the server is out of reach or busy' });
+    return () => {
+      if (this.number !== number || !this.listener) return;
+      this.listener = null;
+      this.channel.send(
+        writeBuffer((to) => PhotoRequest.createPhotoRequest(to, number, true, 0, 0, 0, 0, 0, 0, 0, 0, 0)),
+      );
+    };
+  }
+
+  private readPart(bytes: Uint8Array): void {
+    const tile = PhotoTile.getRootAsPhotoTile(new ReceivedBuffer(bytes));
+    const [left, top, width, height] = [tile.left(), tile.top(), tile.width(), tile.height()];
+    const pixels = tile.pixelsArray();
+    if (pixels?.length === width * height * 4)
+      this.tell(tile.photo(), (listener) => listener.onPart({ left, top, width, height, pixels }));
+  }
+
+  private readProgress(bytes: Uint8Array): void {
+    const state = PhotoState.getRootAsPhotoState(new ReceivedBuffer(bytes));
+    const end = PhotoEnd[state.end()] as keyof typeof PhotoEnd;
+    const progress = { end, tiles: state.tiles(), helpers: state.helpers(), text: state.text() ?? '' };
+    this.tell(state.photo(), (listener) => listener.onProgress(progress));
+  }
+
+  private tell(number: number, tell: (listener: PhotoListener) => void): void {
+    const { listener } = this;
+    if (listener && number === this.number) tell(listener);
+  }
+}
