@@ -1,5 +1,6 @@
-# A world on two nodes, with their database, a proxy that speaks TLS, and a TURN server: docs/operations.md.
-# Put your domain, and DB_PASSWORD from `openssl rand -hex 24`, into a file .env beside this one:
+# A cluster of two nodes, with PostgreSQL, a TLS proxy and a TURN server. See docs/guides/operations.md.
+# It needs the image `world`, built from a game that references the package Egregore.Cluster.
+# Put your domain, and a password from `openssl rand -hex 24`, into a file .env beside this one:
 #   DOMAIN=play.example
 #   DB_PASSWORD=…
 name: egregore
@@ -23,7 +24,7 @@ x-node: &node
     interval: 2s
     retries: 30
 
-# A folder: a container does not see a single file that an editor has replaced, so a revoked key would stay valid.
+# Mount the folder: a single mounted file goes stale when an editor replaces it, so a revoked key would stay valid.
 x-keys: &keys ./keys:/keys:ro
 
 services:
@@ -58,7 +59,7 @@ services:
     volumes: ['db:/var/lib/postgresql/data']
     networks: [inside]
     healthcheck:
-      # Over TCP: while the image makes the database, a server that is about to end answers on the socket.
+      # Use TCP: while the image initialises the database, a temporary server answers on the Unix socket.
       test: pg_isready --host 127.0.0.1 --username egregore
       interval: 2s
       retries: 30
@@ -76,7 +77,7 @@ services:
     image: coturn/coturn:4.6
     restart: always
     network_mode: host
-    # The first two are the image's own. Without the third, coturn relays for anybody when it cannot read its file.
+    # The first two are the image's defaults. Without the third, coturn is an open relay if it cannot read its file.
     command: [--log-file=stdout, --external-ip=$$(detect-external-ip), --use-auth-secret]
     volumes: ['./turnserver.conf:/etc/coturn/turnserver.conf:ro']
 

@@ -1,8 +1,9 @@
-# A world on two nodes: docs/operations.md. It needs
+# A cluster of two nodes. See docs/guides/operations.md. It needs
+# - an image of a game that references the package Egregore.Cluster,
 # - PostgreSQL at the host `db`, with a user `egregore` who owns a database `egregore`,
 # - a secret `egregore` with `db-password` and `api-keys`,
 # - a certificate for play.example and *.play.example in the secret `tls`,
-# - pods with IPv4 addresses, and an ingress controller. For another one than ingress-nginx, change the Ingress's class
+# - pods with IPv4 addresses, and an ingress controller. Unless that is ingress-nginx, change the Ingress's class
 #   and annotations, and the namespace in the NetworkPolicy.
 apiVersion: apps/v1
 kind: StatefulSet
@@ -18,7 +19,7 @@ spec:
     metadata:
       labels: { app: world }
     spec:
-      # The pause before a stop, and the 30 s that the server gives itself.
+      # Covers the preStop pause and the server's shutdown timeout of 30 s.
       terminationGracePeriodSeconds: 40
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
@@ -27,13 +28,13 @@ spec:
           labelSelector: { matchLabels: { app: world } }
       containers:
         - name: node
-          # From the registry that your cluster uses.
+          # Replace with the image in your registry.
           image: world
           args:
             - MyGame.dll
             - --url=http://0.0.0.0:5170
             - --data=/data
-            # Where the ingress controller comes from.
+            # The ingress controller's network.
             - --proxy=10.0.0.0/8
             - --origin=https://play.example
             - --cluster=Host=db;Database=egregore;Username=egregore
@@ -60,7 +61,7 @@ spec:
             periodSeconds: 10
             failureThreshold: 6
           lifecycle:
-            # The ingress controller takes a moment to stop asking this node for pages.
+            # The ingress controller takes a moment to stop routing requests to this node.
             preStop: { exec: { command: [sleep, '5'] } }
           resources:
             requests: { cpu: '1', memory: 1Gi }
@@ -77,7 +78,7 @@ spec:
         accessModes: [ReadWriteOnce]
         resources: { requests: { storage: 1Gi } }
 ---
-# Pages come from any node.
+# Any node serves the pages.
 apiVersion: v1
 kind: Service
 metadata:
@@ -86,7 +87,7 @@ spec:
   selector: { app: world }
   ports: [{ name: http, port: 5170 }]
 ---
-# Players speak with the node that runs their world: one of these for each replica.
+# Players connect to the node that runs their world, so each replica needs its own Service.
 apiVersion: v1
 kind: Service
 metadata:
@@ -130,7 +131,7 @@ spec:
         paths:
           - { path: /, pathType: Prefix, backend: { service: { name: world-1, port: { name: http } } } }
 ---
-# Never both at once: while one node moves house, the other has all worlds.
+# Evict one node at a time, so that the other can take over its worlds.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -140,7 +141,7 @@ spec:
   selector:
     matchLabels: { app: world }
 ---
-# Whoever reaches the nodes' own port can do everything. And --proxy believes any pod that reaches the other one.
+# The port `nodes` gives full control of the cluster, and --proxy trusts any pod that reaches the port `http`.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
