@@ -114,10 +114,13 @@ public sealed class TestPlayer
     {
         var bytes = MemoryMarshal.AsBytes(new ReadOnlySpan<TInput>(in input));
         if (bytes.Length != _input.Length)
+        {
             throw new ArgumentException(
                 $"The game's input has {_input.Length} bytes, and {typeof(TInput).Name} has {bytes.Length}.",
                 nameof(input)
             );
+        }
+
         bytes.CopyTo(_input);
     }
 
@@ -141,10 +144,13 @@ public sealed class TestPlayer
         ) ?? throw new ArgumentException($"{Participant.World.Name} has no table of {typeof(TRow).Name}.");
         var keyType = definition.GetType().GenericTypeArguments[1];
         if (key.GetType() != keyType)
+        {
             throw new ArgumentException(
                 $"The key of {typeof(TRow).Name} is a {keyType.Name}, not a {key.GetType().Name}.",
                 nameof(key)
             );
+        }
+
         var table = Participant.Cache.Db.Find(definition.Name)!;
         return (TRow?)table.GetType().GetMethod(nameof(Table<,>.Find))!.Invoke(table, [key]);
     }

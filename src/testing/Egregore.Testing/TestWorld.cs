@@ -110,9 +110,11 @@ public class TestWorld
     public void AdvanceUntil(Func<bool> condition, double secondsMax = PatienceSeconds)
     {
         if (!Clock.Run(Deadline(secondsMax), condition))
+        {
             throw new TimeoutException(
                 $"Still waiting after {secondsMax} s of virtual time.{(Server is null ? " The server is down." : "")}"
             );
+        }
     }
 
     /// <summary>The server's rows of a table, private ones too, in the order of their keys.</summary>

@@ -90,9 +90,12 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     public void Flush()
     {
         if (_batched > 0)
+        {
             Connection?.SendToServer(
                 _batched == 1 ? [.. _batch[sizeof(int)..]] : Envelopes.Write(Kind.Batch, 0, [.. _batch])
             );
+        }
+
         _batch.Clear();
         _batched = 0;
     }
@@ -188,9 +191,11 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         else if (type == SignalType.Bye && HasLink(peer, connection))
             HangUp(peer);
         else if (type == SignalType.Answer && test.ClientOf(peer) is { } other)
+        {
             test.Clock.After(HandshakeOneWayTrips * (test.Path(this, other) ?? Network).LatencyMs, () =>
                 Open(other, connection)
             );
+        }
     }
 
     public void HangUp(PeerId peer)

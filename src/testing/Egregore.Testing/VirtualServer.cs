@@ -112,6 +112,8 @@ internal sealed class VirtualServer : IZoneTransport
                 .Cast<VirtualConnection>()
                 .ToArray()
         )
+        {
             connection.Break();
+        }
     }
 }

@@ -34,7 +34,7 @@ internal sealed partial class PageFiles : IDisposable
     private readonly PhysicalFileProvider? _gamePages;
     private readonly PhysicalFileProvider? _pages;
     private readonly PhysicalFileProvider? _browser;
-    private readonly IFileProvider _modules;
+    private readonly CompositeFileProvider _modules;
     private readonly ServerOptions _options;
 
     public PageFiles(ServerOptions options, GameFiles game, ServerModules modules)
@@ -77,8 +77,8 @@ internal sealed partial class PageFiles : IDisposable
             return true;
         }
 
-        (IFileProvider? provider, var name) =
-            path.StartsWith(BrowserPrefix, StringComparison.Ordinal) ? (_browser, path[(BrowserPrefix.Length - 1)..])
+        var (provider, name) =
+            path.StartsWith(BrowserPrefix, StringComparison.Ordinal) ? ((IFileProvider?)_browser, path[(BrowserPrefix.Length - 1)..])
             : _gamePages?.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_gamePages, path)
             : _modules.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_modules, path)
             : (_pages, path);
@@ -97,7 +97,7 @@ internal sealed partial class PageFiles : IDisposable
 
     private async Task ServePageAsync(HttpContext context, string name)
     {
-        foreach (var pages in new[] { _gamePages, _modules, _pages })
+        foreach (var pages in (IFileProvider?[])[_gamePages, _modules, _pages])
         {
             if (pages?.GetFileInfo(name) is not { Exists: true } file)
                 continue;
