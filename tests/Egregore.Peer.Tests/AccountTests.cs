@@ -1,5 +1,6 @@
 using Egregore.Immunity;
 using Egregore.Mesh;
+using Egregore.Peer.Tests.Support;
 using Egregore.Voxels;
 using Egregore.Wire;
 
@@ -8,18 +9,18 @@ namespace Egregore.Peer.Tests;
 /// <summary>Bob doubts what Ada does, and asks her to sign it.</summary>
 public sealed class AccountTests
 {
-    private readonly VirtualNetwork _network = new();
+    private readonly Arena _arena = new();
 
     [Fact]
     public void Who_was_put_somewhere_else_is_cleared_by_what_it_signs()
     {
         var (ada, bob) = Linked();
-        var walker = new Walker(_network, ada);
-        _network.Run(2_000, walker.Step);
+        var walker = new Walker(ada);
+        _arena.Run(2_000, walker.Step);
         walker.State = walker.State with { X = walker.State.X + (20 * MoveState.BlockUnits) };
-        _network.Run(2_000, walker.Step);
+        _arena.Run(2_000, walker.Step);
 
-        var seen = bob.Participant.FindNeighbour(ada.Participant.Self)!;
+        var seen = bob.Participant.FindNeighbour(ada.Id)!;
         Assert.True(seen.Rejected > 0);
         Assert.True(bob.AccountsAsked > 0);
         Assert.Empty(bob.Accusations);
@@ -30,13 +31,13 @@ public sealed class AccountTests
     public void Who_signs_a_leap_has_proved_it_within_half_a_second()
     {
         var (ada, bob) = Linked(isLawless: true);
-        var walker = new Walker(_network, ada);
-        _network.Run(2_000, walker.Step);
+        var walker = new Walker(ada);
+        _arena.Run(2_000, walker.Step);
         walker.State = walker.State with { X = walker.State.X + (20 * MoveState.BlockUnits) };
-        _network.Run(500, walker.Step);
+        _arena.Run(500, walker.Step);
 
         var proof = MovementProof.Verify(Assert.Single(bob.Accusations), bob.Participant.World.Reflex!);
-        Assert.Equal(ada.Participant.Self, proof!.Checkpoint.Peer);
+        Assert.Equal(ada.Id, proof!.Checkpoint.Peer);
         Assert.Equal("too far for the time", proof.Reason);
     }
 
@@ -44,21 +45,21 @@ public sealed class AccountTests
     public void Who_shows_something_else_than_it_signs_is_seen_where_others_see_it()
     {
         var (ada, bob) = Linked();
-        var walker = new Walker(_network, ada);
-        _network.Run(1_000, walker.Step);
-        _network.TamperSteps(ada);
-        _network.Run(4_000, walker.Step);
+        var walker = new Walker(ada);
+        _arena.Run(1_000, walker.Step);
+        _arena.TamperSteps(ada);
+        _arena.Run(4_000, walker.Step);
 
-        var seen = bob.Participant.FindNeighbour(ada.Participant.Self)!;
+        var seen = bob.Participant.FindNeighbour(ada.Id)!;
         Assert.Contains("signs other movement", seen.LastRejection);
         Assert.True(bob.Participant.Stats.Votes > 0);
         var shown = seen.Track.NewestTick;
-        _network.Run(1_000, walker.Step);
+        _arena.Run(1_000, walker.Step);
         Assert.Equal(shown, seen.Track.NewestTick);
 
         // As soon as both are the same again, she is believed.
-        _network.Tamper = null;
-        _network.Run(15_000, walker.Step);
+        _arena.Tamper = null;
+        _arena.Run(15_000, walker.Step);
         Assert.True(seen.Track.NewestTick > shown + 200);
     }
 
@@ -66,19 +67,18 @@ public sealed class AccountTests
     public void Who_loads_the_page_again_answers_for_its_new_steps_only()
     {
         var (ada, bob) = Linked();
-        var walker = new Walker(_network, ada);
-        _network.Run(10_000, walker.Step);
-        ada = _network.Reload(ada);
-        _network.Welcome(ada);
-        VirtualNetwork.Introduce(ada, bob);
-        _network.Run(3_000);
-        Assert.True(bob.Participant.IsDirect(ada.Participant.Self));
+        var walker = new Walker(ada);
+        _arena.Run(10_000, walker.Step);
+        ada = _arena.Reload(ada);
+        _arena.Join(ada, bob);
+        _arena.Run(3_000);
+        Assert.True(bob.Participant.IsDirect(ada.Id));
 
         // The same ticks as before, and other steps.
-        walker = new Walker(_network, ada);
+        walker = new Walker(ada);
         walker.State = walker.State with { Z = walker.State.Z + MoveState.BlockUnits };
-        _network.Run(3_000, walker.Step);
-        Assert.Equal(0, bob.Participant.FindNeighbour(ada.Participant.Self)!.CheckpointsWrong);
+        _arena.Run(3_000, walker.Step);
+        Assert.Equal(0, bob.Participant.FindNeighbour(ada.Id)!.CheckpointsWrong);
         Assert.Equal(0, bob.Participant.Stats.Votes);
     }
 
@@ -86,16 +86,16 @@ public sealed class AccountTests
     public void Whoever_asks_without_end_is_answered_four_times_a_second_at_most()
     {
         var (ada, bob) = Linked();
-        var walker = new Walker(_network, ada);
-        _network.Run(1_000, walker.Step);
+        var walker = new Walker(ada);
+        _arena.Run(1_000, walker.Step);
         var signed = ada.Signatures;
-        _network.Run(5_000, () =>
+        _arena.Run(5_000, () =>
         {
             walker.Step();
             for (var i = 0; i < 10; i++)
             {
                 var question = new AccountRequest { Tick = ada.Participant.ReflexTick }.ToArray();
-                bob.Participant.Mesh.Send(ada.Participant.Self, Kind.AccountRequest, 1, question, Reliability.Reliable);
+                bob.Participant.Mesh.Send(ada.Id, Kind.AccountRequest, 1, question, Reliability.Reliable);
             }
         });
         Assert.InRange(ada.Signatures - signed, 10, 21);
@@ -105,30 +105,29 @@ public sealed class AccountTests
     public void A_neighbour_cannot_provoke_more_votes_than_the_server_takes()
     {
         var (ada, bob) = Linked();
-        var walker = new Walker(_network, ada);
-        _network.Run(5_000, walker.Step);
+        var walker = new Walker(ada);
+        _arena.Run(5_000, walker.Step);
         var wild = new byte[MoveState.SizeBytes];
         (walker.State with { X = walker.State.X + (500 * MoveState.BlockUnits) }).Write(wild);
 
         // Ticks wrap around to one far behind, which makes Bob watch anew; three more leaps make him vote.
         uint[] ticks = [0x7000_0000, 0xE000_0000, 1, 101, 102, 103];
-        _network.Run(5_000, () =>
+        _arena.Run(5_000, () =>
         {
             for (var i = 0; i < 6 * ticks.Length; i++)
-                ada.Participant.Mesh.SendReflex(ticks[i % ticks.Length], wild, _network.NowMs);
+                ada.Participant.Mesh.SendReflex(ticks[i % ticks.Length], wild, _arena.NowMs);
         });
         Assert.InRange(bob.Participant.Stats.Votes, 300, 2_000);
         Assert.InRange(bob.Told.Count(message => message.Kind == Kind.Vote), 1, 24 + 15);
     }
 
-    private (VirtualHost Ada, VirtualHost Bob) Linked(bool isLawless = false)
+    private (Puppet Ada, Puppet Bob) Linked(bool isLawless = false)
     {
-        var ada = _network.Add("Ada", isLawless: isLawless);
-        var bob = _network.Add("Bob");
-        _network.Welcome(ada, bob);
-        VirtualNetwork.Introduce(ada, bob);
-        _network.Run(5_000);
-        Assert.True(bob.Participant.IsDirect(ada.Participant.Self));
+        var ada = _arena.Add("Ada", isLawless: isLawless);
+        var bob = _arena.Add("Bob");
+        _arena.Join(ada, bob);
+        _arena.Run(5_000);
+        Assert.True(bob.Participant.IsDirect(ada.Id));
         return (ada, bob);
     }
 }

@@ -1,4 +1,6 @@
+using Egregore.Peer.Tests.Support;
 using Egregore.Voxels;
+using Egregore.Wire;
 using Egregore.World;
 using VoxelArena;
 
@@ -12,14 +14,15 @@ public sealed class BorderTests
     [InlineData(32, new uint[] { 1, 16, 32, 48 })]
     public void In_a_world_of_zones_truth_hears_of_each_new_cell_at_once(int zoneCells, uint[] told)
     {
-        var network = new VirtualNetwork { ZoneCells = zoneCells };
-        var ada = network.Add("Ada");
-        network.Welcome(ada);
+        var arena = new Arena { ZoneCells = zoneCells };
+        var ada = arena.Add("Ada");
+        ada.Ignore(Kind.Attend);
+        arena.Join(ada);
         var (x, state) = (0, new byte[MoveState.SizeBytes]);
-        network.Run(3_000, () =>
+        arena.Run(3_000, () =>
         {
             MoveState.AtBlock(++x, 40, 0).Write(state);
-            ada.Participant.SendReflex(state, network.NowMs);
+            ada.Participant.SendReflex(state, arena.NowMs);
         });
         Assert.Equal(told, ada.StatesTold.Select(one => one.Tick));
     }

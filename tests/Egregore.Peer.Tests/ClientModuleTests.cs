@@ -1,4 +1,5 @@
 using Egregore.Modules;
+using Egregore.Peer.Tests.Support;
 using Egregore.Wire;
 
 namespace Egregore.Peer.Tests;
@@ -6,21 +7,20 @@ namespace Egregore.Peer.Tests;
 /// <summary>The client part of a module.</summary>
 public sealed class ClientModuleTests
 {
-    private readonly VirtualNetwork _network = new();
+    private readonly Arena _arena = new();
     private readonly Postman _adas = new();
     private readonly Postman _bobs = new();
-    private readonly VirtualHost _ada;
-    private readonly VirtualHost _bob;
+    private readonly Puppet _ada;
+    private readonly Puppet _bob;
 
     public ClientModuleTests()
     {
-        (_ada, _bob) = (_network.Add("Ada"), _network.Add("Bob"));
+        (_ada, _bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
         _ada.Participant.Modules.Add("postman", _adas);
         _bob.Participant.Modules.Add("postman", _bobs);
-        _network.Welcome(_ada, _bob);
-        VirtualNetwork.Introduce(_ada, _bob);
-        _network.Run(3_000);
-        _network.TruthGoes();
+        _arena.Join(_ada, _bob);
+        _arena.Run(3_000);
+        _arena.StopServer();
     }
 
     [Fact]
@@ -29,15 +29,15 @@ public sealed class ClientModuleTests
         var news = new List<byte>();
         _bob.Participant.Modules.Emitted += (_, said) => news.AddRange(said.Span);
         Assert.True(_adas.Mail.Publish([1]));
-        Assert.True(_adas.Mail.Send(_bob.Participant.Self, [2]));
+        Assert.True(_adas.Mail.Send(_bob.Id, [2]));
         Assert.False(_adas.Mail.Send(default, [3]));
-        Assert.True(_adas.Mail.Route(_bob.Participant.Self, [4]));
-        _network.Run(500);
-        var ada = _ada.Participant.Self;
+        Assert.True(_adas.Mail.Route(_bob.Id, [4]));
+        _arena.Run(500);
+        var ada = _ada.Id;
         Assert.Equal([(ada, 1, false), (ada, 2, true)], _bobs.Letters.Order());
         Assert.Equal<byte>([1, 2], [.. news.Order()]);
         Assert.Equal([(ada, 4)], _bobs.Routed);
-        Assert.Equal([7], _bob.Participant.Modules.Request("postman", [6], _network.NowMs));
+        Assert.Equal([7], _bob.Participant.Modules.Request("postman", [6], _arena.NowMs));
         Assert.Equal([ada], _bobs.Mail.Players);
     }
 
@@ -50,7 +50,7 @@ public sealed class ClientModuleTests
             _bobs.Mail.Verify(_adas.Mail.PublicKey.Span, signature.Span, [1, 2], answers.Add);
             _bobs.Mail.Verify(_adas.Mail.PublicKey.Span, signature.Span, [1, 3], answers.Add);
         });
-        _network.Run(100);
+        _arena.Run(100);
         Assert.Equal([true, false], answers);
     }
 
@@ -60,7 +60,7 @@ public sealed class ClientModuleTests
         var sent = 0;
         for (var i = 0; i < 100; i++)
             sent += _adas.Mail.Publish([1]) ? 1 : 0;
-        _network.Run(500);
+        _arena.Run(500);
         Assert.Equal(40, sent);
         Assert.Equal(40, _bobs.Letters.Count);
     }
@@ -70,13 +70,9 @@ public sealed class ClientModuleTests
     {
         var received = new List<(string, int)>();
         _ada.Participant.Modules.MessageReceived += (name, body) => received.Add((name, body.Span[0]));
-        _network.Welcome(_ada);
-        VirtualNetwork.Tell(
-            _ada,
-            Kind.Module,
-            new ModuleMessage { Name = "postman", Body = new byte[] { 1 } }.ToArray()
-        );
-        VirtualNetwork.Tell(_ada, Kind.Module, new ModuleMessage { Name = "other", Body = new byte[] { 2 } }.ToArray());
+        _arena.Join(_ada);
+        _ada.Tell(Kind.Module, new ModuleMessage { Name = "postman", Body = new byte[] { 1 } }.ToArray());
+        _ada.Tell(Kind.Module, new ModuleMessage { Name = "other", Body = new byte[] { 2 } }.ToArray());
         Assert.Equal([1], _adas.FromServer);
         Assert.Equal([("postman", 1), ("other", 2)], received);
     }
@@ -92,12 +88,12 @@ public sealed class ClientModuleTests
             CallsPerSecond = 5,
             BytesPerSecond = 100_000,
         };
-        VirtualNetwork.Tell(_ada, Kind.Welcome, welcome.ToArray());
+        _ada.Tell(Kind.Welcome, welcome.ToArray());
         Assert.False(_adas.Mail.SendToServer(new byte[ProtocolLimits.ModuleBytesMax + 1]));
         Assert.True(_adas.Mail.SendToServer(new byte[ProtocolLimits.ModuleBytesMax]));
         Assert.False(_adas.Mail.SendToServer(new byte[ProtocolLimits.ModuleBytesMax]));
         Assert.Equal(4, Enumerable.Range(0, 10).Count(_ => _adas.Mail.SendToServer([7])));
-        _network.Run(200);
+        _arena.Run(200);
         Assert.True(_adas.Mail.SendToServer([8]));
 
         var sent = _ada.Told.FindAll(message => message.Kind == Kind.Module);

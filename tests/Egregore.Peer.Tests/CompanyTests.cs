@@ -1,4 +1,5 @@
 using Egregore.Mesh;
+using Egregore.Peer.Tests.Support;
 using Egregore.Wire;
 
 namespace Egregore.Peer.Tests;
@@ -6,38 +7,41 @@ namespace Egregore.Peer.Tests;
 /// <summary>Eight near each other, all linked but for the first and the last, who cannot.</summary>
 public sealed class CompanyTests
 {
-    private readonly VirtualNetwork _network = new();
-    private readonly VirtualHost _first;
-    private readonly VirtualHost _second;
-    private readonly VirtualHost _last;
+    private readonly Arena _arena = new();
+    private readonly Puppet[] _all;
+    private readonly Puppet _first;
+    private readonly Puppet _second;
+    private readonly Puppet _last;
 
     public CompanyTests()
     {
-        var all = Enumerable.Range(0, 8).Select(i => _network.Add($"P{i}")).ToArray();
+        var all = _all = Enumerable.Range(0, 8).Select(i => _arena.Add($"P{i}")).ToArray();
         (_first, _second, _last) = (all[0], all[1], all[^1]);
-        _network.Apart = (_first, _last);
-        _network.Welcome(all);
-        for (var i = 0; i < all.Length; i++)
-        {
-            for (var other = 0; other < i; other++)
-                VirtualNetwork.Introduce(all[i], all[other]);
-        }
-
-        _network.Run(30_000);
+        _arena.KeepApart(_first, _last);
+        _arena.Join(all);
+        _arena.Run(30_000);
         Assert.True(_first.Participant.Mesh.HasCompany && _last.Participant.Mesh.HasCompany);
     }
 
-    private static bool AreLinked(VirtualHost one, VirtualHost other) =>
-        one.Participant.Mesh.IsLinked(other.Participant.Self);
+    private IEnumerable<(Kind Kind, byte[] Payload)> Relayed => _all.SelectMany(puppet => puppet.Relayed);
+
+    private int RelayedOffers =>
+        Relayed.Count(sent =>
+            sent.Kind == Kind.Signal
+            && Signal.TryRead(sent.Payload, out var signal) == VerifyError.None
+            && signal!.Type == SignalType.Offer
+        );
+
+    private static bool AreLinked(Puppet one, Puppet other) => one.Participant.Mesh.IsLinked(other.Id);
 
     [Fact]
     public void Truth_relays_nothing_between_those_who_have_company()
     {
         Assert.False(AreLinked(_first, _last));
-        _network.Relayed.Clear();
-        _network.Run(20_000);
+        ForgetRelayed();
+        _arena.Run(20_000);
         // Now and then a way is measured, and an offer that nobody answered is repeated.
-        Assert.DoesNotContain(_network.Relayed, kind => kind is not (Kind.Heartbeat or Kind.Signal));
+        Assert.DoesNotContain(Relayed, sent => sent.Kind is not (Kind.Heartbeat or Kind.Signal));
     }
 
     [Fact]
@@ -45,27 +49,26 @@ public sealed class CompanyTests
     {
         LoseLink();
         Assert.True(AreLinked(_first, _second));
-        Assert.Equal(0, _network.RelayedOffers);
+        Assert.Equal(0, RelayedOffers);
     }
 
     [Fact]
     public void Truth_passes_on_what_neighbours_keep_to_themselves()
     {
-        _network.Tamper = (_, _, message) =>
-            EnvelopeCodec.TryRead(message, out var view) == VerifyError.None && view.Header.Kind == Kind.Signal
-                ? []
-                : message;
+        _arena.Tamper = (_, _, message) => Puppet.KindOf(message) == Kind.Signal ? [] : message;
         LoseLink();
         Assert.True(AreLinked(_first, _second));
-        Assert.True(_network.RelayedOffers > 0);
+        Assert.True(RelayedOffers > 0);
     }
+
+    private void ForgetRelayed() => Array.ForEach(_all, puppet => puppet.Relayed.Clear());
 
     private void LoseLink()
     {
-        _network.RelayedOffers = 0;
+        ForgetRelayed();
         _first.Signals.Clear();
-        _first.Lose(_second.Participant.Self);
-        _network.Run(8_000);
-        Assert.Contains(_first.Signals, signal => signal.To == _second.Participant.Self);
+        _first.Client.BreakLink(_second.Id);
+        _arena.Run(8_000);
+        Assert.Contains(_first.Signals, signal => signal.To == _second.Id);
     }
 }

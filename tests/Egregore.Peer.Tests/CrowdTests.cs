@@ -1,3 +1,4 @@
+using Egregore.Peer.Tests.Support;
 using Egregore.Voxels;
 using Egregore.Wire;
 using VoxelArena;
@@ -7,30 +8,32 @@ namespace Egregore.Peer.Tests;
 /// <summary>Ada and Eve cannot link to each other. Bob hears both.</summary>
 public sealed class CrowdTests
 {
-    private readonly VirtualNetwork _network = new();
-    private readonly VirtualHost _ada;
-    private readonly VirtualHost _bob;
-    private readonly VirtualHost _eve;
+    private readonly Arena _arena = new();
+    private readonly Puppet _ada;
+    private readonly Puppet _bob;
+    private readonly Puppet _eve;
     private readonly Walker _walker;
 
     public CrowdTests()
     {
-        (_ada, _bob, _eve) = (_network.Add("Ada"), _network.Add("Bob"), _network.Add("Eve"));
-        _network.Apart = (_ada, _eve);
-        VirtualHost[] all = [_ada, _bob, _eve];
-        _network.Welcome(all);
-        VirtualNetwork.ShowAll(all);
-        _walker = new Walker(_network, _ada);
-        _network.Run(500);
-        _network.TruthGoes();
-        _network.Run(3_000, _walker.Step);
+        (_ada, _bob, _eve) = (_arena.Add("Ada"), _arena.Add("Bob"), _arena.Add("Eve"));
+        _arena.KeepApart(_ada, _eve);
+        Puppet[] all = [_ada, _bob, _eve];
+        // The server would watch a newcomer's every step.
+        _ada.Ignore(Kind.Attend);
+        _arena.Join(all);
+        _walker = new Walker(_ada);
+        _arena.Run(2_000);
+        Assert.True(_bob.Participant.IsDirect(_ada.Id) && _bob.Participant.IsDirect(_eve.Id));
+        _arena.StopServer();
+        _arena.Run(3_000, _walker.Step);
     }
 
     [Fact]
     public void Who_cannot_be_reached_is_seen_through_a_common_neighbour_also_without_truth()
     {
-        var seen = _eve.Participant.FindNeighbour(_ada.Participant.Self)!;
-        Assert.False(_eve.Participant.IsDirect(_ada.Participant.Self));
+        var seen = _eve.Participant.FindNeighbour(_ada.Id)!;
+        Assert.False(_eve.Participant.IsDirect(_ada.Id));
         Assert.Equal(NeighbourPath.Hearsay, seen.Path);
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
         Assert.InRange(Math.Abs(newest.X - _walker.State.X), 0, 4 * MoveState.BlockUnits);
@@ -40,7 +43,7 @@ public sealed class CrowdTests
     [Fact]
     public void A_neighbour_in_another_zone_moves_nobody_who_has_the_same_handle_here()
     {
-        var other = new PeerId(7, 7);
+        var (other, handle) = (new PeerId(7, 7), _eve.HandleOf(_ada));
         _eve.Participant.TruthOpened("ticket", _eve.NowMs);
         var welcome = new Welcome
         {
@@ -48,13 +51,9 @@ public sealed class CrowdTests
             Time = (ulong)_eve.NowMs,
             Crowd = 2,
         };
-        VirtualNetwork.Tell(_eve, Kind.Welcome, welcome.ToArray());
-        VirtualNetwork.Tell(
-            _eve,
-            Kind.Neighbours,
-            new Neighbours { Peers = [new() { Peer = other, Handle = 1 }] }.ToArray()
-        );
-        _network.Run(3_000, _walker.Step);
+        _eve.Tell(Kind.Welcome, welcome.ToArray());
+        _eve.Tell(Kind.Neighbours, new Neighbours { Peers = [new() { Peer = other, Handle = handle }] }.ToArray());
+        _arena.Run(3_000, _walker.Step);
         var seen = _eve.Participant.FindNeighbour(other)!;
         Assert.NotEqual(NeighbourPath.Hearsay, seen.Path);
         Assert.Equal(0, seen.Doubted);
@@ -63,15 +62,15 @@ public sealed class CrowdTests
     [Fact]
     public void Truth_hears_places_at_its_full_seconds_from_everybody()
     {
-        _network.Welcome(_ada);
-        _network.Run(50, _walker.Step);
+        _arena.Join(_ada);
+        _arena.Run(50, _walker.Step);
         var count = _ada.StatesTold.Count;
         var told = new List<long>();
-        _network.Run(12_000, () =>
+        _arena.Run(12_000, () =>
         {
             _walker.Step();
             if (_ada.StatesTold.Count > count)
-                told.Add(_network.NowMs);
+                told.Add(_arena.NowMs);
             count = _ada.StatesTold.Count;
         });
         Assert.InRange(told.Count, 2, 3);
@@ -81,12 +80,12 @@ public sealed class CrowdTests
     [Fact]
     public void Truth_hears_at_once_where_a_player_has_come_to_rest()
     {
-        _network.Welcome(_ada);
-        _network.Run(2_100, _walker.Step);
+        _arena.Join(_ada);
+        _arena.Run(2_100, _walker.Step);
         var count = _ada.StatesTold.Count;
-        _network.Run(200, _walker.Send);
+        _arena.Run(200, _walker.Send);
         Assert.Equal(_ada.Participant.ReflexTick, Assert.Single(_ada.StatesTold.Skip(count)).Tick);
-        _network.Run(2_000, _walker.Send);
+        _arena.Run(2_000, _walker.Send);
         Assert.Equal(count + 1, _ada.StatesTold.Count);
     }
 
@@ -99,13 +98,13 @@ public sealed class CrowdTests
             Ticks = 40,
             Together = 10,
         };
-        _network.Welcome(_ada);
+        _arena.Join(_ada);
         _ada.StatesTold.Clear();
-        VirtualNetwork.Tell(_ada, Kind.Attend, attend.ToArray());
-        _network.Run(250, _walker.Step);
+        _ada.Tell(Kind.Attend, attend.ToArray());
+        _arena.Run(250, _walker.Step);
         // Asked again in between, it leaves no step out.
-        VirtualNetwork.Tell(_ada, Kind.Attend, attend.ToArray());
-        _network.Run(2_000, _walker.Step);
+        _ada.Tell(Kind.Attend, attend.ToArray());
+        _arena.Run(2_000, _walker.Step);
         var told = _ada.StatesTold;
         Assert.Equal([10, 10, 10, 10, 5], told.Select(one => one.States.Length / MoveState.SizeBytes));
         Assert.Equal([10, 10, 10, 5], told.Zip(told.Skip(1), (one, next) => (int)(next.Tick - one.Tick)));
@@ -116,25 +115,24 @@ public sealed class CrowdTests
     [Fact]
     public void A_witness_says_whose_movement_it_hears_and_who_sends_none()
     {
-        _network.Welcome(_ada, _bob, _eve);
-        var bob = new Walker(_network, _bob);
-        _network.Run(40_000, () =>
+        _arena.Join(_ada, _bob, _eve);
+        var bob = new Walker(_bob);
+        _arena.Run(40_000, () =>
         {
             _walker.Step();
             bob.Step();
         });
-        LinkType Of(VirtualHost host) => _bob.Links.Single(link => link.Peer == host.Participant.Self).Type;
+        LinkType Of(Puppet host) => _bob.Links.Single(link => link.Peer == host.Id).Type;
         Assert.Equal((LinkType.Direct, LinkType.Silent), (Of(_ada), Of(_eve)));
     }
 
     [Fact]
     public void What_a_neighbour_makes_up_moves_nobody_farther_than_they_can_walk()
     {
-        var seen = _eve.Participant.FindNeighbour(_ada.Participant.Self)!;
+        var seen = _eve.Participant.FindNeighbour(_ada.Id)!;
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var before));
-        _network.Tamper = (from, to, message) =>
-            from == _bob.Participant.Self && to == _eve.Participant.Self ? Falsify(message) ?? message : message;
-        _network.Run(2_000, _walker.Step);
+        _arena.Tamper = (from, to, message) => from == _bob.Id && to == _eve.Id ? Falsify(message) ?? message : message;
+        _arena.Run(2_000, _walker.Step);
         Assert.True(seen.Doubted > 0);
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var after));
         Assert.InRange(Math.Abs(after.X - before.X), 0, 20 * MoveState.BlockUnits);
@@ -146,18 +144,18 @@ public sealed class CrowdTests
     public void A_false_digest_has_the_player_asked_unless_it_is_too_old_to_answer_for(int ageMs, int asked)
     {
         byte[]? kept = null;
-        _network.Tamper = (from, to, message) =>
+        _arena.Tamper = (from, to, message) =>
         {
-            if (from == _eve.Participant.Self && to == _bob.Participant.Self)
+            if (from == _eve.Id && to == _bob.Id)
                 kept = Falsify(message) ?? kept;
             return message;
         };
-        _network.Run(1_000, _walker.Step);
-        _network.Tamper = null;
-        _network.Run(ageMs, _walker.Step);
+        _arena.Run(1_000, _walker.Step);
+        _arena.Tamper = null;
+        _arena.Run(ageMs, _walker.Step);
 
-        _bob.Participant.ReceiveLink(_eve.Participant.Self, kept!, _bob.NowMs);
-        _network.Run(1_000, _walker.Step);
+        _bob.Participant.ReceiveLink(_eve.Id, kept!, _bob.NowMs);
+        _arena.Run(1_000, _walker.Step);
         Assert.Equal(asked, _bob.AccountsAsked);
         Assert.Equal(0, _bob.Participant.Stats.Votes);
     }

@@ -1,6 +1,7 @@
 using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Modules;
+using Egregore.Peer.Tests.Support;
 using Egregore.Voxels;
 using Egregore.Wire;
 
@@ -11,35 +12,35 @@ public sealed class JudgeTests
 {
     private const int LeapMs = 2_500;
 
-    private readonly VirtualNetwork _network = new();
-    private readonly VirtualHost[] _honest;
+    private readonly Arena _arena = new();
+    private readonly Puppet[] _honest;
     private readonly JudgePart[] _judges;
-    private readonly VirtualHost _mallory;
+    private readonly Puppet _mallory;
     private readonly Liar _liar = new();
     private readonly Walker _walker;
 
     public JudgeTests()
     {
-        _honest = [.. new[] { "Ada", "Bob", "Eve", "Kim" }.Select(name => _network.Add(name))];
-        _mallory = _network.Add("Mallory", isLawless: true);
+        _honest = [.. new[] { "Ada", "Bob", "Eve", "Kim" }.Select(name => _arena.Add(name))];
+        _mallory = _arena.Add("Mallory", isLawless: true);
         _judges = [.. _honest.Select(_ => new JudgePart())];
         for (var i = 0; i < _honest.Length; i++)
             _honest[i].Participant.Modules.Add("judges", _judges[i]);
         _mallory.Participant.Modules.Add("judges", _liar);
-        _walker = new Walker(_network, _mallory);
+        _walker = new Walker(_mallory);
         Meet();
     }
 
-    private PeerId Mallory => _mallory.Participant.Self;
+    private PeerId Mallory => _mallory.Id;
 
     [Fact]
     public void Whoever_is_proved_to_cheat_is_removed_by_all_at_the_same_offence_also_by_those_far_away()
     {
-        _network.Apart = (_honest[3], _mallory);
-        _honest[3].Lose(Mallory);
-        _network.Run(1_000, Play);
+        _honest[3].Client.BreakLink(Mallory);
+        _arena.KeepApart(_honest[3], _mallory);
+        _arena.Run(1_000, Play);
         Assert.False(_honest[3].Participant.IsDirect(Mallory));
-        _network.TruthGoes();
+        _arena.StopServer();
         for (var offences = 1; offences <= 4; offences++)
         {
             Leap();
@@ -49,12 +50,12 @@ public sealed class JudgeTests
         Assert.All(_judges, judge => Assert.Equal([Mallory], judge.Removed));
         Assert.All(_honest, host => Assert.Null(host.Participant.FindNeighbour(Mallory)));
         Assert.All(_honest, host => Assert.False(host.Participant.IsDirect(Mallory)));
-        Assert.True(_honest[0].Participant.IsDirect(_honest[1].Participant.Self));
+        Assert.True(_honest[0].Participant.IsDirect(_honest[1].Id));
 
         // The server is back. It hears of it, and decides.
         Assert.All(_honest, host => Assert.Empty(host.Accusations));
         Meet();
-        _network.Run(15_000, Play);
+        _arena.Run(15_000, Play);
         Assert.All(_judges, judge => Assert.Empty(judge.Removed));
         var rules = _honest[0].Participant.World.Reflex!;
         var told = _honest.SelectMany(host => host.Accusations).Select(one => MovementProof.Verify(one, rules)!);
@@ -64,17 +65,17 @@ public sealed class JudgeTests
     [Fact]
     public void An_hour_later_the_player_may_come_back_and_old_proofs_count_no_more()
     {
-        _network.TruthGoes();
+        _arena.StopServer();
         for (var i = 0; i < 4; i++)
             Leap();
         Assert.All(_judges, judge => Assert.Equal([Mallory], judge.Removed));
-        _network.Skip(61 * 60_000);
-        _network.Run(2_000, Play);
+        _arena.Sleep(61 * 60_000);
+        _arena.Run(2_000, Play);
         Assert.All(_judges, judge => Assert.Empty(judge.Removed));
 
         foreach (var proof in _liar.Heard)
-            _judges[0].Receive(_honest[1].Participant.Self, proof, isDirect: false);
-        _network.Run(2_000);
+            _judges[0].Receive(_honest[1].Id, proof, isDirect: false);
+        _arena.Run(2_000);
         Assert.True(_liar.Heard.Count >= 4);
         Assert.Null(_judges[0].PenaltyOf(Mallory));
     }
@@ -82,11 +83,11 @@ public sealed class JudgeTests
     [Fact]
     public void What_cannot_be_proved_is_decided_by_those_who_see_it()
     {
-        _network.Run(25_000, Play);
-        _network.TruthGoes();
+        _arena.Run(25_000, Play);
+        _arena.StopServer();
         // She signs something else than she sends.
-        _network.TamperSteps(_mallory);
-        _network.Run(40_000, Play);
+        _arena.TamperSteps(_mallory);
+        _arena.Run(40_000, Play);
         Assert.Empty(_liar.Heard);
         Assert.All(_judges, judge => Assert.Equal([Mallory], judge.Removed));
     }
@@ -94,9 +95,9 @@ public sealed class JudgeTests
     [Fact]
     public void Nobody_is_removed_for_what_others_cannot_know_to_be_built()
     {
-        _network.TruthGoes();
+        _arena.StopServer();
         var height = _walker.State.Y + (4 * MoveState.BlockUnits);
-        _network.Run(30_000, () =>
+        _arena.Run(30_000, () =>
         {
             // She stands on blocks that she has put there, of which no server tells the others.
             var y = Math.Min(_walker.State.Y + (MoveState.BlockUnits / 4), height);
@@ -110,8 +111,8 @@ public sealed class JudgeTests
     [Fact]
     public void Slander_harms_nobody()
     {
-        var ada = _honest[0].Participant.Self;
-        _network.TruthGoes();
+        var ada = _honest[0].Id;
+        _arena.StopServer();
         Leap();
         var proof = _liar.Heard[0];
         for (var i = 0; i < 30; i++)
@@ -122,7 +123,7 @@ public sealed class JudgeTests
             var key = forged.AsSpan().IndexOf(_mallory.Key.PublicKey.Span);
             _honest[0].Key.PublicKey.Span.CopyTo(forged.AsSpan(key));
             _liar.Mail.Publish(forged);
-            _network.Run(1_000, Play);
+            _arena.Run(1_000, Play);
         }
 
         Assert.All(_judges, judge => Assert.Null(judge.PenaltyOf(ada)));
@@ -131,15 +132,8 @@ public sealed class JudgeTests
 
     private void Meet()
     {
-        VirtualHost[] all = [.. _honest, _mallory];
-        _network.Welcome(all);
-        foreach (var one in all)
-        {
-            foreach (var other in all.Where(other => other != one))
-                VirtualNetwork.Introduce(one, other);
-        }
-
-        _network.Run(5_000, Play);
+        _arena.Join([.. _honest, _mallory]);
+        _arena.Run(5_000, Play);
     }
 
     private void Play() => _walker.Step();
@@ -147,7 +141,7 @@ public sealed class JudgeTests
     private void Leap()
     {
         _walker.State = _walker.State with { X = _walker.State.X + (20 * MoveState.BlockUnits) };
-        _network.Run(LeapMs, Play);
+        _arena.Run(LeapMs, Play);
     }
 
     /// <summary>Mallory's machine hears the others, and says what she wants.</summary>

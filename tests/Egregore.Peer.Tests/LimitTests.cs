@@ -1,19 +1,20 @@
+using Egregore.Peer.Tests.Support;
+
 namespace Egregore.Peer.Tests;
 
 /// <summary>The bounds of talk in docs/client.md, each just below, at and just above its value.</summary>
 public sealed class LimitTests
 {
-    private readonly VirtualNetwork _network = new();
+    private readonly Arena _arena = new();
     private readonly Participant _ada;
     private readonly Participant _bob;
 
     public LimitTests()
     {
-        var (ada, bob) = (_network.Add("Ada"), _network.Add("Bob"));
+        var (ada, bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
         (_ada, _bob) = (ada.Participant, bob.Participant);
-        _network.Welcome(ada, bob);
-        VirtualNetwork.Introduce(ada, bob);
-        _network.Run(2_000);
+        _arena.Join(ada, bob);
+        _arena.Run(2_000);
     }
 
     [Theory]
@@ -26,8 +27,8 @@ public sealed class LimitTests
         _bob.Heard += (_, said) => heard.Add(said);
         _bob.BroadcastHeard += (_, told) => heard.Add(told);
         var text = TextOf(bytes);
-        Assert.Equal((fits, fits), (_ada.Say(text, _network.NowMs), _ada.Broadcast(text, _network.NowMs)));
-        _network.Run(1_000);
+        Assert.Equal((fits, fits), (_ada.Say(text, _arena.NowMs), _ada.Broadcast(text, _arena.NowMs)));
+        _arena.Run(1_000);
         Assert.Equal(fits ? [text, text] : [], heard);
     }
 
@@ -41,8 +42,8 @@ public sealed class LimitTests
     public void Bytes_of_a_shared_key_and_value(int keyBytes, int valueBytes, bool fits)
     {
         var (key, value) = (TextOf(keyBytes), TextOf(valueBytes));
-        Assert.Equal(fits, _ada.Share(key, value, _network.NowMs));
-        _network.Run(1_000);
+        Assert.Equal(fits, _ada.Share(key, value, _arena.NowMs));
+        _arena.Run(1_000);
         Assert.Equal(fits ? (value, value) : (null, null), (_ada.Shared(key), _bob.Shared(key)));
     }
 
@@ -50,17 +51,17 @@ public sealed class LimitTests
     public void Shared_keys_include_deleted_ones()
     {
         // Alone, and beside the rate: otherwise these writes take seven minutes.
-        var eve = _network.Add("Eve").Participant;
+        var eve = _arena.Add("Eve").Participant;
         for (var i = 1; i <= 4_094; i++)
-            eve.Mesh.SetState($"{i}", "x"u8, _network.NowMs);
+            eve.Mesh.SetState($"{i}", "x"u8, _arena.NowMs);
         // Until their signatures are made, nothing else is published.
-        _network.Run(1_000);
-        Assert.True(eve.Share("4095", "x", _network.NowMs));
-        Assert.True(eve.Share("4096", "x", _network.NowMs));
-        Assert.False(eve.Share("4097", "x", _network.NowMs));
-        Assert.True(eve.Share("1", null, _network.NowMs));
-        Assert.False(eve.Share("4097", "x", _network.NowMs));
-        Assert.True(eve.Share("1", "y", _network.NowMs));
+        _arena.Run(1_000);
+        Assert.True(eve.Share("4095", "x", _arena.NowMs));
+        Assert.True(eve.Share("4096", "x", _arena.NowMs));
+        Assert.False(eve.Share("4097", "x", _arena.NowMs));
+        Assert.True(eve.Share("1", null, _arena.NowMs));
+        Assert.False(eve.Share("4097", "x", _arena.NowMs));
+        Assert.True(eve.Share("1", "y", _arena.NowMs));
     }
 
     [Theory]

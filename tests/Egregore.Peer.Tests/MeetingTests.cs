@@ -1,43 +1,45 @@
+using Egregore.Peer.Tests.Support;
+
 namespace Egregore.Peer.Tests;
 
 /// <summary>Two people link their machines by codes, without any server.</summary>
 public sealed class MeetingTests
 {
-    private readonly VirtualNetwork _network = new();
+    private readonly Arena _arena = new();
 
     [Theory]
     [InlineData(60_000, true)]
     [InlineData(160_000, false)]
     public void Three_codes_open_a_link_within_five_minutes(int eachMs, bool isInTime)
     {
-        var (ada, bob) = (_network.Add("Ada"), _network.Add("Bob"));
+        var (ada, bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
         foreach (var (from, to) in new[] { (ada, bob), (bob, ada), (ada, bob) })
         {
-            _network.Run(eachMs);
+            _arena.Run(eachMs);
             var code = from.Participant.MeetingCode();
             Assert.True(to.Participant.Meet(code, to.NowMs));
             // People paste twice.
-            _network.Run(100);
+            _arena.Run(100);
             to.Participant.Meet(code, to.NowMs);
         }
 
-        _network.Run(100);
-        Assert.Equal(isInTime, ada.Participant.IsDirect(bob.Participant.Self));
+        _arena.Run(100);
+        Assert.Equal(isInTime, ada.Participant.IsDirect(bob.Id));
     }
 
     [Fact]
     public void A_code_that_is_cut_short_renamed_or_meant_for_another_player_opens_nothing()
     {
-        var (ada, bob, eve) = (_network.Add("Ada"), _network.Add("Bob"), _network.Add("Eve"));
+        var (ada, bob, eve) = (_arena.Add("Ada"), _arena.Add("Bob"), _arena.Add("Eve"));
         Assert.False(ada.Participant.Meet(ada.Participant.MeetingCode(), ada.NowMs));
         eve.Participant.Meet(ada.Participant.MeetingCode(), eve.NowMs);
-        _network.Run(100);
+        _arena.Run(100);
         var offer = eve.Participant.MeetingCode();
         Assert.False(ada.Participant.Meet(offer.AsSpan(0, offer.Length / 2), ada.NowMs));
         bob.Participant.Meet(offer, bob.NowMs);
-        bob.Participant.Self.Write(offer);
+        bob.Id.Write(offer);
         ada.Participant.Meet(offer, ada.NowMs);
-        _network.Run(100);
+        _arena.Run(100);
         Assert.All([ada, bob], player =>
             Assert.Equal((0, 1), (player.Signals.Count, (int)player.Participant.Stats.SignalsRefused))
         );

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Egregore.Mesh;
+using Egregore.Peer.Tests.Support;
 using Egregore.Voxels;
 using Egregore.Wire;
 using VoxelArena;
@@ -12,12 +13,12 @@ public sealed class ParticipantTests
     [Fact]
     public void Two_who_are_introduced_link_directly_and_find_each_others_steps_right()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var walker = new Walker(network, ada);
-        network.Run(5_000, walker.Step);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(5_000, walker.Step);
 
-        var seen = bob.Participant.FindNeighbour(ada.Participant.Self)!;
+        var seen = bob.Participant.FindNeighbour(ada.Id)!;
         Assert.Equal(NeighbourPath.Direct, seen.Path);
         Assert.True(seen.Accepted > 90, $"{seen.Accepted} accepted");
         Assert.Equal(0, seen.Rejected);
@@ -30,15 +31,15 @@ public sealed class ParticipantTests
     [Fact]
     public void A_leap_is_rejected_and_not_shown()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var walker = new Walker(network, ada);
-        network.Run(2_000, walker.Step);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(2_000, walker.Step);
         var before = walker.State;
         walker.State = before with { X = before.X + (20 * MoveState.BlockUnits) };
-        network.Run(50, walker.Send);
+        arena.Run(50, walker.Send);
 
-        var seen = bob.Participant.FindNeighbour(ada.Participant.Self)!;
+        var seen = bob.Participant.FindNeighbour(ada.Id)!;
         Assert.Equal(1, seen.Rejected);
         Assert.NotEmpty(seen.LastRejection);
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var shown));
@@ -48,48 +49,55 @@ public sealed class ParticipantTests
     [Fact]
     public void States_that_were_changed_on_the_way_do_not_fit_the_signed_checkpoint()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var walker = new Walker(network, ada);
-        network.Run(2_000, walker.Step);
-        network.TamperSteps(ada);
-        network.Run(3_000, walker.Step);
-        Assert.True(bob.Participant.FindNeighbour(ada.Participant.Self)!.CheckpointsWrong > 0);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(2_000, walker.Step);
+        arena.TamperSteps(ada);
+        arena.Run(3_000, walker.Step);
+        Assert.True(bob.Participant.FindNeighbour(ada.Id)!.CheckpointsWrong > 0);
     }
 
     [Fact]
     public void When_truth_is_gone_a_common_neighbour_carries_signed_signals()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var eve = network.Add("Eve");
-        network.Welcome(eve);
-        VirtualNetwork.Introduce(bob, eve);
-        network.Run(500);
-        network.TruthGoes();
-        network.Run(60_000);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var eve = arena.Add("Eve");
+        // The server introduces Eve to Bob only.
+        ada.Ignore(Kind.Neighbours);
+        eve.Ignore(Kind.Neighbours);
+        arena.Join(eve);
+        Place(eve, bob, Spawn(bob.Id));
+        arena.Run(3_000);
+        arena.StopServer();
+        Assert.Equal((true, false), (eve.Participant.IsDirect(bob.Id), eve.Participant.IsDirect(ada.Id)));
+        arena.Run(60_000);
 
-        Assert.True(ada.Participant.IsDirect(eve.Participant.Self) && eve.Participant.IsDirect(ada.Participant.Self));
+        Assert.True(ada.Participant.IsDirect(eve.Id) && eve.Participant.IsDirect(ada.Id));
         Assert.Contains(ada.Signals.Concat(eve.Signals), s => s.Type == SignalType.Answer);
     }
 
     [Fact]
     public void A_first_state_far_from_where_truth_introduced_the_neighbour_is_not_shown()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var walker = new Walker(network, ada);
+        var arena = new Arena();
+        var (ada, bob) = (arena.Add("Ada"), arena.Add("Bob"));
+        bob.Ignore(Kind.Crowd);
+        arena.Join(ada, bob);
+        arena.Run(5_000);
+        var walker = new Walker(ada);
         var start = walker.State;
-        Place(network, bob, ada, start with { X = start.X + (200 * MoveState.BlockUnits) });
-        network.Run(500, walker.Step);
-        var seen = bob.Participant.FindNeighbour(ada.Participant.Self)!;
+        Place(bob, ada, start with { X = start.X + (200 * MoveState.BlockUnits) });
+        arena.Run(500, walker.Step);
+        var seen = bob.Participant.FindNeighbour(ada.Id)!;
         Assert.True(seen.Doubted > 5, $"{seen.Doubted} doubted");
         Assert.Equal(0, seen.Rejected);
         Assert.True(seen.Track.IsEmpty);
 
         // Truth says where it is: from there on the neighbour is seen.
-        Place(network, bob, ada, walker.State);
-        network.Run(500, walker.Step);
+        Place(bob, ada, walker.State);
+        arena.Run(500, walker.Step);
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
         Assert.Equal(walker.State, newest);
     }
@@ -97,19 +105,19 @@ public sealed class ParticipantTests
     [Fact]
     public void Whoever_went_quiet_comes_back_within_reach_whatever_its_ticks_say()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var walker = new Walker(network, ada);
-        network.Run(1_000, walker.Step);
-        var seen = bob.Participant.FindNeighbour(ada.Participant.Self)!;
-        network.Run(3_000);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(1_000, walker.Step);
+        var seen = bob.Participant.FindNeighbour(ada.Id)!;
+        arena.Run(3_000);
 
         // Three seconds of silence, and a tick that claims an hour: the time that passed is what counts.
         var far = new byte[MoveState.SizeBytes];
         (walker.State with { X = walker.State.X + (300 * MoveState.BlockUnits) }).Write(far);
         var envelope = new byte[EnvelopeCodec.SizeMax(far.Length)];
         var length = EnvelopeCodec.Write(envelope, Kind.Reflex, seen.Track.NewestTick + 72_000, far);
-        bob.Participant.ReceiveLink(ada.Participant.Self, envelope.AsSpan(0, length), network.NowMs);
+        bob.Participant.ReceiveLink(ada.Id, envelope.AsSpan(0, length), arena.NowMs);
         Assert.Equal(1, seen.Rejected);
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var shown));
         Assert.Equal(walker.State, shown);
@@ -118,15 +126,15 @@ public sealed class ParticipantTests
     [Fact]
     public void Whoever_was_too_fast_is_seen_again_once_they_keep_time()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var walker = new Walker(network, ada);
-        network.Run(3_000, walker.Step);
-        var seen = bob.Participant.FindNeighbour(ada.Participant.Self)!;
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(3_000, walker.Step);
+        var seen = bob.Participant.FindNeighbour(ada.Id)!;
         Assert.Equal(0, seen.Rejected);
         for (var i = 0; i < 3; i++)
         {
-            network.Run(2_000, () =>
+            arena.Run(2_000, () =>
             {
                 walker.Step();
                 walker.Step();
@@ -134,7 +142,7 @@ public sealed class ParticipantTests
         }
 
         Assert.True(seen.Rejected > 0, "nobody minds");
-        network.Run(3_000, walker.Step);
+        arena.Run(3_000, walker.Step);
 
         // The next step comes a millisecond before its time, as every other one does.
         var accepted = seen.Accepted;
@@ -143,18 +151,18 @@ public sealed class ParticipantTests
         walker.State.Write(state);
         var envelope = new byte[EnvelopeCodec.SizeMax(state.Length)];
         var length = EnvelopeCodec.Write(envelope, Kind.Reflex, seen.Track.NewestTick + 1, state);
-        bob.Participant.ReceiveLink(ada.Participant.Self, envelope.AsSpan(0, length), seen.Track.NewestAtMs + 49);
+        bob.Participant.ReceiveLink(ada.Id, envelope.AsSpan(0, length), seen.Track.NewestAtMs + 49);
         Assert.Equal(accepted + 1, seen.Accepted);
     }
 
     [Fact]
     public void Steps_that_travel_together_are_judged_one_by_one_and_only_a_few_may()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var walker = new Walker(network, ada);
-        network.Run(1_000, walker.Step);
-        var seen = bob.Participant.FindNeighbour(ada.Participant.Self)!;
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(1_000, walker.Step);
+        var seen = bob.Participant.FindNeighbour(ada.Id)!;
         var accepted = seen.Accepted;
         Tell(3);
         Assert.Equal(accepted + 3, seen.Accepted);
@@ -177,22 +185,18 @@ public sealed class ParticipantTests
 
             var envelope = new byte[EnvelopeCodec.SizeMax(states.Length)];
             var length = EnvelopeCodec.Write(envelope, Kind.Reflex, seen.Track.NewestTick + (uint)steps, states);
-            bob.Participant.ReceiveLink(
-                ada.Participant.Self,
-                envelope.AsSpan(0, length),
-                seen.Track.NewestAtMs + (50 * steps)
-            );
+            bob.Participant.ReceiveLink(ada.Id, envelope.AsSpan(0, length), seen.Track.NewestAtMs + (50 * steps));
         }
     }
 
     [Fact]
     public void What_peers_have_relayed_is_bounded_for_each_and_for_all()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
         var payload = new Heartbeat { Id = 1, Sent = 1 }.ToArray();
         for (var i = 0; i < 1_000; i++)
-            Relay(ada, bob.Participant.Self, payload);
+            Relay(ada, bob.Id, payload);
         Assert.Equal(800, ada.Participant.Stats.RelayedRefused);
         var eve = new PeerId(7, 7);
         Relay(ada, eve, payload);
@@ -203,11 +207,11 @@ public sealed class ParticipantTests
             Relay(ada, new PeerId(peer, 9), payload);
         Assert.InRange(ada.Participant.Stats.RelayedRefused, 800 + 2_000 - 1_000, 3_000);
 
-        void Relay(VirtualHost to, PeerId from, byte[] bytes)
+        void Relay(Puppet to, PeerId from, byte[] bytes)
         {
             var envelope = new byte[EnvelopeCodec.SizeMax(bytes.Length)];
             var length = EnvelopeCodec.Write(envelope, Kind.Heartbeat, 1, bytes, sender: from);
-            to.Participant.ReceiveTruth(envelope.AsSpan(0, length), network.NowMs);
+            to.Participant.ReceiveTruth(envelope.AsSpan(0, length), arena.NowMs);
         }
     }
 
@@ -216,14 +220,13 @@ public sealed class ParticipantTests
     [InlineData(true)]
     public void Peers_cannot_have_a_player_answer_more_than_truth_takes(bool areStrangers)
     {
-        var network = new VirtualNetwork();
-        var (ada, eve) = (network.Add("Ada"), network.Add("Eve"));
-        network.Apart = (ada, eve);
-        network.Welcome(ada, eve);
-        VirtualNetwork.Introduce(ada, eve);
-        network.Run(2_000);
-        ada.Participant.Say("Hello", network.NowMs);
-        network.Run(1_000);
+        var arena = new Arena();
+        var (ada, eve) = (arena.Add("Ada"), arena.Add("Eve"));
+        arena.KeepApart(ada, eve);
+        arena.Join(ada, eve);
+        arena.Run(2_000);
+        ada.Participant.Say("Hello", arena.NowMs);
+        arena.Run(1_000);
         Gossip.TryRead(ada.Relayed.FindLast(sent => sent.Kind == Kind.Gossip).Payload, out var said);
         var id = new GossipId(said!.Origin, said.Id);
         // Eve asks for it again and again; each stranger is told that there is no room.
@@ -232,9 +235,9 @@ public sealed class ParticipantTests
         ada.Relayed.Clear();
         for (var i = 1u; i <= 1_000; i++)
         {
-            var from = areStrangers ? new PeerId(i, 9) : eve.Participant.Self;
+            var from = areStrangers ? new PeerId(i, 9) : eve.Id;
             var length = EnvelopeCodec.Write(envelope, Kind.GossipWant, i, want, sender: from);
-            ada.Participant.ReceiveTruth(envelope.AsSpan(0, length), network.NowMs);
+            ada.Participant.ReceiveTruth(envelope.AsSpan(0, length), arena.NowMs);
         }
 
         // A server takes 400 at once, and forgives 100 for a peer that does not read them.
@@ -244,9 +247,9 @@ public sealed class ParticipantTests
     [Fact]
     public void Patches_that_do_not_fit_make_it_ask_once_for_whole_rows()
     {
-        var network = new VirtualNetwork();
-        var ada = network.Add("Ada");
-        network.Welcome(ada);
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        arena.Join(ada);
         ada.Participant.Subscribe(
             new Subscribe
             {
@@ -264,8 +267,8 @@ public sealed class ParticipantTests
             Transaction = 1,
             Tables = [new TableDelta { Name = "bodies", Patches = new byte[] { 0, 8, 0, 0, 0, 0, 0, 0, 0, 9, 0 } }],
         };
-        VirtualNetwork.Tell(ada, Kind.Delta, delta.ToArray());
-        VirtualNetwork.Tell(ada, Kind.Delta, delta.ToArray());
+        ada.Tell(Kind.Delta, delta.ToArray());
+        ada.Tell(Kind.Delta, delta.ToArray());
         Assert.Equal([Body.Schema.Hash, 0], ada.Subscribes.Select(subscribe => subscribe.RowSchema));
         Assert.Equal((3u, "bodies", 2), (ada.Subscribes[1].Id, ada.Subscribes[1].TableName, ada.Subscribes[1].Radius));
         Assert.Equal(1, ada.Participant.Cache.UnreadTables);
@@ -274,8 +277,8 @@ public sealed class ParticipantTests
     [Fact]
     public void Attempts_at_links_are_bounded_and_end_by_themselves()
     {
-        var network = new VirtualNetwork();
-        var (ada, _) = Linked(network);
+        var arena = new Arena();
+        var (ada, _) = Linked(arena);
         for (ulong peer = 1; peer <= 20; peer++)
             Offer(new PeerId(peer, 9), 1);
         var begun = ada.Signals.Count(signal => signal.To.Low == 9);
@@ -285,7 +288,7 @@ public sealed class ParticipantTests
         // Offered again at once: not heard. After the time, the places are free.
         Offer(new PeerId(1, 9), 2);
         Assert.Equal(8, ada.Signals.Count(signal => signal.To.Low == 9));
-        network.Run(21_000);
+        arena.Run(21_000);
         Assert.Equal(20, ada.Participant.Stats.AttemptsRefused);
         Offer(new PeerId(30, 9), 1);
         Assert.Equal(9, ada.Signals.Count(signal => signal.To.Low == 9));
@@ -299,30 +302,23 @@ public sealed class ParticipantTests
                 Data = "offer",
             }.ToArray();
             var envelope = new byte[EnvelopeCodec.SizeMax(payload.Length)];
-            var length = EnvelopeCodec.Write(
-                envelope,
-                Kind.Signal,
-                1,
-                payload,
-                sender: from,
-                target: ada.Participant.Self
-            );
-            ada.Participant.ReceiveTruth(envelope.AsSpan(0, length), network.NowMs);
+            var length = EnvelopeCodec.Write(envelope, Kind.Signal, 1, payload, sender: from, target: ada.Id);
+            ada.Participant.ReceiveTruth(envelope.AsSpan(0, length), arena.NowMs);
         }
     }
 
     [Fact]
     public void Gossip_is_signed_at_its_origin_and_taken_by_those_who_verified_it()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        ada.Participant.Mesh.Publish(1, [1, 2, 3], network.NowMs);
-        network.Run(1_000);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        ada.Participant.Mesh.Publish(1, [1, 2, 3], arena.NowMs);
+        arena.Run(1_000);
         Assert.Equal(1, bob.Participant.Stats.GossipDelivered);
 
         // In Ada's name by another: a body that Ada did not sign.
         using var key = EcdsaP256.Create();
-        network.Tamper = (_, _, message) =>
+        arena.Tamper = (_, _, message) =>
         {
             if (EnvelopeCodec.TryRead(message, out var view) != VerifyError.None || view.Header.Kind != Kind.Gossip)
                 return message;
@@ -338,8 +334,8 @@ public sealed class ParticipantTests
             );
             return forged[..length];
         };
-        ada.Participant.Mesh.Publish(1, [4, 5, 6], network.NowMs);
-        network.Run(1_000);
+        ada.Participant.Mesh.Publish(1, [4, 5, 6], arena.NowMs);
+        arena.Run(1_000);
         Assert.Equal(1, bob.Participant.Stats.GossipDelivered);
         Assert.True(bob.Participant.Mesh.Stats.Received(ReceiveResult.Forged) > 0);
     }
@@ -347,9 +343,11 @@ public sealed class ParticipantTests
     [Fact]
     public void Whoever_stands_still_is_seen_until_truth_says_that_they_left()
     {
-        var network = new VirtualNetwork();
-        var ada = network.Add("Ada");
-        network.Welcome(ada);
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        arena.Join(ada);
+        // The server would say that there is no such player.
+        ada.Ignore(Kind.Refusal);
         var stander = new PeerId(5, 5);
         var near = new Wire.Neighbour
         {
@@ -357,83 +355,81 @@ public sealed class ParticipantTests
             Name = "x",
             Handle = 9,
         };
-        VirtualNetwork.Tell(ada, Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
         var state = MoveState.AtBlock(3, 21, 4);
-        TellRoom(network, ada, 9, state);
-        network.Run(60_000);
+        TellRoom(ada, 9, state);
+        arena.Run(60_000);
         Assert.True(MoveState.TryRead(ada.Participant.FindNeighbour(stander)!.Track.Newest, out var seen));
         Assert.Equal((state.X, state.Y, state.Z), (seen.X, seen.Y, seen.Z));
         Assert.False(ada.Participant.Cache.States.Find(stander).IsEmpty);
 
-        VirtualNetwork.Tell(ada, Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
-        network.Run(2_000);
+        ada.Tell(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
+        arena.Run(2_000);
         Assert.Empty(ada.Participant.Neighbours);
         Assert.True(ada.Participant.Cache.States.Find(stander).IsEmpty);
 
         // Without truth nobody says it: silence counts again.
-        VirtualNetwork.Tell(ada, Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
-        TellRoom(network, ada, 9, state);
-        network.Run(20_000);
+        ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        TellRoom(ada, 9, state);
+        arena.Run(20_000);
         Assert.Single(ada.Participant.Neighbours);
-        network.TruthGoes();
-        network.Run(8_000);
+        arena.StopServer();
+        arena.Run(8_000);
         Assert.Single(ada.Participant.Neighbours);
-        network.Run(4_000);
+        arena.Run(4_000);
         Assert.Empty(ada.Participant.Neighbours);
     }
 
     [Fact]
     public void Truth_is_asked_for_those_in_sight_whom_nobody_brings()
     {
-        var network = new VirtualNetwork();
-        var ada = network.Add("Ada");
-        network.Welcome(ada);
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        arena.Join(ada);
+        // The server would say that there is no such player.
+        ada.Ignore(Kind.Refusal);
         var near = new Wire.Neighbour
         {
             Peer = new PeerId(5, 5),
             Name = "x",
             Handle = 9,
         };
-        VirtualNetwork.Tell(ada, Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
-        network.Run(3_000);
+        ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        arena.Run(3_000);
         Assert.Empty(ada.AskedFor);
-        network.Run(3_000);
+        arena.Run(3_000);
         Assert.Equal([9], Assert.Single(ada.AskedFor));
-        VirtualNetwork.Tell(ada, Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
-        network.Run(2_000);
+        ada.Tell(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
+        arena.Run(2_000);
         Assert.Empty(ada.AskedFor[^1]);
     }
 
     [Fact]
     public void What_truth_said_last_is_shown_when_the_neighbour_itself_is_heard_no_more()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var walker = new Walker(network, bob);
-        network.Run(1_000, walker.Step);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(bob);
+        arena.Run(1_000, walker.Step);
         // Truth says it once, while states still come over the link.
         var last = walker.State with { X = walker.State.X + 1600 };
-        TellRoom(network, ada, 2, last);
-        network.Run(5_000);
-        var seen = ada.Participant.FindNeighbour(bob.Participant.Self)!;
+        TellRoom(ada, ada.HandleOf(bob), last);
+        arena.Run(5_000);
+        var seen = ada.Participant.FindNeighbour(bob.Id)!;
         Assert.Equal(NeighbourPath.Truth, seen.Path);
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
         Assert.Equal(last.X >> 4, newest.X >> 4);
     }
 
     /// <summary>Truth's crowd frame with one body in it, whole (docs/server-protocol.md).</summary>
-    private static void TellRoom(VirtualNetwork network, VirtualHost to, ushort handle, MoveState state)
+    private static void TellRoom(Puppet to, ushort handle, MoveState state)
     {
         var record = new byte[13];
         record[0] = (byte)((handle << 1) | 1);
         BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(1), (ushort)(state.X >> 4));
         BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(3), (ushort)(state.Y >> 4));
         BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(5), (ushort)(state.Z >> 4));
-        VirtualNetwork.Tell(
-            to,
-            Kind.Crowd,
-            new CrowdFrame { Tick = (uint)(network.NowMs / 50), States = record }.ToArray()
-        );
+        to.Tell(Kind.Crowd, new CrowdFrame { Tick = (uint)(to.NowMs / 50), States = record }.ToArray());
     }
 
     [Theory]
@@ -441,12 +437,12 @@ public sealed class ParticipantTests
     [InlineData(-7_200_000)] // a machine that slept
     public void A_clock_that_is_wrong_is_corrected_by_truths_and_gossip_goes_both_ways(long aheadMs)
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network, aheadMs);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena, aheadMs);
         ada.Participant.Mesh.Publish(1, [1, 2, 3], ada.NowMs);
         bob.Participant.Mesh.Publish(1, [4, 5, 6], bob.NowMs);
         ada.Participant.Mesh.SetState("who", [1], ada.NowMs);
-        network.Run(1_000);
+        arena.Run(1_000);
         Assert.Equal((1L, 1L), (ada.Participant.Stats.GossipDelivered, bob.Participant.Stats.GossipDelivered));
         Assert.True(bob.Participant.Mesh.TryGetState("who", out _));
         Assert.Equal(0, bob.Participant.Mesh.Stats.Received(ReceiveResult.BadTime));
@@ -455,44 +451,44 @@ public sealed class ParticipantTests
     [Fact]
     public void Whoever_says_goodbye_is_gone_at_once_and_may_come_back()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
-        var walker = new Walker(network, ada);
-        network.Run(500, walker.Step);
-        ada.Participant.Leave(network.NowMs);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(500, walker.Step);
+        ada.Participant.Leave(arena.NowMs);
         Assert.Equal(ada.Participant.ReflexTick, ada.StatesTold[^1].Tick);
-        ada.Participant.TruthClosed(network.NowMs);
-        network.Run(50);
+        ada.Client.IsOffline = true;
+        arena.Run(50);
         Assert.Empty(bob.Participant.Neighbours);
 
-        network.Welcome(ada);
-        VirtualNetwork.Introduce(ada, bob);
-        network.Run(5_000, walker.Step);
+        arena.Join(ada);
+        arena.Run(5_000, walker.Step);
         Assert.Equal(NeighbourPath.Direct, Assert.Single(bob.Participant.Neighbours).Path);
     }
 
     [Fact]
     public void A_subscription_that_may_have_been_dropped_is_sent_again()
     {
-        var network = new VirtualNetwork();
-        var ada = network.Add("Ada");
-        network.Welcome(ada);
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        arena.Join(ada);
+        ada.Ignore(Kind.Delta);
         ada.Participant.Subscribe(new Subscribe { Id = 2, TableName = "blocks" });
-        VirtualNetwork.Tell(ada, Kind.Refusal, new Refusal { Code = RefusalCode.RateLimited }.ToArray());
-        network.Run(11_000);
+        ada.Tell(Kind.Refusal, new Refusal { Code = RefusalCode.RateLimited }.ToArray());
+        arena.Run(11_000);
         Assert.Equal([2u, 2u], ada.Subscribes.Select(subscribe => subscribe.Id));
     }
 
     [Fact]
     public void Whoever_left_truths_sight_and_has_no_link_is_gone()
     {
-        var network = new VirtualNetwork();
-        var ada = network.Add("Ada");
-        var bob = network.Add("Bob");
-        network.Welcome(ada);
-        Place(network, ada, bob, Spawn(bob.Participant.Self));
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        var bob = arena.Add("Bob");
+        arena.Join(ada);
+        Place(ada, bob, Spawn(bob.Id));
         Assert.Single(ada.Participant.Neighbours);
-        VirtualNetwork.Tell(ada, Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
+        ada.Tell(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
         Assert.Empty(ada.Participant.Neighbours);
     }
 
@@ -508,14 +504,14 @@ public sealed class ParticipantTests
     [InlineData(RefusalCode.Unauthenticated, false, TruthState.Down)] // a ticket that ran out on the way
     public void What_truth_said_last_tells_whether_to_try_again(RefusalCode code, bool live, TruthState state)
     {
-        var network = new VirtualNetwork();
-        var ada = network.Add("Ada");
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
         if (live)
-            network.Welcome(ada);
+            arena.Join(ada);
         else
-            ada.Participant.TruthOpened("ticket", network.NowMs);
-        VirtualNetwork.Tell(ada, Kind.Refusal, new Refusal { Code = code, Text = "why" }.ToArray());
-        ada.Participant.TruthClosed(network.NowMs);
+            ada.Participant.TruthOpened("ticket", arena.NowMs);
+        ada.Tell(Kind.Refusal, new Refusal { Code = code, Text = "why" }.ToArray());
+        ada.Participant.TruthClosed(arena.NowMs);
         Assert.Equal((state, code, "why"), Why(ada));
 
         // No answer after that: a server that stops is not expected to give one.
@@ -523,30 +519,30 @@ public sealed class ParticipantTests
         if (state == TruthState.Down)
             Assert.Equal(code == RefusalCode.Stopping, ada.Participant.TruthRefusal is not null);
 
-        static (TruthState, RefusalCode?, string?) Why(VirtualHost host) =>
+        static (TruthState, RefusalCode?, string?) Why(Puppet host) =>
             (host.Participant.TruthState, host.Participant.TruthRefusal?.Code, host.Participant.TruthRefusal?.Text);
     }
 
     /// <summary>Truth tells of a neighbour and where it is.</summary>
-    private static void Place(VirtualNetwork network, VirtualHost to, VirtualHost who, MoveState state)
+    private static void Place(Puppet to, Puppet who, MoveState state)
     {
         var near = new Wire.Neighbour
         {
-            Peer = who.Participant.Self,
+            Peer = who.Id,
             Name = "x",
             Handle = 9,
             X = state.X >> 4,
             Y = state.Y >> 4,
             Z = state.Z >> 4,
         };
-        VirtualNetwork.Tell(to, Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        to.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
     }
 
     [Fact]
     public void A_routed_signal_with_a_wrong_signature_is_refused()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
         using var key = EcdsaP256.Create();
         var payload = new Signal
         {
@@ -563,11 +559,11 @@ public sealed class ParticipantTests
             payload,
             2,
             key.Peer,
-            ada.Participant.Self,
+            ada.Id,
             signature: key.Sign(payload)
         );
-        ada.Participant.ReceiveLink(bob.Participant.Self, envelope.AsSpan(0, length), network.NowMs);
-        network.Run(100);
+        ada.Participant.ReceiveLink(bob.Id, envelope.AsSpan(0, length), arena.NowMs);
+        arena.Run(100);
         Assert.DoesNotContain(ada.Signals, s => s.To == key.Peer);
         Assert.True(ada.Participant.Stats.SignalsRefused > 0);
     }
@@ -575,8 +571,8 @@ public sealed class ParticipantTests
     [Fact]
     public void Whatever_bytes_come_nothing_breaks()
     {
-        var network = new VirtualNetwork();
-        var (ada, bob) = Linked(network);
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
         var random = new Random(20261121);
         var sample = new Hello { Ticket = "t" }.ToArray();
         for (var i = 0; i < 5_000; i++)
@@ -590,29 +586,28 @@ public sealed class ParticipantTests
                 (uint)random.Next(),
                 payload,
                 3,
-                random.Next(2) == 0 ? default : bob.Participant.Self
+                random.Next(2) == 0 ? default : bob.Id
             );
             for (var flips = random.Next(4); flips > 0; flips--)
                 envelope[random.Next(length)] ^= (byte)(1 << random.Next(8));
             if (random.Next(2) == 0)
-                ada.Participant.ReceiveTruth(envelope.AsSpan(0, random.Next(length)), network.NowMs);
+                ada.Participant.ReceiveTruth(envelope.AsSpan(0, random.Next(length)), arena.NowMs);
             else
-                ada.Participant.ReceiveLink(bob.Participant.Self, envelope.AsSpan(0, length), network.NowMs);
+                ada.Participant.ReceiveLink(bob.Id, envelope.AsSpan(0, length), arena.NowMs);
         }
 
-        network.Run(1_000);
+        arena.Run(1_000);
         Assert.True(ada.Participant.Stats.TruthRefused > 0);
     }
 
-    private static (VirtualHost Ada, VirtualHost Bob) Linked(VirtualNetwork network, long adaAheadMs = 0)
+    private static (Puppet Ada, Puppet Bob) Linked(Arena arena, long adaAheadMs = 0)
     {
-        var ada = network.Add("Ada", adaAheadMs);
-        var bob = network.Add("Bob");
-        network.Welcome(ada, bob);
-        VirtualNetwork.Introduce(ada, bob);
-        network.Run(5_000);
-        Assert.True(ada.Participant.Mesh.IsLinked(bob.Participant.Self, LinkKind.Direct), "no direct link");
-        Assert.True(bob.Participant.Mesh.IsLinked(ada.Participant.Self, LinkKind.Direct), "no direct link");
+        var ada = arena.Add("Ada", adaAheadMs);
+        var bob = arena.Add("Bob");
+        arena.Join(ada, bob);
+        arena.Run(5_000);
+        Assert.True(ada.Participant.Mesh.IsLinked(bob.Id, LinkKind.Direct), "no direct link");
+        Assert.True(bob.Participant.Mesh.IsLinked(ada.Id, LinkKind.Direct), "no direct link");
         return (ada, bob);
     }
 }

@@ -1,3 +1,5 @@
+using Egregore.Peer.Tests.Support;
+
 namespace Egregore.Peer.Tests;
 
 /// <summary>Nothing that was said to truth waits for ever.</summary>
@@ -6,12 +8,12 @@ public sealed class PatienceTests
     [Fact]
     public void A_server_that_hangs_before_its_welcome_is_given_up()
     {
-        var network = new VirtualNetwork();
-        var ada = network.Add("Ada");
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
         ada.Participant.TruthOpened("ticket", ada.NowMs);
-        network.Run(4_900);
+        arena.Run(4_900);
         Assert.False(ada.Participant.IsTruthSilent);
-        network.Run(100);
+        arena.Run(100);
         Assert.True(ada.Participant.IsTruthSilent);
     }
 }

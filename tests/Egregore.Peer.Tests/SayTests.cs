@@ -1,4 +1,5 @@
 using System.Text;
+using Egregore.Peer.Tests.Support;
 using Egregore.Wire;
 
 namespace Egregore.Peer.Tests;
@@ -6,16 +7,14 @@ namespace Egregore.Peer.Tests;
 /// <summary>What players say to each other.</summary>
 public sealed class SayTests
 {
-    private readonly VirtualNetwork _network = new();
-    private readonly VirtualHost _ada;
-    private readonly VirtualHost _bob;
+    private readonly Arena _arena = new();
+    private readonly Puppet _ada;
+    private readonly Puppet _bob;
     private readonly List<(PeerId Speaker, string Text)> _heard = [];
 
     public SayTests()
     {
-        (_ada, _bob) = (_network.Add("Ada"), _network.Add("Bob"));
-        _network.Welcome(_ada, _bob);
-        VirtualNetwork.Introduce(_ada, _bob);
+        (_ada, _bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
         _bob.Participant.Heard += (speaker, text) => _heard.Add((speaker, text));
     }
 
@@ -25,25 +24,27 @@ public sealed class SayTests
         var own = new List<string>();
         _ada.Participant.Heard += (_, text) => own.Add(text);
         // Before there is a link: it waits for one.
-        Assert.True(_ada.Participant.Say("Hello", _network.NowMs));
-        _network.Run(2_000);
-        Assert.True(_ada.Participant.Say("Grüße\u001b[2J\n", _network.NowMs));
-        _network.Run(1_000);
+        Assert.True(_ada.Participant.Say("Hello", _arena.NowMs));
+        _arena.Join(_ada, _bob);
+        _arena.Run(2_000);
+        Assert.True(_ada.Participant.Say("Grüße\u001b[2J\n", _arena.NowMs));
+        _arena.Run(1_000);
         Assert.Equal(["Hello", "Grüße [2J "], _heard.Select(said => said.Text));
-        Assert.All(_heard, said => Assert.Equal(_ada.Participant.Self, said.Speaker));
+        Assert.All(_heard, said => Assert.Equal(_ada.Id, said.Speaker));
         Assert.Equal(["Hello", "Grüße [2J "], own);
     }
 
     [Fact]
     public void An_honest_speaker_is_told_what_is_too_long_or_too_much()
     {
-        var say = (string text) => _ada.Participant.Say(text, _network.NowMs);
+        _arena.Join(_ada, _bob);
+        var say = (string text) => _ada.Participant.Say(text, _arena.NowMs);
         Assert.False(say(""));
         Assert.False(say(new string('x', 1_025)));
         Assert.Equal([true, true, true, true, false], Enumerable.Range(0, 5).Select(i => say($"{i}")));
-        _network.Run(1_000);
+        _arena.Run(1_000);
         Assert.Equal([true, true, false], Enumerable.Range(5, 3).Select(i => say($"{i}")));
-        _network.Run(1_000);
+        _arena.Run(1_000);
         Assert.Equal(6, _heard.Count);
         Assert.Equal(0, _bob.Participant.Stats.SaysRefused);
     }
@@ -51,15 +52,16 @@ public sealed class SayTests
     [Fact]
     public void Whoever_floods_is_muted_for_a_while()
     {
-        _network.Run(2_000);
+        _arena.Join(_ada, _bob);
+        _arena.Run(2_000);
         Flood(100, 10);
         Assert.Equal(8, _heard.Count);
         Assert.Equal(92, _bob.Participant.Stats.SaysRefused);
 
-        _network.Run(5_000);
+        _arena.Run(5_000);
         Flood(1, 10);
         Assert.Equal(8, _heard.Count);
-        _network.Run(6_000);
+        _arena.Run(6_000);
         Flood(1, 1_025);
         Assert.Equal(8, _heard.Count);
         Flood(1, 1_024);
@@ -72,12 +74,12 @@ public sealed class SayTests
         for (var i = 0; i < count; i++)
         {
             var text = Encoding.UTF8.GetBytes($"{i}".PadRight(bytes));
-            _ada.Participant.Mesh.Publish(Participant.SayTopic, text, _network.NowMs);
+            _ada.Participant.Mesh.Publish(Participant.SayTopic, text, _arena.NowMs);
             // As many as may be verified at a time.
             if (i % 32 == 31)
-                _network.Run(50);
+                _arena.Run(50);
         }
 
-        _network.Run(1_000);
+        _arena.Run(1_000);
     }
 }

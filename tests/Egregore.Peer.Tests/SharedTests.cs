@@ -1,19 +1,20 @@
+using Egregore.Peer.Tests.Support;
+
 namespace Egregore.Peer.Tests;
 
 /// <summary>What pages tell each other beside rows.</summary>
 public sealed class SharedTests
 {
-    private readonly VirtualNetwork _network = new();
-    private readonly VirtualHost _ada;
-    private readonly VirtualHost _bob;
+    private readonly Arena _arena = new();
+    private readonly Puppet _ada;
+    private readonly Puppet _bob;
 
     public SharedTests()
     {
-        (_ada, _bob) = (_network.Add("Ada"), _network.Add("Bob"));
-        _network.Welcome(_ada, _bob);
-        VirtualNetwork.Introduce(_ada, _bob);
-        _network.Run(2_000);
-        _network.TruthGoes();
+        (_ada, _bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
+        _arena.Join(_ada, _bob);
+        _arena.Run(2_000);
+        _arena.StopServer();
     }
 
     [Fact]
@@ -21,14 +22,14 @@ public sealed class SharedTests
     {
         var changed = new List<string>();
         _bob.Participant.SharedChanged += changed.Add;
-        Assert.True(_ada.Participant.Share("map", "hills", _network.NowMs));
-        _network.Run(500);
+        Assert.True(_ada.Participant.Share("map", "hills", _arena.NowMs));
+        _arena.Run(500);
         Assert.Equal("hills", _bob.Participant.Shared("map"));
-        Assert.True(_bob.Participant.Share("map", null, _network.NowMs));
-        _network.Run(500);
+        Assert.True(_bob.Participant.Share("map", null, _arena.NowMs));
+        _arena.Run(500);
         Assert.Null(_ada.Participant.Shared("map"));
         Assert.Equal(["map", "map"], changed);
-        Assert.False(_ada.Participant.Share("", "x", _network.NowMs));
+        Assert.False(_ada.Participant.Share("", "x", _arena.NowMs));
     }
 
     [Fact]
@@ -36,10 +37,10 @@ public sealed class SharedTests
     {
         var heard = new List<string>();
         _bob.Participant.BroadcastHeard += (_, text) => heard.Add(text);
-        var sent = Enumerable.Range(0, 50).Count(i => _ada.Participant.Broadcast($"{i}", _network.NowMs));
-        _network.Run(1_000);
+        var sent = Enumerable.Range(0, 50).Count(i => _ada.Participant.Broadcast($"{i}", _arena.NowMs));
+        _arena.Run(1_000);
         Assert.Equal(20, sent);
         Assert.Equal(20, heard.Count);
-        Assert.False(_ada.Participant.Broadcast(new string('x', 1_025), _network.NowMs));
+        Assert.False(_ada.Participant.Broadcast(new string('x', 1_025), _arena.NowMs));
     }
 }

@@ -1,4 +1,5 @@
 using Egregore.Immunity;
+using Egregore.Peer.Tests.Support;
 using Egregore.Voxels;
 using Egregore.Wire;
 
@@ -7,36 +8,35 @@ namespace Egregore.Peer.Tests;
 /// <summary>Eve is Ada's witness. They cannot link to each other; Bob and Finn hear both.</summary>
 public sealed class WitnessTests
 {
-    private const ushort AdasHandle = 1;
-
-    private readonly VirtualNetwork _network = new() { RelaysSignalsOnly = true };
-    private readonly VirtualHost _ada;
-    private readonly VirtualHost _bob;
-    private readonly VirtualHost _eve;
-    private readonly VirtualHost _finn;
+    private readonly Arena _arena = new() { RelaysSignalsOnly = true };
+    private readonly Puppet _ada;
+    private readonly Puppet _bob;
+    private readonly Puppet _eve;
+    private readonly Puppet _finn;
     private readonly Walker _adaWalks;
     private readonly Walker _eveWalks;
 
     public WitnessTests()
     {
-        (_ada, _bob, _eve, _finn) = (
-            _network.Add("Ada"),
-            _network.Add("Bob"),
-            _network.Add("Eve"),
-            _network.Add("Finn")
-        );
-        _network.Apart = (_ada, _eve);
-        _network.Welcome(_ada, _bob, _eve, _finn);
-        VirtualNetwork.ShowAll(_ada, _bob, _eve, _finn);
-        (_adaWalks, _eveWalks) = (new Walker(_network, _ada), new Walker(_network, _eve));
+        (_ada, _bob, _eve, _finn) = (_arena.Add("Ada"), _arena.Add("Bob"), _arena.Add("Eve"), _arena.Add("Finn"));
+        _arena.KeepApart(_ada, _eve);
+        // The test draws the witnesses. A closer look by the server would shift the times of attestations.
+        Puppet[] all = [_ada, _bob, _eve, _finn];
+        Array.ForEach(all, puppet => puppet.Ignore(Kind.Witnesses, Kind.Attend));
+        _arena.Join(all);
+        (_adaWalks, _eveWalks) = (new Walker(_ada), new Walker(_eve));
         Run(4_000);
-        Assert.Equal(NeighbourPath.Hearsay, _eve.Participant.FindNeighbour(_ada.Participant.Self)!.Path);
-        VirtualNetwork.Tell(_ada, Kind.Witnesses, new Witnesses { Peers = [_eve.Participant.Self] }.ToArray());
+        Assert.Equal(NeighbourPath.Hearsay, _eve.Participant.FindNeighbour(_ada.Id)!.Path);
+        _ada.Tell(Kind.Witnesses, new Witnesses { Peers = [_eve.Id] }.ToArray());
     }
+
+    private ushort AdasHandle => _eve.HandleOf(_ada);
 
     [Fact]
     public void A_witness_without_a_link_attests_every_step_in_one_message_every_five_seconds()
     {
+        Run(5_000);
+        _eve.Told.Clear();
         Run(15_000);
         Assert.Equal(3, _eve.Told.Count(told => told.Kind == Kind.Attestation));
         var stretches = Attested();
@@ -52,7 +52,7 @@ public sealed class WitnessTests
     public void A_witness_accuses_a_player_who_hovers_as_soon_as_that_is_signed()
     {
         _adaWalks.State = _adaWalks.State with { Y = _adaWalks.State.Y + (4 * MoveState.BlockUnits) };
-        _network.Run(700, _adaWalks.Send);
+        _arena.Run(700, _adaWalks.Send);
         Assert.Contains(Attested(), stretch => stretch.Count == 0);
     }
 
@@ -63,13 +63,13 @@ public sealed class WitnessTests
         var own = new OwnMotion(motion, _ada.Participant);
         var state = new byte[MoveState.SizeBytes];
         _adaWalks.State.Write(state);
-        own.Advance(_network.NowMs, default);
+        own.Advance(_arena.NowMs, default);
         for (var i = 0; i < 6; i++)
         {
             own.Begin(state);
-            _network.Run(1_000, () =>
+            _arena.Run(1_000, () =>
             {
-                own.Advance(_network.NowMs, new byte[motion.InputSizeBytes]);
+                own.Advance(_arena.NowMs, new byte[motion.InputSizeBytes]);
                 _eveWalks.Step();
             });
             MoveState.TryRead(own.Now, out var now);
@@ -101,12 +101,12 @@ public sealed class WitnessTests
     [Fact]
     public void A_witness_refuses_an_account_with_padding()
     {
-        VirtualNetwork.Tell(_ada, Kind.AccountRequest, new AccountRequest { Tick = 1 }.ToArray());
+        _ada.Tell(Kind.AccountRequest, new AccountRequest { Tick = 1 }.ToArray());
         Accusation.TryRead(_ada.Told[^1].Payload, out var account);
         foreach (var padding in (int[])[0, 1_000])
         {
             var padded = account! with { OtherCheckpoint = new byte[padding] };
-            _ada.Participant.Mesh.SendAcross(_eve.Participant.Self, padded.ToArray(), Kind.Account);
+            _ada.Participant.Mesh.SendAcross(_eve.Id, padded.ToArray(), Kind.Account);
             Run(50);
             Assert.Equal(padding / 1_000, _eve.Participant.Stats.CheckpointsRefused);
         }
@@ -115,7 +115,7 @@ public sealed class WitnessTests
     [Fact]
     public void A_player_shows_truth_all_that_it_has_signed_since_a_tick()
     {
-        VirtualNetwork.Tell(_ada, Kind.AccountRequest, new AccountRequest { Tick = 45 }.ToArray());
+        _ada.Tell(Kind.AccountRequest, new AccountRequest { Tick = 45 }.ToArray());
         var firsts = _ada
             .Told.Where(told => told.Kind == Kind.Account)
             .Select(told =>
@@ -132,10 +132,10 @@ public sealed class WitnessTests
         // Each hears from the other that Ada is elsewhere.
         Tamper(Kind.Digest, (from, to) => (from, to) == (_bob, _finn) || (from, to) == (_finn, _bob), MoveAda);
         Run(3_000);
-        foreach (var neighbour in (VirtualHost[])[_bob, _finn])
+        foreach (var neighbour in (Puppet[])[_bob, _finn])
         {
             var shown = neighbour.Told.First(told => told.Kind == Kind.Checkpoint);
-            Assert.Equal(_ada.Participant.Self, Equivocation.VerifyOne(shown.Payload)!.Value.Peer);
+            Assert.Equal(_ada.Id, Equivocation.VerifyOne(shown.Payload)!.Value.Peer);
         }
     }
 
@@ -161,18 +161,18 @@ public sealed class WitnessTests
         message[message.AsSpan().IndexOf(frame.States) + 2] ^= 0x80;
     }
 
-    private void Run(int milliseconds) => _network.Run(milliseconds, () =>
+    private void Run(int milliseconds) => _arena.Run(milliseconds, () =>
         {
             _adaWalks.Step();
             _eveWalks.Step();
         });
 
     /// <summary>Changes messages of one kind in place, on some links.</summary>
-    private void Tamper(Kind kind, Func<VirtualHost, VirtualHost, bool> isOn, Action<byte[], byte[]> change) =>
-        _network.Tamper = (from, to, message) =>
+    private void Tamper(Kind kind, Func<Puppet, Puppet, bool> isOn, Action<byte[], byte[]> change) =>
+        _arena.Tamper = (from, to, message) =>
         {
             EnvelopeCodec.TryRead(message, out var view);
-            if (view.Header.Kind == kind && isOn(_network[from], _network[to]))
+            if (view.Header.Kind == kind && isOn(_arena[from], _arena[to]))
                 change(message, view.Payload.ToArray());
             return message;
         };

@@ -1,6 +1,7 @@
 using System.Numerics;
 using Egregore;
 using Egregore.Physics;
+using Egregore.Testing;
 using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
@@ -21,7 +22,7 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
     private const float Gravity = 20;
 
     private static readonly WorldOptions Options = new() { Seed = 7 };
-    private readonly MemoryJournal _journal = new();
+    private readonly MemoryJournalStore _journal = new(isFull: () => false);
     private readonly ulong _session;
     private ClientCache? _cache;
     private uint _frame;

@@ -187,9 +187,13 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     public void RemoteSignal(PeerId peer, uint connection, SignalType type, string data, string mid)
     {
         if (type == SignalType.Offer)
+        {
             Describe(peer, connection, SignalType.Answer);
+        }
         else if (type == SignalType.Bye && HasLink(peer, connection))
+        {
             HangUp(peer);
+        }
         else if (type == SignalType.Answer && test.ClientOf(peer) is { } other)
         {
             test.Clock.After(HandshakeOneWayTrips * (test.Path(this, other) ?? Network).LatencyMs, () =>

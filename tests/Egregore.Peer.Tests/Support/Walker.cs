@@ -2,10 +2,10 @@ using Egregore.Voxels;
 using VoxelArena;
 using static VoxelArena.VoxelArenaGame;
 
-namespace Egregore.Peer.Tests;
+namespace Egregore.Peer.Tests.Support;
 
 /// <summary>Walks in a circle by the game's own rules.</summary>
-internal sealed class Walker(VirtualNetwork network, VirtualHost host)
+internal sealed class Walker(Puppet host)
 {
     private readonly byte[] _bytes = new byte[MoveState.SizeBytes];
 
@@ -32,6 +32,6 @@ internal sealed class Walker(VirtualNetwork network, VirtualHost host)
     public void Send()
     {
         State.Write(_bytes);
-        host.Participant.SendReflex(_bytes, network.NowMs);
+        host.Participant.SendReflex(_bytes, host.NowMs);
     }
 }

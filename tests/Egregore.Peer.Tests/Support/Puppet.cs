@@ -1,0 +1,158 @@
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World;
+using VoxelArena;
+
+namespace Egregore.Peer.Tests.Support;
+
+/// <summary>
+/// A client core that moves only when the test moves it. This host records what the core does, and passes it on to the
+/// virtual network.
+/// </summary>
+internal sealed class Puppet : IParticipantHost
+{
+    private const ushort Blocks = 1;
+
+    private readonly Arena _arena;
+
+    public Puppet(Arena arena, VirtualClient client, string name, bool isLawless)
+    {
+        (_arena, Client, Game) = (arena, client, new ZonedArena(arena.ZoneCells));
+        var options = new WorldOptions { Seed = arena.World.Options.Server.Seed };
+        var world = WorldDefinition.Of(Game, options);
+        client.Participant = new Participant(
+            Key.PublicKey,
+            name,
+            isLawless ? world.With(new Lawless(world.Reflex!)) : world,
+            new ParticipantOptions { CheckpointStates = 10 },
+            Id.Low,
+            this,
+            NowMs
+        );
+        // Movement is judged only once the blocks are known.
+        Participant.Subscribe(new Subscribe { Id = Blocks, TableName = "blocks" });
+    }
+
+    public VirtualClient Client { get; }
+
+    public Participant Participant => Client.Participant;
+
+    public EcdsaP256 Key => Client.Key;
+
+    public PeerId Id => Key.Peer;
+
+    /// <summary>The time on its own clock.</summary>
+    public long NowMs => Client.NowMs;
+
+    public bool HasJoined => Participant.TruthLive && Participant.Cache.IsComplete(Blocks);
+
+    public VoxelArenaGame Game { get; }
+
+    /// <summary>The WebRTC signals that the core has accepted.</summary>
+    public List<(PeerId To, SignalType Type)> Signals { get; } = [];
+
+    /// <summary>How often it has signed something.</summary>
+    public int Signatures { get; private set; }
+
+    /// <summary>How often it has asked other players to sign their movement.</summary>
+    public int AccountsAsked { get; private set; }
+
+    /// <summary>Its messages for the server itself.</summary>
+    public List<(Kind Kind, byte[] Payload)> Told { get; } = [];
+
+    /// <summary>Its messages that the server is to relay.</summary>
+    public List<(Kind Kind, byte[] Payload)> Relayed { get; } = [];
+
+    /// <summary>Its motion states for the server: the last tick, and one or more states.</summary>
+    public List<(uint Tick, byte[] States)> StatesTold { get; } = [];
+
+    /// <summary>The handles of the players whose positions it has requested from the server.</summary>
+    public List<ushort[]> AskedFor => [.. Sent<Unseen>(Kind.Unseen).Select(unseen => unseen.Handles.ToArray())];
+
+    public List<byte[]> Accusations =>
+        [.. Told.Where(told => told.Kind == Kind.Accusation).Select(told => told.Payload)];
+
+    /// <summary>The links in its newest report.</summary>
+    public MeshLink[] Links => [.. Sent<MeshReport>(Kind.MeshReport).Last().Links];
+
+    /// <summary>Its subscriptions, other than that to the blocks.</summary>
+    public List<Subscribe> Subscribes => [.. Sent<Subscribe>(Kind.Subscribe).Where(one => one.Id != Blocks)];
+
+    public static Kind? KindOf(byte[] message) =>
+        EnvelopeCodec.TryRead(message, out var view) == VerifyError.None ? view.Header.Kind : null;
+
+    /// <summary>Drops the server's messages of these kinds, so that the test can send its own.</summary>
+    public void Ignore(params Kind[] kinds) => Client.Drops = message => kinds.Contains(KindOf(message)!.Value);
+
+    /// <summary>Hands the core a message as if the server had sent it.</summary>
+    public void Tell(Kind kind, byte[] payload) => Participant.ReceiveTruth(Envelopes.Write(kind, 1, payload), NowMs);
+
+    /// <summary>The handle by which the server has introduced another player; 0 if it has not.</summary>
+    public ushort HandleOf(Puppet other) => Participant.FindNeighbour(other.Id)?.Handle ?? 0;
+
+    public void SendTruth(ReadOnlySpan<byte> message)
+    {
+        Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(message, out var view));
+        (view.HasTarget ? Relayed : Told).Add((view.Header.Kind, view.Payload.ToArray()));
+        if (view is { Header.Kind: Kind.Reflex, HasTarget: false })
+            StatesTold.Add((view.Header.Sequence, view.Payload.ToArray()));
+        if (!view.HasTarget || !_arena.RelaysSignalsOnly || view.Header.Kind == Kind.Signal)
+            Client.SendTruth(message);
+    }
+
+    public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message)
+    {
+        var bytes = message.ToArray();
+        if (KindOf(bytes) == Kind.AccountRequest)
+            AccountsAsked++;
+        Client.SendLink(peer, channel, _arena.Tamper?.Invoke(Id, peer, bytes) ?? bytes);
+    }
+
+    public void Dial(PeerId peer, uint connection) => Client.Dial(peer, connection);
+
+    public void RemoteSignal(PeerId peer, uint connection, SignalType type, string data, string mid)
+    {
+        Signals.Add((peer, type));
+        Client.RemoteSignal(peer, connection, type, data, mid);
+    }
+
+    public void HangUp(PeerId peer) => Client.HangUp(peer);
+
+    public void Sign(uint request, ReadOnlySpan<byte> bytes)
+    {
+        Signatures++;
+        Client.Sign(request, bytes);
+    }
+
+    public void Verify(
+        uint request,
+        ReadOnlySpan<byte> publicKey,
+        ReadOnlySpan<byte> signature,
+        ReadOnlySpan<byte> bytes
+    ) => Client.Verify(request, publicKey, signature, bytes);
+
+    private IEnumerable<T> Sent<T>(Kind kind)
+        where T : class, IFlatTable<T> =>
+        Told.Where(told => told.Kind == kind)
+            .Select(told =>
+            {
+                Assert.Equal(
+                    VerifyError.None,
+                    T.TryRead(told.Payload, VerifyLimits.OfSize(told.Payload.Length), out var value)
+                );
+                return value!;
+            });
+}
+
+/// <summary>The game's rules as a changed client has them: nothing looks wrong to it.</summary>
+internal sealed class Lawless(IReflexRules rules) : IReflexRules
+{
+    public int StateSizeBytes => rules.StateSizeBytes;
+
+    public int TickRateHz => rules.TickRateHz;
+
+    public ReflexPosition Position(ReadOnlySpan<byte> state) => rules.Position(state);
+
+    public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
+        Verdict.Ignore;
+}
