@@ -60,7 +60,7 @@ build_web() {
 # .NET for the tab of any game, to artifacts/tab; skipped while no source is newer.
 build_tab() {
   local loader=artifacts/tab/wwwroot/_framework/dotnet.js
-  local projects=(src/sdk/Egregore src/hosts/Egregore.Browser src/core/Egregore.Crdt src/core/Egregore.Immunity src/core/Egregore.Mesh src/packages/Egregore.Package/tab src/core/Egregore.Peer src/hosts/Egregore.Tab src/core/Egregore.Wire src/sdk/Egregore.Generator src/core/Egregore.World schema)
+  local projects=(src/sdk/Egregore src/hosts/Egregore.Browser src/core/Egregore.Crdt src/core/Egregore.Immunity src/core/Egregore.Mesh src/packages/Egregore/tab src/core/Egregore.Peer src/hosts/Egregore.Tab src/core/Egregore.Wire src/sdk/Egregore.Generator src/core/Egregore.World schema)
   if [ ! -e "$loader" ] || [ -n "$(find "${projects[@]}" \( -name obj -o -name bin \) -prune -o -type f -newer "$loader" -print -quit)" ]; then
     say "building .NET for the tab of any game"
     dotnet publish src/hosts/Egregore.Tab -nologo -v quiet >&2 && touch "$loader"
@@ -90,7 +90,7 @@ build_arena_tab() {
   if [ "$(cat $tab/game.sha256 2>/dev/null)" != "$hash" ] || [ "$engine/Egregore.Tab.dll" -nt $tab/game.sha256 ]; then
     say "making .NET for the tab as small as the arena allows"
     rm -rf $arena/obj/tab/publish
-    dotnet publish src/packages/Egregore.Package/tab/Egregore.GameTab.csproj -c Release -nologo -v quiet -p:Game="$dll" -p:Engine="$engine" -p:ObjFolder="$PWD/$arena/obj/tab/" >&2 || return 1
+    dotnet publish src/packages/Egregore/tab/Egregore.GameTab.csproj -c Release -nologo -v quiet -p:Game="$dll" -p:Engine="$engine" -p:ObjFolder="$PWD/$arena/obj/tab/" >&2 || return 1
     rm -rf $tab
     cp -r $arena/obj/tab/publish/wwwroot/_framework $tab
     echo "$hash" >$tab/game.sha256

@@ -1,5 +1,5 @@
 // Compiles the standard kernels (AssemblyScript) and meters them: kernels/NAME/NAME.ts becomes kernels/NAME/NAME.wasm,
-// which every host runs, and kernels.json names them all. The modules of kernels/examples are built, too.
+// which every host runs, and kernels.json names them all. Those of kernels/examples are built for the arena.
 //
 //   npm ci && node build.mjs             writes them; metering is our own, so it needs the .NET SDK
 //   node build.mjs --compile FOLDER      only compiles, to FOLDER/NAME.wasm: what the tests meter and
@@ -87,7 +87,7 @@ for (const name of Object.keys(KERNELS)) await compile(name, join(folder, `${nam
 if (!only) {
   const pairs = Object.keys(KERNELS).flatMap((name) => [
     join(folder, `${name}.wasm`),
-    join(here, folderOf(name), `${name}.wasm`),
+    join(here, folderOf(name) === 'examples' ? '../games/VoxelArena/Kernels' : name, `${name}.wasm`),
   ]);
   execFileSync('dotnet', ['run', join(here, 'meter.cs'), '--', ...pairs], { stdio: 'inherit' });
   rmSync(folder, { recursive: true });

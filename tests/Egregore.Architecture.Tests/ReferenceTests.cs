@@ -127,22 +127,12 @@ public sealed class ReferenceTests
             "Egregore.Physics",
         ],
         ["Egregore"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World"],
-        ["CoinRush"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["CoinRush.Desktop"] = ["Egregore.Wire", "Egregore.World", "Egregore", "Egregore.Client", "CoinRush"],
-        ["FourInARow"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["Orchard"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
-        ["VoxelArena"] =
-        [
-            "Egregore.Generator",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore",
-            "Egregore.Content",
-            "Egregore.Judges",
-            "Egregore.Photos",
-            "Egregore.Physics",
-            "Egregore.Voxels",
-        ],
+        // The samples reference packages instead.
+        ["CoinRush"] = [],
+        ["CoinRush.Desktop"] = ["CoinRush"],
+        ["FourInARow"] = [],
+        ["Orchard"] = [],
+        ["VoxelArena"] = [],
         ["Egregore.Browser"] = ["Egregore.Wire", "Egregore.Peer"],
         ["Egregore.Tab"] =
         [
@@ -218,8 +208,6 @@ public sealed class ReferenceTests
             "Egregore.Wasm",
             "Egregore.Work",
         ],
-        ["Egregore.Package"] = ["Egregore.Cli"],
-        ["Egregore.Templates"] = [],
         ["Egregore.Tool"] =
         [
             "Egregore",

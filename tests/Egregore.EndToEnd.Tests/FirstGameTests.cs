@@ -27,6 +27,8 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
         await maker.RunAsync("new", "egregore", "-n", "MyGame");
         Assert.True(maker.Lines() <= 120, $"the template has {maker.Lines()} lines");
+        var project = await File.ReadAllTextAsync(Path.Combine(maker.Game, "MyGame.csproj"));
+        await maker.AddPackagesAsync("Egregore.Content");
 
         // Whoever is there first has the coin.
         using var first = maker.Start("run", "--", "--url", maker.Address);
@@ -92,7 +94,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         // For .NET 8, where Godot is, the same rules are also in a native program. There is no workshop for it.
         second.Kill();
         await maker.ChangeAsync("MyGame.cs", text => text.Replace(Workshop, "", StringComparison.Ordinal));
-        await maker.ChangeAsync("MyGame.csproj", text => text.Replace("net10.0", "net8.0", StringComparison.Ordinal));
+        await maker.ChangeAsync("MyGame.csproj", _ => project.Replace("net10.0", "net8.0", StringComparison.Ordinal));
         await maker.BuildDesktopAsync();
 
         // Published, it runs without the project and the packages, and both go on.

@@ -22,7 +22,7 @@ internal sealed class Maker : IDisposable
               </packageSources>
               <packageSourceMapping>
                 <packageSource key="feed"><package pattern="Egregore*" /></packageSource>
-                <packageSource key="sdk"><package pattern="Microsoft.*" /></packageSource>
+                <packageSource key="sdk"><package pattern="*" /></packageSource>
               </packageSourceMapping>
             </configuration>
             """
@@ -38,12 +38,18 @@ internal sealed class Maker : IDisposable
     /// <summary>Environment variables for the commands that <see cref="Start"/> runs.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
+    /// <summary>The folder that holds all projects.</summary>
+    public string Folder => _folder;
+
+    /// <summary>The name of the game's project.</summary>
+    public string Name { get; init; } = "MyGame";
+
     /// <summary>The folder of the game's project.</summary>
-    public string Game => Path.Combine(_folder, "MyGame");
+    public string Game => Path.Combine(_folder, Name);
 
     private static string Vite => Path.Combine(ServerProcess.Root(), "web/node_modules/vite/bin/vite.js");
 
-    private static string Feed => Path.Combine(ServerProcess.Root(), "artifacts/packages");
+    public static string Feed => Path.Combine(ServerProcess.Root(), "artifacts/packages");
 
     private static string SdkPackages =>
         Environment.GetEnvironmentVariable("NUGET_PACKAGES")
@@ -58,8 +64,46 @@ internal sealed class Maker : IDisposable
             ? package
             : throw new InvalidOperationException("there are no packages: run ./pack first");
 
-    public int Lines() =>
-        Directory.EnumerateFiles(Game, "*", SearchOption.AllDirectories).Sum(file => File.ReadLines(file).Count());
+    /// <summary>The lines of the game, without its tests.</summary>
+    public int Lines() => LinesIn(Game) - LinesIn(Path.Combine(Game, "tests"));
+
+    /// <summary>Creates the game from the template, and adds packages to it.</summary>
+    public async Task NewGameAsync(params string[] packages)
+    {
+        await RunAsync("new", "install", Package("Egregore.Templates"));
+        await RunAsync("new", "egregore", "-n", Name);
+        await AddPackagesAsync(packages);
+    }
+
+    public async Task AddPackagesAsync(params string[] packages)
+    {
+        foreach (var package in packages)
+        {
+            var reference = $"""<PackageReference Include="{package}" Version="0.1.0" /></ItemGroup>""";
+            await ChangeAsync(Name + ".csproj", text =>
+                text.Replace("</ItemGroup>", reference, StringComparison.Ordinal)
+            );
+        }
+    }
+
+    /// <summary>Copies the sources of a sample, without anything that was built.</summary>
+    public void CopySample(string name)
+    {
+        Copy(new DirectoryInfo(Path.Combine(ServerProcess.Root(), "games", name)), Path.Combine(_folder, name));
+
+        void Copy(DirectoryInfo from, string to)
+        {
+            Directory.CreateDirectory(to);
+            foreach (var file in from.EnumerateFiles())
+                file.CopyTo(Path.Combine(to, file.Name));
+            foreach (var folder in from.EnumerateDirectories())
+            {
+                var isBuiltPage = folder.Name == "wwwroot" && from.EnumerateDirectories("page").Any();
+                if (folder.Name is not ("bin" or "obj" or "data" or "node_modules") && !isBuiltPage)
+                    Copy(folder, Path.Combine(to, folder.Name));
+            }
+        }
+    }
 
     public async Task RunAsync(params string[] arguments)
     {
@@ -70,9 +114,9 @@ internal sealed class Maker : IDisposable
     public MakerCommand Start(params string[] arguments) => new(_folder, Game, arguments, variables: Variables);
 
     /// <summary>Publishes the game, and leaves nothing else of it.</summary>
-    public async Task PublishAsync(string folder)
+    public async Task PublishAsync(string folder, params string[] options)
     {
-        using (var publish = Start("publish", "-o", folder))
+        using (var publish = Start(["publish", "-o", folder, .. options]))
             await publish.EndsAsync();
         Directory.Move(Path.Combine(Game, folder), Published);
         Directory.Delete(Game, recursive: true);
@@ -187,4 +231,7 @@ internal sealed class Maker : IDisposable
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    private static int LinesIn(string folder) =>
+        Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Sum(file => File.ReadLines(file).Count());
 }

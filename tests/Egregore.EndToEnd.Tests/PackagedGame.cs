@@ -54,8 +54,7 @@ public sealed class PackagedGame : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        await Maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await Maker.RunAsync("new", "egregore", "-n", "MyGame");
+        await Maker.NewGameAsync();
         await Maker.ChangeAsync("MyGame.cs", _ => Rules);
         await Maker.ChangeAsync("MyGame.csproj", text =>
             text.Replace(

@@ -3,18 +3,23 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
+using System.Runtime.InteropServices;
 using System.Text;
+using Egregore.Bench.Nodes;
 using Egregore.Helpers;
+using Xunit.Abstractions;
 
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The server as the package has it, which differs from the one that a clone builds.</summary>
 [Trait("Suite", "Full")]
 [Collection(nameof(Alone))]
-public sealed class PackagedServerTests : IAsyncLifetime, IDisposable
+public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
     private const string Listens = "Open it in two windows";
     private const string Missing = "Wasmtime's native library is missing";
+
+    private static readonly string Platform = $"linux-{RuntimeInformation.OSArchitecture}".ToLowerInvariant();
 
     private readonly Maker _maker = new();
     private readonly HttpClient _http = new();
@@ -22,8 +27,7 @@ public sealed class PackagedServerTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         _http.BaseAddress = new Uri(_maker.Address);
-        await _maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await _maker.RunAsync("new", "egregore", "-n", "MyGame");
+        await _maker.NewGameAsync();
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
@@ -40,7 +44,10 @@ public sealed class PackagedServerTests : IAsyncLifetime, IDisposable
         const string Key = "the-api-key-of-the-packaged-server";
         _maker.Variables["EGREGORE_API_KEYS"] = "tests=" + Key;
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", Key);
-        using var server = _maker.Start("run", "--", "--url", _maker.Address);
+        await _maker.AddPackagesAsync("Egregore.Helpers");
+        await _maker.RunAsync("build", "MyGame");
+        Directory.Delete(Path.Combine(_maker.Game, "bin/Debug/net10.0/runtimes"), recursive: true);
+        using var server = _maker.Start("run", "--no-build", "--", "--url", _maker.Address);
         await server.SaysAsync(Listens);
 
         using var task = await _http.PostAsJsonAsync("api/tasks", new TaskSubmitted(new('0', 64), "AA==", null, null));
@@ -49,8 +56,106 @@ public sealed class PackagedServerTests : IAsyncLifetime, IDisposable
         using var health = await _http.GetAsync("health");
         Assert.Equal(HttpStatusCode.OK, health.StatusCode);
 
-        using var lend = _maker.Start("../packages/egregore/0.1.0/host/egregore.dll", "lend", _maker.Address);
+        using var lend = _maker.Start("run", "--no-build", "--", "lend", _maker.Address);
         await lend.SaysAsync("error: " + Missing);
+    }
+
+    [Fact]
+    public async Task The_template_passes_its_test_and_is_published_for_one_platform_in_25_MB()
+    {
+        using (var test = _maker.Start("test", "tests"))
+        {
+            await test.EndsAsync();
+            Assert.Matches(@"Passed: +1,", test.Output);
+        }
+
+        await File.WriteAllTextAsync(Path.Combine(_maker.Game, "appsettings.json"), "{}");
+        await _maker.PublishAsync("server", "-r", Platform);
+        var files = new DirectoryInfo(_maker.Published).GetFiles("*", SearchOption.AllDirectories);
+        output.WriteLine($"published: {files.Sum(file => file.Length)} bytes");
+        Assert.InRange(files.Sum(file => file.Length), 1, 25_000_000);
+        Assert.Contains(files, file => file.Name == "appsettings.json");
+        using var server = _maker.StartPublished("egregore.dll", "MyGame.dll", "--url", _maker.Address);
+        await server.SaysAsync(Listens);
+
+        // It has no modules, and says which package brings them.
+        using var lend = _maker.StartPublished("egregore.dll", "MyGame.dll", "lend");
+        await lend.SaysAsync("dotnet add package Egregore.Helpers");
+        using var node = _maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--cluster", "Host=db");
+        await node.SaysAsync("dotnet add package Egregore.Cluster");
+    }
+
+    [Fact]
+    public async Task A_published_game_runs_as_a_node_and_both_it_and_the_tool_lend_to_it()
+    {
+        await _maker.AddPackagesAsync("Egregore.Helpers", "Egregore.Cluster");
+        await _maker.RunAsync("tool", "install", "Egregore.Cli", "--version", "0.1.0", "--tool-path", "tool");
+        await _maker.PublishAsync("server", "-r", Platform);
+        using var postgres = new Postgres();
+        string[] cluster = ["--cluster", postgres.Database, "--node-endpoint", $"127.0.0.1:{Postgres.FreePort()}"];
+        using var server = _maker.StartPublished(["egregore.dll", "MyGame.dll", "--url", _maker.Address, .. cluster]);
+        await server.SaysAsync(Listens);
+        Assert.Contains(_maker.Address, await _http.GetStringAsync("where"), StringComparison.Ordinal);
+
+        string[] lend = ["lend", _maker.Address, "--cores", "1", "--busy", "100", "--json"];
+        using var game = _maker.StartPublished(["egregore.dll", "MyGame.dll", .. lend]);
+        var command = Path.Combine(_maker.Folder, "tool/egregore");
+        using var tool = new MakerCommand(_maker.Folder, _maker.Folder, lend, command);
+        foreach (var helper in new[] { game, tool })
+        {
+            await helper.SaysAsync("\"state\":\"ready\"");
+            Assert.DoesNotContain("warning", helper.Output, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task An_application_of_ones_own_runs_the_game_calls_a_reducer_and_reads_rows()
+    {
+        await _maker.ChangeAsync("MyGame.cs", text =>
+            text[..text.LastIndexOf('}')]
+            + "[Reducer] private void Place(ReducerContext ctx, int x) => Coins.Put(new Coin(0, x, 1));\n}\n"
+        );
+        var app = Directory.CreateDirectory(Path.Combine(_maker.Folder, "App")).FullName;
+        // With every library package, to show that they fit into one project.
+        var references = PackageTests.Libraries.Select(name =>
+            $"""<PackageReference Include="{name}" Version="0.1.0" />"""
+        );
+        await File.WriteAllTextAsync(
+            Path.Combine(app, "App.csproj"),
+            $"""
+            <Project Sdk="Microsoft.NET.Sdk.Web">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
+              </PropertyGroup>
+              <ItemGroup>{string.Concat(references)}<ProjectReference Include="../MyGame/MyGame.csproj" /></ItemGroup>
+            </Project>
+            """
+        );
+        await File.WriteAllTextAsync(
+            Path.Combine(app, "Program.cs"),
+            """
+            using Egregore.Server;
+
+            var builder = WebApplication.CreateBuilder(args);
+            builder.Services.AddEgregore<MyGame>(builder.Configuration);
+            var app = builder.Build();
+            app.MapEgregore();
+            app.MapPost("/coins/{x}", (EgregoreWorlds worlds, int x) => worlds.CallAsync(MyGame.Calls.Place(x)));
+            app.MapGet("/coins", async (EgregoreWorlds worlds) =>
+                (await worlds.RowsAsync<MyGame.Coin>()).Select(coin => coin.X));
+            app.Run();
+            """
+        );
+        using var server = new MakerCommand(_maker.Folder, app, ["run", "--", "--urls", _maker.Address]);
+        await server.SaysAsync("Now listening on");
+
+        Assert.Equal("[]", await _http.GetStringAsync("coins"));
+        (await _http.PostAsync("coins/7", null)).EnsureSuccessStatusCode();
+        Assert.Equal("[7]", await _http.GetStringAsync("coins"));
+        foreach (var file in new[] { "egregore.js", "_egregore/dotnet.js", "_egregore/game/MyGame.dll" })
+            Assert.NotEmpty(await _http.GetByteArrayAsync(file));
     }
 
     [Fact]

@@ -380,7 +380,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         {
             await ada.Page.Locator("#own").EvaluateAsync("own => (own.open = true)");
             var chooser = await ada.Page.RunAndWaitForFileChooserAsync(() => ada.Page.GetByText(button).ClickAsync());
-            await chooser.SetFilesAsync(Path.Combine(ServerProcess.Root(), "kernels", "examples", file));
+            await chooser.SetFilesAsync(Path.Combine(ServerProcess.Root(), "games/VoxelArena/Kernels", file));
         }
 
         async Task RenameAsync()

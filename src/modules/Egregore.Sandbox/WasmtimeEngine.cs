@@ -30,9 +30,9 @@ public static class WasmtimeEngine
     public static string? LoadError =>
         IsLoaded.Value
             ? null
-            : "Wasmtime's native library is missing, so no kernel can run here. The Egregore package does not include "
-                + $"it: copy the file from runtimes/{RuntimeInformation.RuntimeIdentifier}/native of the NuGet package "
-                + $"Wasmtime {typeof(Engine).Assembly.GetName().Version!.ToString(3)} next to egregore.dll";
+            : "Wasmtime's native library is missing, so no kernel can run here. The package Wasmtime has it for Linux "
+                + "with glibc, macOS and Windows, on x64 and Arm64. This platform is "
+                + RuntimeInformation.RuntimeIdentifier;
 
     /// <summary>
     /// A new engine. What runs in it can be ended by <see cref="Engine.IncrementEpoch"/>, so each store needs an epoch

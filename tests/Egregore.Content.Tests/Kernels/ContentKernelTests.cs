@@ -165,6 +165,6 @@ public sealed class ContentKernelTests : IDisposable
         DirectoryInfo? at = new(AppContext.BaseDirectory);
         while (at is not null && !File.Exists(Path.Combine(at.FullName, "egregore.slnx")))
             at = at.Parent;
-        return File.ReadAllBytes(Path.Combine(at!.FullName, "kernels", "examples", name + ".wasm"));
+        return File.ReadAllBytes(Path.Combine(at!.FullName, "games/VoxelArena/Kernels", name + ".wasm"));
     }
 }

@@ -6,9 +6,10 @@ namespace Egregore.Cli.Commands;
 /// <summary><c>egregore schema GAME</c>: prints a game's rows and arguments as a FlatBuffers schema.</summary>
 internal sealed class SchemaCommand : Command
 {
-    private readonly Argument<string> _game = new("game")
+    private readonly Argument<string?> _game = new("game")
     {
-        Description = "The game's library, such as bin/Release/net10.0/MyGame.dll",
+        Description = "The game's library, such as bin/Release/net10.0/MyGame.dll [default: what EGREGORE_GAME names]",
+        Arity = ArgumentArity.ZeroOrOne,
     };
 
     public SchemaCommand()
@@ -20,7 +21,7 @@ internal sealed class SchemaCommand : Command
 
     private int Run(ParseResult result)
     {
-        var game = GameLibrary.Load(result.GetValue(_game)!).GetType();
+        var game = GameLibrary.Load(GameLibrary.Find(result.GetValue(_game))).GetType();
         var schema =
             game.GetField("Schema")?.GetValue(null) as string
             ?? throw new EgregoreEnvironmentException($"{game.Name} registers its tables by hand and has no schema");

@@ -1,0 +1,83 @@
+using System.IO.Compression;
+using System.Text.RegularExpressions;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>The contents of the packages that ./pack has made.</summary>
+public sealed class PackageTests
+{
+    /// <summary>The packages that a project can reference.</summary>
+    internal static readonly string[] Libraries =
+    [
+        "Egregore",
+        .. "Server Client Testing Authority Helpers Physics Photos Content Voxels Cluster"
+            .Split(' ')
+            .Select(name => "Egregore." + name),
+    ];
+
+    [Fact]
+    public void The_main_package_has_at_most_18_MB_and_its_server_has_no_module_and_no_tool()
+    {
+        Assert.InRange(new FileInfo(PathOf("Egregore")).Length, 1, 18_000_000);
+        var modules = Directory
+            .GetDirectories(Path.Combine(ServerProcess.Root(), "src/modules"))
+            .Select(Path.GetFileName);
+        var others = $"{string.Join('|', modules)}|CodeAnalysis|Wasmtime|Orleans|Bench|Simulation";
+        Assert.Contains("tools/net10.0/any/egregore.dll", FilesOf("Egregore"));
+        Assert.All(FilesOf("Egregore"), file => Assert.DoesNotMatch(others, file));
+    }
+
+    [Fact]
+    public void Each_library_is_in_exactly_one_package()
+    {
+        string[] programs = ["Egregore.Browser", "Egregore.Cli", "Egregore.Tab"];
+        var projects = "core hosts libs modules testing"
+            .Split(' ')
+            .SelectMany(layer => Directory.GetDirectories(Path.Combine(ServerProcess.Root(), "src", layer)))
+            .Where(folder => Directory.EnumerateFiles(folder, "*.csproj").Any())
+            .Select(Path.GetFileName);
+        var packed = Libraries
+            .SelectMany(package => FilesOf(package))
+            .Where(file => Regex.IsMatch(file, @"^lib/net10\.0/.*\.dll$"))
+            .Select(Path.GetFileNameWithoutExtension);
+        Assert.Equal(projects.Except(programs).Append("Egregore.Game").Order(), packed.Order());
+    }
+
+    [Fact]
+    public void Each_package_has_a_readme_notices_and_symbols()
+    {
+        foreach (var package in Libraries.Append("Egregore.Templates"))
+        {
+            Assert.Contains("README.md", FilesOf(package));
+            Assert.Contains("THIRD-PARTY-NOTICES.md", FilesOf(package));
+            foreach (var library in FilesOf(package).Where(file => Regex.IsMatch(file, @"^lib/.*\.dll$")))
+                Assert.Contains(Path.ChangeExtension(library, "pdb"), FilesOf(package, "snupkg"));
+        }
+    }
+
+    [Fact]
+    public void The_notices_name_every_library_of_others_that_is_packed()
+    {
+        var notices = File.ReadAllText(Path.Combine(ServerProcess.Root(), "THIRD-PARTY-NOTICES.md"));
+        var named = Regex.Matches(notices, "`([^`\n]+)`").Select(match => Regex.Escape(match.Groups[1].Value));
+        var pattern =
+            $"^(egregore|Egregore\\..*|{string.Join('|', named).Replace(@"\*", ".*", StringComparison.Ordinal)})$";
+        // Only the full test run packs the tool.
+        var files = Libraries
+            .Append("Egregore.Cli")
+            .Where(package => File.Exists(PathOf(package)))
+            .SelectMany(package => FilesOf(package));
+        Assert.All(files.Where(file => Path.GetExtension(file) is ".dll" or ".so" or ".dylib"), file =>
+            Assert.Matches(pattern, Path.GetFileNameWithoutExtension(file))
+        );
+    }
+
+    private static string PathOf(string package, string kind = "nupkg") =>
+        Path.Combine(Maker.Feed, $"{package}.0.1.0.{kind}");
+
+    private static string[] FilesOf(string package, string kind = "nupkg")
+    {
+        using var archive = ZipFile.OpenRead(PathOf(package, kind));
+        return [.. archive.Entries.Select(entry => entry.FullName)];
+    }
+}

@@ -1,0 +1,76 @@
+using System.Globalization;
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using System.Text.Json;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>The samples of games/, copied out of the repository and built from the packages alone.</summary>
+[Trait("Suite", "Full")]
+[Collection(nameof(Alone))]
+public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+{
+    private const string Key = "the-api-key-of-the-packaged-arena";
+
+    [Fact]
+    public async Task Every_sample_builds_and_the_arena_blasts_a_hill_in_a_room_that_the_packaged_lend_computes()
+    {
+        using var maker = new Maker { Name = "VoxelArena" };
+        var samples = new DirectoryInfo(Path.Combine(ServerProcess.Root(), "games")).GetDirectories();
+        foreach (var sample in samples)
+            maker.CopySample(sample.Name);
+        var projects = samples.Select(sample => $"""<Project Path="{sample.Name}/{sample.Name}.csproj" />""");
+        await File.WriteAllTextAsync(
+            Path.Combine(maker.Folder, "all.slnx"),
+            $"<Solution>{string.Concat(projects)}</Solution>"
+        );
+        await maker.RunAsync("build", "all.slnx", "-c", "Release", "-warnaserror");
+        await BuildPageAsync(maker);
+
+        maker.Variables["EGREGORE_API_KEYS"] = "tests=" + Key;
+        using var server = Run(maker, "--url", maker.Address);
+        await server.SaysAsync("Open it in two windows");
+        using var lend = Run(maker, "lend", maker.Address, "--cores", "1", "--busy", "100", "--json");
+        await lend.SaysAsync("\"state\":\"ready\"");
+        await using var ada = await browser.OpenAsync(maker.Address + "/?room=quarry", "Ada");
+
+        using var http = new HttpClient { BaseAddress = new Uri(maker.Address) };
+        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", Key);
+        // A new helper's first answers are computed twice, and one direction may have nothing to blast.
+        for (var i = 0; await PhysicsAsync(http, "quarry", "byHelpers") == 0; i++)
+        {
+            Assert.True(i < 40, $"the helper computed no island\n{lend.Output}\n{server.Output}");
+            var look = string.Create(CultureInfo.InvariantCulture, $"{0.7 * i}, -0.5");
+            await ada.EvaluateAsync<JsonElement?>($"(window.egregore.look({look}), window.egregore.act('blast'))");
+            await Task.Delay(TimeSpan.FromSeconds(3));
+        }
+
+        await ada.UntilAsync("window.egregore.bodies().length > 10 && window.egregore.bodies().every(b => !b.awake)");
+        Assert.Equal(0, await PhysicsAsync(http, "", "byHelpers"));
+        Assert.DoesNotContain("warning", lend.Output, StringComparison.Ordinal);
+        Assert.Empty(ada.Errors);
+    }
+
+    private static MakerCommand Run(Maker maker, params string[] arguments) =>
+        maker.Start(["run", "--no-build", "-c", "Release", "--", .. arguments]);
+
+    private static async Task BuildPageAsync(Maker maker)
+    {
+        using (var types = Run(maker, "types", "--out", "obj/egregore.d.ts"))
+            await types.EndsAsync();
+        // In place of `npm ci`: the page's dependencies are all third-party packages.
+        var page = Path.Combine(maker.Game, "page");
+        Directory.CreateSymbolicLink(
+            Path.Combine(page, "node_modules"),
+            Path.Combine(ServerProcess.Root(), "games/VoxelArena/page/node_modules")
+        );
+        using var build = new MakerCommand(maker.Folder, page, ["run", "build"], "npm");
+        await build.EndsAsync();
+    }
+
+    private static async Task<long> PhysicsAsync(HttpClient http, string room, string name)
+    {
+        var reports = await http.GetFromJsonAsync<JsonElement>($"api/inspect/modules/all?room={room}");
+        return reports.GetProperty("physics").GetProperty(name).GetInt64();
+    }
+}
