@@ -21,7 +21,8 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
     {
         var page = await File.ReadAllTextAsync(Path.Combine(ServerProcess.Root(), "docs/start/first-game.md"));
         var snippets = Snippet().Matches(page).Select(match => match.Groups[1].Value.Trim()).ToArray();
-        Assert.Equal(4, snippets.Length);
+        Assert.Equal(2, snippets.Length);
+        var change = Regex.Match(page, "change `(.+?)` to `(.+?)`").Groups;
         using var maker = new Maker();
         var started = Stopwatch.StartNew();
         await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
@@ -57,8 +58,8 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         );
         await maker.ChangeAsync("MyGame.cs", text =>
         {
-            Assert.Contains(snippets[0], text, StringComparison.Ordinal);
-            return text.Replace(snippets[0], snippets[1], StringComparison.Ordinal);
+            Assert.Contains(change[1].Value, text, StringComparison.Ordinal);
+            return text.Replace(change[1].Value, change[2].Value, StringComparison.Ordinal);
         });
         await second.SaysAsync("Open it in two windows", times: 2);
         foreach (var player in new[] { ada, bob })
@@ -70,8 +71,8 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         Assert.InRange(await CoinRushPlayer.SpeedAsync(ada), 12, 20);
 
         // They talk: first the rule, then the page.
-        await AddAsync(snippets[2], starts: 3);
-        await maker.ChangeAsync("wwwroot/main.js", text => text + "\n" + snippets[3] + "\n");
+        await AddAsync(snippets[0], starts: 3);
+        await maker.ChangeAsync("wwwroot/main.js", text => text + "\n" + snippets[1] + "\n");
         foreach (var player in new[] { ada, bob })
         {
             await player.Page.ReloadAsync();

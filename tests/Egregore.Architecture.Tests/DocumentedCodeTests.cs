@@ -1,0 +1,133 @@
+using System.Text.RegularExpressions;
+using Egregore.Generator;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
+namespace Egregore.Architecture.Tests;
+
+/// <summary>Compiles the C# blocks of the README and the guides with the source generator, one page at a time.</summary>
+/// <remarks>
+/// A block is a whole file, unless a comment stands directly above it: <c>&lt;!-- members --&gt;</c> for members of a
+/// game, or <c>&lt;!-- statements --&gt;</c> for the body of an async method. Code that the reader need not see follows
+/// a colon, as in <c>&lt;!-- statements: Uri server = null!; --&gt;</c>. Such fragments get every <c>using</c> of their
+/// page.
+/// </remarks>
+public sealed partial class DocumentedCodeTests
+{
+    /// <summary>The implicit usings of .NET, ASP.NET Core, a test project and the package <c>Egregore</c>.</summary>
+    private static readonly string[] ImplicitUsings =
+    [
+        "System",
+        "System.Collections.Generic",
+        "System.Collections.Immutable",
+        "System.IO",
+        "System.Linq",
+        "System.Net.Http",
+        "System.Net.Http.Json",
+        "System.Threading",
+        "System.Threading.Tasks",
+        "Microsoft.AspNetCore.Builder",
+        "Microsoft.AspNetCore.Hosting",
+        "Microsoft.AspNetCore.Http",
+        "Microsoft.AspNetCore.Routing",
+        "Microsoft.Extensions.Configuration",
+        "Microsoft.Extensions.DependencyInjection",
+        "Microsoft.Extensions.Hosting",
+        "Microsoft.Extensions.Logging",
+        "Xunit",
+        "Egregore",
+    ];
+
+    private static readonly MetadataReference[] References =
+    [
+        .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
+            .Split(Path.PathSeparator)
+            .Select(path => MetadataReference.CreateFromFile(path)),
+    ];
+
+    public static TheoryData<string> Pages() =>
+        [
+            "README.md",
+            .. new[] { "docs/start", "docs/guides" }
+                .SelectMany(folder => Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*.md"))
+                .Where(path => File.ReadAllText(path).Contains("```cs", StringComparison.Ordinal))
+                .Select(path => Path.GetRelativePath(Repository.Root, path)),
+        ];
+
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public void The_code_of_a_page_compiles(string page)
+    {
+        var text = File.ReadAllText(Path.Combine(Repository.Root, page));
+        Assert.NotEmpty(Block().Matches(text));
+        var errors = Compile(page, text);
+        Assert.True(errors.Length == 0, string.Join('\n', errors));
+    }
+
+    [Theory]
+    [InlineData("", "class A : Missing;", "CS0246")]
+    [InlineData("<!-- members -->", "[Table] public partial record Coin(int Id);", "EGGAME004")]
+    [InlineData("<!-- statements: var a = 1; -->", "a.Missing();", "CS1061")]
+    public void An_error_is_reported_with_its_line(string comment, string code, string id)
+    {
+        var errors = Compile("page.md", $"# Title\n{comment}\n```csharp\n{code}\n```\n");
+        Assert.Contains(errors, error => Regex.IsMatch(error, $@"^page\.md\(4,\d+\): error {id}"));
+    }
+
+    private static string[] Compile(string page, string text)
+    {
+        text = text.ReplaceLineEndings("\n");
+        var blocks = Block().Matches(text);
+        var usings = string.Concat(
+            blocks.SelectMany(block => Using().Matches(block.Groups["hidden"].Value + "\n" + block.Groups["code"].Value))
+                .Select(match => match.Value)
+                .Distinct()
+        );
+        var files = blocks
+            .Select(block => Source(block, line: text.AsSpan(0, block.Groups["code"].Index).Count('\n') + 1))
+            .Append(string.Concat(ImplicitUsings.Select(name => $"global using {name};\n")))
+            .Select(source => CSharpSyntaxTree.ParseText(source, path: page))
+            .ToArray();
+        var isProgram = files.Any(file => file.GetCompilationUnitRoot().Members.Any(SyntaxKind.GlobalStatement));
+        var options = new CSharpCompilationOptions(
+            isProgram ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary,
+            nullableContextOptions: NullableContextOptions.Enable
+        );
+        CSharpGeneratorDriver
+            .Create(new GameGenerator())
+            .RunGeneratorsAndUpdateCompilation(
+                CSharpCompilation.Create("Page", files, References, options),
+                out var compilation,
+                out var generated
+            );
+        return
+        [
+            .. generated
+                .Concat(compilation.GetDiagnostics().Where(d => d.Severity == DiagnosticSeverity.Error))
+                .Select(d => d.ToString()),
+        ];
+
+        string Source(Match block, int line)
+        {
+            var (code, hidden) = (block.Groups["code"].Value, Using().Replace(block.Groups["hidden"].Value, ""));
+            var (before, after) = block.Groups["kind"].Value switch
+            {
+                "members" => ($"{usings}public sealed partial class Line{line} : Game {{ {hidden}", "}"),
+                "statements" => ($"{usings}class Line{line} {{ async Task Run(string[] args) {{ {hidden}", "} }"),
+                _ => ("", ""),
+            };
+            // The code begins on the same line as in the page, so that errors point there.
+            var padding = new string('\n', line - 1 - before.AsSpan().Count('\n'));
+            return before + padding + (before == "" ? code : Using().Replace(code, "")) + after;
+        }
+    }
+
+    [GeneratedRegex(
+        @"(?:<!-- (?<kind>members|statements):?(?<hidden>(?:(?!-->).)*)-->\s*)?```(?:csharp|cs)\n(?<code>.*?)```",
+        RegexOptions.Singleline
+    )]
+    private static partial Regex Block();
+
+    [GeneratedRegex(@"\busing (?:static )?[\w.]+;")]
+    private static partial Regex Using();
+}
