@@ -1,14 +1,9 @@
-- name: Your first game
+- name: Get started
   href: docs/start/first-game.md
-- name: Write a game
-  href: docs/guides/game.md
-- name: A game's page
-  href: docs/guides/client.md
+- name: Documentation
+  href: docs/
+  topicHref: docs/README.md
 - name: API
   href: artifacts/api/toc.yml
-- name: Run a server
-  href: docs/guides/server.md
-- name: A server on the internet
-  href: docs/guides/operations.md
-- name: Architecture
-  href: docs/architecture.md
+- name: Changelog
+  href: CHANGELOG.md

@@ -1,0 +1,95 @@
+- name: Overview
+  href: README.md
+- name: Make a game
+  expanded: true
+  items:
+    - name: Your first game
+      href: start/first-game.md
+    - name: Write a game
+      href: guides/game.md
+    - name: Write a client
+      href: guides/client.md
+    - name: Test a game
+      href: guides/testing.md
+    - name: Troubleshooting
+      href: troubleshooting.md
+- name: Add features
+  items:
+    - name: Physics
+      href: guides/physics.md
+    - name: Photos
+      href: guides/photo.md
+    - name: Player-made content
+      href: guides/content.md
+    - name: Content generators and validators
+      href: guides/content-kernels.md
+    - name: Write a kernel
+      href: guides/kernels.md
+    - name: Write a module
+      href: guides/write-a-module.md
+- name: Host a game
+  items:
+    - name: Run a server
+      href: guides/server.md
+    - name: Host in ASP.NET Core
+      href: guides/aspnet.md
+    - name: Run in production
+      href: guides/operations.md
+    - name: Run a cluster
+      href: guides/cluster.md
+    - name: Lend a machine
+      href: guides/lend.md
+- name: Concepts
+  items:
+    - name: Architecture
+      href: architecture.md
+    - name: Tables and transactions
+      href: concepts/world.md
+    - name: The mesh
+      href: concepts/mesh.md
+    - name: Anti-cheat
+      href: concepts/immunity.md
+    - name: Helpers and tasks
+      href: concepts/work.md
+    - name: Scale
+      href: concepts/scale.md
+    - name: Threat model
+      href: threat-model.md
+- name: Reference
+  items:
+    - name: Commands
+      href: reference/commands.md
+    - name: Options
+      href: reference/options.md
+    - name: Glossary
+      href: glossary.md
+    - name: Server protocol
+      href: reference/server-protocol.md
+    - name: Wire format
+      href: reference/wire.md
+    - name: Journal format
+      href: reference/journal.md
+    - name: WebAssembly fuel
+      href: reference/wasm-fuel.md
+- name: Work on the engine
+  items:
+    - name: Contributing
+      href: ../CONTRIBUTING.md
+    - name: Client core
+      href: internals/peer.md
+    - name: Browser code
+      href: guides/web.md
+    - name: .NET in the browser
+      href: internals/browser.md
+    - name: WebRTC
+      href: internals/webrtc.md
+    - name: SCTP
+      href: internals/webrtc-sctp.md
+    - name: CRDTs
+      href: internals/crdt.md
+    - name: WebAssembly
+      href: internals/wasm.md
+    - name: Benchmarks
+      href: internals/bench.md
+    - name: Decision records
+      href: decisions/0001-three-layers.md
