@@ -5,7 +5,9 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Egregore.Architecture.Tests;
 
-/// <summary>Compiles the C# blocks of the README and the guides with the source generator, one page at a time.</summary>
+/// <summary>
+/// Compiles the C# blocks of the README and the guides with the source generator, one page at a time.
+/// </summary>
 /// <remarks>
 /// A block is a whole file, unless a comment stands directly above it: <c>&lt;!-- members --&gt;</c> for members of a
 /// game, or <c>&lt;!-- statements --&gt;</c> for the body of an async method. Code that the reader need not see follows
@@ -79,7 +81,8 @@ public sealed partial class DocumentedCodeTests
         text = text.ReplaceLineEndings("\n");
         var blocks = Block().Matches(text);
         var usings = string.Concat(
-            blocks.SelectMany(block => Using().Matches(block.Groups["hidden"].Value + "\n" + block.Groups["code"].Value))
+            blocks
+                .SelectMany(block => Using().Matches(block.Groups["hidden"].Value + "\n" + block.Groups["code"].Value))
                 .Select(match => match.Value)
                 .Distinct()
         );
