@@ -17,8 +17,7 @@ public sealed partial class ModuleGuideTests(BrowserFixture browser) : IClassFix
     {
         var guide = await File.ReadAllTextAsync(Path.Combine(ServerProcess.Root(), "docs/guides/write-a-module.md"));
         using var maker = new Maker();
-        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
-        await maker.RunAsync("new", "egregore", "-n", "MyGame");
+        await maker.NewGameAsync();
         foreach (Match file in NamedBlock().Matches(guide))
         {
             var path = Path.Combine(maker.Game, "..", file.Groups["path"].Value);
