@@ -146,6 +146,9 @@ public sealed class ReferenceTests
         ["Egregore.Simulation"] =
         [
             "Egregore",
+            "Egregore.Generator",
+            "Egregore.Authority",
+            "Egregore.Testing",
             "Egregore.Wire",
             "Egregore.Content",
             "Egregore.Crdt",

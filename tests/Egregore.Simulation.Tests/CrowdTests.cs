@@ -16,7 +16,7 @@ public sealed class CrowdTests
                 RatePerSecond = 5,
                 WarmupMs = 6_000,
                 DrainMs = 4_000,
-                AreaBlocks = 1_200,
+                AreaBlocks = 700,
             }
         );
         Assert.True(report.Passed, report.ToString());

@@ -5,114 +5,152 @@ namespace Egregore.Simulation.Tests;
 /// <summary>A short version of <c>egregore simulate immunity</c>.</summary>
 public sealed class ImmunityTests
 {
-    [Fact]
-    public void Cheats_are_caught_and_the_honest_left_alone_although_a_third_of_the_weight_lies()
+    private static readonly Cheat[] Provable = [Cheat.Speed, Cheat.Dash, Cheat.Teleport];
+
+    /// <summary>The server has no penalty for the other kinds: <see cref="Cheat.Delay"/>, spam and aim.</summary>
+    private static readonly Cheat[] Penalised =
+    [
+        .. Provable,
+        Cheat.Equivocate,
+        Cheat.Fly,
+        Cheat.NoClip,
+        Cheat.Withhold,
+        Cheat.Pace,
+        Cheat.Clairvoyance,
+    ];
+
+    /// <summary>One cheater of each kind, and as many honest players.</summary>
+    private static readonly ImmunitySettings EachKind = new()
+    {
+        Peers = 24,
+        Seconds = 55,
+        Cheats = 0.5,
+        Colluders = 0,
+    };
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(20)]
+    [InlineData(60)]
+    public void Cheats_are_caught_and_the_honest_left_alone_at_every_tick_rate(int tickRateHz)
+    {
+        var report = Run(EachKind with { TickRateHz = tickRateHz });
+        AssertCaught(report, Penalised);
+        Assert.All(Of(report, Cheat.Spam, Cheat.Aim), kind => Check(report, kind.Flagged == kind.All));
+        Check(report, report is { HonestAccused: 0, HonestPenalised: 0 });
+    }
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(10)]
+    [InlineData(20)]
+    [InlineData(60)]
+    public void Cheats_are_caught_and_the_honest_left_alone_although_a_third_of_the_weight_lies(int tickRateHz)
     {
         var report = Run(
             new ImmunitySettings
             {
                 Peers = 40,
-                Seconds = 120,
                 Cheats = 0.3,
+                TickRateHz = tickRateHz,
             },
             runs: 2
         );
-        Assert.Equal(1, report.ProvableCaught);
-        Assert.InRange(report.ProvableP50Ms!.Value, 20, 300);
-        Assert.InRange(report.ProvableP99Ms!.Value, 20, 1_000);
-        Assert.InRange(report.OtherCaught!.Value, 0.95, 1);
-        Assert.InRange(report.WitnessedP99Ms!.Value, 20, 3_000);
-        Assert.Equal((0.0, 0.0), (report.HonestAccused, report.HonestPenalised));
-        Assert.True(report.ColluderWeight[1] < report.ColluderWeight[0], "lies cost nothing");
+        AssertCaught(report, Penalised);
+        Check(report, report is { ProvableP50Ms: >= 20 and <= 400, ProvableP99Ms: <= 2_000 });
+        Check(report, report is { WitnessedP99Ms: <= 15_000, HonestPenalised: 0 });
+    }
+
+    [Fact]
+    public void Slander_penalises_nobody()
+    {
+        var report = Run(
+            new ImmunitySettings
+            {
+                Peers = 20,
+                Seconds = 60,
+                Cheats = 0,
+                Sybils = 4,
+            }
+        );
+        Check(report, report is { HonestAccused: > 0, HonestPenalised: 0 });
     }
 
     [Fact]
     public void A_cheat_among_friends_is_proved_by_its_witnesses_within_three_seconds()
     {
-        var settings = new ImmunitySettings
-        {
-            Peers = 24,
-            Seconds = 30,
-            Cheats = 0.5,
-            Colluders = 0,
-            Surrounded = 1,
-            Truth = 0,
-        };
-        static CheatFigures[] Proved(ImmunityReport report) =>
-            [.. report.Kinds.Where(kind => kind.Cheat is "Speed" or "Dash" or "Teleport")];
-
-        var proved = Proved(Run(settings, runs: 1));
-        Assert.Equal([1, 1, 1], proved.Select(kind => kind.Caught));
-        Assert.All(proved, kind => Assert.InRange(kind.P50Ms, 20, 3_000));
-        Assert.Equal([0, 0, 0], Proved(Run(settings with { Witnesses = 0 }, runs: 1)).Select(kind => kind.Caught));
+        var report = Run(EachKind with { Seconds = 30, Surrounded = 1 });
+        Assert.All(Of(report, Provable), kind =>
+            Check(report, kind is { Proved: 1, Caught: 1, P50Ms: >= 20 and <= 3_000 })
+        );
     }
 
     [Fact]
-    public void Truth_catches_teleports_by_its_places_if_no_witness_tells()
-    {
-        var settings = new ImmunitySettings
-        {
-            Peers = 24,
-            Seconds = 40,
-            Cheats = 0.5,
-            Colluders = 0,
-            Surrounded = 1,
-            Witnesses = 0,
-        };
-        var teleport = Run(settings, runs: 1).Kinds.Single(kind => kind.Cheat == "Teleport");
-        Assert.Equal(1, teleport.Caught);
-    }
+    public void The_server_catches_illegal_moves_by_itself_if_no_witness_tells() =>
+        AssertCaught(Run(EachKind with { Seconds = 40, Surrounded = 1, Witnesses = 0 }), Provable);
 
     [Fact]
-    public void The_worst_links_make_nobody_a_cheat()
-    {
-        var settings = new ImmunitySettings
-        {
-            Peers = 20,
-            Seconds = 300,
-            Cheats = 0,
-            Colluders = 0,
-            Loss = 0.05,
-            JitterMs = 100,
-        };
-        var report = Run(settings, runs: 1);
-        Assert.Equal((0.0, 0.0, 0.0), (report.HonestTried, report.HonestAccused, report.HonestPenalised));
-    }
+    public void Bad_links_make_nobody_a_cheat() => RunOnTheWorstLinks(tickRateHz: 60, seconds: 30);
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(10)]
+    [InlineData(20)]
+    [InlineData(60)]
+    public void The_worst_links_make_nobody_a_cheat(int tickRateHz) => RunOnTheWorstLinks(tickRateHz, seconds: 300);
 
     [Fact]
-    public void Without_a_server_all_remove_the_same_cheats_and_nobody_else()
-    {
-        var settings = new ImmunitySettings
-        {
-            Peers = 40,
-            Seconds = 120,
-            Cheats = 0.3,
-            Loss = 0.05,
-            JitterMs = 100,
-            Server = 0,
-        };
-        var report = Run(settings, runs: 2);
-        var proved = report.Kinds.Where(kind => kind.Cheat is "Speed" or "Dash" or "Teleport").ToArray();
-        Assert.Equal(3, proved.Length);
-        Assert.All(proved, kind => Assert.Equal(kind.All, kind.Caught));
-        Assert.Equal((0.0, 0), (report.HonestPenalised, report.HonestRemoved));
-    }
+    public void Without_a_server_all_remove_the_same_cheats_and_nobody_else() =>
+        RunWithoutServer(EachKind with { Seconds = 40 }, runs: 1);
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void Without_a_server_a_third_of_the_weight_cannot_change_that() =>
+        RunWithoutServer(new ImmunitySettings { Peers = 40, Cheats = 0.3 }, runs: 2);
 
     [Fact]
     public void The_same_seed_gives_the_same_report()
     {
-        var settings = new ImmunitySettings
-        {
-            Peers = 20,
-            Seconds = 30,
-            Links = 6,
-        };
-        Assert.Equal(Run(settings, runs: 1).ToJsonLine(), Run(settings, runs: 1).ToJsonLine());
+        var settings = new ImmunitySettings { Peers = 20, Seconds = 22 };
+        Assert.Equal(Run(settings).ToJsonLine(), Run(settings).ToJsonLine());
     }
 
-    private static ImmunityReport Run(ImmunitySettings settings, int runs) =>
+    private static void RunOnTheWorstLinks(int tickRateHz, int seconds)
+    {
+        var report = Run(
+            new ImmunitySettings
+            {
+                Peers = 20,
+                Seconds = seconds,
+                TickRateHz = tickRateHz,
+                Cheats = 0,
+                Colluders = 0,
+                Loss = 0.05,
+                JitterMs = 100,
+            }
+        );
+        Check(report, report is { HonestAccused: 0, HonestPenalised: 0 });
+    }
+
+    private static void RunWithoutServer(ImmunitySettings settings, int runs)
+    {
+        var report = Run(settings with { Loss = 0.05, JitterMs = 100, Server = 0 }, runs);
+        AssertCaught(report, Provable);
+        Check(report, report is { HonestPenalised: 0, HonestRemoved: 0 });
+    }
+
+    private static void AssertCaught(ImmunityReport report, Cheat[] cheats) =>
+        Assert.All(Of(report, cheats), kind => Check(report, kind.Caught == kind.All));
+
+    /// <summary>A failure shows all metrics, and the command that replays the runs.</summary>
+    private static void Check(ImmunityReport report, bool holds) => Assert.True(holds, report.ToString());
+
+    private static CheatFigures[] Of(ImmunityReport report, params Cheat[] cheats) =>
+        Array.ConvertAll(cheats, cheat => report.Kinds.Single(kind => kind.Cheat == cheat.ToString()));
+
+    private static ImmunityReport Run(ImmunitySettings settings, int runs = 1) =>
         ImmunityResult.Sum(
             [.. Enumerable.Range(1, runs).Select(seed => ImmunityRun.Run(settings with { Seed = (ulong)seed }))],
-            settings.ToCommandLine()
+            $"{settings.ToCommandLine()} --seeds {runs}"
         );
 }

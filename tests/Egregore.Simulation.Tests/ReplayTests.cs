@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Egregore.Mesh;
 using Egregore.Simulation;
 
 namespace Egregore.Simulation.Tests;
@@ -9,7 +8,8 @@ public sealed class ReplayTests
     private static readonly SimulationSettings Short = new()
     {
         Seed = 7,
-        Peers = 40,
+        Peers = 16,
+        AreaBlocks = 80,
         Messages = 30,
         WarmupMs = 4_000,
         DrainMs = 2_000,
@@ -38,6 +38,9 @@ public sealed class ReplayTests
             JitterMs = 11,
             ServerLatencyMs = 70,
             Loss = 0.05,
+            TickRateHz = 60,
+            Firewalled = 0.15,
+            Drop = 0.04,
             Duplicate = 0.01,
             Reorder = 0.2,
             Replay = 0.03,
@@ -57,8 +60,7 @@ public sealed class ReplayTests
         var command = settings.ToCommandLine();
         Assert.StartsWith("./egregore simulate --seed 99 ", command, StringComparison.Ordinal);
         Assert.True(SimulationSettings.TryParse(command.Split(' ')[2..], out var parsed, out var error), error);
-        Assert.Equal(settings with { Mesh = parsed.Mesh }, parsed);
-        Assert.Equal(new MeshOptions(), parsed.Mesh);
+        Assert.Equal(settings, parsed);
     }
 
     [Theory]
@@ -70,6 +72,7 @@ public sealed class ReplayTests
     [InlineData("--loss", "NaN")]
     [InlineData("--scenario", "war")]
     [InlineData("--scenario", "17")]
+    [InlineData("--tick-rate", "61")]
     [InlineData("--what", "1")]
     [InlineData("seed", "1")]
     [InlineData("--seed", "")]
@@ -95,6 +98,6 @@ public sealed class ReplayTests
     {
         using var cancel = new CancellationTokenSource();
         cancel.Cancel();
-        Assert.Throws<OperationCanceledException>(() => SimulationRunner.Run(Short, null, cancel.Token));
+        Assert.Throws<OperationCanceledException>(() => SimulationRunner.Run(Short, cancel.Token));
     }
 }

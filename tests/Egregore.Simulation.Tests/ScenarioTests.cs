@@ -1,22 +1,51 @@
-using Egregore.Simulation;
-
 namespace Egregore.Simulation.Tests;
 
 /// <summary>
-/// The mesh's targets, over several seeds each. A failing run prints its figures and the command that replays it.
+/// The mesh's targets, on the production server and client. A run also fails if the server corrects or penalises an
+/// honest player. A failing run prints its metrics and the command that replays it.
 /// </summary>
 public sealed class ScenarioTests
 {
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void Gossip_reaches_everyone_in_time_and_in_few_copies(ulong seed)
+    private static readonly SimulationSettings Small = new()
     {
-        var report = Run(new SimulationSettings { Seed = seed });
+        Peers = 24,
+        AreaBlocks = 100,
+        Messages = 60,
+        DrainMs = 5_000,
+    };
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(20)]
+    [InlineData(60)]
+    public void Gossip_reaches_everyone_at_every_tick_rate(int tickRateHz)
+    {
+        var report = Run(Small with { Seed = (ulong)tickRateHz, TickRateHz = tickRateHz });
+        Assert.Equal((60, 1), (report.Messages, report.Delivered));
+        Assert.InRange(report.CopiesMax!.Value, 1, SimulationRunner.CopiesMax);
+    }
+
+    [Fact]
+    public void Gossip_repairs_messages_that_links_drop() => Run(Small with { Loss = 0, Drop = 0.02 });
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData(1, 0, 0, SimulationRunner.P99MaxMs)]
+    [InlineData(2, 0, 0.02, SimulationRunner.P99WithLossMaxMs)]
+    [InlineData(3, 0.02, 0, SimulationRunner.P99WithLossMaxMs)]
+    public void Gossip_reaches_everyone_in_time_and_in_few_copies(ulong seed, double loss, double drop, double p99MaxMs)
+    {
+        var report = Run(
+            new SimulationSettings
+            {
+                Seed = seed,
+                Loss = loss,
+                Drop = drop,
+            }
+        );
         Assert.Equal(200, report.Messages);
         Assert.InRange(report.Delivered!.Value, SimulationRunner.DeliveredMin, 1);
-        Assert.InRange(report.P99Ms!.Value, 1, SimulationRunner.P99MaxMs);
+        Assert.InRange(report.P99Ms!.Value, 1, p99MaxMs);
         Assert.InRange(report.CopiesMean!.Value, 1, 2);
         Assert.InRange(report.CopiesMax!.Value, 1, SimulationRunner.CopiesMax);
     }
@@ -25,34 +54,31 @@ public sealed class ScenarioTests
     [Trait("Suite", "Full")]
     public void Gossip_keeps_its_targets_over_two_hundred_seeds()
     {
-        var failed = new List<string>();
-        Parallel.For(0, 200, new ParallelOptions { MaxDegreeOfParallelism = 2 }, i =>
-        {
-            var report = SimulationRunner.Run(
-                new SimulationSettings
-                {
-                    Seed = 1_000 + (ulong)i,
-                    Messages = 40,
-                    DrainMs = 5_000,
-                }
-            );
-            if (!report.Passed)
-            {
-                lock (failed)
-                    failed.Add(report.ToString());
-            }
-        });
+        var failed = Enumerable
+            .Range(1_000, 200)
+            .AsParallel()
+            .WithDegreeOfParallelism(2)
+            .Select(seed => SimulationRunner.Run(Small with { Seed = (ulong)seed, Messages = 40 }))
+            .Where(report => !report.Passed)
+            .ToList();
         Assert.True(failed.Count == 0, string.Join('\n', failed));
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    public void Halves_that_were_apart_for_thirty_seconds_agree_within_five(ulong seed)
+    [Trait("Suite", "Full")]
+    [InlineData(Scenario.Partition)]
+    [InlineData(Scenario.Churn)]
+    [InlineData(Scenario.Latency)]
+    public void A_hundred_peers_meet_the_other_targets(Scenario scenario) =>
+        Run(new SimulationSettings { Scenario = scenario });
+
+    [Theory]
+    [InlineData(1, 10)]
+    [InlineData(2, 20)]
+    [InlineData(3, 60)]
+    public void Halves_that_were_apart_for_thirty_seconds_agree_within_five(ulong seed, int tickRateHz)
     {
-        var report = Run(new SimulationSettings { Seed = seed, Scenario = Scenario.Partition });
+        var report = Run(Small with { Seed = seed, Scenario = Scenario.Partition, TickRateHz = tickRateHz });
         Assert.InRange(report.HealS!.Value, 0, SimulationRunner.HealMaxS);
     }
 
@@ -60,21 +86,14 @@ public sealed class ScenarioTests
     [InlineData(1)]
     [InlineData(2)]
     public void Those_who_stay_miss_nothing_while_others_come_and_go(ulong seed) =>
-        Run(new SimulationSettings { Seed = seed, Scenario = Scenario.Churn });
+        Run(Small with { Seed = seed, Scenario = Scenario.Churn, Messages = 160 });
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     public void From_peer_to_peer_is_nearer_than_through_the_server(ulong seed)
     {
-        var report = Run(
-            new SimulationSettings
-            {
-                Seed = seed,
-                Scenario = Scenario.Latency,
-                Messages = 100,
-            }
-        );
+        var report = Run(Small with { Seed = seed, Scenario = Scenario.Latency });
         Assert.InRange(report.Ratio!.Value, SimulationRunner.RatioMin, 10);
     }
 
@@ -82,43 +101,24 @@ public sealed class ScenarioTests
     [InlineData(1)]
     [InlineData(2)]
     public void Duplicates_reorder_replay_and_liars_break_no_invariant(ulong seed) =>
-        Run(
-            new SimulationSettings
-            {
-                Seed = seed,
-                Peers = 60,
-                Duplicate = 0.02,
-                Reorder = 0.1,
-                Replay = 0.02,
-                Liars = 0.1,
-                Messages = 100,
-            }
-        );
+        Run(Small with { Seed = seed, Duplicate = 0.02, Reorder = 0.1, Replay = 0.02, Liars = 0.1 });
 
     [Fact]
-    public void Pairs_without_a_direct_path_are_relayed() =>
-        Run(
-            new SimulationSettings
-            {
-                Seed = 1,
-                Blocked = 0.2,
-                Messages = 100,
-            }
-        );
+    public void Pairs_without_a_direct_path_are_relayed() => Run(Small with { Blocked = 0.2, Firewalled = 0.1 });
 
     [Theory]
     [InlineData(Scenario.Gossip)]
     [InlineData(Scenario.Partition)]
     public void The_mesh_goes_on_without_the_server(Scenario scenario) =>
-        Run(
-            new SimulationSettings
-            {
-                Seed = 3,
-                Scenario = scenario,
-                ServerGone = true,
-                Messages = 100,
-            }
-        );
+        Run(Small with { Seed = 3, Scenario = scenario, ServerGone = true });
+
+    /// <summary>A known limit: the server introduces only players who see each other.</summary>
+    [Fact]
+    public void Players_far_out_of_sight_do_not_get_each_others_gossip()
+    {
+        var report = SimulationRunner.Run(Small with { Peers = 8, AreaBlocks = 3_000 });
+        Assert.InRange(report.Delivered!.Value, 0, 0.5);
+    }
 
     private static SimulationReport Run(SimulationSettings settings)
     {

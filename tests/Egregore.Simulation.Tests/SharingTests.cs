@@ -13,6 +13,7 @@ public sealed class SharingTests
     };
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void What_players_share_is_soon_in_every_library()
     {
         var report = Run(Village, runs: 2);
@@ -23,12 +24,20 @@ public sealed class SharingTests
     }
 
     [Fact]
-    public void A_third_of_liars_lets_nothing_in_and_keeps_nothing_out()
+    public void A_third_of_liars_lets_nothing_in_and_keeps_nothing_out() => RunWithLiars(runs: 1);
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void A_third_of_liars_fails_with_other_seeds_too() => RunWithLiars(runs: 3);
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void Players_find_things_that_their_libraries_have_forgotten()
     {
-        var report = Run(Village with { Malicious = 0.33, Loss = 0.02 }, runs: 3);
+        var report = Run(Village with { Things = 1, Old = 40, Room = 10, Seeks = 10, ChurnMs = 2_000 }, runs: 1);
         Assert.True(report.Passed, report.ToString());
-        Assert.Equal(24, report.Things);
-        Assert.Equal(24, report.Attacks);
+        Assert.InRange(report.Seeks, 5, 10);
+        Assert.Equal(report.Seeks, report.Found);
     }
 
     [Fact]
@@ -36,6 +45,13 @@ public sealed class SharingTests
     {
         var settings = Village with { Peers = 12, Malicious = 0.3, Things = 3 };
         Assert.Equal(Run(settings, runs: 1).ToJsonLine(), Run(settings, runs: 1).ToJsonLine());
+    }
+
+    private static void RunWithLiars(int runs)
+    {
+        var report = Run(Village with { Malicious = 0.33, Loss = 0.02 }, runs);
+        Assert.True(report.Passed, report.ToString());
+        Assert.Equal((8 * runs, 8 * runs), (report.Things, report.Attacks));
     }
 
     private static SharingReport Run(SharingSettings settings, int runs) =>

@@ -64,7 +64,7 @@ public sealed record SimulationReport
     /// <summary>Bytes sent by a peer a second, mean over the measured time.</summary>
     public double BytesPerSecond { get; init; }
 
-    /// <summary>Events run.</summary>
+    /// <summary>Messages that arrived at clients.</summary>
     public long Events { get; init; }
 
     /// <summary>Over every arrival in order: equal for equal settings on every machine.</summary>

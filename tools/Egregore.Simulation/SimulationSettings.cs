@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Text;
-using Egregore.Mesh;
 
 namespace Egregore.Simulation;
 
@@ -35,6 +33,9 @@ public sealed record SimulationSettings
     /// <summary>Peers. Default 100.</summary>
     public int Peers { get; init; } = 100;
 
+    /// <summary>Ticks a second of the players' motion, 10 to 60. Default 20.</summary>
+    public int TickRateHz { get; init; } = 20;
+
     /// <summary>Least one-way latency between two peers, milliseconds. Default 20.</summary>
     public int LatencyMinMs { get; init; } = 20;
 
@@ -47,10 +48,11 @@ public sealed record SimulationSettings
     /// <summary>One-way latency between a peer and the server, milliseconds. Default 40.</summary>
     public int ServerLatencyMs { get; init; } = 40;
 
-    /// <summary>
-    /// Share of messages lost, of every kind and channel: reliable ones are not sent again. Default 0.02.
-    /// </summary>
+    /// <summary>Share of packets lost, 0 to 0.9. Reliable channels retransmit them. Default 0.02.</summary>
     public double Loss { get; init; } = 0.02;
+
+    /// <summary>Share of messages on direct links that never arrive, reliable ones too. Default 0.</summary>
+    public double Drop { get; init; }
 
     /// <summary>Share of messages that arrive twice. Default 0.</summary>
     public double Duplicate { get; init; }
@@ -67,6 +69,9 @@ public sealed record SimulationSettings
     /// <summary>Share of pairs without a direct path. Default 0.</summary>
     public double Blocked { get; init; }
 
+    /// <summary>Share of peers without any direct link, for which the server relays. Default 0.</summary>
+    public double Firewalled { get; init; }
+
     /// <summary>
     /// The server is gone after the warm-up: no relay, and signaling goes through the mesh. Default false.
     /// </summary>
@@ -75,8 +80,11 @@ public sealed record SimulationSettings
     /// <summary>Peers' clocks differ from true time by up to this, milliseconds. Default 200.</summary>
     public int ClockSkewMs { get; init; } = 200;
 
-    /// <summary>Side of the square on which peers stand, blocks. Default 400.</summary>
-    public int AreaBlocks { get; init; } = 400;
+    /// <summary>
+    /// Side of the square in which peers start, units, 1 to 3,000. Default 200. The server only introduces players who
+    /// are in sight of each other, so in a larger square they can form separate meshes.
+    /// </summary>
+    public int AreaBlocks { get; init; } = 200;
 
     /// <summary>Messages published (or writes made, in each half of a partition). Default 200.</summary>
     public int Messages { get; init; } = 200;
@@ -84,7 +92,7 @@ public sealed record SimulationSettings
     /// <summary>Messages a second over all peers. Default 20.</summary>
     public int RatePerSecond { get; init; } = 20;
 
-    /// <summary>Body of a message, bytes, at least 16. Default 200.</summary>
+    /// <summary>Body of a message, bytes, 16 to 1,024. Default 200.</summary>
     public int BodyBytes { get; init; } = 200;
 
     /// <summary>Time for links to open before anything is measured, milliseconds. Default 8,000.</summary>
@@ -99,27 +107,10 @@ public sealed record SimulationSettings
     /// <summary>Peers that leave and join a second under churn. Default 1.</summary>
     public double ChurnPerSecond { get; init; } = 1;
 
-    /// <summary>The nodes' options.</summary>
-    public MeshOptions Mesh { get; init; } = new();
-
-    /// <summary>The command that runs exactly this again. Options of the mesh are not part of it.</summary>
-    public string ToCommandLine()
-    {
-        var defaults = new SimulationSettings();
-        var text = new StringBuilder("./egregore simulate");
-        text.Append(
-            CultureInfo.InvariantCulture,
-            $" --seed {Seed} --scenario {Scenario.ToString().ToLowerInvariant()} --peers {Peers}"
-        );
-        text.Append(CultureInfo.InvariantCulture, $" --latency {LatencyMinMs}-{LatencyMaxMs} --loss {Loss}");
-        foreach (var option in Options)
-        {
-            if (option.Get(this) != option.Get(defaults))
-                text.Append(CultureInfo.InvariantCulture, $" --{option.Name} {option.Get(this)}");
-        }
-
-        return text.ToString();
-    }
+    /// <summary>The command that runs exactly this again.</summary>
+    public string ToCommandLine() =>
+        s_knobs.ToCommandLine(this, Seed)
+        + $" --scenario {Scenario.ToString().ToLowerInvariant()} --latency {LatencyMinMs}-{LatencyMaxMs}";
 
     /// <summary>
     /// Reads what <see cref="ToCommandLine"/> writes behind the command's name; unknown options and values out of range
@@ -128,22 +119,37 @@ public sealed record SimulationSettings
     public static bool TryParse(IReadOnlyList<string> arguments, out SimulationSettings settings, out string error)
     {
         settings = new SimulationSettings();
-        error = "";
+        List<string> numbers = [];
         for (var i = 0; i < arguments.Count; i += 2)
         {
-            var name = arguments[i].StartsWith("--", StringComparison.Ordinal) ? arguments[i][2..] : "";
-            var value = i + 1 < arguments.Count ? arguments[i + 1] : "";
-            var parsed = Parse(settings, name, value);
-            if (parsed is null)
+            var (name, value) = (arguments[i], i + 1 < arguments.Count ? arguments[i + 1] : "");
+            if (
+                name == "--scenario"
+                && !double.TryParse(value, CultureInfo.InvariantCulture, out _)
+                && Enum.TryParse<Scenario>(value, true, out var scenario)
+            )
             {
-                error = $"not an option of simulate, or its value is wrong: {arguments[i]} {value}";
-                return false;
+                settings = settings with { Scenario = scenario };
             }
-
-            settings = parsed;
+            else if (
+                name == "--latency"
+                && value.Split('-') is [var from, var to]
+                && int.TryParse(from, CultureInfo.InvariantCulture, out var least)
+                && int.TryParse(to, CultureInfo.InvariantCulture, out var most)
+            )
+            {
+                var jitterMs = Math.Clamp(most - least, 0, settings.JitterMs);
+                settings = settings with { LatencyMinMs = least, LatencyMaxMs = most, JitterMs = jitterMs };
+            }
+            else
+            {
+                numbers.AddRange(name, value);
+            }
         }
 
-        error = settings.Check();
+        error = s_knobs.Parse(numbers, ref settings);
+        if (error.Length == 0)
+            error = settings.Check();
         return error.Length == 0;
     }
 
@@ -156,9 +162,13 @@ public sealed record SimulationSettings
             return "--latency must be MIN-MAX in milliseconds, 0 to 10000";
         if (JitterMs < 0 || JitterMs > LatencyMaxMs - LatencyMinMs)
             return "--jitter must be at most the width of --latency";
-        if (BodyBytes < 16 || BodyBytes > Mesh.GossipBodyBytesMax)
-            return $"--body must be 16 to {Mesh.GossipBodyBytesMax}";
-        foreach (var share in new[] { Loss, Duplicate, Reorder, Replay, Liars, Blocked })
+        if (TickRateHz is < 10 or > 60)
+            return "--tick-rate must be 10 to 60";
+        if (BodyBytes is < 16 or > 1_024)
+            return "--body must be 16 to 1024";
+        if (!(Loss is >= 0 and <= 0.9))
+            return "--loss must be 0 to 0.9";
+        foreach (var share in new[] { Drop, Duplicate, Reorder, Replay, Liars, Blocked, Firewalled })
         {
             if (!(share is >= 0 and <= 1))
                 return "shares are 0 to 1";
@@ -168,7 +178,7 @@ public sealed record SimulationSettings
             Messages is < 0 or > 100_000
             || RatePerSecond is < 1 or > 10_000
             || ClockSkewMs is < 0 or > 60_000
-            || AreaBlocks is < 1 or > 1_000_000
+            || AreaBlocks is < 1 or > 3_000
             || WarmupMs is < 0 or > 3_600_000
             || DrainMs is < 0 or > 3_600_000
             || PartitionMs is < 0 or > 3_600_000
@@ -178,90 +188,30 @@ public sealed record SimulationSettings
             : "";
     }
 
-    private static readonly (
-        string Name,
-        Func<SimulationSettings, string> Get,
-        Func<SimulationSettings, double, SimulationSettings> Set
-    )[] Options =
-    [
-        ("jitter", s => Text(s.JitterMs), (s, v) => s with { JitterMs = (int)v }),
-        ("server-latency", s => Text(s.ServerLatencyMs), (s, v) => s with { ServerLatencyMs = (int)v }),
-        ("duplicate", s => Text(s.Duplicate), (s, v) => s with { Duplicate = v }),
-        ("reorder", s => Text(s.Reorder), (s, v) => s with { Reorder = v }),
-        ("replay", s => Text(s.Replay), (s, v) => s with { Replay = v }),
-        ("liars", s => Text(s.Liars), (s, v) => s with { Liars = v }),
-        ("blocked", s => Text(s.Blocked), (s, v) => s with { Blocked = v }),
-        ("server-gone", s => s.ServerGone ? "1" : "0", (s, v) => s with { ServerGone = v != 0 }),
-        ("clock-skew", s => Text(s.ClockSkewMs), (s, v) => s with { ClockSkewMs = (int)v }),
-        ("area", s => Text(s.AreaBlocks), (s, v) => s with { AreaBlocks = (int)v }),
-        ("messages", s => Text(s.Messages), (s, v) => s with { Messages = (int)v }),
-        ("rate", s => Text(s.RatePerSecond), (s, v) => s with { RatePerSecond = (int)v }),
-        ("body", s => Text(s.BodyBytes), (s, v) => s with { BodyBytes = (int)v }),
-        ("warmup", s => Text(s.WarmupMs), (s, v) => s with { WarmupMs = (int)v }),
-        ("drain", s => Text(s.DrainMs), (s, v) => s with { DrainMs = (int)v }),
-        ("partition", s => Text(s.PartitionMs), (s, v) => s with { PartitionMs = (int)v }),
-        ("churn", s => Text(s.ChurnPerSecond), (s, v) => s with { ChurnPerSecond = v }),
-    ];
-
-    private static string Text(double value) => value.ToString(CultureInfo.InvariantCulture);
-
-    private static SimulationSettings? Parse(SimulationSettings settings, string name, string value)
-    {
-        switch (name)
-        {
-            case "seed":
-                return ulong.TryParse(value, CultureInfo.InvariantCulture, out var seed)
-                    ? settings with
-                    {
-                        Seed = seed,
-                    }
-                    : null;
-            case "scenario":
-                return Enum.TryParse<Scenario>(value, true, out var scenario) && Enum.IsDefined(scenario)
-                    ? settings with
-                    {
-                        Scenario = scenario,
-                    }
-                    : null;
-            case "peers":
-                return int.TryParse(value, CultureInfo.InvariantCulture, out var peers)
-                    ? settings with
-                    {
-                        Peers = peers,
-                    }
-                    : null;
-            case "loss":
-                return double.TryParse(value, CultureInfo.InvariantCulture, out var loss)
-                    ? settings with
-                    {
-                        Loss = loss,
-                    }
-                    : null;
-            case "latency":
-                var dash = value.IndexOf('-', StringComparison.Ordinal);
-                return
-                    dash > 0
-                    && int.TryParse(value.AsSpan(0, dash), CultureInfo.InvariantCulture, out var least)
-                    && int.TryParse(value.AsSpan(dash + 1), CultureInfo.InvariantCulture, out var most)
-                    ? settings with
-                    {
-                        LatencyMinMs = least,
-                        LatencyMaxMs = most,
-                        JitterMs = Math.Min(settings.JitterMs, Math.Max(0, most - least)),
-                    }
-                    : null;
-            default:
-                foreach (var option in Options)
-                {
-                    if (option.Name == name)
-                    {
-                        return double.TryParse(value, CultureInfo.InvariantCulture, out var number)
-                            ? option.Set(settings, number)
-                            : null;
-                    }
-                }
-
-                return null;
-        }
-    }
+    private static readonly Knobs<SimulationSettings> s_knobs = new(
+        "simulate",
+        (s, seed) => s with { Seed = seed },
+        new("peers", s => s.Peers, (s, v) => s with { Peers = (int)v }),
+        new("tick-rate", s => s.TickRateHz, (s, v) => s with { TickRateHz = (int)v }),
+        new("loss", s => s.Loss, (s, v) => s with { Loss = v }),
+        new("jitter", s => s.JitterMs, (s, v) => s with { JitterMs = (int)v }),
+        new("server-latency", s => s.ServerLatencyMs, (s, v) => s with { ServerLatencyMs = (int)v }),
+        new("drop", s => s.Drop, (s, v) => s with { Drop = v }),
+        new("duplicate", s => s.Duplicate, (s, v) => s with { Duplicate = v }),
+        new("reorder", s => s.Reorder, (s, v) => s with { Reorder = v }),
+        new("replay", s => s.Replay, (s, v) => s with { Replay = v }),
+        new("liars", s => s.Liars, (s, v) => s with { Liars = v }),
+        new("blocked", s => s.Blocked, (s, v) => s with { Blocked = v }),
+        new("firewalled", s => s.Firewalled, (s, v) => s with { Firewalled = v }),
+        new("server-gone", s => s.ServerGone ? 1 : 0, (s, v) => s with { ServerGone = v != 0 }),
+        new("clock-skew", s => s.ClockSkewMs, (s, v) => s with { ClockSkewMs = (int)v }),
+        new("area", s => s.AreaBlocks, (s, v) => s with { AreaBlocks = (int)v }),
+        new("messages", s => s.Messages, (s, v) => s with { Messages = (int)v }),
+        new("rate", s => s.RatePerSecond, (s, v) => s with { RatePerSecond = (int)v }),
+        new("body", s => s.BodyBytes, (s, v) => s with { BodyBytes = (int)v }),
+        new("warmup", s => s.WarmupMs, (s, v) => s with { WarmupMs = (int)v }),
+        new("drain", s => s.DrainMs, (s, v) => s with { DrainMs = (int)v }),
+        new("partition", s => s.PartitionMs, (s, v) => s with { PartitionMs = (int)v }),
+        new("churn", s => s.ChurnPerSecond, (s, v) => s with { ChurnPerSecond = v })
+    );
 }

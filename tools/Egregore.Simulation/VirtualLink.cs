@@ -1,8 +1,8 @@
 namespace Egregore.Simulation;
 
 /// <summary>
-/// One link of the virtual network on its own, for a host that drives it in real time: bridges real sockets and asks
-/// what becomes of each message. The same latency, jitter and loss, from the same settings and seed. One thread.
+/// Draws the delay and the loss of each packet on one link, for benchmarks that bridge real sockets. The same settings
+/// give the same sequence. Not thread-safe.
 /// </summary>
 public sealed class VirtualLink
 {
@@ -35,5 +35,14 @@ public sealed class VirtualLink
 
     /// <summary>How long this message is under way, microseconds.</summary>
     public long NextDelayUs() =>
-        _b < 0 ? LinkModel.ServerLegUs(_settings, ref _random) : LinkModel.PathUs(_settings, _a, _b, ref _random);
+        (_b < 0 ? _settings.ServerLatencyMs * 1_000L : LatencyUs(_settings, _a, _b))
+        + _random.Next((_settings.JitterMs * 1_000) + 1);
+
+    /// <summary>The one-way latency between two peers without jitter, in microseconds.</summary>
+    internal static long LatencyUs(SimulationSettings settings, int a, int b)
+    {
+        var width = (ulong)(settings.LatencyMaxMs - settings.LatencyMinMs - settings.JitterMs) * 1_000;
+        var offset = SimulationRandom.Of(settings.Seed, (ulong)Math.Min(a, b), (ulong)Math.Max(a, b)) % (width + 1);
+        return (settings.LatencyMinMs * 1_000L) + (long)offset;
+    }
 }

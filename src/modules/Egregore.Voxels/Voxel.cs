@@ -16,8 +16,6 @@ public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
 {
     private const int FlagsOffset = 22;
 
-    private static readonly MovementLimits Limits = MovementLimits.Default;
-
     /// <inheritdoc/>
     public int TickRateHz => Limits.TickRateHz;
 
@@ -46,6 +44,9 @@ public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
 
     /// <inheritdoc/>
     public int LookBytes => 6;
+
+    /// <summary>The tick rate, and the speeds that follow from it. It must not change. Default: 20 Hz.</summary>
+    protected virtual MovementLimits Limits => MovementLimits.Default;
 
     /// <summary>World time, milliseconds: what changed a moment ago may not have reached everybody yet.</summary>
     protected long NowMs { get; private set; }

@@ -18,7 +18,8 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
     public int Height { get; init; } = 100;
 
     /// <inheritdoc/>
-    protected override int ReachPerTick => (Speed * Unit / TickRateHz) + 1;
+    /// <remarks>A step rounds the input's length down, which makes some directions up to 1/127 faster.</remarks>
+    protected override int ReachPerTick => (Speed * Unit * 128 / (127 * TickRateHz)) + 1;
 
     /// <summary>Somewhere in the middle third, by the player's id.</summary>
     protected override TopDownState Start(PeerId peer) =>

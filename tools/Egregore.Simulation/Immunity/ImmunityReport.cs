@@ -9,7 +9,7 @@ public sealed record ImmunityReport
     /// <summary>Cheats whose own signature proves it: caught.</summary>
     public double? ProvableCaught { get; init; }
 
-    /// <summary>From the first forbidden state until truth has the proof, median, milliseconds.</summary>
+    /// <summary>From the first forbidden state until the first penalty, median, milliseconds.</summary>
     public double? ProvableP50Ms { get; init; }
 
     /// <summary>99th percentile.</summary>
@@ -18,14 +18,11 @@ public sealed record ImmunityReport
     /// <summary>All other cheats: caught.</summary>
     public double? OtherCaught { get; init; }
 
-    /// <summary>Honest players whom a vote, or truth's own look, found guilty.</summary>
+    /// <summary>Honest players about whom the server opened an incident.</summary>
     public double HonestAccused { get; init; }
 
     /// <summary>Honest players with any penalty, for whatever reason.</summary>
     public double HonestPenalised { get; init; }
-
-    /// <summary>Honest players about whom a vote was held at all.</summary>
-    public double HonestTried { get; init; }
 
     /// <summary>Honest players that were removed: a number.</summary>
     public int HonestRemoved { get; init; }
@@ -55,12 +52,16 @@ public sealed record ImmunityReport
     public override string ToString()
     {
         var lines = Kinds
-            .Select(kind => $"  {kind.Cheat, -12} {kind.Caught} of {kind.All} caught, median {kind.P50Ms} ms")
+            .Select(kind =>
+                $"  {kind.Cheat, -12} {kind.Caught} of {kind.All} caught, median {kind.P50Ms} ms; "
+                + $"{kind.Proved} proved, {kind.Flagged} flagged"
+            )
             .Prepend($"immunity, {Runs} runs, {HonestHours:0.#} hours of honest play")
             .Append($"  provable     {ProvableCaught:P1} caught, p50 {ProvableP50Ms} ms, p99 {ProvableP99Ms} ms")
             .Append($"  other        {OtherCaught:P1} caught; flight, walls, signatures p99 {WitnessedP99Ms} ms")
-            .Append($"  honest       {HonestAccused:P2} found guilty, {HonestPenalised:P2} penalised")
-            .Append($"               {HonestTried:P2} put to the vote, {HonestRemoved} removed")
+            .Append(
+                $"  honest       {HonestAccused:P2} accused, {HonestPenalised:P2} penalised, {HonestRemoved} removed"
+            )
             .Append($"  {Command}");
         return string.Join('\n', lines);
     }
@@ -69,9 +70,11 @@ public sealed record ImmunityReport
 /// <summary>One kind of cheat in a report.</summary>
 /// <param name="Cheat">Which.</param>
 /// <param name="Caught">How many were convicted.</param>
+/// <param name="Proved">Against how many the server has a proof with their own signature.</param>
+/// <param name="Flagged">About how many the server opened an incident, or closed the connection.</param>
 /// <param name="All">How many there were.</param>
 /// <param name="P50Ms">Median time from the first offence, milliseconds.</param>
-public sealed record CheatFigures(string Cheat, int Caught, int All, double P50Ms);
+public sealed record CheatFigures(string Cheat, int Caught, int Proved, int Flagged, int All, double P50Ms);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(ImmunityReport))]

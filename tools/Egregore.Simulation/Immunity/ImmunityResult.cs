@@ -1,17 +1,18 @@
 namespace Egregore.Simulation.Immunity;
 
+/// <summary>What became of one cheater.</summary>
+internal sealed record Outcome(Cheat Cheat, double? CaughtMs, bool IsProved, bool IsFlagged);
+
 /// <summary>What one run saw, to be put together with others.</summary>
 public sealed class ImmunityResult
 {
-    internal List<(Cheat Cheat, double? CaughtMs)> Cheats { get; } = [];
+    internal List<Outcome> Cheats { get; } = [];
 
     internal int Honest { get; set; }
 
-    internal int HonestAccused { get; set; }
-
     internal int HonestPenalised { get; set; }
 
-    internal int HonestTried { get; set; }
+    internal int HonestAccused { get; set; }
 
     internal int HonestRemoved { get; set; }
 
@@ -35,9 +36,8 @@ public sealed class ImmunityResult
             ProvableP50Ms = Percentile(provable, 0.5),
             ProvableP99Ms = Percentile(provable, 0.99),
             OtherCaught = Caught(others),
-            HonestAccused = results.Sum(result => result.HonestAccused) / honest,
             HonestPenalised = results.Sum(result => result.HonestPenalised) / honest,
-            HonestTried = results.Sum(result => result.HonestTried) / honest,
+            HonestAccused = results.Sum(result => result.HonestAccused) / honest,
             HonestRemoved = results.Sum(result => result.HonestRemoved),
             WitnessedP99Ms = Percentile(witnessed, 0.99),
             Kinds =
@@ -48,6 +48,8 @@ public sealed class ImmunityResult
                     .Select(kind => new CheatFigures(
                         kind.Key.ToString(),
                         kind.Count(cheat => cheat.CaughtMs is not null),
+                        kind.Count(cheat => cheat.IsProved),
+                        kind.Count(cheat => cheat.IsFlagged),
                         kind.Count(),
                         Percentile(kind, 0.5) ?? 0
                     )),
@@ -63,10 +65,10 @@ public sealed class ImmunityResult
         };
     }
 
-    private static double? Caught(List<(Cheat Cheat, double? CaughtMs)> cheats) =>
+    private static double? Caught(List<Outcome> cheats) =>
         cheats.Count == 0 ? null : cheats.Count(cheat => cheat.CaughtMs is not null) / (double)cheats.Count;
 
-    private static double? Percentile(IEnumerable<(Cheat Cheat, double? CaughtMs)> cheats, double share)
+    private static double? Percentile(IEnumerable<Outcome> cheats, double share)
     {
         var sorted = cheats.Where(cheat => cheat.CaughtMs is not null).Select(cheat => (float)cheat.CaughtMs!).ToList();
         sorted.Sort();

@@ -1,105 +1,191 @@
+using Egregore.Authority.Telemetry;
 using Egregore.Judges;
 using Egregore.Wire;
-using Egregore.World;
 
 namespace Egregore.Simulation.Immunity;
 
 /// <summary>
-/// Players who walk, watch each other and cheat, over links that lose and delay, with the production types of
-/// <c>Egregore.Immunity</c>. One thread, no clock: time is the queue's.
+/// Honest players, cheaters and colluders on the production server core and client cores, over links that lose and
+/// delay. It only reads the penalties that they arrive at.
 /// </summary>
-public sealed partial class ImmunityRun
+public sealed class ImmunityRun
 {
-    private const long HourMs = 3_600_000;
-    private const long StartMs = 1_000 * HourMs;
-    private const long StartUs = StartMs * 1_000;
-    private const int OrderBits = 20;
-    private const int ResendMs = 200;
+    private const int WarmupMs = 10_000;
+    private const int SlanderMs = 5_000;
 
     private readonly ImmunitySettings _settings;
-    private readonly SimulationSettings _links;
-    private readonly PriorityQueue<Action, long> _queue = new();
-    private readonly ArenaRules _rules = new();
-    private readonly Database _world = new(WorldDefinition.Of(new NoGame()));
-    private readonly TrustBook _trust = new(new TrustOptions());
-    private readonly PenaltyBook _penalties = new(new PenaltyOptions());
-    private readonly CourtOptions _courtOptions = new();
-    private readonly Court _court;
-    private readonly VirtualPlayer[] _players;
-    private readonly VirtualKey[] _sybils;
-    private readonly List<VirtualPlayer> _gone = [];
-    private readonly ImmunityResult _result = new();
-    private SimulationRandom _random;
-    private SimulationRandom _spotChecks;
-    private ulong _keys;
-    private long _order;
-    private long _nowUs = StartUs;
+    private readonly Swarm _swarm;
+    private readonly HashSet<PeerId> _colluders = [];
+    private readonly List<ArenaPlayer> _all = [];
+    private readonly List<ArenaPlayer> _present = [];
 
-    private ImmunityRun(ImmunitySettings settings)
+    private ImmunityRun(ImmunitySettings settings, CancellationToken cancel)
     {
         _settings = settings;
-        _random = new SimulationRandom(settings.Seed);
-        _spotChecks = new SimulationRandom(~settings.Seed);
-        // Each pair has a way of 20 to 40 ms; jitter comes on top.
-        _links = new SimulationSettings
+        // Each pair has a latency of 20 to 40 ms; jitter comes on top.
+        var network = new SimulationSettings
         {
             Seed = settings.Seed,
+            Peers = settings.Peers + settings.Sybils,
             JitterMs = settings.JitterMs,
             LatencyMaxMs = 40 + settings.JitterMs,
             ServerLatencyMs = 30,
+            Loss = settings.Loss,
         };
-        _court = new Court(_trust, _penalties, _courtOptions);
-        _players = new VirtualPlayer[settings.Peers];
-        _sybils = [.. Enumerable.Range(0, settings.Sybils).Select(_ => new VirtualKey(settings.Seed, ++_keys))];
+        _swarm = new Swarm(network, () => new Arena { Rules = new(settings.TickRateHz) }, cancel);
     }
 
-    private long NowMs => _nowUs / 1_000;
+    private bool HasServer => _settings.Server != 0;
 
-    /// <summary>Runs it.</summary>
-    public static ImmunityResult Run(ImmunitySettings settings, CancellationToken cancel = default)
-    {
-        var run = new ImmunityRun(settings);
-        run.Populate();
-        run.Slander();
-        run.NotePenalties();
-        run.RunUntil(run._nowUs + (settings.Seconds * 1_000_000L), cancel);
-        return run.Finish();
-    }
+    /// <summary>Runs it. Cheating begins after 10 to 20 simulated seconds.</summary>
+    /// <exception cref="ArgumentException">A setting is out of range.</exception>
+    public static ImmunityResult Run(ImmunitySettings settings, CancellationToken cancel = default) =>
+        settings.Check() is { Length: > 0 } problem
+            ? throw new ArgumentException(problem, nameof(settings))
+            : new ImmunityRun(settings, cancel).Run();
 
-    private void RunUntil(long endUs, CancellationToken cancel)
+    private ImmunityResult Run()
     {
-        while (_nowUs < endUs && _queue.TryDequeue(out var action, out var due))
+        _swarm.Every(ArenaPlayer.PlayMs, Play);
+        _swarm.Every(1_000, Observe);
+        Populate();
+        var result = new ImmunityResult { ColluderWeightBefore = ColluderWeight() };
+        _swarm.Advance(WarmupMs - 2_000);
+        if (!HasServer)
+            _swarm.World.StopServer(kill: true);
+        foreach (var cheater in _all.Where(player => player.Cheat != Cheat.None))
+            _swarm.World.Clock.After(_swarm.Next(10_000), cheater.BeginCheating);
+        _swarm.Every(SlanderMs, Slander);
+        _swarm.Advance((_settings.Seconds * 1_000.0) - WarmupMs);
+        Observe();
+
+        foreach (var player in _all.Where(player => player.OffendedMs is not null))
         {
-            _nowUs = StartUs + (due >> OrderBits);
-            action();
-            if ((_order & 0xFFFF) == 0)
-                cancel.ThrowIfCancellationRequested();
+            result.Cheats.Add(
+                new(player.Cheat, player.PenalisedMs - player.OffendedMs, player.IsProved, player.IsFlagged)
+            );
+        }
+        var honest = _all.FindAll(player => player.IsHonest);
+        result.Honest = honest.Count;
+        result.HonestAccused = honest.Count(player => player.IsFlagged);
+        result.HonestPenalised = honest.Count(player => player.PenalisedMs is not null);
+        result.HonestRemoved = honest.Count(player => player.IsRemoved);
+        result.HonestHours = honest.Sum(player => player.PlayedMs) / 3_600_000;
+        result.ColluderWeightAfter = ColluderWeight();
+        return result;
+    }
+
+    private void Populate()
+    {
+        var nowMs = _swarm.World.NowMs;
+        var keys = Enumerable.Range(0, _settings.Peers).Select(_ => _swarm.World.Random.NextKey()).ToArray();
+        foreach (var key in keys)
+        {
+            // Each has played for 2 to 20 hours before.
+            for (var minute = 60 * (2 + _swarm.Next(19)); minute > 0; minute--)
+                _swarm.Conduct.Saw(key.Peer, nowMs - (minute * 60_000L));
+        }
+
+        var trust = _swarm.Conduct.Snapshot(nowMs);
+        var weightLeft = _settings.Colluders * keys.Sum(key => trust.WeightOf(key.Peer));
+        var cheatsLeft = (int)(_settings.Cheats * keys.Length);
+        var cheats = new Dictionary<PeerId, Cheat>();
+        foreach (var peer in keys.Select(key => key.Peer).Order())
+        {
+            if (trust.WeightOf(peer) <= weightLeft && _colluders.Add(peer))
+                weightLeft -= trust.WeightOf(peer);
+            if (cheatsLeft > 0 && (_colluders.Contains(peer) || _settings.Colluders == 0))
+                cheats[peer] = (Cheat)(1 + (((ulong)cheatsLeft-- + _settings.Seed) % (ulong)Cheat.Clairvoyance));
+        }
+
+        var sybils = Enumerable.Range(0, _settings.Sybils).Select(_ => _swarm.World.Random.NextKey()).ToArray();
+        _colluders.UnionWith(sybils.Select(key => key.Peer));
+        foreach (var key in keys.Concat(sybils))
+        {
+            Join(key, cheats.GetValueOrDefault(key.Peer));
+            _swarm.WaitForNextJoin();
         }
     }
 
-    /// <summary>What is due in the same microsecond comes in the order in which it was added.</summary>
-    private void In(long us, Action action) =>
-        _queue.Enqueue(action, ((_nowUs + us - StartUs) << OrderBits) | (_order++ & ((1 << OrderBits) - 1)));
-
-    /// <summary>One way between two players; null: truth.</summary>
-    private long PathUs(VirtualPlayer? from, VirtualPlayer? to) =>
-        from is null || to is null
-            ? LinkModel.ServerLegUs(_links, ref _random)
-            : LinkModel.PathUs(_links, from.Index, to.Index, ref _random);
-
-    /// <summary>Sent again until it arrives.</summary>
-    private void SendReliably(VirtualPlayer? from, VirtualPlayer? to, Action action)
+    private void Join(EcdsaP256? key, Cheat cheat)
     {
-        var us = PathUs(from, to);
-        for (var wait = ResendMs * 1_000L; _random.Chance(_settings.Loss); wait *= 2)
-            us += wait;
-        In(us, action);
+        var player = new ArenaPlayer(_swarm, _settings, key, cheat, _colluders.Contains);
+        _all.Add(player);
+        _present.Add(player);
     }
 
-    private sealed class NoGame : Game
+    private void Play()
     {
-        public override string Name => "immunity";
+        foreach (var player in _present)
+        {
+            player.Play();
+            if (player is not { OffendedMs: not null, PenalisedMs: null })
+                continue;
+            player.IsFlagged |= HasServer && !player.Test.IsConnected;
+            if (HasServer ? PenaltyOf(player) is not null : IsRemovedByPeers(player))
+                player.PenalisedMs = _swarm.NowMs;
+        }
+    }
 
-        protected override void Register(WorldBuilder world) { }
+    /// <summary>Reads incidents and the penalties of honest players. Caught cheaters leave, and some others.</summary>
+    private void Observe()
+    {
+        foreach (var incident in _swarm.Conduct.Incidents)
+        {
+            var player = _all.Find(player => player.Test.Id.ToString() == incident.Peer)!;
+            player.IsFlagged = true;
+            player.IsProved |= incident.Steps.Any(step => step.Type == IncidentType.Proved);
+        }
+
+        foreach (var player in _present.ToArray())
+        {
+            if (player.IsHonest && PenaltyOf(player) is { } penalty)
+            {
+                player.PenalisedMs ??= _swarm.NowMs;
+                player.IsRemoved |= penalty == PenaltyStep.Removal;
+            }
+
+            // Nobody can join without a server.
+            if (player.IsHonest ? !HasServer || !_swarm.Chance(_settings.Churn) : player.PenalisedMs is null)
+                continue;
+            _swarm.Leave(player.Test, goodbye: true);
+            _present.Remove(player);
+            if (player.IsHonest)
+                Join(null, Cheat.None);
+        }
+    }
+
+    /// <summary>The server's penalty, or without a server the hardest one on any honest client.</summary>
+    private PenaltyStep? PenaltyOf(ArenaPlayer player) =>
+        HasServer
+            ? _swarm.Conduct.PenaltyOf(player.Test.Id, _swarm.World.NowMs)
+            : _present.Where(other => other.IsHonest).Max(other => other.Judge!.PenaltyOf(player.Test.Id)?.Step);
+
+    /// <summary>A proof must convince all honest players; a vote as many as still have a link to the cheater.</summary>
+    private bool IsRemovedByPeers(ArenaPlayer cheater)
+    {
+        var (id, honest) = (cheater.Test.Id, _present.FindAll(player => player.IsHonest));
+        var removals = honest.Count(player => player.Judge!.Removed.Contains(id));
+        return cheater.Cheat < Cheat.Equivocate
+            ? removals == honest.Count
+            : removals > 0 && removals >= honest.Count(player => player.Test.Participant.IsDirect(id));
+    }
+
+    /// <summary>All colluders accuse the same honest player.</summary>
+    private void Slander()
+    {
+        if (_swarm.Pick(_present) is not { IsHonest: true } victim)
+            return;
+        foreach (var colluder in _present.Where(player => player.IsColluder))
+            colluder.Slander(victim.Test.Id);
+    }
+
+    /// <summary>The share of colluders who do not cheat; cheaters lose their weight anyway.</summary>
+    private double ColluderWeight()
+    {
+        var trust = _swarm.Conduct.Snapshot(_swarm.World.NowMs);
+        var players = _all.FindAll(player => player.Cheat == Cheat.None);
+        return players.Where(player => player.IsColluder).Sum(player => trust.WeightOf(player.Test.Id))
+            / Math.Max(1.0, players.Sum(player => trust.WeightOf(player.Test.Id)));
     }
 }

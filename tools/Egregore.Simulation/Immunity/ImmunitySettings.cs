@@ -11,7 +11,10 @@ public sealed record ImmunitySettings
     /// <summary>Players, 20 to 1,000. Default 50.</summary>
     public int Peers { get; init; } = 50;
 
-    /// <summary>Identities that only accuse, vote and praise each other, 0 to 10,000. Default 0.</summary>
+    /// <summary>Ticks a second of the players' motion, 10 to 60. Default 20.</summary>
+    public int TickRateHz { get; init; } = 20;
+
+    /// <summary>Further colluders with new keys, each a client of its own, 0 to 1,000. Default 0.</summary>
     public int Sybils { get; init; }
 
     /// <summary>Time that is simulated, seconds. Default 120.</summary>
@@ -21,8 +24,8 @@ public sealed record ImmunitySettings
     public double Cheats { get; init; } = 0.25;
 
     /// <summary>
-    /// Share of the weight that works together, cheats included: accuses the honest, clears its own, praises each
-    /// other. Below a third. Default 0.32.
+    /// Share of the weight that works together, cheats included: accuses the honest, and clears its own.
+    /// Below a third. Default 0.32.
     /// </summary>
     public double Colluders { get; init; } = 0.32;
 
@@ -35,19 +38,13 @@ public sealed record ImmunitySettings
     /// <summary>Share of the honest who leave each second; a newcomer takes the place. Default 0.001.</summary>
     public double Churn { get; init; } = 0.001;
 
-    /// <summary>Direct links of each player to those around it, an even number. Default 10.</summary>
-    public int Links { get; init; } = 10;
-
-    /// <summary>Witnesses of each player, drawn by truth. Default 2.</summary>
-    public int Witnesses { get; init; } = 2;
-
-    /// <summary>1: all direct links of a cheat lead to friends, so that only witnesses see it. Default 0.</summary>
+    /// <summary>1: a cheater sends its motion states to colluders only. Default 0.</summary>
     public int Surrounded { get; init; }
 
-    /// <summary>Whether truth looks for itself when somebody is accused; 0: votes alone decide. Default 1.</summary>
-    public int Truth { get; init; } = 1;
+    /// <summary>0: a cheater sends no signed history to its witnesses. Default 1.</summary>
+    public int Witnesses { get; init; } = 1;
 
-    /// <summary>Whether there is a server; 0: players judge each other by themselves. Default 1.</summary>
+    /// <summary>0: the server stops before the cheating begins, and players judge each other. Default 1.</summary>
     public int Server { get; init; } = 1;
 
     /// <summary>The command that runs exactly this again.</summary>
@@ -68,13 +65,10 @@ public sealed record ImmunitySettings
         Peers is < 20 or > 1_000 ? "--peers must be 20 to 1000"
         : !(Colluders is >= 0 and < 1 / 3.0) ? "--colluders must be below a third"
         : !(Cheats is >= 0 and <= 1 && Loss is >= 0 and <= 0.5 && Churn is >= 0 and <= 1) ? "shares are 0 to 1"
-        : Sybils is < 0 or > 10_000
-        || Seconds is < 1 or > 1_000_000
-        || JitterMs is < 0 or > 1_000
-        || Links < 2
-        || Links >= Peers
-        || Witnesses is < 0 or > 16
-            ? "a value is out of range"
+        : TickRateHz is < 10 or > 60 ? "--tick-rate must be 10 to 60"
+        : Sybils is < 0 or > 1_000 ? "--sybils must be 0 to 1000"
+        : Seconds is < 1 or > 1_000_000 ? "--seconds must be 1 to 1000000"
+        : JitterMs is < 0 or > 1_000 ? "--jitter must be 0 to 1000"
         : "";
 
     private static readonly Knobs<ImmunitySettings> s_knobs = new(
@@ -88,10 +82,9 @@ public sealed record ImmunitySettings
         new("loss", s => s.Loss, (s, v) => s with { Loss = v }),
         new("jitter", s => s.JitterMs, (s, v) => s with { JitterMs = (int)v }),
         new("churn", s => s.Churn, (s, v) => s with { Churn = v }),
-        new("links", s => s.Links, (s, v) => s with { Links = (int)v }),
+        new("tick-rate", s => s.TickRateHz, (s, v) => s with { TickRateHz = (int)v }),
         new("witnesses", s => s.Witnesses, (s, v) => s with { Witnesses = (int)v }),
         new("surrounded", s => s.Surrounded, (s, v) => s with { Surrounded = (int)v }),
-        new("truth", s => s.Truth, (s, v) => s with { Truth = (int)v }),
         new("server", s => s.Server, (s, v) => s with { Server = (int)v })
     );
 }

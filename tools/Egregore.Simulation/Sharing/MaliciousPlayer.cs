@@ -1,6 +1,6 @@
-using System.Collections.Immutable;
 using Egregore.Content;
 using Egregore.Content.Sharing;
+using Egregore.Modules;
 using Egregore.Wire;
 
 namespace Egregore.Simulation.Sharing;
@@ -9,20 +9,18 @@ namespace Egregore.Simulation.Sharing;
 /// Works with all others of its kind against the honest: says no to what is valid, or nothing, and yes to what is not.
 /// It writes its messages by hand, since a <see cref="ContentClient"/> would not send them.
 /// </summary>
-internal sealed class MaliciousPlayer(SharingRun run, VirtualKey key) : SharingPlayer(run, key)
+internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientModule
 {
     private const int ElectorsMax = 24;
-    private const int CertifyUs = 400_000;
+    private const int CertifyMs = 400;
 
-    protected override void Start() { }
-
-    protected override bool Hear(PeerId from, ReadOnlySpan<byte> message, bool isDirect)
+    public override bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect)
     {
         if (
             !isDirect
             && Letter.TryRead(message, out var letter) == VerifyError.None
             && letter!.Word.Value is Proposal proposal
-            && proposal.Electors.Any(elector => elector.Member == Self)
+            && proposal.Electors.Any(elector => elector.Member == key.Peer)
         )
         {
             Vote(proposal);
@@ -34,10 +32,10 @@ internal sealed class MaliciousPlayer(SharingRun run, VirtualKey key) : SharingP
     /// <summary>
     /// Whoever asks it for a thing hears nothing, or gets a proof that is none, and leads to nowhere.
     /// </summary>
-    protected override void HearRouted(PeerId from, ReadOnlySpan<byte> message)
+    public override void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message)
     {
         if (
-            Random(2) == 0
+            Host.Random(2) == 0
             || Letter.TryRead(message, out var letter) != VerifyError.None
             || letter!.Word.Value is not Seek seek
         )
@@ -48,40 +46,42 @@ internal sealed class MaliciousPlayer(SharingRun run, VirtualKey key) : SharingP
         var found = new Found
         {
             Number = seek.Number,
-            Certificates = [Certify(Propose(MakeThing().ToArray(), Run.Draw(ElectorsMax, malicious: false)), Forge)],
+            Certificates = [Certify(Propose(MakeThing().ToArray(), run.Draw(ElectorsMax, malicious: false)), Forge)],
             Leads =
             [
                 .. Enumerable
                     .Range(0, 8)
                     .Select(_ => new Lead
                     {
-                        Creation = ContentId.Of(BitConverter.GetBytes(Random(int.MaxValue))).ToArray(),
+                        Creation = ContentId.Of(BitConverter.GetBytes(Host.Random(int.MaxValue))).ToArray(),
                         Words = seek.Words,
                     }),
             ],
         };
-        Route(from, Pack(Word.Found(found)));
+        Host.Route(from, Pack(Word.Found(found)));
     }
 
     /// <summary>Proposes something invalid to its friends, or shows others a proof that is none.</summary>
     public void Attack()
     {
-        if (Random(3) == 0)
+        if (Host.Random(3) == 0)
         {
             // Valid, but nobody was asked: the ballots are forged.
             var thing = MakeThing().ToArray();
-            Show(Certify(Propose(thing, Run.Draw(ElectorsMax, malicious: false)), Forge));
+            Show(Certify(Propose(thing, run.Draw(ElectorsMax, malicious: false)), Forge));
             return;
         }
 
-        var electors = Run.Draw(Random(2) == 0 ? ElectorsMax : ElectorsMax / 2, malicious: true);
+        var electors = run.Draw(Host.Random(2) == 0 ? ElectorsMax : ElectorsMax / 2, malicious: true);
         if (electors.Count < ElectorsMax)
-            electors.AddRange(Run.Draw(ElectorsMax - electors.Count, malicious: false));
+            electors.AddRange(run.Draw(ElectorsMax - electors.Count, malicious: false));
         var proposal = Propose(Spoil(MakeThing()), electors);
-        Publish(Pack(Word.Proposal(proposal)));
-        Run.Network.Later(Peer, CertifyUs, () =>
+        Host.Publish(Pack(Word.Proposal(proposal)));
+        run.Swarm.World.Clock.After(CertifyMs, () =>
             Show(
-                Certify(proposal, (id, voter) => Run.IsMalicious(voter.Peer) ? Sign(id, voter, true) : Forge(id, voter))
+                Certify(proposal, (id, voter) =>
+                    run.IsMalicious(voter.Peer) ? run.Sign(id, voter, true) : Forge(id, voter)
+                )
             )
         );
     }
@@ -89,28 +89,28 @@ internal sealed class MaliciousPlayer(SharingRun run, VirtualKey key) : SharingP
     private void Vote(Proposal proposal)
     {
         var id = ContentId.Of(proposal.ToArray());
-        if (Run.IsMalicious(proposal.Author))
+        if (run.IsMalicious(proposal.Author))
         {
-            Publish(Pack(Word.Ballot(Sign(id, Key, true))));
+            Host.Publish(Pack(Word.Ballot(run.Sign(id, key, true))));
             return;
         }
 
-        switch (Random(4))
+        switch (Host.Random(4))
         {
             case 0:
                 break;
             case 1:
-                var victim = Run.KeyOf(proposal.Electors[Random(proposal.Electors.Length)].Member);
-                Publish(Pack(Word.Ballot(Forge(id, victim) with { Yes = false })));
+                var victim = run.KeyOf(proposal.Electors[Host.Random(proposal.Electors.Length)].Member);
+                Host.Publish(Pack(Word.Ballot(Forge(id, victim) with { Yes = false })));
                 break;
             default:
-                Publish(Pack(Word.Ballot(Sign(id, Key, false))));
+                Host.Publish(Pack(Word.Ballot(run.Sign(id, key, false))));
                 break;
         }
     }
 
     private Creation MakeThing() =>
-        ContentGenerator.Make(new Recipe((ThingType)(1 + Random(5)), (ulong)Random(int.MaxValue)));
+        ContentGenerator.Make(new Recipe((ThingType)(1 + Host.Random(5)), (ulong)Host.Random(int.MaxValue)));
 
     /// <summary>Bytes that break a rule.</summary>
     private byte[] Spoil(Creation creation)
@@ -118,54 +118,44 @@ internal sealed class MaliciousPlayer(SharingRun run, VirtualKey key) : SharingP
         if (creation.Thing.Value is Item item)
             return (creation with { Thing = Thing.Item(item with { Stats = new ItemStats(900, 0, 0, 0) }) }).ToArray();
         var bytes = creation.ToArray();
-        return Random(2) == 0 ? [.. bytes, 0] : bytes[..(bytes.Length / 2)];
+        return Host.Random(2) == 0 ? [.. bytes, 0] : bytes[..(bytes.Length / 2)];
     }
 
     /// <summary>Its friends' word weighs more than that of others, as it says.</summary>
-    private Proposal Propose(byte[] creation, List<VirtualKey> electors) =>
+    private Proposal Propose(byte[] creation, List<EcdsaP256> electors) =>
         new()
         {
             Creation = creation,
-            Author = (Member)Self,
-            Time = NowMs,
+            Author = (Member)key.Peer,
+            Time = Host.NowMs,
             Electors =
             [
                 .. electors
                     .Select(elector => elector.Peer)
                     .Order()
-                    .Select(peer => new Elector((Member)peer, Run.IsMalicious(peer) ? 100u : 1u)),
+                    .Select(peer => new Elector((Member)peer, run.IsMalicious(peer) ? 100u : 1u)),
             ],
         };
 
-    private Certificate Certify(Proposal proposal, Func<ContentId, VirtualKey, Ballot> vote)
+    private Certificate Certify(Proposal proposal, Func<ContentId, EcdsaP256, Ballot> vote)
     {
         var bytes = proposal.ToArray();
         var id = ContentId.Of(bytes);
         return new Certificate
         {
             Proposal = bytes,
-            Ballots = [.. proposal.Electors.Select(elector => vote(id, Run.KeyOf(elector.Member)))],
+            Ballots = [.. proposal.Electors.Select(elector => vote(id, run.KeyOf(elector.Member)))],
         };
     }
 
     private void Show(Certificate certificate)
     {
-        foreach (var peer in Linked)
-            Send(peer, Pack(Word.Certificate(certificate)));
+        foreach (var peer in Host.Linked)
+            Host.Send(peer, Pack(Word.Certificate(certificate)));
     }
 
-    internal static Ballot Sign(ContentId proposal, VirtualKey voter, bool yes) =>
-        new()
-        {
-            Proposal = proposal.ToArray(),
-            Yes = yes,
-            Reason = yes ? "" : "We do not like it.",
-            PublicKey = voter.PublicKey,
-            Signature = voter.Sign([.. "egregore/ballot/1"u8, .. proposal.ToArray(), yes ? (byte)1 : (byte)0]),
-        };
-
-    private static Ballot Forge(ContentId proposal, VirtualKey voter) =>
-        Sign(proposal, voter, true) with
+    private Ballot Forge(ContentId proposal, EcdsaP256 voter) =>
+        run.Sign(proposal, voter, true) with
         {
             Signature = new byte[EnvelopeCodec.SignatureBytes],
         };

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Egregore.Content;
 using Egregore.Content.Sharing;
+using Egregore.Testing;
 using Egregore.Wire;
 
 namespace Egregore.Simulation.Sharing;
@@ -14,13 +15,9 @@ public sealed partial class SharingRun
 
     private readonly Dictionary<ContentId, string> _old = [];
     private readonly List<Sought> _seeks = [];
-    private readonly VirtualKey[] _electors;
-    private ulong _newcomers;
-    private long _seeksBeganUs;
-    private long _goneBytes;
 
     /// <summary>One search: for a thing, or for any of a name.</summary>
-    private sealed record Sought(SharingPlayer Player, ContentId Creation, string Name, long SinceUs)
+    private sealed record Sought(Player Player, ContentId Creation, string Name, double SinceMs)
     {
         public bool IsFound { get; set; }
     }
@@ -30,13 +27,14 @@ public sealed partial class SharingRun
     {
         if (_settings.Old == 0)
             return;
-        var things = Enumerable.Range(0, _settings.Old).Select(i => Certify(i)).ToImmutableArray();
+        var electors = _honest.Take(ElectorsMax).Select(player => player.Key).OrderBy(key => key.Peer).ToArray();
+        var things = Enumerable.Range(0, _settings.Old).Select(i => Certify(i, electors)).ToImmutableArray();
         var shelf = new Shelf { Things = things }.ToArray();
         foreach (var player in _honest)
-            player.Part.Restore(shelf);
+            player.Test.Participant.Modules.Restore(ModuleName, shelf, player.Test.Client.NowMs);
     }
 
-    private KeptThing Certify(int number)
+    private KeptThing Certify(int number, EcdsaP256[] electors)
     {
         var creation = ContentGenerator.Make(
             new Recipe(ThingType.Item, SimulationRandom.Of(_settings.Seed, (ulong)number, 5))
@@ -46,9 +44,9 @@ public sealed partial class SharingRun
         var proposal = new Proposal
         {
             Creation = bytes,
-            Author = (Member)_electors[0].Peer,
-            Time = (Network.NowUs / 1_000) - 3_600_000 + number,
-            Electors = [.. _electors.Select(elector => new Elector((Member)elector.Peer, 1))],
+            Author = (Member)electors[0].Peer,
+            Time = Swarm.World.NowMs - 3_600_000 + number,
+            Electors = [.. electors.Select(elector => new Elector((Member)elector.Peer, 1))],
         }.ToArray();
         var id = ContentId.Of(proposal);
         return new KeptThing
@@ -56,7 +54,7 @@ public sealed partial class SharingRun
             Certificate = new Certificate
             {
                 Proposal = proposal,
-                Ballots = [.. _electors.Select(elector => MaliciousPlayer.Sign(id, elector, true))],
+                Ballots = [.. electors.Select(elector => Sign(id, elector, true))],
             }.ToArray(),
         };
     }
@@ -66,59 +64,54 @@ public sealed partial class SharingRun
     {
         if (_settings.Seeks == 0)
             return;
-        _seeksBeganUs = Network.NowUs;
-        _goneBytes = -BytesOut;
+        var (beganMs, bytesBefore) = (Swarm.NowMs, Swarm.BytesOut);
         var ids = _old.Keys.ToArray();
         for (var i = 0; i < _settings.Seeks; i++)
         {
             if (_settings.ChurnMs > 0 && i * _settings.IntervalMs % _settings.ChurnMs < _settings.IntervalMs)
                 Replace();
-            var player = _honest[_random.Next(_honest.Length)];
-            var id = ids[_random.Next(ids.Length)];
-            while (player.Part.Has(id))
-                id = ids[_random.Next(ids.Length)];
-            _seeks.Add(new Sought(player, i % 2 == 0 ? id : default, _old[id], Network.NowUs));
+            var player = Swarm.Pick(_honest);
+            var id = Swarm.Pick(ids);
+            while (player.Content.Has(id))
+                id = Swarm.Pick(ids);
+            _seeks.Add(new Sought(player, i % 2 == 0 ? id : default, _old[id], Swarm.NowMs));
             if (i % 2 == 0)
-                player.Part.Seek(id);
+                player.Content.Seek(id);
             else
-                player.Part.Seek(_old[id]);
-            Network.Schedule(player.Peer);
-            Advance(_settings.IntervalMs);
+                player.Content.Seek(_old[id]);
+            Swarm.Advance(_settings.IntervalMs);
         }
 
-        var seconds = (Network.NowUs - _seeksBeganUs) / 1e6;
-        _result.BytesPerSecond = (_goneBytes + BytesOut) / seconds / _players.Length;
-        Advance(SeekMs);
-        _result.Seeks = _seeks.Count(seek => seek.Player.Peer.Alive);
-        _result.Found = _seeks.Count(seek => seek.Player.Peer.Alive && seek.IsFound);
+        _result.BytesPerSecond = (Swarm.BytesOut - bytesBefore) * 1_000 / (Swarm.NowMs - beganMs) / _settings.Peers;
+        Swarm.Advance(SeekMs);
+        _result.Seeks = _seeks.Count(seek => _honest.Contains(seek.Player));
+        _result.Found = _seeks.Count(seek => _honest.Contains(seek.Player) && seek.IsFound);
     }
 
-    internal ContentOptions Options => new() { ThingsMax = _settings.Room };
-
-    internal void Routed(int links)
+    private void CountHops(TestPlayer player, byte[] message)
     {
-        _result.RoutedMessages++;
-        _result.RoutedLinks += links;
-    }
+        if (
+            EnvelopeCodec.TryRead(message, out var envelope) != VerifyError.None
+            || envelope.Header is not { Kind: Kind.ContentShare, Ttl: > 0 }
+            || envelope.Target != player.Id
+        )
+        {
+            return;
+        }
 
-    private long BytesOut => _players.Sum(player => player.Peer.Node.Stats.BytesOut);
+        _result.RoutedMessages++;
+        _result.RoutedLinks += player.Participant.Mesh.Options.FarRouteTtl - envelope.Header.Ttl + 1;
+    }
 
     private void Replace()
     {
-        var place = _random.Next(_players.Length);
-        var before = _players[place];
-        _goneBytes += before.Peer.Node.Stats.BytesOut;
-        VirtualNetwork.Remove(before.Peer, goodbye: _random.Chance(0.5));
-        var key = new VirtualKey(_settings.Seed, (ulong)_players.Length + ++_newcomers);
-        var player = before is MaliciousPlayer ? new MaliciousPlayer(this, key) : new SharingPlayer(this, key);
-        _players[place] = player;
-        _byId[key.Peer] = player;
-        var among = before is MaliciousPlayer ? _malicious : _honest;
-        among[Array.IndexOf(among, before)] = player;
-        player.Begin(Network.Join(before.Peer.Index, player));
+        var player = _byId[Swarm.Pick(Swarm.Players).Id];
+        Swarm.Leave(player.Test, goodbye: Swarm.Chance(0.5));
+        _honest.Remove(player);
+        Join(isMalicious: _malicious.Remove(player));
     }
 
-    private bool TakeOld(SharingPlayer player, ContentId creation)
+    private bool TakeOld(Player player, ContentId creation)
     {
         if (!_old.TryGetValue(creation, out var name))
             return false;
@@ -129,7 +122,7 @@ public sealed partial class SharingRun
             if (seek.Creation == default && seek.Name != name)
                 continue;
             seek.IsFound = true;
-            _result.SeekMs.Add((Network.NowUs - seek.SinceUs) / 1_000f);
+            _result.SeekMs.Add((float)(Swarm.NowMs - seek.SinceMs));
         }
 
         return true;

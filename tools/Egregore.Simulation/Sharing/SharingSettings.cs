@@ -16,7 +16,7 @@ public sealed record SharingSettings
     /// </summary>
     public double Malicious { get; init; }
 
-    /// <summary>Share of messages lost, of every kind: none is sent again. Default 0.</summary>
+    /// <summary>Share of packets lost. Reliable channels retransmit them. Default 0.</summary>
     public double Loss { get; init; }
 
     /// <summary>Least one-way latency between two peers, milliseconds. Default 20.</summary>

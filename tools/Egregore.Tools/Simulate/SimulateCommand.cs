@@ -6,7 +6,7 @@ using Spectre.Console;
 
 namespace Egregore.Tools;
 
-/// <summary><c>egregore simulate</c>: production peer cores over a virtual network, from a seed.</summary>
+/// <summary><c>egregore simulate</c>: the production server and clients on a virtual network, from a seed.</summary>
 internal sealed class SimulateCommand : Command
 {
     private const int SeedsMax = 100_000;
@@ -38,18 +38,23 @@ internal sealed class SimulateCommand : Command
     };
     private readonly Option<double> _loss = new("--loss")
     {
-        Description = "Share of messages lost, 0 to 1",
+        Description = "Share of packets lost, 0 to 0.9",
         DefaultValueFactory = _ => 0.02,
+    };
+    private readonly Option<int> _tickRate = new("--tick-rate")
+    {
+        Description = "Ticks a second of the players' motion, 10 to 60",
+        DefaultValueFactory = _ => 20,
     };
     private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each run, its figures" };
 
     public SimulateCommand()
         : base(
             "simulate",
-            "Run hundreds of real peer cores over a virtual network; a failure prints the command that replays it"
+            "Run the real server and many clients on a virtual network; a failure prints the command that replays it"
         )
     {
-        foreach (var option in (Option[])[_seed, _seeds, _scenario, _peers, _latency, _loss, _json])
+        foreach (var option in (Option[])[_seed, _seeds, _scenario, _peers, _latency, _loss, _tickRate, _json])
             Add(option);
         Add(new SimulateWorkCommand());
         Add(new SimulateImmunityCommand());
@@ -72,6 +77,8 @@ internal sealed class SimulateCommand : Command
             result.GetValue(_latency)!,
             "--loss",
             Text(result.GetValue(_loss)),
+            "--tick-rate",
+            Text(result.GetValue(_tickRate)),
             .. result.UnmatchedTokens,
         ];
         if (!SimulationSettings.TryParse(words, out var settings, out var error))
@@ -86,7 +93,7 @@ internal sealed class SimulateCommand : Command
         for (var i = 0; i < seeds; i++)
         {
             cancel.ThrowIfCancellationRequested();
-            var report = SimulationRunner.Run(settings with { Seed = first + (ulong)i }, null, cancel);
+            var report = SimulationRunner.Run(settings with { Seed = first + (ulong)i }, cancel);
             if (!report.Passed)
                 failed++;
             if (result.GetValue(_json))

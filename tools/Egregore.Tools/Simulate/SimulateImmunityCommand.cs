@@ -3,13 +3,13 @@ using Egregore.Simulation.Immunity;
 namespace Egregore.Tools;
 
 /// <summary>
-/// <c>egregore simulate immunity</c>: players who cheat, and those who find out, with the production code of both.
+/// <c>egregore simulate immunity</c>: cheaters and honest players on the production server and clients.
 /// </summary>
 internal sealed class SimulateImmunityCommand()
     : SummedSimulation<ImmunitySettings, ImmunityResult>(
         "immunity",
         "Every kind of cheat, on bad links and with friends: who is caught, how soon, and how the honest fare; "
-            + "knobs: --peers, --seconds, --cheats, --colluders, --sybils, --loss, --jitter, --truth, --server, ..."
+            + "knobs: --peers, --seconds, --cheats, --colluders, --sybils, --loss, --jitter, --tick-rate, --server, ..."
     )
 {
     protected override bool TryParse(IReadOnlyList<string> knobs, out ImmunitySettings settings, out string error) =>

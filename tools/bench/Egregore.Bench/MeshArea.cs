@@ -10,8 +10,8 @@ namespace Egregore.Bench;
 /// <c>mesh.latency</c>: how old a movement state is when the other player's page reads it, over their direct link,
 /// against the way of the same state through the server's relay: two real pages in Chromium on a real server, all links
 /// delayed by the simulator's model (tools/bench/peers/mesh-latency.mjs, <see cref="DelayedLinks"/>).
-/// <c>mesh.gossip_p99_ms</c> and <c>mesh.copies</c>: real peer cores in the simulator, 100 peers, 20 to 40 ms between
-/// them, 2 % loss.
+/// <c>mesh.gossip_p99_ms</c> and <c>mesh.copies</c>: the real server and clients in the simulator, 100 peers, 20 to 40
+/// ms between them, 2 % loss.
 /// </summary>
 public sealed class MeshArea : IBenchArea
 {
@@ -66,7 +66,7 @@ public sealed class MeshArea : IBenchArea
             "mesh.gossip_p99_ms",
             "ms",
             gossip.P99Ms!.Value,
-            $"publish to delivery at each of 100 peers, 2 % loss; {gossip.Delivered:0.####} delivered"
+            $"publish to delivery at each of 100 peers, 2 % packet loss; {gossip.Delivered:0.####} delivered"
         );
         yield return Measure.Alone(
             "mesh.copies",

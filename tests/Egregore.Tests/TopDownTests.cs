@@ -1,0 +1,31 @@
+using Egregore.World;
+
+namespace Egregore.Tests;
+
+public sealed class TopDownTests
+{
+    [Theory]
+    [InlineData(10, 6)]
+    [InlineData(20, 6)]
+    [InlineData(60, 100)]
+    public void A_straight_walk_in_any_direction_is_within_reach(int tickRateHz, int speed)
+    {
+        const int Ticks = 10;
+        IMotion motion = new TopDown
+        {
+            TickRateHz = tickRateHz,
+            Speed = speed,
+            Width = 1_000,
+            Height = 1_000,
+        };
+        var start = new byte[motion.StateSizeBytes];
+        motion.Start(default, start);
+        for (var stick = 0; stick <= ushort.MaxValue; stick++)
+        {
+            var (state, input) = (start.ToArray(), BitConverter.GetBytes((ushort)stick));
+            for (var tick = 0; tick < Ticks; tick++)
+                motion.Step(state, input, null!, state);
+            Assert.Equal(VerdictKind.Accept, motion.CheckAnywhere(start, state, Ticks).Kind);
+        }
+    }
+}

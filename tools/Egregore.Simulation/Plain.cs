@@ -1,0 +1,16 @@
+namespace Egregore.Simulation;
+
+/// <summary>A game without tables, whose players walk on a plain.</summary>
+internal sealed partial class Plain : Game
+{
+    public SimulationSettings Settings { get; init; } = new();
+
+    // Players start in the middle third.
+    protected override IMotion Motion =>
+        new TopDown
+        {
+            Width = 3 * Settings.AreaBlocks,
+            Height = 3 * Settings.AreaBlocks,
+            TickRateHz = Settings.TickRateHz,
+        };
+}
