@@ -1,5 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { WorldReport } from '../src/dashboard/types';
+import type { WorkReport } from '../src/modules/helpers/report';
+import type { PhysicsInfo } from '../src/modules/physics/panel';
 
 /** A made-up `/api/stream` for work on the dashboard. */
 export function developmentStream(request: IncomingMessage, response: ServerResponse): void {
@@ -125,11 +127,15 @@ export function reportAt(second: number): WorldReport {
           bytesPerSecond: wave(5, 800, 9000),
         })),
     },
-    work: workAt(second, wave),
+    modules: {
+ helpers: workAt(second, wave),
+ physics: physicsAt(second),
+ 'guest-book': { guests: 3 + second, isOpen: true, newest: { name: 'Ada' } },
+},
   };
 }
 
-function workAt(second: number, wave: (period: number, low: number, high: number) => number): WorldReport['work'] {
+function workAt(second: number, wave: (period: number, low: number, high: number) => number): WorkReport {
   const helpers = ['Ada', 'Grace', 'old laptop', 'rack 1'].map((name, i) => ({
     peer: `${i + 1}`.repeat(32),
     name,
@@ -192,7 +198,11 @@ function workAt(second: number, wave: (period: number, low: number, high: number
         reason: 'truth computed another output',
       },
     ],
-    physics: {
+  };
+}
+
+function physicsAt(second: number): PhysicsInfo {
+  return {
       awake: 184,
       islands: 3,
       frames: second * 10,
@@ -204,6 +214,5 @@ function workAt(second: number, wave: (period: number, low: number, high: number
       byHelpers: second * 22,
       byTruth: 2,
       corrections: 2,
-    },
-  };
+    };
 }

@@ -8,7 +8,14 @@ export default defineConfig({
   plugins: [
     {
       name: 'development-stream',
-      configureServer: (server) => void server.middlewares.use('/api/stream', developmentStream),
+      configureServer: ({ middlewares }) => {
+        middlewares.use('/api/stream', developmentStream);
+        middlewares.use('/api/panels', (_, response) => response.end('["helpers","physics"]'));
+        middlewares.use((request, _, next) => {
+          request.url = request.url!.replace(/^\/modules\/(\w+)\/panel\.js/, '/src/modules/$1/panel.ts');
+          next();
+        });
+      },
     },
   ],
   worker: { format: 'es' },

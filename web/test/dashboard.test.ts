@@ -10,14 +10,17 @@ import {
   formatPeer,
   History,
   HISTORY_S,
+  labelledValues,
   median,
   parseReport,
   rate,
   roundTrip,
   sessionRows,
   sortRows,
+  VALUES_MAX,
 } from '../src/dashboard/model';
 import type { WorldReport } from '../src/dashboard/types';
+import type { WorkReport } from '../src/modules/helpers/report';
 
 const report = (timeMs: number, change: Partial<WorldReport['stats']> = {}): WorldReport => {
   const made = reportAt(30);
@@ -27,13 +30,14 @@ const report = (timeMs: number, change: Partial<WorldReport['stats']> = {}): Wor
 /** Names of the parameters of each record in the server's source, as JSON has them. */
 function serverRecords(): Map<string, string[]> {
   const source = [
-    'Telemetry/WorldReport.cs',
-    'Telemetry/IncidentInfo.cs',
-    'Telemetry/ZoneInfo.cs',
-    'Work/WorkReport.cs',
-    'Work/WorkRefusal.cs',
+    'core/Egregore.Authority/Telemetry/WorldReport.cs',
+    'core/Egregore.Authority/Telemetry/IncidentInfo.cs',
+    'core/Egregore.Authority/Telemetry/ZoneInfo.cs',
+    'modules/Egregore.Helpers/WorkReport.cs',
+    'modules/Egregore.Helpers/WorkRefusal.cs',
+    'modules/Egregore.Physics.Server/PhysicsInfo.cs',
   ]
-    .map((file) => readFileSync(new URL(`../../src/hosts/Egregore.Server/${file}`, import.meta.url), 'utf8'))
+    .map((file) => readFileSync(new URL(`../../src/${file}`, import.meta.url), 'utf8'))
     .join('')
     .replaceAll(/\/\/\/.*\n/g, '');
   return new Map(
@@ -50,12 +54,13 @@ function serverRecords(): Map<string, string[]> {
 
 describe('parseReport', () => {
   it('has the fields of the server, all of them and no others', () => {
-    const { world, stats, sessions, mesh, work, incidents, zones, ...rest } = parseReport(
+    const { world, stats, sessions, mesh, modules, incidents, zones, ...rest } = parseReport(
       JSON.stringify(reportAt(30)),
     )!;
+    const work = modules['helpers'] as WorkReport;
     const records = serverRecords();
     const here = {
-      WorldReport: { world, stats, sessions, mesh, work, incidents, zones, ...rest },
+      WorldReport: { world, stats, sessions, mesh, modules, incidents, zones, ...rest },
       ZoneInfo: zones[0]!,
       IncidentInfo: incidents[0]!,
       IncidentStep: incidents[0]!.steps[0]!,
@@ -71,7 +76,7 @@ describe('parseReport', () => {
       KernelInfo: work.kernels[0]!,
       HelperInfo: work.helpers[0]!,
       WorkRefusal: work.refused[0]!,
-      PhysicsInfo: work.physics,
+      PhysicsInfo: modules['physics']!,
     };
     expect(Object.fromEntries(Object.entries(here).map(([name, value]) => [name, Object.keys(value).sort()]))).toEqual(
       Object.fromEntries(records),
@@ -94,9 +99,22 @@ describe('parseReport', () => {
       ['', null, 2],
     ]);
     expect(read.mesh).toEqual({ nodes: [], links: [] });
-    expect(Object.keys(read)).toEqual(['world', 'stats', 'sessions', 'mesh', 'work', 'incidents', 'zones']);
+    expect(Object.keys(read)).toEqual(['world', 'stats', 'sessions', 'mesh', 'modules', 'incidents', 'zones']);
     for (const text of ['', 'null', '[]', '{"stats":{"timeMs":"now"}}', '{']) expect(parseReport(text)).toBeNull();
   });
+});
+
+it('labels the values of a report that has no panel', () => {
+  const report = { itemsSold: 1234.5, isOpen: false, tags: ['a', 2], none: [], shops: [{ ownerName: 'Ada' }] };
+  expect(labelledValues(report)).toEqual([
+    ['Items sold', '1,234.5'],
+    ['Is open', 'no'],
+    ['Tags', 'a; 2'],
+    ['None', '–'],
+    ['Shops › 1 › owner name', 'Ada'],
+  ]);
+  expect(labelledValues(7)).toEqual([['Value', '7']]);
+  expect(labelledValues(Array.from({ length: 999 }, () => report))).toHaveLength(VALUES_MAX);
 });
 
 describe('History', () => {

@@ -127,7 +127,7 @@ public static class EgregoreServices
             throw new EgregoreEnvironmentException($"{invalid.Section}: {invalid.Problem}");
         var pages = app.Services.GetRequiredService<PageFiles>();
         var main = app.Services.GetRequiredService<MainWorld>();
-        var headers = new SecurityHeaders(options, main.IsAlone);
+        var headers = new SecurityHeaders(options, app.Services.GetRequiredService<ServerModules>(), main.IsAlone);
         app.Use(
             (context, next) =>
             {

@@ -50,6 +50,13 @@ public abstract class ServerModule
     ) => null;
 
     /// <summary>
+    /// The names of pages that no site may show in a frame, such as <c>shop</c> for <c>/shop</c>. List each page on
+    /// which one click does something costly. <see cref="ServerOptions.FrameAncestors"/> and
+    /// <see cref="ServerOptions.ContentSecurityPolicy"/> do not apply to them. Default: none.
+    /// </summary>
+    public virtual IReadOnlyList<string> ProtectedPages => [];
+
+    /// <summary>
     /// Registers services. World parts get them through <see cref="Modules.IWorldHost.Services"/>. Use
     /// <see cref="ModuleServices.AddModuleOptions{T}"/> for a configuration section.
     /// </summary>
@@ -65,6 +72,10 @@ public abstract class ServerModule
     /// Returns metrics for the dashboard, as an object that serializes to JSON, or null. Called once a second on the
     /// main world's thread while the dashboard is open. The dashboard is public, so include no secrets.
     /// </summary>
+    /// <remarks>
+    /// The dashboard lists the report's values. To draw them yourself, add <c>modules/NAME/panel.js</c> to
+    /// <see cref="Pages"/>: a JavaScript module that exports <c>render(element, report, world)</c>.
+    /// </remarks>
     /// <param name="services">The host's services.</param>
     /// <param name="players">The sessions of the main world.</param>
     /// <param name="nowMs">Milliseconds since the Unix epoch.</param>

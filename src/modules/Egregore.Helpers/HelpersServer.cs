@@ -21,6 +21,9 @@ public sealed class HelpersServer : ServerModule
         [new("--no-helpers", "Helpers:Enabled", "Accept no helpers: the server computes all tasks itself", "false")];
 
     /// <inheritdoc/>
+    public override IReadOnlyList<string> ProtectedPages => ["lend"];
+
+    /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services)
     {
         services.AddModuleOptions<HelpersOptions>("Helpers", options => options.Problem());

@@ -17,10 +17,10 @@ import {
   sortRows,
   type SortKey,
 } from './model';
+import { showModules } from './modules';
 import { showNodes } from './nodes';
 import { text } from './table';
 import type { WorldReport } from './types';
-import { showWork } from './work';
 import { showZones } from './zones';
 
 /** Without an event for this long the numbers are old, and the page says so. */
@@ -137,7 +137,7 @@ function show(report: WorldReport): void {
   graph.show(report);
   charts.draw();
   showSessions(report);
-  showWork(report.work, stats.timeMs);
+  showModules(report);
   showIncidents(report.incidents);
   showZones(report.zones);
 }

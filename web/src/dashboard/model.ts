@@ -76,7 +76,7 @@ export function rate(
 
 /**
  * The shape of a report, with what stands for a field that is missing or of another kind; a list has one entry, the
- * shape of its entries.
+ * shape of its entries. An empty object stands for any object.
  */
 const SHAPE: WorldReport = {
   world: { name: '', game: '', authority: '', seed: '', tickRateHz: 0, tables: [''], reducers: [''] },
@@ -131,67 +131,7 @@ const SHAPE: WorldReport = {
     nodes: [{ peer: '', name: '', x: null, z: null }],
     links: [{ a: '', b: '', kind: '', rttMs: 0, bytesPerSecond: 0 }],
   },
-  work: {
-    enabled: false,
-    stats: {
-      helpers: 0,
-      parked: 0,
-      tasks: 0,
-      submitted: 0,
-      submittedPerSecond: 0,
-      byPeers: 0,
-      byOtherPeers: 0,
-      byCloud: 0,
-      byTruth: 0,
-      deadlinesKept: 1,
-      hedges: 0,
-      audits: 0,
-      redundant: 0,
-      late: 0,
-      wrong: 0,
-      forged: 0,
-      bans: 0,
-      rolledBack: 0,
-      failed: 0,
-      paidPerHour: 0,
-      truthPerHour: 0,
-      costPerPlayerHour: 0,
-    },
-    kernels: [{ name: '', hash: '', class: '', byLevel: [0], failed: 0, meanMs: 0 }],
-    helpers: [
-      {
-        peer: '',
-        name: '',
-        tier: '',
-        slots: 0,
-        sinceMs: 0,
-        trust: 0,
-        fuelPerUs: 0,
-        latencyMs: 0,
-        jitterMs: 0,
-        accepted: 0,
-        late: 0,
-        wrong: 0,
-        credits: 0,
-        bannedSeconds: 0,
-        reason: '',
-      },
-    ],
-    refused: [{ timeMs: 0, peer: '', name: '', kernel: '', verdict: '', reason: '' }],
-    physics: {
-      awake: 0,
-      islands: 0,
-      frames: 0,
-      framesLate: 0,
-      lateMsMax: 0,
-      lateMs: 0,
-      tasks: 0,
-      tasksDiscarded: 0,
-      byHelpers: 0,
-      byTruth: 0,
-      corrections: 0,
-    },
-  },
+  modules: {},
   incidents: [{ id: 0, peer: '', name: '', steps: [{ timeMs: 0, type: 'Seen', text: '' }], hasEvidence: false }],
   zones: [{ name: '', parent: '', sideCells: 0, splitOff: 0, players: 0, loadPercent: 0, step: '', lagMs: 0 }],
 };
@@ -216,6 +156,7 @@ function fill<T>(shape: T, value: unknown): T {
   if (shape === null || typeof shape === 'number') return (Number.isFinite(value) ? value : shape) as T;
   if (typeof shape !== 'object') return typeof value === typeof shape ? (value as T) : shape;
   const from = (typeof value === 'object' && value !== null ? value : {}) as Record<string, unknown>;
+  if (Object.keys(shape).length === 0) return from as T;
   return Object.fromEntries(Object.entries(shape).map(([key, inner]) => [key, fill(inner as unknown, from[key])])) as T;
 }
 
@@ -301,6 +242,36 @@ export function sortRows(rows: readonly SessionRow[], key: SortKey, descending: 
 export function median(values: readonly (number | null)[]): number | null {
   const known = values.filter((value) => value !== null);
   return known.sort((a, b) => a - b)[known.length >> 1] ?? null;
+}
+
+/** Values shown of one report. */
+export const VALUES_MAX = 200;
+
+/** Flattens any JSON into labelled values: `{ shop: { itemsSold: 3 } }` gives `['Shop › items sold', '3']`. */
+export function labelledValues(report: unknown): [label: string, value: string][] {
+  const values: [string, string][] = [];
+  const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+  const add = (path: string[], value: unknown): void => {
+    if (values.length === VALUES_MAX) return;
+    if (!isObject(value) || (Array.isArray(value) && !value.some(isObject)))
+      values.push([formatLabel(path.join(' › ') || 'value'), formatValue(value)]);
+    else if (Array.isArray(value)) value.forEach((entry, i) => add([...path, String(i + 1)], entry));
+    else for (const [key, entry] of Object.entries(value)) add([...path, key], entry);
+  };
+  add([], report);
+  return values;
+}
+
+function formatValue(value: unknown): string {
+  if (Array.isArray(value)) return value.map(formatValue).join('; ') || '–';
+  if (typeof value === 'boolean') return value ? 'yes' : 'no';
+  return typeof value === 'number' ? value.toLocaleString('en') : String(value ?? '–');
+}
+
+/** Turns `itemsSold` or `guest-book` into words. */
+export function formatLabel(name: string): string {
+  const words = name.replace(/(?<=[a-z\d])[A-Z]/g, (first) => ` ${first.toLowerCase()}`).replace(/[-_]/g, ' ');
+  return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
 export function formatBytes(bytes: number): string {

@@ -16,6 +16,15 @@ export function table<T>(
   if (empty) empty.hidden = rows.length > 0;
 }
 
+/** Fills an element with a list of labelled values. */
+export function showValues(element: HTMLElement, values: readonly (readonly [label: string, value: string])[]): void {
+  const list = element.firstElementChild ?? element.appendChild(document.createElement('dl'));
+  while (list.children.length > values.length) list.lastElementChild!.remove();
+  while (list.children.length < values.length)
+    list.insertAdjacentHTML('beforeend', '<div><dt class="small"></dt><dd></dd></div>');
+  values.forEach((pair, i) => pair.forEach((part, at) => set(list.children[i]!.children[at] as HTMLElement, part)));
+}
+
 export function text(id: string, value: string): void {
   set(document.getElementById(id)!, value);
 }

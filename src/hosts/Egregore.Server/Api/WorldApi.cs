@@ -3,6 +3,7 @@ using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Nodes;
+using Egregore.Server.Pages;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
 
@@ -42,6 +43,11 @@ internal static class WorldApi
                 TypedResults.Ok((await statistics.LookAsync(cancel)).Modules)
             )
             .WithSummary("The report of each module that has one");
+        world
+            .MapGet("/panels", async (WorldStatistics statistics, PageFiles pages, CancellationToken cancel) =>
+                TypedResults.Ok((await statistics.LookAsync(cancel)).Modules.Keys.Where(pages.HasPanel))
+            )
+            .WithSummary("The modules whose report has a dashboard panel, /modules/NAME/panel.js");
         world
             .MapGet("/incidents", (Conduct conduct) => TypedResults.Ok(conduct.Incidents))
             .WithSummary("Players who are said to have broken the rules, the newest first");

@@ -53,7 +53,7 @@ internal sealed partial class PageFiles : IDisposable
         if (!HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method))
             return false;
         if (
-            path is "/" or "/appeal" or "/dashboard" or "/inspect" or "/lend" or "/studio"
+            path is "/" or "/appeal" or "/dashboard" or "/inspect"
             || _modules.GetFileInfo(path + ".html").Exists
         )
         {
@@ -87,6 +87,9 @@ internal sealed partial class PageFiles : IDisposable
         await ServeAsync(context, provider, name, file);
         return true;
     }
+
+    public bool HasPanel(string module) =>
+        new[] { _gamePages, _modules }.Any(pages => pages?.GetFileInfo($"/modules/{module}/panel.js").Exists == true);
 
     public void Dispose()
     {

@@ -6,7 +6,7 @@ namespace Egregore.Server.Security;
 /// <summary>
 /// Headers of every answer. By default, pages may run WebAssembly and workers from blobs and talk to their own server;
 /// nothing is loaded from elsewhere and nobody frames them. <c>connect-src 'self'</c> covers the WebSocket of the same
-/// origin. The options widen this for the game's pages, never for the operator's and the helpers'.
+/// origin. The options widen this for the game's pages, never for the operator's or for a module's protected pages.
 /// </summary>
 internal sealed class SecurityHeaders
 {
@@ -29,9 +29,14 @@ internal sealed class SecurityHeaders
     private readonly string _gamePolicy;
     private readonly bool _allowsFrames;
     private readonly string _resourcePolicy;
+    private readonly HashSet<string> _protectedPages;
 
-    public SecurityHeaders(ServerOptions options, bool isAlone)
+    public SecurityHeaders(ServerOptions options, ServerModules modules, bool isAlone)
     {
+        _protectedPages = new(
+            ["inspect", "dashboard", .. modules.SelectMany(module => module.ProtectedPages)],
+            StringComparer.OrdinalIgnoreCase
+        );
         _allowsFrames = options.FrameAncestors.Count > 0;
         _strictPolicy = Widen(DefaultPolicy, isAlone ? [] : [NodeSources]);
         _gamePolicy = Widen(
@@ -104,12 +109,8 @@ internal sealed class SecurityHeaders
         headers.Remove("Referrer-Policy");
     }
 
-    /// <summary>Pages on which one click uses an operator's key or lends the machine.</summary>
-    private static bool IsProtectedPage(PathString path) =>
-        Path.GetFileNameWithoutExtension(path.Value?.TrimEnd('/'))?.ToUpperInvariant()
-            is "INSPECT"
-                or "DASHBOARD"
-                or "LEND";
+    private bool IsProtectedPage(PathString path) =>
+        _protectedPages.Contains(Path.GetFileNameWithoutExtension(path.Value?.TrimEnd('/') ?? ""));
 
     /// <summary>Adds sources to a policy's directives, and the directives that it lacks.</summary>
     private static string Widen(string policy, IEnumerable<string> additions) =>

@@ -1,13 +1,17 @@
-import { formatCount, formatCredits, formatDuration, formatMs, formatPeer, formatShare } from './model';
-import { set, table, text } from './table';
-import type { HelperInfo, KernelInfo, WorkRefusal, WorkReport } from './types';
+import { formatCount, formatCredits, formatDuration, formatMs, formatPeer, formatShare } from '../../dashboard/model';
+import { set, table, text } from '../../dashboard/table';
+import type { WorldReport } from '../../dashboard/types';
+import markup from './panel.html?raw';
+import type { HelperInfo, KernelInfo, WorkRefusal, WorkReport } from './report';
 
-const LEVELS = ['first peer', 'another peer', 'cloud', 'truth'] as const;
+const LEVELS = ['first peer', 'another peer', 'cloud', 'server'] as const;
 const REFUSALS_SHOWN = 20;
 
-/** The dashboard's part on helpers: who computes what, how well, what was not taken and why, and what it costs. */
-export function showWork(work: WorkReport, nowMs: number): void {
-  const { stats, physics } = work;
+/** The dashboard's panel of the helpers module: machines, tasks by kernel, rejected results and costs. */
+export function render(element: HTMLElement, work: WorkReport, world: WorldReport): void {
+  if (!element.firstChild) element.innerHTML = markup;
+  const nowMs = world.stats.timeMs;
+  const { stats } = work;
   const answered = stats.byPeers + stats.byOtherPeers + stats.byCloud + stats.byTruth;
   text('helpers-count', formatCount(stats.helpers));
   text(
@@ -43,19 +47,6 @@ export function showWork(work: WorkReport, nowMs: number): void {
       `${formatShare(stats.redundant)} computed twice`,
       `${formatCount(stats.failed)} without an answer`,
     ].join(' · '),
-  );
-  text(
-    'physics-note',
-    physics.frames === 0
-      ? 'Nothing has moved yet. Throw a crate.'
-      : [
-          `${formatCount(physics.awake)} bodies awake in ${formatCount(physics.islands)} islands`,
-          `${formatCount(physics.frames)} frames, ` +
-            `${formatCount(physics.framesLate)} late (at most ${formatMs(physics.lateMsMax)})`,
-          `${formatCount(physics.byHelpers)} answers by helpers, ${formatCount(physics.byTruth)} by truth`,
-          `${formatCount(physics.tasksDiscarded)} discarded`,
-          `${formatCount(physics.corrections)} put right`,
-        ].join(' · '),
   );
   showKernels(work.kernels);
   table(

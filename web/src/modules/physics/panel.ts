@@ -1,0 +1,30 @@
+import { formatCount, formatMs } from '../../dashboard/model';
+import { showValues } from '../../dashboard/table';
+
+/** The module's report: src/modules/Egregore.Physics.Server/PhysicsInfo.cs. */
+export interface PhysicsInfo {
+  awake: number;
+  islands: number;
+  frames: number;
+  framesLate: number;
+  lateMsMax: number;
+  lateMs: number;
+  tasks: number;
+  tasksDiscarded: number;
+  byHelpers: number;
+  byTruth: number;
+  corrections: number;
+}
+
+/** The dashboard's panel of the physics module. */
+export function render(element: HTMLElement, physics: PhysicsInfo): void {
+  showValues(element, [
+    ['Bodies awake', `${formatCount(physics.awake)} in ${formatCount(physics.islands)} islands`],
+    ['Frames', formatCount(physics.frames)],
+    ['Late frames', `${formatCount(physics.framesLate)}, by at most ${formatMs(physics.lateMsMax)}`],
+    ['Results from helpers', formatCount(physics.byHelpers)],
+    ['Results from the server', formatCount(physics.byTruth)],
+    ['Tasks discarded', formatCount(physics.tasksDiscarded)],
+    ['Corrections', formatCount(physics.corrections)],
+  ]);
+}
