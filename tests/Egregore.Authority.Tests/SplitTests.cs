@@ -1,5 +1,6 @@
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Tests.Support;
+using Egregore.Authority.Zones;
 using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;

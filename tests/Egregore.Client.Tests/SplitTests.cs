@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Tests.Support;
+using Egregore.Authority.Zones;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Zones;

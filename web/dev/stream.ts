@@ -128,10 +128,10 @@ export function reportAt(second: number): WorldReport {
         })),
     },
     modules: {
- helpers: workAt(second, wave),
- physics: physicsAt(second),
- 'guest-book': { guests: 3 + second, isOpen: true, newest: { name: 'Ada' } },
-},
+      helpers: workAt(second, wave),
+      physics: physicsAt(second),
+      'guest-book': { guests: 3 + second, isOpen: true, newest: { name: 'Ada' } },
+    },
   };
 }
 
@@ -203,16 +203,16 @@ function workAt(second: number, wave: (period: number, low: number, high: number
 
 function physicsAt(second: number): PhysicsInfo {
   return {
-      awake: 184,
-      islands: 3,
-      frames: second * 10,
-      framesLate: 0,
-      lateMsMax: 12,
-      lateMs: 0,
-      tasks: second * 24,
-      tasksDiscarded: 5,
-      byHelpers: second * 22,
-      byTruth: 2,
-      corrections: 2,
-    };
+    awake: 184,
+    islands: 3,
+    frames: second * 10,
+    framesLate: 0,
+    lateMsMax: 12,
+    lateMs: 0,
+    tasks: second * 24,
+    tasksDiscarded: 5,
+    byHelpers: second * 22,
+    byTruth: 2,
+    corrections: 2,
+  };
 }

@@ -1,256 +1,235 @@
+using System.ComponentModel.DataAnnotations;
+using Egregore.Authority.Crowds;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
-using Egregore.World.Crowds;
-using Egregore.World.Zones;
 using static Egregore.Authority.OptionBounds;
 
 namespace Egregore.Authority;
 
-/// <summary>The settings of a world that do not depend on its host, with units, bounds and defaults.</summary>
-public record AuthorityOptions
+/// <summary>The options of a world that do not depend on its host.</summary>
+public record AuthorityOptions : IValidatableObject
 {
-    /// <summary>Name of the world, as the welcome gives it; 1 to 64 characters. Default <c>main</c>.</summary>
+    /// <summary>The world's name, which clients receive when they join.</summary>
+    [Length(1, 64)]
     public string World { get; init; } = "main";
 
     /// <summary>
-    /// Who decides reflex states: truth (server), their owners with truth watching (hybrid), or their owners alone
-    /// (mesh). Default hybrid.
+    /// The authority mode for movement. <c>Server</c>: all movement goes through the server. <c>Hybrid</c>: peers
+    /// exchange and check movement, and the server audits it. <c>Mesh</c>: the server checks movement only when a peer
+    /// is accused.
     /// </summary>
     public AuthorityMode Authority { get; init; } = AuthorityMode.Hybrid;
 
-    /// <summary>The world's seed, for a game that makes land of it. Default 1.</summary>
+    /// <summary>
+    /// The seed for procedural terrain. <c>serve</c> stores it with a new world, and refuses a different one later.
+    /// </summary>
     public ulong Seed { get; init; } = 1;
 
     /// <summary>
-    /// Memory that the game may use for what it can make again, such as land, bytes, 65,536 to 1,073,741,824. Default
-    /// 67,108,864; each room has 4,194,304.
+    /// The memory for data that the game can regenerate, such as terrain, in bytes. Each room has a cache of 4 MiB
+    /// instead.
     /// </summary>
+    [Range(65_536, 1_073_741_824)]
     public int GameCacheBytesMax { get; init; } = 67_108_864;
 
     /// <summary>
-    /// Bytes of journal after which a snapshot is made and what lies before the one before is dropped. 65,536 to
-    /// 17,179,869,184. Default 67,108,864.
+    /// The growth of the journal that triggers a snapshot, in bytes. Records older than the previous snapshot are then
+    /// deleted.
     /// </summary>
+    [Range(65_536, 17_179_869_184d)]
     public long SnapshotEveryBytes { get; init; } = 67_108_864;
 
     /// <summary>
-    /// Largest journal file, bytes; above it actions are refused as on a full disk. 0, the default: no bound but the
-    /// disk's; else at least 1,048,576.
+    /// The size limit of each world's and room's SQLite journal, in bytes. Above it, reducer calls are refused. Either
+    /// 0 for no limit, or at least 1,048,576.
     /// </summary>
     public long JournalBytesMax { get; init; }
 
-    /// <summary>Ticks of the world a second, 1 to 60. Default 20.</summary>
+    /// <summary>The server's ticks per second.</summary>
+    [Range(1, 60)]
     public int TickRateHz { get; init; } = 20;
 
     /// <summary>
-    /// Crowd frames a second of those whom a player cannot see otherwise, where movement goes from peer to peer; 1 to
-    /// 60, and at most one each tick. Default 2.
+    /// In the modes <c>Hybrid</c> and <c>Mesh</c>: snapshots per second of players that a client cannot reach over the
+    /// mesh. The tick rate caps it.
     /// </summary>
+    [Range(1, 60)]
     public int HybridCrowdRateHz { get; init; } = 2;
 
-    /// <summary>
-    /// Attention and bytes of crowd frames. <see cref="CrowdOptions.TickRateHz"/>, <see cref="CrowdOptions.LookBytes"/>
-    /// are set by the server.
-    /// </summary>
+    /// <summary>Interest management.</summary>
     public CrowdOptions Crowd { get; init; } = new();
 
     /// <summary>
-    /// Ice servers that clients are told, <c>stun:HOST[:PORT]</c> or <c>turn:HOST[:PORT]</c>; at most 8. Default none.
+    /// The STUN and TURN servers for WebRTC, each <c>stun:HOST[:PORT]</c> or <c>turn:HOST[:PORT]</c>.
     /// </summary>
+    [MaxLength(8)]
     public IReadOnlyList<string> IceServers { get; init; } = [];
 
     /// <summary>
-    /// Secret that the TURN servers among <see cref="IceServers"/> share with this one (coturn's
-    /// <c>static-auth-secret</c>): every player gets a login of its own, which expires. Default empty: all have
-    /// <see cref="TurnUsername"/>.
+    /// The secret shared with the TURN servers (coturn's <c>static-auth-secret</c>). Each player then gets temporary
+    /// credentials. If it is empty, all players use <see cref="TurnUsername"/>.
     /// </summary>
     public string TurnSecret { get; init; } = "";
 
     /// <summary>
-    /// How long such a login is good, seconds, 60 to 86,400; players get a new one at half that time. Links that were
-    /// made before go on. Default 3,600.
+    /// The lifetime of temporary TURN credentials, in seconds. Players get new ones after half of it. Open connections
+    /// are not affected.
     /// </summary>
+    [Range(60, 86_400)]
     public int TurnLoginSeconds { get; init; } = 3_600;
 
-    /// <summary>User name for the TURN servers among <see cref="IceServers"/>; every client is told it.</summary>
+    /// <summary>A static user name for the TURN servers. Every client receives it.</summary>
     public string TurnUsername { get; init; } = "";
 
-    /// <summary>Password for the same; every client is told it, so it is good for nothing else.</summary>
+    /// <summary>
+    /// The password of <see cref="TurnUsername"/>. Every client receives it, so use it for nothing else.
+    /// </summary>
     public string TurnPassword { get; init; } = "";
 
     /// <summary>
-    /// Key that signs tickets, at least 32 bytes; share it among servers of one world. Default: a new random one for
-    /// each process.
+    /// The key that signs login tickets: at least 32 bytes, written in Base64 in configuration. Servers of one world
+    /// must share it.
     /// </summary>
+    /// <value>random for each process</value>
     public ReadOnlyMemory<byte> TicketKey { get; init; }
 
-    /// <summary>How long a challenge and a ticket are good, seconds, 1 to 300. Default 30.</summary>
+    /// <summary>The lifetime of a login challenge and of a ticket, in seconds.</summary>
+    [Range(1, 300)]
     public int TicketSeconds { get; init; } = 30;
 
     /// <summary>
-    /// Used challenges and used tickets remembered until they expire, each; when it is full, new ones are refused. 64
-    /// to 1,000,000. Default 65,536.
+    /// How many used challenges, and how many used tickets, are remembered until they expire. While the cache is full,
+    /// logins are refused.
     /// </summary>
+    [Range(64, 1_000_000)]
     public int ReplayCacheMax { get; init; } = 65_536;
 
-    /// <summary>Time for a connection to say hello, milliseconds, 100 to 60,000. Default 5,000.</summary>
+    /// <summary>The time that a new connection has to send its hello, in milliseconds.</summary>
+    [Range(100, 60_000)]
     public int HelloTimeoutMs { get; init; } = 5_000;
 
-    /// <summary>
-    /// How long a session without a connection is kept for its peer, seconds, 0 to 3,600. Default 30.
-    /// </summary>
+    /// <summary>How long a disconnected player can resume the session, in seconds.</summary>
+    [Range(0, 3_600)]
     public int ResumeSeconds { get; init; } = 30;
 
-    /// <summary>
-    /// A connection that is silent for so long is closed, seconds, 5 to 3,600. Default 60; clients ping.
-    /// </summary>
+    /// <summary>The idle timeout of a connection, in seconds. Clients ping to stay connected.</summary>
+    [Range(5, 3_600)]
     public int IdleSeconds { get; init; } = 60;
 
-    /// <summary>Sessions at once, with those that wait to be resumed, 1 to 65,535. Default 1,024.</summary>
+    /// <summary>The limit of concurrent sessions, including those that can still be resumed.</summary>
+    [Range(1, ushort.MaxValue)]
     public int SessionsMax { get; init; } = 1024;
 
     /// <summary>
-    /// Sessions, and WebSockets, at once from one address, 0 to 65,535. Default 0: as many as are still free, so that a
-    /// crowd behind one address gets in, but never takes more than half of an empty world, nor the last places.
+    /// The limit of concurrent sessions and WebSockets from one IP address. With 0, an address may hold as many as are
+    /// still free: at most half of an empty world, and never the last slots.
     /// </summary>
+    [Range(0, ushort.MaxValue)]
     public int ConnectionsPerAddressMax { get; init; }
 
     /// <summary>
-    /// How far players see over the border of a zone, in cells of 16 units, 1 to 16. Default 12. Where a game has zones
-    /// (<see cref="Game.ZoneCells"/>), rows within this distance are in both.
+    /// How far players see across a zone's border, in cells of 16 units. Rows within this distance exist in both zones.
+    /// See <see cref="Game.ZoneCells"/>.
     /// </summary>
+    [Range(1, 16)]
     public int BorderCells { get; init; } = 12;
 
-    /// <summary>When a zone sheds load, and when it recovers.</summary>
+    /// <summary>Load shedding in zones.</summary>
     public LoadOptions ZoneLoad { get; init; } = new();
 
     /// <summary>
-    /// The rows in and around a quarter that is split off or merged, bytes, 1,024 to 8,388,608; a quarter with more
-    /// stays where it is. Default 4 MiB.
+    /// The size limit of the rows that move when a quadrant is split off or merged, in bytes. A larger quadrant stays
+    /// in its zone.
     /// </summary>
+    [Range(1_024, ZoneLand.BytesMax)]
     public int LandBytesMax { get; init; } = 4 * 1024 * 1024;
 
     /// <summary>Largest message on a socket, bytes. Only helpers' sockets have another bound.</summary>
     internal int MessageBytesMax { get; init; } = ProtocolLimits.MessageBytesMax;
 
-    /// <summary>
-    /// Messages a second from one session, 1 to 100,000; bursts of two seconds' worth pass. Default 200.
-    /// </summary>
+    /// <summary>The rate limit for one session's messages. It allows bursts of two seconds' worth.</summary>
+    [Range(1, 100_000)]
     public int MessagesPerSecond { get; init; } = 200;
 
-    /// <summary>
-    /// Bytes a second from one session, 1,024 to 100,000,000; bursts of four seconds' worth pass. Default 65,536.
-    /// </summary>
+    /// <summary>The rate limit for one session's incoming bytes. It allows bursts of four seconds' worth.</summary>
+    [Range(1_024, 100_000_000)]
     public int BytesPerSecond { get; init; } = 65_536;
 
-    /// <summary>
-    /// Actions a second from one session, 1 to 100,000; bursts of two seconds' worth pass. Default 30.
-    /// </summary>
+    /// <summary>The rate limit for one session's reducer calls. It allows bursts of two seconds' worth.</summary>
+    [Range(1, 100_000)]
     public int ActionsPerSecond { get; init; } = 30;
 
     /// <summary>
-    /// Refused messages (malformed, over a rate) after which a session is closed; they are forgiven at one a second. 1
-    /// to 1,000,000. Default 400.
+    /// The number of malformed or rate-limited messages that closes a session. The count falls by one each second.
     /// </summary>
+    [Range(1, 1_000_000)]
     public int OffencesMax { get; init; } = 400;
 
-    /// <summary>For how long a player is removed, minutes, 1 to 10,000. Default 60.</summary>
+    /// <summary>The length of a ban for cheating, in minutes.</summary>
+    [Range(1, 10_000)]
     public int RemovalMinutes { get; init; } = 60;
 
     /// <summary>
-    /// How long a player keeps its witnesses in the mean, seconds, 16 to 3,600. Each term is half to one and a half
-    /// times as long. Default 20.
+    /// The mean time until a player gets new witnesses, in seconds. Each term is 0.5 to 1.5 times as long.
     /// </summary>
+    [Range(16, 3_600)]
     public int WitnessSeconds { get; init; } = 20;
 
     /// <summary>
-    /// How long truth waits for the attestations of a step before it asks the player, seconds, 1 to 15. Default 9.
+    /// How long the server waits for witnesses to attest a movement step before it asks the player, in seconds.
     /// </summary>
+    [Range(1, 15)]
     public int AttestationSeconds { get; init; } = 9;
 
     /// <summary>
-    /// Mean time between two spot checks of a player, in which truth checks steps that witnesses have attested,
-    /// seconds, 1 to 86,400; 0: never. Default 300.
+    /// The mean time between two spot checks of a player's attested movement, in seconds. 0 turns them off.
     /// </summary>
+    [Range(0, 86_400)]
     public int SpotCheckSeconds { get; init; } = 300;
 
     /// <summary>
-    /// Bytes that may wait to be sent to one session; a slower consumer is closed. 65,536 to 1,073,741,824. Default
-    /// 4,194,304.
+    /// The size of one session's send queue, in bytes. A client that falls further behind is disconnected.
     /// </summary>
+    [Range(65_536, 1_073_741_824)]
     public int SendQueueBytesMax { get; init; } = 4_194_304;
 
     /// <summary>
-    /// Bytes of rows that may wait behind the send queues of one world's sessions together; above it, the session with
-    /// the most is closed. 65,536 to 2,147,483,647. Default 536,870,912.
+    /// The bytes of rows that may wait behind the send queues of all sessions of a world. Above it, the session with
+    /// the largest backlog is closed.
     /// </summary>
+    [Range(65_536, int.MaxValue)]
     public int BacklogBytesMax { get; init; } = 536_870_912;
 
     /// <summary>
-    /// Commands (actions, subscriptions, arrivals) that may wait for the world's loop; more are refused as overload. 64
-    /// to 1,000,000. Default 8,192.
+    /// The length of a world's queue of reducer calls, subscriptions and joins. When it is full, more are refused as
+    /// overload.
     /// </summary>
+    [Range(64, 1_000_000)]
     public int CommandsMax { get; init; } = 8_192;
 
-    /// <summary>
-    /// How far ahead of truth's clock an envelope's time may be, milliseconds, 100 to 3,600,000. Default 5,000.
-    /// </summary>
+    /// <summary>How far a message's timestamp may be ahead of the server's clock, in milliseconds.</summary>
+    [Range(100, 3_600_000)]
     public int ClockSkewMaxMs { get; init; } = 5_000;
 
-    /// <summary>Describes the first option that is out of its bounds; null if all are valid.</summary>
-    public virtual string? Problem()
+    /// <summary>Describes the first invalid option, or returns null if all are valid.</summary>
+    public string? Problem() => OptionBounds.Check(this)?.Message;
+
+    /// <summary>Returns the type's name, so that no secret reaches a log.</summary>
+    public sealed override string ToString() => GetType().Name;
+
+    /// <inheritdoc/>
+    public virtual IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
-        if (World.Length is 0 or > 64)
-            return $"World has {World.Length} characters; it must have 1 to 64";
-        if (!Enum.IsDefined(Authority))
-            return $"Authority is {Authority}; it must be Server, Hybrid or Mesh";
         if (TicketKey.Length is > 0 and < 32)
-            return $"TicketKey has {TicketKey.Length} bytes; it must have 32 or more";
-        if (IceServers.Count > 8)
-            return $"IceServers has {IceServers.Count} entries; it may have 8";
+            yield return new($"TicketKey has {TicketKey.Length} bytes; it must have 32 or more", [nameof(TicketKey)]);
         var hasTurnLogin = TurnSecret.Length > 0 || (TurnUsername.Length > 0 && TurnPassword.Length > 0);
         foreach (var server in IceServers)
         {
             if (IceAddress.Problem(server, hasTurnLogin) is { } ice)
-                return ice;
+                yield return new(ice, [nameof(IceServers)]);
         }
 
-        if (SnapshotEveryBytes is < 65_536 or > 17_179_869_184)
-            return $"SnapshotEveryBytes is {SnapshotEveryBytes}; it must be 65536 to 17179869184";
         if (JournalBytesMax is not 0 and < 1_048_576)
-            return $"JournalBytesMax is {JournalBytesMax}; it must be 0 or at least 1048576";
-
-        return Range(TickRateHz, 1, 60, nameof(TickRateHz))
-            ?? Range(GameCacheBytesMax, 65_536, 1_073_741_824, nameof(GameCacheBytesMax))
-            ?? Range(HybridCrowdRateHz, 1, 60, nameof(HybridCrowdRateHz))
-            ?? Range(TicketSeconds, 1, 300, nameof(TicketSeconds))
-            ?? Range(TurnLoginSeconds, 60, 86_400, nameof(TurnLoginSeconds))
-            ?? Range(ReplayCacheMax, 64, 1_000_000, nameof(ReplayCacheMax))
-            ?? Range(HelloTimeoutMs, 100, 60_000, nameof(HelloTimeoutMs))
-            ?? Range(ResumeSeconds, 0, 3_600, nameof(ResumeSeconds))
-            ?? Range(IdleSeconds, 5, 3_600, nameof(IdleSeconds))
-            ?? Range(SessionsMax, 1, ushort.MaxValue, nameof(SessionsMax))
-            ?? Range(ConnectionsPerAddressMax, 0, ushort.MaxValue, nameof(ConnectionsPerAddressMax))
-            ?? Range(BorderCells, 1, 16, nameof(BorderCells))
-            ?? Range(LandBytesMax, 1_024, Zones.ZoneLand.BytesMax, nameof(LandBytesMax))
-            ?? Range(ZoneLoad.BusyPercent, 2, 100, "ZoneLoad.BusyPercent")
-            ?? Range(ZoneLoad.CalmPercent, 1, ZoneLoad.BusyPercent / 2, "ZoneLoad.CalmPercent")
-            ?? Range(ZoneLoad.BusyPlayers, 0, ushort.MaxValue, "ZoneLoad.BusyPlayers")
-            ?? Range(ZoneLoad.BusySeconds, 1, 3_600, "ZoneLoad.BusySeconds")
-            ?? Range(ZoneLoad.CalmSeconds, 1, 3_600, "ZoneLoad.CalmSeconds")
-            ?? Range(ZoneLoad.LagSecondsMax, 0, 3_600, "ZoneLoad.LagSecondsMax")
-            ?? Range(MessagesPerSecond, 1, 100_000, nameof(MessagesPerSecond))
-            ?? Range(BytesPerSecond, 1_024, 100_000_000, nameof(BytesPerSecond))
-            ?? Range(ActionsPerSecond, 1, 100_000, nameof(ActionsPerSecond))
-            ?? Range(OffencesMax, 1, 1_000_000, nameof(OffencesMax))
-            ?? Range(RemovalMinutes, 1, 10_000, nameof(RemovalMinutes))
-            ?? Range(WitnessSeconds, 16, 3_600, nameof(WitnessSeconds))
-            ?? Range(AttestationSeconds, 1, 15, nameof(AttestationSeconds))
-            ?? Range(SpotCheckSeconds, 0, 86_400, nameof(SpotCheckSeconds))
-            ?? Range(SendQueueBytesMax, 65_536, 1_073_741_824, nameof(SendQueueBytesMax))
-            ?? Range(BacklogBytesMax, 65_536, int.MaxValue, nameof(BacklogBytesMax))
-            ?? Range(CommandsMax, 64, 1_000_000, nameof(CommandsMax))
-            ?? Range(ClockSkewMaxMs, 100, 3_600_000, nameof(ClockSkewMaxMs))
-            ?? (Crowd.Problem() is { } crowd ? "Crowd: " + crowd : null);
+            yield return Invalid(JournalBytesMax, "0 or at least 1048576");
     }
 }

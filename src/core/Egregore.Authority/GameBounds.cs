@@ -1,3 +1,4 @@
+using Egregore.Authority.Crowds;
 using Egregore.World;
 using Egregore.World.Crowds;
 using static Egregore.Authority.OptionBounds;

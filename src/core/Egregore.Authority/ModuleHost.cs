@@ -1,5 +1,6 @@
 using System.Text;
 using Egregore.Authority.Routing;
+using Egregore.Authority.Zones;
 using Egregore.Modules;
 using Egregore.Wire;
 using Egregore.World;

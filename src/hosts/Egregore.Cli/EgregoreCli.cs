@@ -58,6 +58,18 @@ public static class EgregoreCli
         }
     }
 
+    /// <summary>The commands that depend on no module.</summary>
+    internal static Command[] OwnCommands() =>
+        [
+            new BotsCommand(),
+            new BackupCommand(),
+            new RestoreCommand(),
+            new ReplayCommand(),
+            new SchemaCommand(),
+            new TypesCommand(),
+            new DoctorCommand(),
+        ];
+
     private static bool IsLibrary(string argument) => argument.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsHelp(string argument) => argument is "--help" or "-h" or "-?";
@@ -72,17 +84,7 @@ public static class EgregoreCli
 
     private static Command CreateRoot(string[] args, Command[] commands)
     {
-        Command[] own =
-        [
-            new BotsCommand(),
-            new BackupCommand(),
-            new RestoreCommand(),
-            new ReplayCommand(),
-            new SchemaCommand(),
-            new TypesCommand(),
-            new DoctorCommand(),
-            .. commands,
-        ];
+        Command[] own = [.. OwnCommands(), .. commands];
         // Only `serve` and the modules' commands depend on the game. The others must work even if it does not load.
         IReadOnlyList<ServerModule> modules = Array.Exists(own, command => command.Name == args[0])
             ? []

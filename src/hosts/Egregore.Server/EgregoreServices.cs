@@ -9,6 +9,7 @@ using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 using Egregore.Server.Nodes;
+using Egregore.Server.Options;
 using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
 using Egregore.Server.Security;
@@ -17,6 +18,7 @@ using Egregore.Server.Telemetry;
 using Egregore.World;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.HttpOverrides;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
@@ -25,11 +27,24 @@ using OpenTelemetry.Trace;
 namespace Egregore.Server;
 
 /// <summary>
-/// Puts a world into an ASP.NET Core application: <c>services.AddEgregore(game, options)</c>, then
+/// Puts a world into an ASP.NET Core application: <c>services.AddEgregore&lt;MyGame&gt;(configuration)</c>, then
 /// <c>app.MapEgregore()</c>.
 /// </summary>
 public static class EgregoreServices
 {
+    /// <summary>
+    /// Registers a game with the options in the configuration's section <c>Egregore</c>. By default, the game's pages
+    /// are in the application's <c>wwwroot</c>.
+    /// </summary>
+    /// <exception cref="EgregoreEnvironmentException">A key is unknown, or a value is invalid.</exception>
+    public static IServiceCollection AddEgregore<TGame>(this IServiceCollection services, IConfiguration configuration)
+        where TGame : Game, new()
+    {
+        var game = new TGame();
+        var pages = Path.Combine(configuration[HostDefaults.ContentRootKey] ?? "", "wwwroot");
+        return services.AddEgregore(game, ServerOptions.Read(configuration, ServerModules.Of(game), pages));
+    }
+
     /// <summary>
     /// Registers the world and all it needs. Override a part by registering it first (<see cref="TimeProvider"/>,
     /// <see cref="IJournalStore"/>).
@@ -123,8 +138,13 @@ public static class EgregoreServices
     public static WebApplication MapEgregore(this WebApplication app)
     {
         var options = app.Services.GetRequiredService<ServerOptions>();
-        if (app.Services.GetServices<OptionsCheck>().FirstOrDefault(check => check.Problem is not null) is { } invalid)
-            throw new EgregoreEnvironmentException($"{invalid.Section}: {invalid.Problem}");
+        // Also options that the application has registered in place of those from the configuration.
+        foreach (var section in app.Services.GetServices<ModuleSection>())
+        {
+            if (OptionBounds.Check(app.Services.GetRequiredService(section.Type), section.Name + ":") is { } problem)
+                throw new EgregoreEnvironmentException(problem.Message);
+        }
+
         var pages = app.Services.GetRequiredService<PageFiles>();
         var main = app.Services.GetRequiredService<MainWorld>();
         var headers = new SecurityHeaders(options, app.Services.GetRequiredService<ServerModules>(), main.IsAlone);

@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Configuration;
+using Egregore.Server.Options;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Egregore.Server;
@@ -7,28 +7,19 @@ namespace Egregore.Server;
 public static class ModuleServices
 {
     /// <summary>
-    /// Registers a module's options as a singleton, bound from its section of <see
-    /// cref="ServerOptions.Configuration"/>. An invalid value ends the server's start.
+    /// Registers a module's options as a singleton, read from the section <c>Egregore:SECTION</c>. An unknown key or an
+    /// invalid value ends the server's start.
     /// </summary>
+    /// <typeparam name="T">
+    /// A class with public settable properties. Declare bounds with data annotations, such as <c>[Range(1, 100)]</c>,
+    /// and rules among options with <see cref="System.ComponentModel.DataAnnotations.IValidatableObject"/>.
+    /// </typeparam>
     /// <param name="services">The host's services.</param>
     /// <param name="section">The section's name, such as <c>Shop</c>.</param>
-    /// <param name="problem">Describes the first invalid option, or returns null.</param>
-    public static IServiceCollection AddModuleOptions<T>(
-        this IServiceCollection services,
-        string section,
-        Func<T, string?> problem
-    )
+    public static IServiceCollection AddModuleOptions<T>(this IServiceCollection services, string section)
         where T : class, new()
     {
-        services.TryAddSingleton(s =>
-        {
-            var options = new T();
-            s.GetRequiredService<ServerOptions>().Configuration?.GetSection(section).Bind(options);
-            return options;
-        });
-        return services.AddSingleton(s => new OptionsCheck(section, problem(s.GetRequiredService<T>())));
+        services.TryAddSingleton(s => s.GetRequiredService<ServerOptions>().ReadSection<T>(section));
+        return services.AddSingleton(new ModuleSection(section, typeof(T)));
     }
 }
-
-/// <summary>The result of validating one module's options.</summary>
-internal sealed record OptionsCheck(string Section, string? Problem);

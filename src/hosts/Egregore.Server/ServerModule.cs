@@ -58,7 +58,8 @@ public abstract class ServerModule
 
     /// <summary>
     /// Registers services. World parts get them through <see cref="Modules.IWorldHost.Services"/>. Use
-    /// <see cref="ModuleServices.AddModuleOptions{T}"/> for a configuration section.
+    /// <see cref="ModuleServices.AddModuleOptions{T}"/> for a configuration section. It may be called more than once,
+    /// with different collections.
     /// </summary>
     public virtual void ConfigureServices(IServiceCollection services) { }
 

@@ -1,204 +1,261 @@
+using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
 using System.Net;
 using Egregore.Authority;
 using Egregore.Server.Access;
+using Egregore.Server.Options;
+using Egregore.Server.Pages;
 using Egregore.Server.Security;
-using Egregore.Wire;
 using Microsoft.Extensions.Configuration;
-using static Egregore.Authority.OptionBounds;
 
 namespace Egregore.Server;
 
-/// <summary>
-/// Everything about a server that can be set, with unit, bounds and default. Validated at start: the first value out of
-/// its bounds ends the start with one clear line.
-/// </summary>
+/// <summary>The options of a server. An invalid value ends the start with one line that names it.</summary>
 public sealed record ServerOptions : AuthorityOptions
 {
+    /// <summary>The configuration section that holds all options.</summary>
+    public const string SectionName = "Egregore";
+
     /// <summary>
-    /// Address to listen on, <c>http://HOST:PORT</c>, or <c>https://</c> with <see cref="CertificateFile"/>; port 0
-    /// takes a free one. Default <c>http://127.0.0.1:5170</c>.
+    /// The address to listen on: <c>http://HOST:PORT</c>, or <c>https://HOST:PORT</c> with
+    /// <see cref="CertificateFile"/>. Port 0 picks a free port. An application of your own ignores it.
     /// </summary>
     public string Url { get; init; } = "http://127.0.0.1:5170";
 
     /// <summary>
-    /// Certificate for an <see cref="Url"/> with <c>https</c>: a PEM file that has the certificate, its chain and its
-    /// key, or a PFX file without a password. It is read again when it changes. Default empty: none.
+    /// The TLS certificate for <see cref="Url"/>: a PEM file with the certificate, its chain and its key, or a PFX file
+    /// without a password. It is reloaded when it changes.
     /// </summary>
     public string CertificateFile { get; init; } = "";
 
     /// <summary>
-    /// Port on which other devices in the network are served, over HTTPS with a certificate that the server makes
-    /// itself (browsers give pages their keys and links only so); 0 takes a free one. Default null: <see cref="Url"/>
-    /// alone.
+    /// A second port for other devices in the local network. It serves HTTPS with a self-signed certificate, because
+    /// browsers need a secure context. 0 picks a free port.
     /// </summary>
+    [Range(0, ushort.MaxValue)]
     public int? LanPort { get; init; }
 
-    /// <summary>Folder of the journal; made where it is missing. Default <c>data</c>.</summary>
+    /// <summary>The folder for journals and keys. It is created if it is missing.</summary>
+    [MinLength(1)]
     public string DataFolder { get; init; } = "data";
 
     /// <summary>The journal's file.</summary>
     public string JournalPath => Path.Combine(DataFolder, "world.db");
 
     /// <summary>
-    /// Origins besides the server's own whose pages may load the client and join (CORS), each
-    /// <c>SCHEME://HOST[:PORT]</c>, such as <c>https://play.example</c> or <c>capacitor://localhost</c>. The server
-    /// also answers to their host names. <c>null</c> allows sandboxed frames, and so any site. Default none.
+    /// Other origins whose pages may load the client and join (CORS), each <c>SCHEME://HOST[:PORT]</c>, such as
+    /// <c>https://play.example</c> or <c>capacitor://localhost</c>. The server also answers to their host names. The
+    /// origin <c>null</c> allows sandboxed frames, and therefore any site.
     /// </summary>
     public IReadOnlyList<string> AllowedOrigins { get; init; } = [];
 
     /// <summary>
-    /// Sites that may show the game's pages in a frame, as the sources of <c>frame-ancestors</c>:
-    /// <c>https://portal.example</c>, <c>https://*.portal.example</c>, <c>'self'</c> or <c>*</c>. Default none.
+    /// The sites that may show the game's pages in a frame, as sources of <c>frame-ancestors</c>:
+    /// <c>https://portal.example</c>, <c>https://*.portal.example</c>, <c>'self'</c> or <c>*</c>.
     /// </summary>
     public IReadOnlyList<string> FrameAncestors { get; init; } = [];
 
     /// <summary>
-    /// Additions to the content security policy of the game's pages, each a directive and its further sources, such as
-    /// <c>img-src https://cdn.example</c>. Default none: pages load from their own server only.
+    /// Additions to the content security policy of the game's pages, each a directive with more sources, such as
+    /// <c>img-src https://cdn.example</c>. Without any, pages load only from their own server.
     /// </summary>
     public IReadOnlyList<string> ContentSecurityPolicy { get; init; } = [];
 
-    /// <summary>
-    /// Folder of the built pages (<c>egregore.js</c>, <c>dashboard.html</c>). Default <c>web/dist</c>.
-    /// </summary>
+    /// <summary>The folder of the engine's pages and scripts, such as <c>egregore.js</c>.</summary>
+    /// <value><c>web/dist</c> beside the server</value>
     public string PagesFolder { get; init; } = "web/dist";
 
     /// <summary>
-    /// Folder of a game's own pages, looked into before <see cref="PagesFolder"/>. Default empty: there are none.
+    /// The folder of the game's pages. Everything in it is public, and takes precedence over <see cref="PagesFolder"/>.
     /// </summary>
+    /// <value>the game's or the application's <c>wwwroot</c></value>
     public string GamePagesFolder { get; init; } = "";
 
     /// <summary>
-    /// Folder of .NET for tabs, served under <c>/_egregore/</c>. A published game has its own, smaller one in
-    /// <c>_egregore</c> of <see cref="GamePagesFolder"/>. Default <c>artifacts/tab/wwwroot/_framework</c>.
+    /// The folder of the .NET runtime for browsers, served under <c>/_egregore/</c>. A published game has a smaller one
+    /// in the subfolder <c>_egregore</c> of <see cref="GamePagesFolder"/>.
     /// </summary>
+    /// <value><c>artifacts/tab/wwwroot/_framework</c> beside the server</value>
     public string BrowserFolder { get; init; } = "artifacts/tab/wwwroot/_framework";
 
     /// <summary>
     /// All host names under which players reach this server, in ASCII, such as <c>play.example</c>. Logins that were
-    /// signed for another name are refused. Default none: any name is accepted.
+    /// signed for another name are refused. Without any, every name is accepted.
     /// </summary>
     public IReadOnlyList<string> HostNames { get; init; } = [];
 
     /// <summary>
-    /// HTTP connections at once that are no WebSockets, 16 to 65,535; one address holds half of them at most, and then
-    /// its oldest one ends for a new one. Default 2,048.
+    /// The limit of concurrent HTTP connections, not counting WebSockets. One IP address may hold half of them; beyond
+    /// that, a new connection closes its oldest.
     /// </summary>
+    [Range(16, ushort.MaxValue)]
     public int HttpConnectionsMax { get; init; } = 2_048;
 
-    /// <summary>Rooms that the server keeps, asleep and awake, 0 to 1,000,000. Default 10,000.</summary>
+    /// <summary>The limit of stored rooms, awake or asleep.</summary>
+    [Range(0, 1_000_000)]
     public int RoomsMax { get; init; } = 10_000;
 
-    /// <summary>Named and private rooms that one address may have created, 1 to 1,000,000. Default 250.</summary>
+    /// <summary>The limit of named and private rooms that were created from one IP address.</summary>
+    [Range(1, 1_000_000)]
     public int RoomsPerAddressMax { get; init; } = 250;
 
     /// <summary>
-    /// Wrong codes of private rooms and matches that one address may try in a minute, 1 to 10,000. Beyond that, all
-    /// its codes are refused for a while. Default 60.
+    /// The rate limit for wrong codes of private rooms and matches from one IP address. Above it, all codes from that
+    /// address are refused for a while.
     /// </summary>
+    [Range(1, 10_000)]
     public int WrongCodesPerMinute { get; init; } = 60;
 
-    /// <summary>An empty room falls asleep after so many seconds, 1 to 86,400. Default 30.</summary>
+    /// <summary>How long an empty room stays in memory, in seconds.</summary>
+    [Range(1, 86_400)]
     public int RoomSleepSeconds { get; init; } = 30;
 
-    /// <summary>
-    /// A room in which nobody was for so many days is deleted with its rows, 1 to 36,500. Default 90.
-    /// </summary>
+    /// <summary>How long an unvisited room is stored, in days. It is then deleted with its rows.</summary>
+    [Range(1, 36_500)]
     public int RoomKeepDays { get; init; } = 90;
 
     /// <summary>
-    /// Proxies in front of the server, addresses or networks such as <c>10.0.0.0/8</c>: the bounds for an address then
-    /// count those that their <c>X-Forwarded-For</c> names. Those on this machine are always believed. Default none.
+    /// The reverse proxies whose <c>X-Forwarded-For</c> header is trusted, as IP addresses or networks such as
+    /// <c>10.0.0.0/8</c>. Limits per address then apply to the client's address. Loopback is always trusted.
     /// </summary>
     public IReadOnlyList<string> Proxies { get; init; } = [];
 
     /// <summary>
-    /// Requests for challenges, tickets and rooms a second from one address (a session takes two, one in a room three),
-    /// 1 to 100,000; bursts of ten seconds' worth pass, so that a thousand players behind one address get in together.
-    /// Default 300.
+    /// The rate limit for requests for challenges, tickets and rooms from one IP address. A login needs two, or three
+    /// in a room. It allows bursts of ten seconds' worth.
     /// </summary>
+    [Range(1, 100_000)]
     public int IdentityRequestsPerSecond { get; init; } = 300;
 
     /// <summary>
-    /// Other API requests a second from one address, 1 to 100,000; bursts of ten seconds' worth pass. Default 50.
+    /// The rate limit for other API requests from one IP address. It allows bursts of ten seconds' worth.
     /// </summary>
+    [Range(1, 100_000)]
     public int ApiRequestsPerSecond { get; init; } = 50;
 
     /// <summary>The private key that all nodes sign with; null: this server is alone, and has its own.</summary>
     internal byte[]? ClusterKey { get; init; }
 
-    /// <summary>Keys of those who may do more than players. At most 256. Default none.</summary>
+    /// <summary>
+    /// The API keys of operators and services, each <c>NAME=SECRET</c> or <c>NAME:ROLE+ROLE=SECRET</c>. The roles are
+    /// <c>host</c> (the default), <c>auditor</c>, <c>publisher</c> and <c>worker</c>. A secret has 24 to 256
+    /// characters. Do not set them on the command line, which other users of the machine can see.
+    /// </summary>
+    [MaxLength(ApiKey.CountMax)]
     public IReadOnlyList<ApiKey> ApiKeys { get; init; } = [];
 
-    /// <summary>
-    /// File with more of them, a line each: <c>NAME=SECRET</c> or <c>NAME:ROLE=SECRET</c>. It is read again when it
-    /// changes. Empty: none. Default empty.
-    /// </summary>
+    /// <summary>A file with more API keys, one on each line. It is reloaded when it changes.</summary>
     public string ApiKeysFile { get; init; } = "";
 
-    /// <summary>
-    /// Interval at which changed reputations and sanctions are stored, in seconds, 1 to 3,600. Default 2.
-    /// </summary>
+    /// <summary>The interval at which changed reputations and sanctions are stored, in seconds.</summary>
+    [Range(1, 3_600)]
     public int ReputationSaveSeconds { get; init; } = 2;
 
     /// <summary>
-    /// The configuration in which each module finds its own section, such as <c>Helpers</c>. Default null: modules use
-    /// their defaults.
+    /// The configuration section in which each module finds its own section, such as <c>Helpers</c>. <see cref="Read"/>
+    /// sets it. If it is null, modules use their defaults.
     /// </summary>
+    [Browsable(false)]
     public IConfiguration? Configuration { get; init; }
 
-    /// <summary>Whether log lines go to the console. Default true.</summary>
+    /// <summary>Whether the default server writes its log to the console.</summary>
     public bool Log { get; init; } = true;
 
-    /// <summary>The first option out of its bounds, in words, or null.</summary>
-    public override string? Problem()
+    /// <summary>All of the configuration, if it is known. It tells which source has set a value.</summary>
+    internal IConfigurationRoot? ConfigurationRoot { get; init; }
+
+    /// <summary>Reads the options, and validates them and the modules' sections.</summary>
+    /// <param name="configuration">A configuration with the section <c>Egregore</c>, or that section itself.</param>
+    /// <param name="modules">The server's modules; see <see cref="ServerModules.Of"/>.</param>
+    /// <param name="gamePagesFolder">The default of <see cref="GamePagesFolder"/>.</param>
+    /// <exception cref="EgregoreEnvironmentException">
+    /// A key is unknown, or a value is invalid. The message names the key and its source, and contains no secret.
+    /// </exception>
+    public static ServerOptions Read(
+        IConfiguration configuration,
+        IEnumerable<ServerModule> modules,
+        string gamePagesFolder = ""
+    )
     {
+        var section = configuration as IConfigurationSection ?? configuration.GetSection(SectionName);
+        var options = new ServerOptions
+        {
+            Configuration = section,
+            ConfigurationRoot = configuration as IConfigurationRoot,
+            GamePagesFolder = gamePagesFolder,
+        };
+        var (web, browser) = PagePaths.Find();
+        options = options with
+        {
+            PagesFolder = web ?? options.PagesFolder,
+            BrowserFolder = browser ?? options.BrowserFolder,
+        };
+        var sections = ModuleSection.Of(modules);
+        var reader = new OptionsReader(options.ConfigurationRoot);
+        reader.Read(options, section, prefix: "", [.. sections.Select(module => module.Name)]);
+        foreach (var module in sections)
+            options.ReadSection(module);
+        return options;
+    }
+
+    /// <summary>Reads and validates one module's section of <see cref="Configuration"/>.</summary>
+    /// <exception cref="EgregoreEnvironmentException">A key is unknown, or a value is invalid.</exception>
+    public T ReadSection<T>(string section)
+        where T : class, new() => (T)ReadSection(new ModuleSection(section, typeof(T)));
+
+    /// <inheritdoc/>
+    public override IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        var isHttps = CertificateFile.Length > 0;
         if (
             !Uri.TryCreate(Url, UriKind.Absolute, out var url)
-            || url.Scheme != (CertificateFile.Length > 0 ? Uri.UriSchemeHttps : Uri.UriSchemeHttp)
+            || url.Scheme != (isHttps ? Uri.UriSchemeHttps : Uri.UriSchemeHttp)
             || url.PathAndQuery != "/"
         )
         {
-            return CertificateFile.Length > 0
-                ? $"Url (--url) is '{Url}'; with a certificate it must be https://HOST:PORT"
-                : $"Url (--url) is '{Url}'; it must be http://HOST:PORT, or https:// with --certificate";
+            yield return new(
+                isHttps
+                    ? $"Url (--url) is '{Url}'; with a certificate it must be https://HOST:PORT"
+                    : $"Url (--url) is '{Url}'; it must be http://HOST:PORT, or https:// with --certificate",
+                [nameof(Url)]
+            );
         }
 
-        if (CertificateFile.Length > 0 && LanPort is not null)
-            return "CertificateFile (--certificate) and LanPort (--lan) exclude each other";
-
-        if (DataFolder.Length == 0)
-            return "DataFolder is empty";
-        foreach (var origin in AllowedOrigins)
+        if (isHttps && LanPort is not null)
+            yield return new("CertificateFile (--certificate) and LanPort (--lan) exclude each other");
+        foreach (var origin in AllowedOrigins.Where(origin => !OriginPolicy.IsOrigin(origin)))
         {
-            if (!OriginPolicy.IsOrigin(origin))
-                return $"AllowedOrigins (--origin) holds '{origin}'; an origin is SCHEME://HOST[:PORT], without a path";
+            yield return new(
+                $"AllowedOrigins (--origin) holds '{origin}'; an origin is SCHEME://HOST[:PORT], without a path",
+                [nameof(AllowedOrigins)]
+            );
         }
 
-        if (SecurityHeaders.Problem(this) is { } policy)
-            return policy;
-
-        foreach (var proxy in Proxies)
+        foreach (
+            var proxy in Proxies.Where(proxy => !IPNetwork.TryParse(proxy, out _) && !IPAddress.TryParse(proxy, out _))
+        )
         {
-            if (!IPNetwork.TryParse(proxy, out _) && !IPAddress.TryParse(proxy, out _))
-                return $"Proxies holds '{proxy}'; a proxy is an IP address, or a network such as 10.0.0.0/8";
+            yield return new(
+                $"Proxies holds '{proxy}'; a proxy is an IP address, or a network such as 10.0.0.0/8",
+                [nameof(Proxies)]
+            );
         }
 
-        if (ApiKeys.Count > ApiKey.CountMax)
-            return $"ApiKeys has {ApiKeys.Count} entries; it may have {ApiKey.CountMax}";
-        if (ApiKeys.Select(key => key.Problem()).FirstOrDefault(problem => problem is not null) is { } wrong)
-            return wrong;
+        foreach (var problem in ApiKeys.Select(key => key.Problem()).OfType<string>())
+            yield return new(problem, [nameof(ApiKeys)]);
+        foreach (var result in SecurityHeaders.Validate(this).Concat(base.Validate(validationContext)))
+            yield return result;
+    }
 
-        return base.Problem()
-            ?? Range(ReputationSaveSeconds, 1, 3_600, nameof(ReputationSaveSeconds))
-            ?? Range(LanPort ?? 0, 0, ushort.MaxValue, nameof(LanPort))
-            ?? Range(RoomsMax, 0, 1_000_000, nameof(RoomsMax))
-            ?? Range(RoomsPerAddressMax, 1, 1_000_000, nameof(RoomsPerAddressMax))
-            ?? Range(WrongCodesPerMinute, 1, 10_000, nameof(WrongCodesPerMinute))
-            ?? Range(RoomSleepSeconds, 1, 86_400, nameof(RoomSleepSeconds))
-            ?? Range(RoomKeepDays, 1, 36_500, nameof(RoomKeepDays))
-            ?? Range(HttpConnectionsMax, 16, ushort.MaxValue, nameof(HttpConnectionsMax))
-            ?? Range(IdentityRequestsPerSecond, 1, 100_000, nameof(IdentityRequestsPerSecond))
-            ?? Range(ApiRequestsPerSecond, 1, 100_000, nameof(ApiRequestsPerSecond));
+    private object ReadSection(ModuleSection module)
+    {
+        var options = Activator.CreateInstance(module.Type)!;
+        new OptionsReader(ConfigurationRoot).Read(
+            options,
+            Configuration?.GetSection(module.Name),
+            module.Name + ":",
+            []
+        );
+        return options;
     }
 }

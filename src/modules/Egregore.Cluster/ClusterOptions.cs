@@ -1,96 +1,107 @@
+using System.ComponentModel.DataAnnotations;
 using System.Net;
 using Egregore.Server;
 using static Egregore.Authority.OptionBounds;
 
 namespace Egregore.Cluster;
 
-/// <summary>How a server joins others as a node, with unit, bounds and default of each setting.</summary>
-public sealed record ClusterOptions
+/// <summary>How a server joins a cluster as a node.</summary>
+public sealed record ClusterOptions : IValidatableObject
 {
     /// <summary>
-    /// The PostgreSQL database that all nodes share, <c>Host=db.example;Database=egregore;Username=egregore</c>; the
-    /// tables are made by the first node.
+    /// The connection string of the PostgreSQL database that all nodes share, such as
+    /// <c>Host=db.example;Database=egregore;Username=egregore</c>. The first node creates the tables. If it is empty,
+    /// the server runs alone.
     /// </summary>
-    public required string Database { get; init; }
+    public string Database { get; init; } = "";
 
-    /// <summary>
-    /// Address under which players reach this node, <c>http(s)://HOST[:PORT]</c>. Default empty: what the server
-    /// listens on.
-    /// </summary>
+    /// <summary>The address under which players reach this node, <c>http(s)://HOST[:PORT]</c>.</summary>
+    /// <value>the server's <c>Url</c></value>
     public string NodeUrl { get; init; } = "";
 
     /// <summary>
-    /// Address and port on which the other nodes reach this one, <c>IP:PORT</c>; keep it from the internet. Ports
-    /// above 32,767 collide with outgoing connections. Default empty: the server's own address, and its port plus
-    /// 10,000.
+    /// The <c>IP:PORT</c> on which other nodes reach this one. Do not expose it to the internet. Ports above 32,767
+    /// collide with outgoing connections.
     /// </summary>
+    /// <value>the server's address, and its port plus 10,000</value>
     public string Endpoint { get; init; } = "";
 
     /// <summary>
-    /// How long a node may take to answer another one's probe, milliseconds, 100 to 60,000; three probes without an
-    /// answer make it suspect, and two nodes that say so declare it dead. Default 1,500.
+    /// The timeout of a liveness probe, in milliseconds. A node that misses three is suspected, and it is declared dead
+    /// when two nodes suspect it.
     /// </summary>
+    [Range(100, 60_000)]
     public int ProbeMs { get; init; } = 1_500;
 
     /// <summary>
-    /// The same while the network is slow, milliseconds, <see cref="ProbeMs"/> to 60,000. Default 3,000.
+    /// The timeout of a probe while the network is slow, in milliseconds. At least <see cref="ProbeMs"/>.
     /// </summary>
+    [Range(100, 60_000)]
     public int ProbeMsMax { get; init; } = 3_000;
 
     /// <summary>
-    /// How often a node reads from the database who is up, milliseconds, 100 to 600,000; changes are also told at
-    /// once. Default 5,000.
+    /// The interval at which a node reads the membership table, in milliseconds. Nodes also gossip changes at once.
     /// </summary>
+    [Range(100, 600_000)]
     public int MembershipReadMs { get; init; } = 5_000;
 
-    /// <summary>
-    /// After so long a question to another node is asked again, milliseconds, 100 to 60,000. Default 1,000.
-    /// </summary>
+    /// <summary>The time after which a call to another node is retried, in milliseconds.</summary>
+    [Range(100, 60_000)]
     public int CallMs { get; init; } = 1_000;
 
-    /// <summary>
-    /// How long a player who asks for a world waits until a node runs it, milliseconds, 100 to 60,000. Default 8,000.
-    /// </summary>
+    /// <summary>How long a player waits for a node to start a world, in milliseconds.</summary>
+    [Range(100, 60_000)]
     public int FindMs { get; init; } = 8_000;
 
     /// <summary>
-    /// How long a takeover waits for the old owner's write, milliseconds, 10 to 60,000; then it ends that session.
-    /// Default 500.
+    /// How long a failover waits for the previous owner's write, in milliseconds. It then ends that database session.
     /// </summary>
+    [Range(10, 60_000)]
     public int TakeoverWaitMs { get; init; } = 500;
 
-    /// <summary>
-    /// How long the database may take to connect and to answer, seconds, 1 to 300. Default 5.
-    /// </summary>
+    /// <summary>The timeout for connecting to the database and for each statement, in seconds.</summary>
+    [Range(1, 300)]
     public int DatabaseTimeoutSeconds { get; init; } = 5;
 
     /// <summary>
-    /// For how long a write is tried again while the database is away, seconds, 0 to 3,600; then its actions are
-    /// refused. Default 20.
+    /// How long a write is retried while the database is down, in seconds. Its reducer calls are then refused.
     /// </summary>
+    [Range(0, 3_600)]
     public int DatabasePatienceSeconds { get; init; } = 20;
 
-    /// <summary>Connections of this node to the database, 4 to 1,000. Default 40.</summary>
+    /// <summary>The size of this node's database connection pool.</summary>
+    [Range(4, 1_000)]
     public int DatabaseConnectionsMax { get; init; } = 40;
 
-    /// <summary>The first option out of its bounds, in words, or null.</summary>
-    public string? Problem()
+    /// <summary>Returns the type's name, so that the database's password does not reach a log.</summary>
+    public override string ToString() => nameof(ClusterOptions);
+
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
-        if (!Uri.TryCreate(NodeUrl, UriKind.Absolute, out var url) || url.PathAndQuery != "/" || url.Port == 0)
-            return $"NodeUrl is '{NodeUrl}'; it must be http(s)://HOST:PORT, with a port that stays the same";
+        if (
+            NodeUrl.Length > 0
+            && (!Uri.TryCreate(NodeUrl, UriKind.Absolute, out var url) || url.PathAndQuery != "/" || url.Port == 0)
+        )
+        {
+            yield return Invalid(NodeUrl, "http(s)://HOST:PORT, with a port that stays the same");
+        }
+
+        if (ProbeMsMax < ProbeMs)
+            yield return Invalid(ProbeMsMax, $"at least {ProbeMs} (ProbeMs)");
+        if (Endpoint.Length == 0)
+            yield break;
         if (!IPEndPoint.TryParse(Endpoint, out var endpoint) || endpoint.Port == 0)
-            return $"Endpoint is '{Endpoint}'; it must be IP:PORT";
-        if (endpoint.Address.Equals(IPAddress.Any) || endpoint.Address.Equals(IPAddress.IPv6Any))
-            return $"Endpoint is '{Endpoint}'; other nodes need an address of this machine";
-        return Range(ProbeMs, 100, 60_000, nameof(ProbeMs))
-            ?? Range(ProbeMsMax, ProbeMs, 60_000, nameof(ProbeMsMax))
-            ?? Range(MembershipReadMs, 100, 600_000, nameof(MembershipReadMs))
-            ?? Range(CallMs, 100, 60_000, nameof(CallMs))
-            ?? Range(FindMs, 100, 60_000, nameof(FindMs))
-            ?? Range(TakeoverWaitMs, 10, 60_000, nameof(TakeoverWaitMs))
-            ?? Range(DatabaseTimeoutSeconds, 1, 300, nameof(DatabaseTimeoutSeconds))
-            ?? Range(DatabasePatienceSeconds, 0, 3_600, nameof(DatabasePatienceSeconds))
-            ?? Range(DatabaseConnectionsMax, 4, 1_000, nameof(DatabaseConnectionsMax));
+        {
+            yield return Invalid(Endpoint, "IP:PORT");
+        }
+        else if (endpoint.Address.Equals(IPAddress.Any) || endpoint.Address.Equals(IPAddress.IPv6Any))
+        {
+            yield return new(
+                $"Endpoint is '{Endpoint}'; other nodes need an address of this machine",
+                [nameof(Endpoint)]
+            );
+        }
     }
 
     /// <summary>The same options, with what follows from the server's own address.</summary>
@@ -105,6 +116,8 @@ public sealed record ClusterOptions
             NodeUrl = (NodeUrl.Length > 0 ? NodeUrl : server.Url).TrimEnd('/'),
             Endpoint = Endpoint.Length > 0 ? Endpoint : $"{host}:{url.Port + PortsApart}",
         };
-        return options.Problem() is { } problem ? throw new EgregoreEnvironmentException(problem) : options;
+        return Check(options, "Cluster:") is { } problem
+            ? throw new EgregoreEnvironmentException(problem.Message)
+            : options;
     }
 }

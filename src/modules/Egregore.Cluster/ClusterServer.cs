@@ -1,5 +1,5 @@
 using Egregore.Server;
-using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Cluster;
 
@@ -9,6 +9,8 @@ namespace Egregore.Cluster;
 /// </summary>
 public sealed class ClusterServer : ServerModule
 {
+    private const string Section = "Cluster";
+
     /// <inheritdoc/>
     public override IEnumerable<ServeFlag> Flags =>
         [
@@ -32,6 +34,10 @@ public sealed class ClusterServer : ServerModule
         ];
 
     /// <inheritdoc/>
+    public override void ConfigureServices(IServiceCollection services) =>
+        services.AddModuleOptions<ClusterOptions>(Section);
+
+    /// <inheritdoc/>
     public override Task<EgregoreServer>? StartInstead(
         Game game,
         ServerOptions options,
@@ -39,8 +45,7 @@ public sealed class ClusterServer : ServerModule
         CancellationToken cancellationToken
     )
     {
-        var cluster = new ClusterOptions { Database = "" };
-        options.Configuration?.GetSection("Cluster").Bind(cluster);
+        var cluster = options.ReadSection<ClusterOptions>(Section);
         return cluster.Database.Length == 0
             ? null
             : EgregoreCluster.StartAsync(game, options, cluster, seed, cancellationToken);

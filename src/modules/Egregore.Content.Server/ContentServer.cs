@@ -25,7 +25,7 @@ public sealed class ContentServer : ServerModule
     /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services) =>
         services
-            .AddModuleOptions<ProseOptions>("Prose", options => options.Problem())
+            .AddModuleOptions<ProseOptions>("Prose")
             .AddSingleton(s => s.GetRequiredService<ProseOptions>().CreateClient())
             .AddSingleton(s => new ProseWriter(s.GetRequiredService<OpenAiChatClient>()))
             .AddSingleton<ProseApi>();

@@ -1,22 +1,25 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace Egregore.Content.Server;
 
-/// <summary>The language model that rewrites players' texts: the configuration section <c>Prose</c>.</summary>
-public sealed record ProseOptions
+/// <summary>The content module's language model, which rewrites players' texts on request.</summary>
+public sealed record ProseOptions : IValidatableObject
 {
     /// <summary>
-    /// An OpenAI-compatible address, such as <c>http://localhost:11434/v1</c>. Its key is in the environment variable
-    /// <c>EGREGORE_PROSE_KEY</c>. Default empty: there is no model.
+    /// The address of an OpenAI-compatible API, such as <c>http://localhost:11434/v1</c>. Its key is in the environment
+    /// variable <c>EGREGORE_PROSE_KEY</c>. If it is empty, texts are not rewritten.
     /// </summary>
     public string Url { get; init; } = "";
 
-    /// <summary>The model's name at that address. Default <c>default</c>.</summary>
+    /// <summary>The model's name at that address.</summary>
     public string Model { get; init; } = "default";
 
-    internal string? Problem() =>
-        Url.Length == 0
-        || (Uri.TryCreate(Url, UriKind.Absolute, out var address) && address.Scheme is "http" or "https")
-            ? null
-            : $"Url is '{Url}'; it must be an address such as http://localhost:11434/v1";
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        if (Url.Length > 0 && !(Uri.TryCreate(Url, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"))
+            yield return new($"Url is '{Url}'; it must be an address such as http://localhost:11434/v1", [nameof(Url)]);
+    }
 
     internal OpenAiChatClient CreateClient() =>
         new(new Uri(Url), Model, Environment.GetEnvironmentVariable("EGREGORE_PROSE_KEY") ?? "");

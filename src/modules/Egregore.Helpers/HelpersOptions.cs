@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Egregore.Sandbox;
 using Egregore.Work;
 using static Egregore.Authority.OptionBounds;
@@ -5,74 +6,67 @@ using static Egregore.Authority.OptionBounds;
 namespace Egregore.Helpers;
 
 /// <summary>
-/// How a server has tasks computed: by helpers over <c>/work</c>, by truth itself where nobody else is in time.
+/// Helpers: idle machines that compute the server's tasks. The server computes a task if no helper is in time.
 /// </summary>
-public sealed record HelpersOptions
+public sealed record HelpersOptions : IValidatableObject
 {
-    /// <summary>Whether helpers may connect. Off, truth computes all tasks. Default true.</summary>
+    /// <summary>Whether helpers may connect. If not, the server computes all tasks.</summary>
     public bool Enabled { get; init; } = true;
 
-    /// <summary>
-    /// Bounds and times of the coordinator. Truth has as many threads for kernels as runs of its own at one time, at
-    /// most 64. Its guess of truth's own speed, before that is measured, is here 2,000 of fuel a microsecond; runs, one
-    /// for each two processors, 2 to 8, so that what somebody waits for never stands behind a check.
-    /// </summary>
+    /// <summary>Scheduling and verification of tasks.</summary>
+    /// <remarks>At least two local runs, so that an urgent task does not wait behind an audit.</remarks>
     public WorkOptions Coordinator { get; init; } =
         new() { LocalFuelPerUs = 2_000, LocalRunsMax = Math.Clamp(Environment.ProcessorCount / 2, 2, 8) };
 
-    /// <summary>Bounds of kernels and of their runs on truth.</summary>
+    /// <summary>The limits of kernels that run on the server.</summary>
     public SandboxOptions Sandbox { get; init; } = new();
 
-    /// <summary>
-    /// Largest message from a helper, bytes, 1,024 to 16,777,216: an output with its envelope. Default 1,048,576.
-    /// </summary>
+    /// <summary>The size limit of a helper's message, which holds one task's output, in bytes.</summary>
+    [Range(1_024, 16_777_216)]
     public int MessageBytesMax { get; init; } = 1_048_576;
 
-    /// <summary>
-    /// Messages a second from one helper, 1 to 1,000,000; bursts of two seconds' worth pass. Default 2,000.
-    /// </summary>
+    /// <summary>The rate limit for one helper's messages. It allows bursts of two seconds' worth.</summary>
+    [Range(1, 1_000_000)]
     public int MessagesPerSecond { get; init; } = 2_000;
 
-    /// <summary>
-    /// Bytes a second from one helper, 1,024 to 1,000,000,000; bursts of four seconds' worth pass. Default 16,777,216.
-    /// </summary>
+    /// <summary>The rate limit for one helper's incoming bytes. It allows bursts of four seconds' worth.</summary>
+    [Range(1_024, 1_000_000_000)]
     public int BytesPerSecond { get; init; } = 16_777_216;
 
-    /// <summary>Connections of helpers at once, 1 to 65,535. Default 16,384.</summary>
+    /// <summary>The limit of helpers' concurrent connections.</summary>
+    [Range(1, ushort.MaxValue)]
     public int ConnectionsMax { get; init; } = 16_384;
 
-    /// <summary>Connections of helpers at once from one address, 1 to 65,535. Default 256.</summary>
+    /// <summary>The limit of helpers' concurrent connections from one IP address.</summary>
+    [Range(1, ushort.MaxValue)]
     public int ConnectionsPerAddressMax { get; init; } = 256;
 
     /// <summary>
-    /// Receipts with pay that are signed in a second, 0 to 100,000; the others go unsigned, and stand in the ledger as
-    /// well. Default 500.
+    /// How many receipts for paid work are signed per second. The others are sent unsigned, but still count in the
+    /// ledger.
     /// </summary>
+    [Range(0, 100_000)]
     public int ReceiptsSignedPerSecond { get; init; } = 500;
 
     /// <summary>
-    /// How often helpers' trust, bans and balances are written to disk when they changed, seconds, 1 to 3,600; what is
-    /// younger is lost with a killed process. Default 2.
+    /// The interval at which helpers' reputations, bans and balances are stored, in seconds. A crash loses newer
+    /// changes.
     /// </summary>
+    [Range(1, 3_600)]
     public int KeepEverySeconds { get; init; } = 2;
 
     /// <summary>
-    /// What an hour of one of truth's own cores costs, in millionths of a credit: the dashboard compares with it. A
-    /// core that computes six thousand of fuel a microsecond earns some 21,600 credits in that time at the usual price.
-    /// Default 40,000 credits.
+    /// The cost of one server core for an hour, in millionths of a credit. The dashboard compares the helpers' pay with
+    /// it. At the default price, a core that runs 6,000 fuel per microsecond earns about 21,600 credits an hour.
     /// </summary>
+    [Range(0, double.MaxValue)]
     public long CoreHourCost { get; init; } = 40_000_000_000;
 
-    /// <summary>The first option out of its bounds, in words, or null.</summary>
-    public string? Problem()
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
-        return Range(MessageBytesMax, 1_024, 16_777_216, nameof(MessageBytesMax))
-            ?? Range(MessagesPerSecond, 1, 1_000_000, nameof(MessagesPerSecond))
-            ?? Range(BytesPerSecond, 1_024, 1_000_000_000, nameof(BytesPerSecond))
-            ?? Range(ConnectionsMax, 1, ushort.MaxValue, nameof(ConnectionsMax))
-            ?? Range(ConnectionsPerAddressMax, 1, ushort.MaxValue, nameof(ConnectionsPerAddressMax))
-            ?? Range(ReceiptsSignedPerSecond, 0, 100_000, nameof(ReceiptsSignedPerSecond))
-            ?? Range(KeepEverySeconds, 1, 3_600, nameof(KeepEverySeconds))
-            ?? Range(Coordinator.LocalRunsMax, 0, 64, nameof(WorkOptions.LocalRunsMax));
+        // Each local run has a thread.
+        if (Coordinator.LocalRunsMax > 64)
+            yield return Invalid(Coordinator.LocalRunsMax, "0 to 64 on a server", "Coordinator:LocalRunsMax");
     }
 }

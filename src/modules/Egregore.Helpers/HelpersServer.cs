@@ -26,7 +26,7 @@ public sealed class HelpersServer : ServerModule
     /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services)
     {
-        services.AddModuleOptions<HelpersOptions>("Helpers", options => options.Problem());
+        services.AddModuleOptions<HelpersOptions>("Helpers");
         services.TryAddSingleton<WorkHost>();
         services.TryAddSingleton<HelperSockets>();
         services.TryAddSingleton<ApiTasks>();

@@ -9,9 +9,7 @@ public sealed class PhotosServer : ServerModule
 {
     /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services) =>
-        services
-            .AddModuleOptions<PhotoOptions>("Photos", options => options.Problem())
-            .AddSingleton<IPhotosService, Service>();
+        services.AddModuleOptions<PhotoOptions>("Photos").AddSingleton<IPhotosService, Service>();
 
     private sealed class Service(PhotoOptions options, WorkHost work) : IPhotosService
     {

@@ -32,7 +32,9 @@ public sealed class KernelSandbox : IDisposable
         _options = options ?? new SandboxOptions();
         _time = time;
         _compiled = compiled
-            ?? (_options.CompiledFolder is { } f ? new CompiledKernels(f, _options.CompiledBytesMax) : null);
+            ?? (
+                _options.CompiledFolder is { Length: > 0 } f ? new CompiledKernels(f, _options.CompiledBytesMax) : null
+            );
         LateText = string.Create(
             CultureInfo.InvariantCulture,
             $"it took more than {_options.RunTimeMax.TotalMilliseconds:0} ms"

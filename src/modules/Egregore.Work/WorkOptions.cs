@@ -1,248 +1,246 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace Egregore.Work;
 
-/// <summary>
-/// Bounds and times of a coordinator. Times are microseconds. Out-of-range values are refused when the coordinator is
-/// made.
-/// </summary>
-public sealed record WorkOptions
+/// <summary>How the coordinator schedules tasks and verifies their results.</summary>
+public sealed record WorkOptions : IValidatableObject
 {
-    /// <summary>Time for a task whose submit names none. Default 200 ms.</summary>
+    /// <summary>The deadline of a task that names none, in microseconds. At most <see cref="DeadlineMaxUs"/>.</summary>
+    [Range(1_000, 3_600_000_000d)]
     public long DeadlineUs { get; init; } = 200_000;
 
-    /// <summary>Furthest deadline that is taken. Default 60 s.</summary>
+    /// <summary>The longest deadline that is accepted, in microseconds.</summary>
+    [Range(1_000, 3_600_000_000d)]
     public long DeadlineMaxUs { get; init; } = 60_000_000;
 
     /// <summary>
-    /// Share of a task's time in which a helper has to be found, thousandths; then the next level is asked. Default 150
-    /// (30 of 200 ms).
+    /// The share of a task's time for finding a helper, in thousandths. The task then fails over to the next level.
     /// </summary>
+    [Range(0, 500)]
     public int SchedulePermille { get; init; } = 150;
 
     /// <summary>
-    /// Share of a task's time kept for validation, thousandths; leases end before it. Default 100 (20 of 200 ms).
+    /// The share of a task's time that is reserved for validation, in thousandths. Leases end before it.
     /// </summary>
+    [Range(0, 500)]
     public int ValidatePermille { get; init; } = 100;
 
-    /// <summary>Within this time from its answer a provisional result is audited. Default 1 s.</summary>
+    /// <summary>The time within which a provisional result is audited, in microseconds.</summary>
+    [Range(1_000, 60_000_000d)]
     public long AuditUs { get; init; } = 1_000_000;
 
     /// <summary>
-    /// Simulated results that were not sampled stay open for so long: if their helper is caught meanwhile, they are
-    /// audited too. Default 500 ms.
+    /// How long an unsampled result of the class <c>Simulated</c> stays open, in microseconds. It is audited if its
+    /// helper is caught in that time. At most <see cref="AuditUs"/>.
     /// </summary>
+    [Range(0, 60_000_000d)]
     public long WindowUs { get; init; } = 500_000;
 
-    /// <summary>Helpers connected. Default 16,384.</summary>
+    /// <summary>The limit of connected helpers.</summary>
+    [Range(1, 1 << 20)]
     public int HelpersMax { get; init; } = 16_384;
 
-    /// <summary>Parked credits of one helper. Default 64.</summary>
+    /// <summary>The limit of free slots that one helper may offer.</summary>
+    [Range(1, 1_024)]
     public int CreditsMax { get; init; } = 64;
 
-    /// <summary>Shared blocks that one helper is remembered to hold. Default 64.</summary>
+    /// <summary>How many shared blocks the coordinator remembers each helper to hold.</summary>
+    [Range(0, 256)]
     public int HeldMax { get; init; } = 64;
 
-    /// <summary>Tasks known at one time: waiting, running, provisional. Default 65,536.</summary>
+    /// <summary>The limit of tasks that are waiting, running or provisional.</summary>
+    [Range(1, 1 << 20)]
     public int TasksMax { get; init; } = 65_536;
 
-    /// <summary>Tasks that wait for a helper. Default 8,192.</summary>
+    /// <summary>The limit of tasks that wait for a helper. At most <see cref="TasksMax"/>.</summary>
+    [Range(1, 1 << 20)]
     public int WaitingMax { get; init; } = 8_192;
 
-    /// <summary>Bytes of the inputs and outputs kept. Default 256 MiB.</summary>
+    /// <summary>The memory for tasks' inputs and outputs, in bytes.</summary>
+    [Range(1, double.MaxValue)]
     public long BytesMax { get; init; } = 256L << 20;
 
-    /// <summary>Idempotency keys remembered, the oldest are forgotten. Default 65,536.</summary>
+    /// <summary>The number of idempotency keys that are remembered. The oldest are evicted.</summary>
+    [Range(1, 1 << 24)]
     public int ReplaysMax { get; init; } = 65_536;
 
-    /// <summary>Worlds. Default 256.</summary>
+    /// <summary>The limit of worlds that submit tasks.</summary>
+    [Range(1, 65_536)]
     public int WorldsMax { get; init; } = 256;
 
-    /// <summary>Kernels. Default 64.</summary>
+    /// <summary>The limit of registered kernels.</summary>
+    [Range(1, 1_024)]
     public int KernelsMax { get; init; } = 64;
 
-    /// <summary>Shared blocks; those that no task uses make room. Default 1,024.</summary>
+    /// <summary>The limit of shared blocks. Blocks that no task uses are evicted.</summary>
+    [Range(1, 1 << 20)]
     public int BlocksMax { get; init; } = 1_024;
 
-    /// <summary>Bytes of shared blocks. Default 64 MiB.</summary>
+    /// <summary>The memory for shared blocks, in bytes.</summary>
+    [Range(1, double.MaxValue)]
     public long BlockBytesMax { get; init; } = 64L << 20;
 
     /// <summary>
-    /// Owners whose trust is remembered; those who left longest ago are forgotten, banned ones last. Default 65,536.
+    /// The number of helpers' owners whose reputation is remembered. The longest absent are evicted first, and banned
+    /// ones last. At least <see cref="HelpersMax"/>.
     /// </summary>
     public int OwnersMax { get; init; } = 65_536;
 
-    /// <summary>
-    /// Accounts of the ledger; an owner without one is not admitted when it is full. Default 1,048,576.
-    /// </summary>
+    /// <summary>The limit of accounts in the ledger. When it is reached, new owners are refused.</summary>
+    [Range(2, int.MaxValue)]
     public int AccountsMax { get; init; } = 1 << 20;
 
-    /// <summary>Lines of the ledger kept for export, the oldest go. Default 65,536. Balances are kept whole.</summary>
+    /// <summary>
+    /// The number of ledger entries that are kept for export. The oldest are evicted; balances are not affected.
+    /// </summary>
+    [Range(1, 1 << 26)]
     public int LedgerLinesMax { get; init; } = 65_536;
 
-    /// <summary>Copies of one task, 1 to 8. Default 6.</summary>
+    /// <summary>The limit of replicas of one task.</summary>
+    [Range(1, 8)]
     public int ReplicasMax { get; init; } = 6;
 
-    /// <summary>Runs of truth's own at one time; 0: truth never computes. Default 2.</summary>
+    /// <summary>
+    /// The limit of concurrent runs on the server itself, each with a thread. With 0, the server never computes. A
+    /// server allows at most 64.
+    /// </summary>
+    /// <value>on a server, half of the processors, 2 to 8</value>
+    [Range(0, 1_024)]
     public int LocalRunsMax { get; init; } = 2;
 
-    /// <summary>Runs that wait for truth, urgent ones and audits each. Default 512.</summary>
+    /// <summary>The length of each of the server's own queues, one for urgent runs and one for audits.</summary>
+    [Range(1, 1 << 20)]
     public int LocalWaitingMax { get; init; } = 512;
 
-    /// <summary>Fuel per microsecond that truth is taken to run until it is measured. Default 300.</summary>
+    /// <summary>The server's assumed speed until it is measured, in fuel per microsecond.</summary>
+    [Range(0, double.MaxValue, MinimumIsExclusive = true)]
     public double LocalFuelPerUs { get; init; } = 300;
 
-    /// <summary>Random candidates looked at for each lease, twice at most. Default 12.</summary>
+    /// <summary>How many random helpers are compared for a lease, in each of at most two rounds.</summary>
+    [Range(1, 64)]
     public int Candidates { get; init; } = 12;
 
-    /// <summary>Waiting tasks looked at when a helper has a free slot. Default 8.</summary>
+    /// <summary>How many waiting tasks are considered when a helper has a free slot.</summary>
+    [Range(1, 1_024)]
     public int LookAhead { get; init; } = 8;
 
-    /// <summary>Extra leases by hedging, thousandths of all leases. Default 30.</summary>
+    /// <summary>The budget for hedged leases, in thousandths of all leases.</summary>
+    [Range(0, 1_000)]
     public int HedgePermille { get; init; } = 30;
 
-    /// <summary>Latency of a helper that is not measured yet. Default 60 ms.</summary>
+    /// <summary>A helper's assumed latency until it is measured, in microseconds.</summary>
+    [Range(0, double.MaxValue)]
     public long LatencyGuessUs { get; init; } = 60_000;
 
     /// <summary>
-    /// Time to send a byte of a block that a helper does not hold, nanoseconds, for scheduling. Default 400 (20
-    /// Mbit/s).
+    /// The assumed time to send one byte of a shared block to a helper, in nanoseconds. 400 is 20 Mbit/s.
     /// </summary>
+    [Range(0, int.MaxValue)]
     public int SendNsPerByte { get; init; } = 400;
 
-    /// <summary>
-    /// Least share of a trusted helper's results that are checked again, thousandths, at least 50. Default 50.
-    /// </summary>
+    /// <summary>The smallest share of a trusted helper's results that is audited, in thousandths.</summary>
+    [Range(50, 1_000)]
     public int SampleFloorPermille { get; init; } = 50;
 
-    /// <summary>Share checked again for each unit of distrust (1 - mean of the posterior). Default 3.</summary>
+    /// <summary>
+    /// The audited share of a helper's results, as a multiple of its estimated probability of a wrong result.
+    /// </summary>
+    [Range(0, double.MaxValue)]
     public double SamplePerDistrust { get; init; } = 3;
 
     /// <summary>
-    /// Right answers in a row, checked, until a (helper, kernel) is no longer new and doubled. Default 10.
+    /// The number of consecutive verified results after which a helper's tasks for a kernel are no longer computed
+    /// twice.
     /// </summary>
+    [Range(1, 10_000)]
     public int NewChecks { get; init; } = 10;
 
     /// <summary>
-    /// Share of audits that truth runs itself while it has room; the others are compared by replication. Thousandths.
-    /// Default 200.
+    /// The share of audits that the server runs itself while it has capacity, in thousandths. The others go to a second
+    /// helper.
     /// </summary>
+    [Range(0, 1_000)]
     public int TruthAuditPermille { get; init; } = 200;
 
     /// <summary>
-    /// Share of agreements by replication that truth runs again, against those who agree on a lie. Thousandths. Default
-    /// 100.
+    /// The share of results on which helpers agree that the server recomputes to detect collusion, in thousandths.
     /// </summary>
+    [Range(0, 1_000)]
     public int AgreementCheckPermille { get; init; } = 100;
 
     /// <summary>
-    /// Independent helpers whose agreement verifies a critical result; 0: truth's own run alone does, so that no
-    /// collusion can pass. Default 0.
+    /// How many independent helpers must agree to verify a critical result: 2 to <see cref="ReplicasMax"/>. With 0,
+    /// only the server's own run verifies it, so collusion cannot succeed.
     /// </summary>
     public int CriticalQuorum { get; init; }
 
-    /// <summary>
-    /// Share of leases that carry a ringer (a task whose answer truth knows), thousandths. Default 5.
-    /// </summary>
+    /// <summary>The share of leases that are ringers (tasks whose result the server knows), in thousandths.</summary>
+    [Range(0, 1_000)]
     public int RingerPermille { get; init; } = 5;
 
-    /// <summary>Ringers kept for each kernel. Default 64.</summary>
+    /// <summary>The number of ringers that are kept for each kernel.</summary>
+    [Range(0, 65_536)]
     public int RingersMax { get; init; } = 64;
 
-    /// <summary>Half-life of evidence for and against a helper. Default 7 days.</summary>
+    /// <summary>The half-life of the evidence in a helper's reputation, in microseconds.</summary>
+    [Range(1, double.MaxValue)]
     public long TrustHalfLifeUs { get; init; } = 7L * 24 * 3_600 * 1_000_000;
 
-    /// <summary>Evidence against a helper that answers late, in failures of the posterior. Default 0.1.</summary>
+    /// <summary>
+    /// The weight of a late result in a helper's reputation, in failures. Less than <see cref="WrongPenalty"/>.
+    /// </summary>
+    [Range(0, 1_000_000d)]
     public double LatePenalty { get; init; } = 0.1;
 
-    /// <summary>Evidence against a helper that answers wrong. Default 5.</summary>
+    /// <summary>The weight of a wrong result. Less than <see cref="ForgedPenalty"/>.</summary>
+    [Range(0, 1_000_000d)]
     public double WrongPenalty { get; init; } = 5;
 
-    /// <summary>
-    /// Evidence against a helper that forges: another's lease, a wrong hash, what is not its to ask. Default 20.
-    /// </summary>
+    /// <summary>The weight of a forgery: another helper's lease, a wrong hash, or an unauthorized request.</summary>
+    [Range(0, 1_000_000d)]
     public double ForgedPenalty { get; init; } = 20;
 
-    /// <summary>Failed validations after which a helper is banned: more than this. Default 3.</summary>
+    /// <summary>A helper with more failed validations than this is banned.</summary>
+    [Range(0, int.MaxValue)]
     public int FailuresMax { get; init; } = 3;
 
-    /// <summary>How long a ban lasts. Default one hour.</summary>
+    /// <summary>The length of a helper's ban, in microseconds.</summary>
+    [Range(1, double.MaxValue)]
     public long BanUs { get; init; } = 3_600_000_000;
 
     /// <summary>
-    /// Leases in a row that ran out until the helper rests; its rest doubles from 1 s to a minute. Default 3.
+    /// The number of consecutive expired leases after which a helper is paused. The pause doubles from a second to a
+    /// minute.
     /// </summary>
+    [Range(1, int.MaxValue)]
     public int StallsMax { get; init; } = 3;
+
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        if (DeadlineUs > DeadlineMaxUs)
+            yield return Invalid(nameof(DeadlineUs), DeadlineUs, $"at most {DeadlineMaxUs} (DeadlineMaxUs)");
+        if (WindowUs > AuditUs)
+            yield return Invalid(nameof(WindowUs), WindowUs, $"at most {AuditUs} (AuditUs)");
+        if (WaitingMax > TasksMax)
+            yield return Invalid(nameof(WaitingMax), WaitingMax, $"at most {TasksMax} (TasksMax)");
+        if (OwnersMax < HelpersMax)
+            yield return Invalid(nameof(OwnersMax), OwnersMax, $"at least {HelpersMax} (HelpersMax)");
+        if (CriticalQuorum is < 0 or 1 || CriticalQuorum > ReplicasMax)
+            yield return Invalid(nameof(CriticalQuorum), CriticalQuorum, $"0, or 2 to {ReplicasMax} (ReplicasMax)");
+        if (LatePenalty >= WrongPenalty)
+            yield return Invalid(nameof(LatePenalty), LatePenalty, $"less than {WrongPenalty} (WrongPenalty)");
+        if (WrongPenalty >= ForgedPenalty)
+            yield return Invalid(nameof(WrongPenalty), WrongPenalty, $"less than {ForgedPenalty} (ForgedPenalty)");
+
+        static ValidationResult Invalid(string name, object value, string rule) =>
+            new($"{name} is {value}; it must be {rule}", [name]);
+    }
 
     internal void Check()
     {
-        Require(
-            DeadlineUs is >= 1_000 && DeadlineUs <= DeadlineMaxUs && DeadlineMaxUs <= 3_600_000_000,
-            nameof(DeadlineUs)
-        );
-        Require(SchedulePermille is >= 0 and <= 500 && ValidatePermille is >= 0 and <= 500, nameof(SchedulePermille));
-        Require(AuditUs is >= 1_000 and <= 60_000_000 && WindowUs >= 0 && WindowUs <= AuditUs, nameof(AuditUs));
-        Require(
-            HelpersMax is >= 1 and <= 1 << 20 && CreditsMax is >= 1 and <= 1_024 && HeldMax is >= 0 and <= 256,
-            nameof(HelpersMax)
-        );
-        Require(
-            TasksMax is >= 1 and <= 1 << 20 && WaitingMax >= 1 && WaitingMax <= TasksMax && BytesMax >= 1,
-            nameof(TasksMax)
-        );
-        Require(
-            ReplaysMax is >= 1 and <= 1 << 24 && WorldsMax is >= 1 and <= 65_536 && KernelsMax is >= 1 and <= 1_024,
-            nameof(ReplaysMax)
-        );
-        Require(
-            BlocksMax is >= 1 and <= 1 << 20
-                && BlockBytesMax >= 1
-                && OwnersMax >= HelpersMax
-                && LedgerLinesMax is >= 1 and <= 1 << 26
-                && AccountsMax >= 2,
-            nameof(BlocksMax)
-        );
-        Require(
-            ReplicasMax is >= 1 and <= 8 && CriticalQuorum >= 0 && CriticalQuorum <= ReplicasMax && CriticalQuorum != 1,
-            nameof(ReplicasMax)
-        );
-        Require(
-            LocalRunsMax is >= 0 and <= 1_024 && LocalWaitingMax is >= 1 and <= 1 << 20 && LocalFuelPerUs > 0,
-            nameof(LocalRunsMax)
-        );
-        Require(
-            Candidates is >= 1 and <= 64 && LookAhead is >= 1 and <= 1_024 && HedgePermille is >= 0 and <= 1_000,
-            nameof(Candidates)
-        );
-        Require(
-            SampleFloorPermille is >= 50 and <= 1_000 && SamplePerDistrust >= 0 && NewChecks is >= 1 and <= 10_000,
-            nameof(SampleFloorPermille)
-        );
-        Require(
-            TruthAuditPermille is >= 0 and <= 1_000
-                && AgreementCheckPermille is >= 0 and <= 1_000
-                && RingerPermille is >= 0 and <= 1_000,
-            nameof(TruthAuditPermille)
-        );
-        Require(
-            RingersMax is >= 0 and <= 65_536
-                && TrustHalfLifeUs >= 1
-                && BanUs >= 1
-                && FailuresMax >= 0
-                && StallsMax >= 1,
-            nameof(RingersMax)
-        );
-        Require(
-            LatePenalty >= 0
-                && LatePenalty < WrongPenalty
-                && WrongPenalty < ForgedPenalty
-                && ForgedPenalty <= 1_000_000,
-            nameof(LatePenalty)
-        );
-        Require(LatencyGuessUs >= 0 && SendNsPerByte >= 0, nameof(LatencyGuessUs));
-    }
-
-    private static void Require(bool holds, string name)
-    {
-        if (!holds)
-            throw new ArgumentOutOfRangeException(name, "The option, or one that goes with it, is out of range");
+        var results = new List<ValidationResult>();
+        if (!Validator.TryValidateObject(this, new ValidationContext(this), results, validateAllProperties: true))
+            throw new ArgumentOutOfRangeException(results[0].MemberNames.First(), results[0].ErrorMessage);
     }
 }

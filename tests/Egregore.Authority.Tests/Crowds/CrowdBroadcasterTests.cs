@@ -1,3 +1,4 @@
+using Egregore.Authority.Crowds;
 using Egregore.Wire;
 using Egregore.World.Crowds;
 

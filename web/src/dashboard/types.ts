@@ -129,4 +129,3 @@ export interface MeshLinkInfo {
   rttMs: number;
   bytesPerSecond: number;
 }
-

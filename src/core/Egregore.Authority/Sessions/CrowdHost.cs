@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Egregore.Authority.Crowds;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
 using Egregore.Immunity;

@@ -7,7 +7,7 @@ namespace Egregore.Authority.Telemetry;
 /// <param name="SplitOff">Its quarters that are zones of their own, 0 to 4.</param>
 /// <param name="Players">Connected to it.</param>
 /// <param name="LoadPercent">Its load.</param>
-/// <param name="Step">What it has given up: a name of <see cref="World.Zones.LoadStep"/>.</param>
+/// <param name="Step">What it has given up: a name of <see cref="Zones.LoadStep"/>.</param>
 /// <param name="LagMs">How far its time is behind the clock.</param>
 public sealed record ZoneInfo(
     string Name,

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Egregore.Server;
+using Egregore.Server.Pages;
 
 namespace Egregore.Cli.Commands;
 

@@ -52,10 +52,7 @@ internal sealed partial class PageFiles : IDisposable
         var path = context.Request.Path.Value ?? "/";
         if (!HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method))
             return false;
-        if (
-            path is "/" or "/appeal" or "/dashboard" or "/inspect"
-            || _modules.GetFileInfo(path + ".html").Exists
-        )
+        if (path is "/" or "/appeal" or "/dashboard" or "/inspect" || _modules.GetFileInfo(path + ".html").Exists)
         {
             await ServePageAsync(context, path == "/" ? "/index.html" : path + ".html");
             return true;

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 
@@ -47,30 +48,40 @@ internal sealed class SecurityHeaders
         _resourcePolicy = options.AllowedOrigins.Contains(OriginPolicy.Opaque) ? "cross-origin" : "same-origin";
     }
 
-    /// <summary>What is wrong with the options for frames and the policy, or null.</summary>
-    public static string? Problem(ServerOptions options)
+    /// <summary>Checks the options for frames and for the policy.</summary>
+    public static IEnumerable<ValidationResult> Validate(ServerOptions options)
     {
         foreach (var ancestor in options.FrameAncestors)
         {
             if (!IsSource(ancestor) || !(ancestor is "*" or "'self'" || ancestor.Contains(':')))
             {
-                return $"FrameAncestors (--frame-ancestor) holds '{ancestor}'; it must be an origin such as "
-                    + "https://portal.example or https://*.portal.example, or 'self' with its quotes, or *";
+                yield return new(
+                    $"FrameAncestors (--frame-ancestor) holds '{ancestor}'; it must be an origin such as "
+                        + "https://portal.example or https://*.portal.example, or 'self' with its quotes, or *",
+                    [nameof(options.FrameAncestors)]
+                );
             }
         }
 
         foreach (var directive in Directives(options.ContentSecurityPolicy))
         {
             if (directive[0] == FrameAncestors)
-                return $"ContentSecurityPolicy (--csp) holds {FrameAncestors}; use FrameAncestors (--frame-ancestor)";
+            {
+                yield return new(
+                    $"ContentSecurityPolicy (--csp) holds {FrameAncestors}; use FrameAncestors (--frame-ancestor)",
+                    [nameof(options.ContentSecurityPolicy)]
+                );
+            }
+
             if (!directive[0].All(c => char.IsAsciiLetterLower(c) || c == '-') || !directive.All(IsSource))
             {
-                return $"ContentSecurityPolicy (--csp) holds '{string.Join(' ', directive)}'; it must be a directive "
-                    + "and its sources, such as img-src https://cdn.example";
+                yield return new(
+                    $"ContentSecurityPolicy (--csp) holds '{string.Join(' ', directive)}'; it must be a directive "
+                        + "and its sources, such as img-src https://cdn.example",
+                    [nameof(options.ContentSecurityPolicy)]
+                );
             }
         }
-
-        return null;
     }
 
     public void Apply(HttpContext context)

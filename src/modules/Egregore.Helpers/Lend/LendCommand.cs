@@ -28,7 +28,8 @@ internal sealed class LendCommand : Command
     };
     private readonly Option<int> _cores = new("--cores")
     {
-        Description = "Tasks at the same time, each in a process of its own, 1 to 64",
+        Description =
+            "Tasks at the same time, each in a process of its own, 1 to 64; by default half of the processors",
         DefaultValueFactory = _ => Math.Clamp(Environment.ProcessorCount / 2, 1, CoresMax),
     };
     private readonly Option<int> _memory = new("--memory")

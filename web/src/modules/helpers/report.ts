@@ -72,4 +72,3 @@ export interface WorkRefusal {
   verdict: string;
   reason: string;
 }
-

@@ -1,4 +1,4 @@
-namespace Egregore.World.Crowds;
+namespace Egregore.Authority.Crowds;
 
 /// <summary>
 /// What one viewer attends to. Arrays are as long as the crowd was, kept with the handle's slot and used again by the

@@ -1,6 +1,6 @@
-using Egregore.World.Zones;
+using Egregore.Authority.Zones;
 
-namespace Egregore.World.Tests;
+namespace Egregore.Authority.Tests;
 
 /// <summary>With the default bounds: busy from 80 % for 3 s, calm below 35 % for 10 s.</summary>
 public sealed class LoadLadderTests : IZoneLand

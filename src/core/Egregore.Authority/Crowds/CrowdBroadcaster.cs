@@ -1,6 +1,6 @@
-using System.ComponentModel;
+using Egregore.World.Crowds;
 
-namespace Egregore.World.Crowds;
+namespace Egregore.Authority.Crowds;
 
 /// <summary>
 /// Who is sent which reflex states, and how often. Sans-I/O: the host places accepted states, lets each viewer look
@@ -18,7 +18,6 @@ namespace Egregore.World.Crowds;
 /// One thread. Allocates when a slot is used for the first time or a crowd grows, and nothing after that. A frame costs
 /// O(attended), a look around O(in sight).
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CrowdBroadcaster
 {
     private const int CreditMax = 16 * CrowdViewer.Due;
@@ -43,8 +42,9 @@ public sealed class CrowdBroadcaster
     /// <exception cref="ArgumentException">An option is out of its bounds.</exception>
     public CrowdBroadcaster(CrowdOptions options)
     {
-        if (options.Problem() is { } problem)
-            throw new ArgumentException(problem, nameof(options));
+        if (OptionBounds.Check(options) is { } problem)
+            throw new ArgumentException(problem.Message, nameof(options));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.NearRateHz, options.TickRateHz);
         _options = options;
         var slots = options.Capacity + 1;
         _grid = new CrowdGrid(options.Capacity);

@@ -1,4 +1,4 @@
-namespace Egregore.World.Crowds;
+namespace Egregore.Authority.Crowds;
 
 /// <summary>
 /// Which bodies stand in which cell: an intrusive list a cell, so that moving a body allocates nothing.

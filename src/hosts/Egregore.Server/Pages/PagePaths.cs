@@ -1,4 +1,4 @@
-namespace Egregore.Cli;
+namespace Egregore.Server.Pages;
 
 /// <summary>
 /// Where the built pages are: beside the program when installed, in the checkout when run from a clone.

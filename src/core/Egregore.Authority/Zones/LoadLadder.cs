@@ -1,9 +1,8 @@
-using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
 
-namespace Egregore.World.Zones;
+namespace Egregore.Authority.Zones;
 
 /// <summary>What a zone has given up to carry its load. Each step includes the ones before it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum LoadStep : byte
 {
     /// <summary>Nothing.</summary>
@@ -22,37 +21,47 @@ public enum LoadStep : byte
     SlowTime = 4,
 }
 
-/// <summary>When a zone sheds load, and when it recovers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LoadOptions
+/// <summary>Load shedding: when a zone counts as overloaded, and when it recovers.</summary>
+public sealed record LoadOptions : IValidatableObject
 {
-    /// <summary>From this load on a zone is busy, percent of its thread's time, 2 to 100. Default 80.</summary>
+    /// <summary>The load from which a zone is busy, in percent of its thread's time.</summary>
+    [Range(2, 100)]
     public int BusyPercent { get; init; } = 80;
 
     /// <summary>
-    /// Below this load a zone is calm, percent, 1 to half of <see cref="BusyPercent"/>, since a step back may double
-    /// the load. Default 35.
+    /// The load below which a zone is calm, in percent. At most half of <see cref="BusyPercent"/>, because undoing a
+    /// step can double the load.
     /// </summary>
+    [Range(1, 50)]
     public int CalmPercent { get; init; } = 35;
 
     /// <summary>
-    /// So many players count as <see cref="BusyPercent"/>, however little they cost, 0 to 65,535. Default 0: only time
-    /// counts.
+    /// The number of players that makes a zone busy, whatever its load. With 0, only the load counts.
     /// </summary>
+    [Range(0, ushort.MaxValue)]
     public int BusyPlayers { get; init; }
 
-    /// <summary>A zone that stays busy takes a step after so many seconds, 1 to 3,600. Default 3.</summary>
+    /// <summary>How long a zone stays busy before it takes the next step of load shedding, in seconds.</summary>
+    [Range(1, 3_600)]
     public int BusySeconds { get; init; } = 3;
 
-    /// <summary>A zone that stays calm takes a step back after so many seconds, 1 to 3,600. Default 10.</summary>
+    /// <summary>How long a zone stays calm before it undoes a step, in seconds.</summary>
+    [Range(1, 3_600)]
     public int CalmSeconds { get; init; } = 10;
 
-    /// <summary>How far a zone's time may fall behind the clock, seconds, 0 to 3,600. Default 60.</summary>
+    /// <summary>The limit of time dilation: how far a zone's time may fall behind the clock, in seconds.</summary>
+    [Range(0, 3_600)]
     public int LagSecondsMax { get; init; } = 60;
+
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        if (CalmPercent > BusyPercent / 2)
+            yield return OptionBounds.Invalid(CalmPercent, $"1 to {BusyPercent / 2} (half of BusyPercent)");
+    }
 }
 
 /// <summary>The splits and merges that a <see cref="LoadLadder"/> asks for.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IZoneLand
 {
     /// <summary>Splits a quarter off; false: that is not possible, or would not help.</summary>
@@ -68,7 +77,6 @@ public interface IZoneLand
 /// </summary>
 /// <param name="options">The bounds.</param>
 /// <param name="land">Splits and merges.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LoadLadder(LoadOptions options, IZoneLand land)
 {
     // Time catches up by a tenth, so that timers do not bring the load back at once.

@@ -1,0 +1,67 @@
+using Egregore.Authority.Crowds;
+using Egregore.Server;
+
+namespace Egregore.Cli.Commands;
+
+/// <summary>The flags of <c>egregore serve</c>. Each is a short form of <c>--set</c>.</summary>
+internal static class ServeFlags
+{
+    /// <summary>Asks for a free port. <see cref="ServeCommand"/> prefers the one after that of the address.</summary>
+    public static readonly ServeFlag Lan = new(
+        "--lan",
+        "LanPort",
+        "Also serve the local network, over HTTPS on the next port, and print a QR code",
+        "0"
+    );
+
+    public static readonly ServeFlag[] All =
+    [
+        new("--url", "Url", "The address to listen on; port 0 picks a free port"),
+        new("--certificate", "CertificateFile", "Serve HTTPS with this PEM or PFX file"),
+        Lan,
+        new("--data", "DataFolder", "The folder for journals and keys"),
+        new("--world", "World", "The world's name"),
+        new("--authority", "Authority", "The authority mode for movement: server, hybrid or mesh"),
+        new("--seed", "Seed", "The seed for a new world's procedural terrain"),
+        List("--ice", "IceServers", "A STUN or TURN server, stun:HOST[:PORT] or turn:HOST[:PORT]") with
+        {
+            Aliases = ["--turn"],
+        },
+        new("--turn-secret", "TurnSecret", "A file with the secret that is shared with the TURN servers")
+        {
+            Convert = file => [SecretFile.Read(file)],
+        },
+        new("--turn-user", "TurnUsername TurnPassword", "Static TURN credentials for all players, NAME:PASSWORD")
+        {
+            Convert = login => [.. login.Split(':', 2), ""],
+        },
+        List("--origin", "AllowedOrigins", "Another origin whose pages may join, such as https://play.example"),
+        List("--frame-ancestor", "FrameAncestors", "A site that may show the game in a frame"),
+        List("--csp", "ContentSecurityPolicy", "More sources for the game's pages: \"img-src https://cdn.example\""),
+        List("--proxy", "Proxies", "The address or network of a trusted reverse proxy"),
+        List("--host-name", "HostNames", "Accept only logins for this host name, such as play.example"),
+        new("--sessions", "SessionsMax", "The limit of concurrent sessions"),
+        new("--per-address", "ConnectionsPerAddressMax", "The limit of sessions from one IP address"),
+        new("--rooms-per-address", "RoomsPerAddressMax", "The limit of rooms created from one IP address"),
+        new("--journal-mib", "JournalBytesMax", "The size limit of each world's and room's journal, in MiB")
+        {
+            Convert = text => [int.TryParse(text, out var mib) ? $"{(long)mib << 20}" : text],
+        },
+        new("--zone-players", "ZoneLoad:BusyPlayers", "The number of players at which a zone sheds load"),
+        new("--zone-seconds", "ZoneLoad:BusySeconds ZoneLoad:CalmSeconds", "The time between steps of load shedding"),
+        new(
+            "--full-rate",
+            "Crowd:Focus Crowd:SmallCrowdBytesPerSecond Crowd:LargeCrowdBytesPerSecond",
+            "Send every player in sight at every tick, with up to 64 KiB a second for each client",
+            "65536"
+        )
+        {
+            Convert = bytes => [$"{new CrowdOptions().AttendedMax}", bytes, bytes],
+        },
+        new("--api-keys", "ApiKeysFile", "A file with API keys, one NAME:ROLE=SECRET on each line"),
+        new("--quiet", "Log", "Print nothing but the address", "false"),
+    ];
+
+    private static ServeFlag List(string name, string setting, string description) =>
+        new(name, setting, description + "; repeat for more") { IsList = true };
+}
