@@ -48,7 +48,8 @@ npm_install() {
   cp "$1/package-lock.json" "$stamp"
 }
 
-# The pages: TypeScript to web/dist, skipped while no source is newer.
+# The pages: TypeScript to web/dist and web/dist-modules, skipped while no source is newer. Run it before building the
+# modules' assemblies, which embed web/dist-modules.
 build_web() {
   npm_install web
   if [ ! -e web/dist/egregore.js ] || [ -n "$(find web -path web/node_modules -prune -o -path 'web/dist*' -prune -o -type f -newer web/dist/egregore.js -print -quit)" ]; then

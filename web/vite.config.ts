@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import type { Plugin } from 'vite';
 import { defineConfig } from 'vitest/config';
@@ -19,34 +20,52 @@ const compressed: Plugin = {
   },
 };
 
-/** What the pages of games import, and the workshop's service worker, under names that stay. */
-const PUBLIC = ['egregore', 'content', 'studio-worker'];
+/** Entry points by name. A page is served at `/NAME`, and a script at `/NAME.js`. */
+type Entries = Record<string, string>;
 
-// The engine's own pages, and what the pages of games import.
-export default defineConfig({
-  appType: 'mpa',
-  // Relative addresses, so that a proxy can serve everything under a path prefix.
-  base: './',
-  plugins: [compressed],
-  build: {
-    target: 'es2022',
-    rolldownOptions: {
-      input: {
-        appeal: 'appeal.html',
-        dashboard: 'dashboard.html',
-        inspect: 'inspect.html',
-        lend: 'lend.html',
-        studio: 'studio.html',
-        egregore: 'src/client/main.ts',
-        content: 'src/studio/content.ts',
-        'studio-worker': 'src/studio/worker.ts',
+const ENGINE: Entries = {
+  appeal: 'appeal.html',
+  dashboard: 'dashboard.html',
+  inspect: 'inspect.html',
+  egregore: 'src/client/main.ts',
+};
+
+/**
+ * `vite build --mode NAME` builds src/modules/NAME, with the files in its folder `public`, to dist-modules/NAME. The
+ * module's server assembly embeds the result (src/modules/ServerModule.props).
+ */
+const MODULES: Record<string, Entries> = {
+  content: { studio: 'studio.html', content: 'content.ts', 'studio-worker': 'worker.ts' },
+  helpers: { lend: 'lend.html', 'modules/helpers/panel': 'panel.ts' },
+  photos: { 'modules/photos': 'main.ts' },
+  physics: { 'modules/physics/panel': 'panel.ts' },
+};
+
+export default defineConfig(({ mode }) => {
+  const [entries, root, outDir] =
+    mode in MODULES ? [MODULES[mode]!, `src/modules/${mode}`, `dist-modules/${mode}`] : [ENGINE, '.', 'dist'];
+  const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
+  return {
+    appType: 'mpa',
+    root: path(root),
+    // Relative addresses, so that a proxy can serve everything under a path prefix.
+    base: './',
+    plugins: [compressed],
+    build: {
+      target: 'es2022',
+      outDir: path(outDir),
+      emptyOutDir: true,
+      rolldownOptions: {
+        input: Object.fromEntries(Object.entries(entries).map(([name, file]) => [name, path(`${root}/${file}`)])),
+        preserveEntrySignatures: 'exports-only',
+        output: {
+          entryFileNames: ({ name }) => (entries[name]?.endsWith('.ts') ? `${name}.js` : 'assets/[name]-[hash].js'),
+        },
       },
-      preserveEntrySignatures: 'exports-only',
-      output: { entryFileNames: ({ name }) => (PUBLIC.includes(name) ? `${name}.js` : 'assets/[name]-[hash].js') },
+      assetsInlineLimit: 0,
+      chunkSizeWarningLimit: 800,
     },
-    assetsInlineLimit: 0,
-    chunkSizeWarningLimit: 800,
-  },
-  worker: { format: 'es' },
-  test: { include: ['test/**/*.test.ts'], environment: 'node' },
+    worker: { format: 'es' },
+    test: { include: ['test/**/*.test.ts'], environment: 'node' },
+  };
 });

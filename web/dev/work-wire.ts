@@ -1,5 +1,5 @@
-import { copyBytes, ReceivedBuffer, writeBuffer, writeBytes } from '../src/lend/buffer';
-import * as wire from '../src/lend/egregore_generated';
+import { copyBytes, ReceivedBuffer, writeBuffer, writeBytes } from '../src/wire/buffer';
+import * as wire from '../src/wire/egregore_generated';
 import type {
   HelperHello,
   HelperWelcome,
@@ -14,7 +14,7 @@ import type {
   WorkReceipt,
   WorkResult,
   WorkStanding,
-} from '../src/lend/wire';
+} from '../src/modules/helpers/wire';
 
 /** The server's half of the helpers' wire, for tests and the coordinator that they make up. */
 export function readPing(payload: Uint8Array): Ping {

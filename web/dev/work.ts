@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Page, WebSocketRoute } from 'playwright-core';
-import { receiptBytes } from '../src/lend/receipts';
+import { receiptBytes } from '../src/modules/helpers/receipts';
 import {
   hex,
   Kind,
@@ -11,7 +11,7 @@ import {
   type WorkFailure,
   type WorkResult,
   type WorkStanding,
-} from '../src/lend/wire';
+} from '../src/modules/helpers/wire';
 import {
   readPing,
   readWorkFailure,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { awayText, endText, readRefusal } from '../src/edge/away';
 import { fromBase64, toBase64, toBase64Url } from '../src/edge/bytes';
-import { RefusalCode } from '../src/lend/egregore_generated';
+import { RefusalCode } from '../src/wire/egregore_generated';
 
 it('says why there is no session, and who has to do what', () => {
   const codes = Object.values(RefusalCode).filter((code) => typeof code === 'number');

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { Lender } from '../src/lend/lender';
-import { Link } from '../src/lend/link';
-import type { Senses } from '../src/lend/policy';
-import { RunnerPool, type FromRunner, type RunnerPort, type ToRunner } from '../src/lend/pool';
-import { Fault, hex, Kind, type HelperWelcome } from '../src/lend/wire';
+import { Lender } from '../src/modules/helpers/lender';
+import { Link } from '../src/modules/helpers/link';
+import type { Senses } from '../src/modules/helpers/policy';
+import { RunnerPool, type FromRunner, type RunnerPort, type ToRunner } from '../src/modules/helpers/pool';
+import { Fault, hex, Kind, type HelperWelcome } from '../src/modules/helpers/wire';
 import {
   readWorkFailure,
   readWorkPark,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Refused } from '../src/edge/session';
-import { Link, type SocketPort } from '../src/lend/link';
-import { Kind, readMessage, writeEnvelope, writeWorkPark } from '../src/lend/wire';
+import { Link, type SocketPort } from '../src/modules/helpers/link';
+import { Kind, readMessage, writeEnvelope, writeWorkPark } from '../src/modules/helpers/wire';
 import { readHelperHello, readPing, writeHelperWelcome, writePong, writeRefusal } from '../dev/work-wire';
 import { bytes, settle, WELCOME } from './lend-support';
 

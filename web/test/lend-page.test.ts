@@ -3,7 +3,7 @@ import { createServer, type ViteDevServer } from 'vite';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { launch } from '../dev/browser';
 import { MadeUpCoordinator } from '../dev/work';
-import { Fault } from '../src/lend/wire';
+import { Fault } from '../src/modules/helpers/wire';
 
 // The page that lends, in a real browser, against a coordinator of the test's own over the real wire: real workers,
 // real kernels, real signatures.
@@ -16,6 +16,7 @@ const TIMEOUT = { timeout: 150_000 };
 beforeAll(async () => {
   server = await createServer({
     configFile: new URL('../dev/vite.config.ts', import.meta.url).pathname,
+    root: new URL('../src/modules/helpers', import.meta.url).pathname,
     server: { port: 0, host: '127.0.0.1', hmr: false, watch: null },
     logLevel: 'error',
   });

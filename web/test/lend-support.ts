@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { vi } from 'vitest';
-import type { LendSettings, Senses } from '../src/lend/policy';
-import { hex, type HelperWelcome } from '../src/lend/wire';
+import type { LendSettings, Senses } from '../src/modules/helpers/policy';
+import { hex, type HelperWelcome } from '../src/modules/helpers/wire';
 
 export const PROBE = readFileSync(new URL('golden/probe.wasm', import.meta.url));
 export const RUNS = JSON.parse(readFileSync(new URL('golden/probe-runs.json', import.meta.url), 'utf8')) as {

@@ -17,8 +17,8 @@ import {
   writeWorkReceipt,
   writeWorkStanding,
 } from '../dev/work-wire';
-import { WireError, writeBuffer, writeBytes } from '../src/lend/buffer';
-import * as wire from '../src/lend/egregore_generated';
+import { WireError, writeBuffer, writeBytes } from '../src/wire/buffer';
+import * as wire from '../src/wire/egregore_generated';
 import {
   hex,
   Kind,
@@ -36,10 +36,10 @@ import {
   writeWorkFailure,
   writeWorkPark,
   writeWorkResult,
-} from '../src/lend/wire';
+} from '../src/modules/helpers/wire';
 
 const SCHEMA = new URL('../../schema/egregore.fbs', import.meta.url).pathname;
-const GENERATED = new URL('../src/lend/egregore_generated.ts', import.meta.url);
+const GENERATED = new URL('../src/wire/egregore_generated.ts', import.meta.url);
 const PAGE_WIRE = new URL('golden/page-wire.json', import.meta.url);
 /** `EGREGORE_UPDATE_GOLDEN=1 npx vitest run test/lend-wire.test.ts` writes the generated code and the pinned bytes. */
 const UPDATE = process.env['EGREGORE_UPDATE_GOLDEN'] === '1';

@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { cryptoVerify } from '../src/edge/crypto';
-import { runKernel } from '../src/lend/abi';
-import { kernelProblem } from '../src/lend/problem';
-import { DutyCycle } from '../src/lend/duty';
-import { formatCredits, formatFuel, formatPercent } from '../src/lend/format';
-import { Kernels } from '../src/lend/kernels';
-import { HISTORY_S, Ledger, TASKS_MAX } from '../src/lend/ledger';
-import { PausePolicy, type LendSettings, type Senses } from '../src/lend/policy';
-import { receiptBytes, receiptHolds } from '../src/lend/receipts';
-import { Fault, hex, type WorkReceipt } from '../src/lend/wire';
+import { runKernel } from '../src/modules/helpers/abi';
+import { kernelProblem } from '../src/modules/helpers/problem';
+import { DutyCycle } from '../src/modules/helpers/duty';
+import { formatCredits, formatFuel, formatPercent } from '../src/modules/helpers/format';
+import { Kernels } from '../src/modules/helpers/kernels';
+import { HISTORY_S, Ledger, TASKS_MAX } from '../src/modules/helpers/ledger';
+import { PausePolicy, type LendSettings, type Senses } from '../src/modules/helpers/policy';
+import { receiptBytes, receiptHolds } from '../src/modules/helpers/receipts';
+import { Fault, hex, type WorkReceipt } from '../src/modules/helpers/wire';
 import { PROBE, RUNS, probe, PROBE_NAME, NOTHING, bytes, SETTINGS, CALM, WELCOME } from './lend-support';
 
 describe('a kernel', () => {

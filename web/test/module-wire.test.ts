@@ -10,8 +10,8 @@ const folder = mkdtempSync(join(tmpdir(), 'module-wire-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 it.each([
-  ['Egregore.Content', 'content', 'studio'],
-  ['Egregore.Content', 'sharing', 'studio'],
+  ['Egregore.Content', 'content', 'content'],
+  ['Egregore.Content', 'sharing', 'content'],
   ['Egregore.Photos.Server', 'photos', 'photos'],
 ])("has the generated code of today's %s/%s.fbs", (module, name, page) => {
   const schema = new URL(`../../src/modules/${module}/${name}.fbs`, import.meta.url).pathname;
@@ -19,7 +19,7 @@ it.each([
   const generated =
     '// @ts-nocheck: flatc writes enums, which erasableSyntaxOnly refuses.\n' +
     readFileSync(join(folder, `${name}_generated.ts`), 'utf8');
-  const file = new URL(`../src/${page}/${name}_generated.ts`, import.meta.url);
+  const file = new URL(`../src/modules/${page}/${name}_generated.ts`, import.meta.url);
   if (UPDATE) writeFileSync(file, generated);
   expect(readFileSync(file, 'utf8') === generated, `EGREGORE_UPDATE_GOLDEN=1 npx vitest run writes ${name}`).toBe(true);
 });

@@ -13,8 +13,8 @@ import {
   Quest,
   Reward,
   Thing,
-} from '../src/studio/content_generated';
-import { draw, PICTURES_MAX } from '../src/studio/draw';
+} from '../src/modules/content/content_generated';
+import { draw, PICTURES_MAX } from '../src/modules/content/draw';
 
 /** How many pictures were made, and not taken from the cache. */
 let made = 0;

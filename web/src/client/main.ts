@@ -18,7 +18,7 @@ import {
   type RoomInfo,
   type RoomRequest,
 } from '../edge/session';
-import { RefusalCode } from '../lend/egregore_generated';
+import { RefusalCode } from '../wire/egregore_generated';
 import type { GameDescription } from './description';
 import type { TabExports } from './frame';
 import { Progress } from './progress';

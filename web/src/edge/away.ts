@@ -1,4 +1,4 @@
-import { RefusalCode } from '../lend/egregore_generated';
+import { RefusalCode } from '../wire/egregore_generated';
 import { EgregoreError, messageOf, sessionCode, type ErrorCode } from './errors';
 import { CODE_END, Refused } from './session';
 

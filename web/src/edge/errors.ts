@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../npm/api';
-import { RefusalCode } from '../lend/egregore_generated';
+import { RefusalCode } from '../wire/egregore_generated';
 
 export type { ErrorCode };
 

@@ -1,4 +1,4 @@
-import { RefusalCode } from '../lend/egregore_generated';
+import { RefusalCode } from '../wire/egregore_generated';
 import { fromBase64, toBase64Url } from './bytes';
 import { cryptoPublicKey, sign } from './crypto';
 import { EgregoreError, sessionCode, type ErrorCode } from './errors';

@@ -2,7 +2,7 @@ namespace Egregore.Helpers.Lend;
 
 /// <summary>
 /// Keeps one worker to a share of the time: after so long a run it rests so long. The twin of
-/// <c>web/src/lend/duty.ts</c>.
+/// <c>web/src/modules/helpers/duty.ts</c>.
 /// </summary>
 /// <param name="share">0.1 to 1.</param>
 internal sealed class DutyCycle(double share)

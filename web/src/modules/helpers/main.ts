@@ -1,10 +1,10 @@
 import './lend.css';
-import { toBase64Url } from '../edge/bytes';
-import { clockTicker } from '../edge/clock';
-import { cryptoPublicKey, cryptoStart } from '../edge/crypto';
-import { sessionAddress, sessionWorld } from '../edge/session';
-import { storeOnDegraded } from '../edge/store';
-import { formatDuration } from '../dashboard/model';
+import { toBase64Url } from '../../edge/bytes';
+import { clockTicker } from '../../edge/clock';
+import { cryptoPublicKey, cryptoStart } from '../../edge/crypto';
+import { sessionAddress, sessionWorld } from '../../edge/session';
+import { storeOnDegraded } from '../../edge/store';
+import { formatDuration } from '../../dashboard/model';
 import { Kernels } from './kernels';
 import { Lender } from './lender';
 import { Link, type SocketPort } from './link';

@@ -1,6 +1,6 @@
 import { ByteBuffer } from 'flatbuffers';
 import { Creation } from './content_generated';
-import type { Module } from '../client/main';
+import type { Module } from '../../client/main';
 import { draw } from './draw';
 import { browse, readAnswer } from './wire';
 

@@ -1,6 +1,6 @@
-import { copyBytes, ReceivedBuffer, WireError, writeBuffer, writeBytes } from './buffer';
-import * as wire from './egregore_generated';
-import { Kind, WorkFault, WorkVerdict } from './egregore_generated';
+import { copyBytes, ReceivedBuffer, WireError, writeBuffer, writeBytes } from '../../wire/buffer';
+import * as wire from '../../wire/egregore_generated';
+import { Kind, WorkFault, WorkVerdict } from '../../wire/egregore_generated';
 
 /** What a helper reads and writes of `schema/egregore.fbs`, as plain objects. Readers throw a {@link WireError}. */
 export { Kind, WorkFault as Fault };

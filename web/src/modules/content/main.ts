@@ -1,6 +1,6 @@
 import './studio.css';
 import { ByteBuffer } from 'flatbuffers';
-import type { Module, World } from '../client/main';
+import type { Module, World } from '../../client/main';
 import { Creation } from './content_generated';
 import { draw } from './draw';
 import { beginMeeting } from './meet';

@@ -1,6 +1,6 @@
-import { ReceivedBuffer, writeBuffer } from '../lend/buffer';
-import type * as api from './photos';
-import type { PhotoChannel, PhotoListener, PhotoView } from './photos';
+import { ReceivedBuffer, writeBuffer } from '../../wire/buffer';
+import type * as api from './public/modules/photos';
+import type { PhotoChannel, PhotoListener, PhotoView } from './public/modules/photos';
 import { PhotoEnd, PhotoRequest, PhotoState, PhotoTile } from './photos_generated';
 
 /** A unit of the game has so many of the wire. */

@@ -1,5 +1,5 @@
-import { Refused, sessionTicket } from '../edge/session';
-import { RefusalCode } from './egregore_generated';
+import { Refused, sessionTicket } from '../../edge/session';
+import { RefusalCode } from '../../wire/egregore_generated';
 import {
   Kind,
   readHelperWelcome,

@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, formatDuration, formatMs } from '../dashboard/model';
+import { formatBytes, formatCount, formatDuration, formatMs } from '../../dashboard/model';
 import { formatCredits, formatFuel, formatPercent } from './format';
 import type { Ledger, TaskRecord } from './ledger';
 import type { RunnerState } from './pool';

@@ -1,5 +1,5 @@
-import { kernelProblem } from '../lend/problem';
-import type { FromRunner, Ran, ToRunner } from '../lend/pool';
+import { kernelProblem } from '../helpers/problem';
+import type { FromRunner, Ran, ToRunner } from '../helpers/pool';
 import { shelfRead, shelfWrite } from './shelf';
 
 /** A generator or a rule that the player has added (docs/content-kernels.md). Others neither see nor run it. */
@@ -64,7 +64,7 @@ export class OwnKernels {
 
   async #run({ name, module }: Own, input: Uint8Array): Promise<Uint8Array> {
     const isStarted = this.#worker !== null;
-    this.#worker ??= new Worker(new URL('../lend/runner.worker.ts', import.meta.url), { type: 'module' });
+    this.#worker ??= new Worker(new URL('../helpers/runner.worker.ts', import.meta.url), { type: 'module' });
     const worker = this.#worker;
     const task: ToRunner = {
       id: 0,

@@ -1,5 +1,5 @@
-import type { World } from '../client/main';
-import { fromBase64, toBase64Url } from '../edge/bytes';
+import type { World } from '../../client/main';
+import { fromBase64, toBase64Url } from '../../edge/bytes';
 
 const LOOK_MS = 500;
 /** A code without signals is a player's id. */
