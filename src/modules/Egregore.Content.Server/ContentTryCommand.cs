@@ -23,15 +23,18 @@ internal sealed class ContentTryCommand : Command
     ];
 
     private readonly Argument<string> _file = new("file") { Description = "The module (.wasm), metered or not" };
-    private readonly Option<bool> _isRule = new("--rule") { Description = "It judges things, and makes none" };
+    private readonly Option<bool> _isRule = new("--rule")
+    {
+        Description = "The module is a validator, not a generator",
+    };
     private readonly Option<int> _count = new("--count")
     {
-        Description = "Things of each kind",
+        Description = "The number of assets of each kind",
         DefaultValueFactory = _ => 3,
     };
 
     public ContentTryCommand()
-        : base("try", "Run a generator or a validator that you wrote, and see what it says (docs/content-kernels.md)")
+        : base("try", "Run a generator or a validator that you wrote, and see what it says")
     {
         Add(_file);
         Add(_isRule);

@@ -17,31 +17,28 @@ internal sealed class BotsCommand : Command
     };
     private readonly Option<int> _count = new("--count")
     {
-        Description = "Bots, 1 to 2000",
+        Description = "The number of bots, 1 to 2000",
         DefaultValueFactory = _ => 10,
     };
     private readonly Option<int> _seconds = new("--seconds")
     {
-        Description = "Stop after so many seconds; 0: with Ctrl+C",
+        Description = "Stop after this many seconds; with 0, run until Ctrl+C",
         DefaultValueFactory = _ => 0,
     };
-    private readonly Option<bool> _walkOnly = new("--walk-only")
-    {
-        Description = "Move, but ask nothing of the server",
-    };
+    private readonly Option<bool> _walkOnly = new("--walk-only") { Description = "Move, but call no reducers" };
     private readonly Option<int> _side = new("--side")
     {
-        Description = "They live in a square of so many blocks, or units of the game, a side",
+        Description = "The side of the square in which the bots move, in units",
         DefaultValueFactory = _ => 64,
     };
     private readonly Option<ulong> _seed = new("--seed")
     {
-        Description = "Seed of what they do",
+        Description = "The seed for the bots' decisions",
         DefaultValueFactory = _ => 1,
     };
     private readonly Option<bool> _relayed = new("--relayed")
     {
-        Description = "Make no direct links: what they say to each other goes through the server",
+        Description = "Use no WebRTC: the server relays messages between bots",
     };
     private readonly Option<string?> _game = new("--game")
     {
@@ -49,13 +46,13 @@ internal sealed class BotsCommand : Command
     };
     private readonly Option<int> _rooms = new("--rooms")
     {
-        Description = "Spread over so many rooms; 0: the main world",
+        Description = "Spread the bots over this many rooms; with 0, use the main world",
         DefaultValueFactory = _ => 0,
     };
-    private readonly Option<bool> _json = new("--json") { Description = "A JSON line of figures each second" };
+    private readonly Option<bool> _json = new("--json") { Description = "Print metrics as one JSON line each second" };
 
     public BotsCommand()
-        : base("bots", "Let a game fill its world with players of its own")
+        : base("bots", "Connect the game's bots to a server, for load tests")
     {
         Add(_url);
         Option[] options = [_count, _seconds, _walkOnly, _side, _seed, _relayed, _game, _rooms, _json];

@@ -21,7 +21,7 @@ internal sealed class ReplayCommand : Command
     };
     private readonly Option<string?> _game = new("--game")
     {
-        Description = "Library of the game that the journal is of [default: what EGREGORE_GAME names]",
+        Description = "The library of the game that wrote the journal [default: what EGREGORE_GAME names]",
     };
     private readonly Option<ulong?> _seed = new("--seed")
     {
@@ -29,7 +29,7 @@ internal sealed class ReplayCommand : Command
     };
     private readonly Option<string?> _incident = new("--incident")
     {
-        Description = "Judge this evidence of a broken rule instead, as the dashboard gives it",
+        Description = "Verify an incident's evidence file from the dashboard instead",
     };
     private readonly Option<bool> _json = new("--json") { Description = "The report as one JSON line" };
 

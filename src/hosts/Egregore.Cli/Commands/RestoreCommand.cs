@@ -17,7 +17,7 @@ internal sealed class RestoreCommand : Command
     };
 
     public RestoreCommand()
-        : base("restore", "Make a data folder of a copy, as the world was at a time")
+        : base("restore", "Create a data folder from a backup, optionally as of a point in time")
     {
         Add(_from);
         Add(_data);

@@ -75,7 +75,8 @@ internal sealed partial class PageFiles : IDisposable
         }
 
         var (provider, name) =
-            path.StartsWith(BrowserPrefix, StringComparison.Ordinal) ? ((IFileProvider?)_browser, path[(BrowserPrefix.Length - 1)..])
+            path.StartsWith(BrowserPrefix, StringComparison.Ordinal)
+                ? ((IFileProvider?)_browser, path[(BrowserPrefix.Length - 1)..])
             : _gamePages?.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_gamePages, path)
             : _modules.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_modules, path)
             : (_pages, path);
@@ -86,7 +87,9 @@ internal sealed partial class PageFiles : IDisposable
     }
 
     public bool HasPanel(string module) =>
-        new[] { _gamePages, _modules }.Any(pages => pages?.GetFileInfo($"/modules/{module}/panel.js").Exists == true);
+        new IFileProvider?[] { _gamePages, _modules }.Any(pages =>
+            pages?.GetFileInfo($"/modules/{module}/panel.js").Exists == true
+        );
 
     public void Dispose()
     {

@@ -44,7 +44,7 @@ internal sealed class LendCommand : Command
     };
     private readonly Option<string> _name = new("--name")
     {
-        Description = "What the server's pages may show, at most 32 characters",
+        Description = "The name on the server's dashboard, at most 32 characters",
         DefaultValueFactory = _ => "",
     };
     private readonly Option<HelperTier> _tier = new("--tier")
@@ -58,16 +58,13 @@ internal sealed class LendCommand : Command
     };
     private readonly Option<int> _busy = new("--busy")
     {
-        Description = "Pause while other programs use more than so many percent of the processors; 100: never",
+        Description = "Pause while other programs use more than this percentage of the processors; 100: never",
         DefaultValueFactory = _ => 60,
     };
-    private readonly Option<bool> _onBattery = new("--on-battery")
-    {
-        Description = "Go on when the machine runs on its battery",
-    };
+    private readonly Option<bool> _onBattery = new("--on-battery") { Description = "Keep working on battery power" };
     private readonly Option<int> _seconds = new("--seconds")
     {
-        Description = "Stop after so many seconds; 0: with Ctrl+C",
+        Description = "Stop after this many seconds; with 0, run until Ctrl+C",
         DefaultValueFactory = _ => 0,
     };
     private readonly Option<string?> _identity = new("--identity")
@@ -81,7 +78,7 @@ internal sealed class LendCommand : Command
     };
     private readonly Option<bool> _json = new("--json")
     {
-        Description = "A JSON line for figures each second, for each task and each receipt",
+        Description = "Print JSON lines: metrics each second, and each task and receipt",
     };
 
     public LendCommand()
