@@ -1,4 +1,5 @@
 using Egregore.Authority.Tests.Support;
+using Egregore.Testing;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;
@@ -53,6 +54,24 @@ public sealed class ActionTests
         client.Act(1, "set-mark", arguments);
         var second = client.Receive(Kind.ActionResult).As<ActionResult>();
         Assert.Equal(first, second);
+    }
+
+    [Theory]
+    [InlineData(200)]
+    [InlineData(40)]
+    public void A_burst_of_calls_is_paced_to_the_servers_rate(int messagesPerSecond)
+    {
+        var world = new TestWorld<Dice>(
+            options: new()
+            {
+                Server = new() { ActionsPerSecond = 5, MessagesPerSecond = messagesPerSecond },
+            }
+        );
+        var ada = world.Join("Ada");
+        ada.Participant.RefusedByTruth += refusal => Assert.Fail(refusal.Text);
+        var calls = Enumerable.Range(0, 15).Select(_ => ada.BeginCall(Dice.Calls.Roll(-1))).ToArray();
+        world.AdvanceUntil(() => calls.All(call => call.IsDone), secondsMax: 3);
+        Assert.All(calls, call => Assert.Equal("A die has sides.", call.Error));
     }
 
     private static RefusalCode Result(RawClient client, uint request, string reducer, byte[] arguments)

@@ -1,4 +1,5 @@
 using Egregore.Authority.Tests.Support;
+using Egregore.Testing;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;
@@ -96,6 +97,26 @@ public sealed class PlaceTests
             world.Advance(seconds: 1);
             Assert.Equal(isNear ? "2" : "1", Ask(ada, round, LineGame.State(0, 0), round, "mark-near"));
         }
+    }
+
+    [Fact]
+    public void A_server_that_stops_in_order_keeps_the_newest_places()
+    {
+        var world = new TestWorld<Dice>();
+        var ada = world.Join("Ada");
+        var start = ada.Position;
+        ada.Move(new TopDownInput((sbyte)(start.X < 20 * Block ? 127 : -127), 0));
+        world.Advance(seconds: 0.5);
+        ada.Stop();
+        // A call carries the player's position.
+        ada.Call(Dice.Calls.Roll(6));
+        world.StopServer();
+        ada.Leave();
+
+        world.StartServer();
+        var back = world.Add("Ada", "", null, ada.Client.Key).WaitUntilJoined();
+        Assert.InRange(Math.Abs(ada.Position.X - start.X), 3 * Block, 5 * Block);
+        Assert.Equal(ada.Position, back.Position);
     }
 
     /// <summary>What the reducer wrote: by default where it found the client. Empty: it refused.</summary>

@@ -19,26 +19,6 @@ public sealed class GameClientTests
         Assert.Equal(20, ada.Table<CoinRush.Coin, int>().Count);
     }
 
-    [Theory]
-    [InlineData(200)]
-    [InlineData(40)]
-    public async Task A_burst_of_calls_is_paced_to_the_servers_rate(int messagesPerSecond)
-    {
-        await using var server = await GameServer.StartAsync(change: options =>
-            options with
-            {
-                ActionsPerSecond = 5,
-                MessagesPerSecond = messagesPerSecond,
-            }
-        );
-        await using var ada = await server.JoinAsync("Ada");
-        var far = ada.Table<CoinRush.Coin, int>().Rows.First(coin => Distance(ada.Me, coin) > 3);
-        var calls = Enumerable.Range(0, 15).Select(_ => ada.CallAsync(CoinRush.Calls.Take(far.Id))).ToArray();
-        await GameServer.UntilAsync(() => calls.All(call => call.IsCompleted), [ada]);
-        var reasons = calls.Select(call => call.Exception!.InnerException!.Message).ToArray();
-        Assert.All(reasons, reason => Assert.Equal("Too far away.", reason));
-    }
-
     [Fact]
     public async Task A_refused_call_says_why_in_the_programs_own_thread()
     {

@@ -74,30 +74,6 @@ public sealed partial class JoinFailureTests
     }
 
     [Fact]
-    public async Task A_server_that_stops_in_order_keeps_the_newest_places()
-    {
-        await using var server = await GameServer.StartAsync(() => new Market());
-        var options = new GameClientOptions { KeyFile = server.FileOf("ada.key"), Direct = false };
-        double x;
-        await using (var ada = await server.JoinAsync("Ada", options))
-        {
-            var start = ada.Me.X;
-            ada.Move(new TopDownInput(start < 500 ? (sbyte)127 : (sbyte)-127, 0));
-            await GameServer.UntilAsync(() => Math.Abs(ada.Me.X - start) > 3, [ada]);
-            // A call brings the player's place along.
-            x = ada.Me.X;
-            ada.Move(new TopDownInput(0, 0));
-            var call = ada.CallAsync(Market.Calls.Offer(1, 2));
-            await GameServer.UntilAsync(() => call.IsCompleted, [ada]);
-            await server.StopAsync();
-        }
-
-        await server.StartAgainAsync();
-        await using var back = await server.JoinAsync("Ada", options);
-        Assert.InRange(back.Me.X, x - 1, x + 1);
-    }
-
-    [Fact]
     public async Task Addresses_keep_a_path_prefix_and_html_is_reported_with_its_address()
     {
         using var site = new Site();

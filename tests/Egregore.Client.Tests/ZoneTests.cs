@@ -57,7 +57,7 @@ public sealed class ZoneTests
         // After a restart, the main world sends Ada to the zone in which she has left.
         await WalkAsync(ada, 300, all);
         await ActAsync(ada, Frontier.Calls.Plant(4, 0), all);
-        await ada.DisposeAsync();
+        await Task.WhenAll(ada.DisposeAsync().AsTask(), bob.DisposeAsync().AsTask());
         await server.StopAsync();
         await server.StartAgainAsync();
         await using var again = await server.JoinAsync("Ada", key);
