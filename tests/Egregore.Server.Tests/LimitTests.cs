@@ -148,6 +148,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData("ZoneCells", 32, null)]
     [InlineData("StateBytes", 64, null)]
     [InlineData("StateBytes", 65, "its motion's state and input take 65 bytes; the limit is 64")]
+    [InlineData("Modules", 1, "Game.Modules[0] is null: create the module, or remove the entry")]
     public void Range_of_a_games_setting(string setting, int value, string? problem)
     {
         var game = new TunedGame(setting, value);
@@ -179,6 +180,8 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
         public override int KeptPlacesMax => setting == nameof(KeptPlacesMax) ? value : base.KeptPlacesMax;
 
         public override int ZoneCells => setting == nameof(ZoneCells) ? value : 0;
+
+        public override IReadOnlyList<Module> Modules => new Module[setting == nameof(Modules) ? value : 0];
 
         protected override IMotion Motion =>
             (setting, value) switch

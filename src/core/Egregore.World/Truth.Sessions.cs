@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Egregore.Wire;
 using Egregore.World.Feeds;
 using Egregore.World.Journal;
@@ -366,6 +367,7 @@ public sealed partial class Truth
 /// <param name="SameSession">Whether it is the session asked for: what the client has no answer for may be sent again,
 /// and is not run twice.</param>
 /// <param name="Resumed">Whether subscriptions go on as before; else the client subscribes anew.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SessionOpening(
     RefusalCode Code,
     string Text,

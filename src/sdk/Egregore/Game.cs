@@ -104,7 +104,8 @@ public abstract class Game
     internal static string Lower(string name, string suffix = "")
     {
         // A generic class is named Shop`1.
-        name = name.Split('`')[0];
+        if (name.IndexOf('`') is > 0 and var end)
+            name = name[..end];
         if (name.Length > suffix.Length && name.EndsWith(suffix, StringComparison.Ordinal))
             name = name[..^suffix.Length];
         var text = new StringBuilder();

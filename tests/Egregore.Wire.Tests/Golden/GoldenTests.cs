@@ -218,7 +218,7 @@ public sealed class GoldenTests
 
     private static IEnumerable<string> Structs() =>
         from type in typeof(Envelope).Assembly.GetTypes()
-        where type.IsExplicitLayout && type.Namespace == "Egregore.Wire"
+        where type.IsExplicitLayout && type.Namespace is "Egregore" or "Egregore.Wire"
         orderby type.Name
         from field in type.GetFields(BindingFlags.NonPublic | BindingFlags.Instance)
         select $"struct {type.Name} "

@@ -28,6 +28,7 @@ internal static class Corpus
             Kind.Action => Of(typeof(ActionRequest)),
             Kind.Crowd or Kind.Digest => Of(typeof(CrowdFrame)),
             Kind.Account => Of(typeof(Accusation)),
+            Kind.Module => Of(typeof(ModuleMessage)),
             Kind.Trust => Of(typeof(TrustSnapshot)),
             Kind.GossipHave or Kind.GossipWant => Of(typeof(GossipIds)),
             _ => Of(
