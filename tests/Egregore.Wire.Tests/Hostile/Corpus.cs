@@ -25,6 +25,7 @@ internal static class Corpus
         kind switch
         {
             Kind.None or Kind.Reflex or Kind.Batch => null,
+            Kind.Reserved14 or Kind.Reserved15 or Kind.Reserved16 => null,
             Kind.Action => Of(typeof(ActionRequest)),
             Kind.Crowd or Kind.Digest => Of(typeof(CrowdFrame)),
             Kind.Account => Of(typeof(Accusation)),
