@@ -1,5 +1,5 @@
 using Egregore.Modules;
 
-[assembly: ServerModule("Egregore.Helpers.HelpersServer, Egregore.Helpers")]
-[assembly: ServerModule("Egregore.Cluster.ClusterServer, Egregore.Cluster")]
-[assembly: ServerModule("Egregore.Content.Server.ContentServer, Egregore.Content.Server")]
+[assembly: ServerModule(typeof(Egregore.Helpers.HelpersServer))]
+[assembly: ServerModule(typeof(Egregore.Cluster.ClusterServer))]
+[assembly: ServerModule(typeof(Egregore.Content.Server.ContentServer))]
