@@ -1,0 +1,150 @@
+using System.ComponentModel.DataAnnotations;
+using System.Net;
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json;
+using Egregore.Modules;
+using Egregore.Server.Access;
+using Egregore.Server.Tests.Support;
+using Egregore.Wire;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Egregore.Server.Tests;
+
+/// <summary>A module that uses the public API only: a table, a message, options, routes, a page and a report.</summary>
+public sealed partial class ServerModuleTests
+{
+    [Theory]
+    [InlineData("")]
+    [InlineData("red")]
+    public async Task A_module_works_in_the_main_world_and_in_a_room(string room)
+    {
+        await using var server = await StartAsync("Hello");
+        await using var ada = await TestClient.JoinAsync(server, path: $"/ws/{room}".TrimEnd('/'));
+        await ada.SendAsync(Kind.Module, new ModuleMessage { Name = "guest-book", Body = "Ada"u8.ToArray() });
+        var answer = (await ada.ReceiveAsync(Kind.Module)).As<ModuleMessage>();
+        Assert.Equal(("guest-book", "Hello, Ada"), (answer.Name, Encoding.UTF8.GetString(answer.Body.Span)));
+
+        Assert.Equal(["Ada"], (await server.Http.GetFromJsonAsync<string[]>($"guests?room={room}"))!);
+        Assert.Empty((await server.Http.GetFromJsonAsync<string[]>("guests?room=blue"))!);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await server.Http.DeleteAsync("guests")).StatusCode);
+        Assert.Contains("Guest book", await server.Http.GetStringAsync("guest-book"), StringComparison.Ordinal);
+        var reports = await server.Http.GetFromJsonAsync<JsonElement>("api/modules");
+        Assert.Equal(room == "" ? 1 : 0, reports.GetProperty("guest-book").GetProperty("guests").GetInt32());
+    }
+
+    [Fact]
+    public async Task An_invalid_option_of_a_module_ends_the_start()
+    {
+        var refused = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync(greeting: " "));
+        Assert.Contains("GuestBook:Greeting", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_missing_server_part_ends_the_start_and_is_named()
+    {
+        var refused = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
+            TestServer.StartAsync(game: new Broken())
+        );
+        Assert.Contains(
+            "Shop.ShopServer, Shop.Server, which cannot be loaded",
+            refused.Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public async Task An_application_calls_reducers_and_reads_rows_also_in_a_room_without_players()
+    {
+        using var folder = new TestFolder();
+        await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new Inn()))
+        {
+            var worlds = server.Server.Services.GetRequiredService<EgregoreWorlds>();
+            await worlds.CallAsync(GuestBook.Calls.Sign("Ada"), "red");
+            var rejected = await Assert.ThrowsAsync<ReducerRejectedException>(() =>
+                worlds.CallAsync(GuestBook.Calls.Sign(""))
+            );
+            Assert.Equal("Write your name.", rejected.Message);
+            await Assert.ThrowsAsync<InvalidOperationException>(() =>
+                worlds.RowsAsync<GuestBook.Guest>("p-23456789ab")
+            );
+            await Assert.ThrowsAsync<FormatException>(() => worlds.ReadAsync<int>(_ => throw new FormatException()));
+            Assert.Empty(await worlds.RowsAsync<GuestBook.Guest>());
+        }
+
+        await using var again = await TestServer.StartAsync(folder: folder.Path, game: new Inn());
+        var rows = await again.Server.Services.GetRequiredService<EgregoreWorlds>().RowsAsync<GuestBook.Guest>("red");
+        Assert.Equal("Ada", Assert.Single(rows).Name);
+    }
+
+    private static Task<TestServer> StartAsync(string greeting)
+    {
+        var configuration = new ConfigurationBuilder().AddInMemoryCollection([new("GuestBook:Greeting", greeting)]);
+        return TestServer.StartAsync(
+            options => options with { Configuration = configuration.Build() },
+            game: new Inn()
+        );
+    }
+
+    public sealed partial class Inn : Game
+    {
+        public override IReadOnlyList<Module> Modules => [new GuestBook()];
+    }
+
+    public sealed partial class Broken : Game
+    {
+        public override IReadOnlyList<Module> Modules => [new Shop()];
+
+        [ServerModule("Shop.ShopServer, Shop.Server")]
+        private sealed class Shop : Module;
+    }
+
+    [ServerModule(typeof(GuestBookServer))]
+    public sealed partial class GuestBook : Module
+    {
+        [Table]
+        public partial record Guest([Key] string Name);
+
+        public override WorldModule CreateWorld(IWorldHost world) => new Desk(world);
+
+        [Reducer]
+        private void Sign(ReducerContext ctx, string name) =>
+            Guests.Put(new Guest(name.Length > 0 ? name : throw ctx.Reject("Write your name.")));
+
+        private sealed class Desk(IWorldHost world) : WorldModule
+        {
+            public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
+            {
+                var name = Encoding.UTF8.GetString(message);
+                world.Call(Calls.Sign(name));
+                var greeting = world.Services.GetRequiredService<GuestBookOptions>().Greeting;
+                world.Send(player, Encoding.UTF8.GetBytes($"{greeting}, {name}"));
+            }
+
+            public override object Report(long nowMs) => new { Guests = world.Truth.Db.Rows<Guest>().Count };
+        }
+    }
+
+    public sealed record GuestBookOptions
+    {
+        [Required]
+        public string Greeting { get; init; } = "Welcome";
+    }
+
+    public sealed class GuestBookServer : ServerModule
+    {
+        public override void ConfigureServices(IServiceCollection services) =>
+            services.AddModuleOptions<GuestBookOptions>("GuestBook");
+
+        public override void Map(IEndpointRouteBuilder routes)
+        {
+            routes.MapGet("/guests", async (string? room, EgregoreWorlds worlds) =>
+                (await worlds.RowsAsync<GuestBook.Guest>(room)).Select(guest => guest.Name)
+            );
+            routes.MapDelete("/guests", () => "for operators").RequireApiKey(ApiRoles.Host);
+        }
+    }
+}
