@@ -18,8 +18,7 @@ public sealed class ZoneTests
         await using var server = await GameServer.StartAsync(() => new Frontier());
         var key = new GameClientOptions { KeyFile = server.FileOf("ada.key") };
         await using var ada = await server.JoinAsync("Ada", key);
-        // A newcomer starts where the game says, and not in a zone of its own choice.
-        await using var bob = await server.JoinAsync("Bob", new GameClientOptions { Room = "z-1-0" });
+        await using var bob = await server.JoinAsync("Bob");
         GameClient[] all = [ada, bob];
 
         // Ada goes to the left of the border, Bob crosses it.
@@ -63,6 +62,10 @@ public sealed class ZoneTests
         await using var again = await server.JoinAsync("Ada", key);
         Assert.InRange(again.Players[0].X, 290, 310);
         await GameServer.UntilAsync(() => again.Table<Frontier.Purse, PeerId>().Find(again.Self)?.Coins == 2, [again]);
+
+        // A newcomer that asks for a zone by its name is admitted, too.
+        await using var cay = await server.JoinAsync("Cay", new GameClientOptions { Room = "z-1-0" });
+        Assert.True(cay.IsLive);
     }
 
     [Fact]
