@@ -30,7 +30,7 @@ public sealed partial class ModuleGuideTests(BrowserFixture browser) : IClassFix
         await maker.ChangeAsync("MyGame.cs", text => text[..text.LastIndexOf('}')] + modules + "\n}\n");
 
         using (var invalid = maker.Start("run", "--", "--url", maker.Address, "--set", "GuestBook:BellIntervalMs=-1"))
-            await invalid.SaysAsync("error: GuestBook:BellIntervalMs");
+            await invalid.SaysAsync("BellIntervalMs is -1");
 
         using (var server = maker.Start("run", "--no-build", "--", "--url", maker.Address))
             await UseAsync(server, maker.Address);
