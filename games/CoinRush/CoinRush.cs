@@ -1,6 +1,8 @@
 using Egregore;
 
-/// <summary>Twenty coins lie about; whoever is there first has one, and a new one falls somewhere else.</summary>
+/// <summary>
+/// Players race for twenty coins. The first to reach a coin scores it, and a new one appears elsewhere.
+/// </summary>
 public sealed partial class CoinRush : Game
 {
     private const int Size = 40;
@@ -9,7 +11,7 @@ public sealed partial class CoinRush : Game
     [Table]
     public partial record Coin([Key] int Id, int X, int Y);
 
-    /// <summary>What a player has collected; kept when the player leaves.</summary>
+    /// <summary>The number of coins that a player has collected. It persists after the player leaves.</summary>
     [Table]
     public partial record Score([Key] PeerId Player, int Coins);
 

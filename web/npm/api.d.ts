@@ -41,24 +41,24 @@ export interface LoadOptions {
   server?: string | URL;
 }
 
-/** As whom, and where to: without a room, into the server's own world. */
+/** The player's name and the room to join. Without a room, the player joins the server's main world. */
 export interface JoinOptions extends LoadOptions {
   /** How long `join` waits in all before it rejects with `timeout`, in milliseconds; 600,000 by default. */
   timeoutMs?: number;
-  /** What others see, at most 32 characters; `Guest` by default. */
+  /** The display name, at most 32 characters; `Guest` by default. */
   name?: string;
-  /** A room of that name, made if it is missing, or a private one by its code. */
+  /** A room's name, or a private room's code. A named room is created if it is missing. */
   room?: string;
-  /** A new room; `world.room` is the code to give to friends. */
+  /** Creates a private room; `world.room` is the code to give to friends. */
   private?: boolean;
-  /** A room in which others wait for somebody to play with. */
+  /** Uses matchmaking: joins a room in which other players wait. */
   match?: boolean;
   /**
-   * Whether other players are not to learn this machine's network address: direct links then go through the world's
-   * TURN server, and where it has none, the server relays.
+   * Hides this machine's IP address from other players. Direct links then go through the world's TURN server; if there
+   * is none, the server relays.
    */
   hideAddress?: boolean;
-  /** As `world.onStatus`, from the beginning. With it, the page waits for a place where the server is full. */
+  /** Like `world.onStatus`, but also during the join. If it is set, `join` waits for a slot on a full server. */
   onStatus?: (change: StatusChange) => void;
 }
 
@@ -66,14 +66,14 @@ export interface JoinOptions extends LoadOptions {
 export function load(options?: LoadOptions): Promise<void>;
 
 /**
- * Joins a world: loads the game, connects, and resolves when the player and all tables are here. Rejects with an
- * {@link EgregoreError}. Until that world has ended, another call gives the same one.
+ * Joins a world: loads the game, connects, and resolves when the player and all tables have arrived. Rejects with an
+ * {@link EgregoreError}. Until that world has ended, further calls return the same one.
  */
 export function join(options?: JoinOptions): Promise<World>;
 
 /**
- * Where a player is, by id: `room` is a public room's name, empty in the server's own world, and null in a private room
- * or a match. Null: the player is not here.
+ * Finds a player by id, or resolves to null if the player is not on the server. `room` is a public room's name, empty
+ * in the main world, and null in a private room or a match.
  */
 export function find(player: string): Promise<{ room: string | null } | null>;
 
@@ -85,52 +85,52 @@ export interface World
     Omit<Reducers, keyof Members | 'then' | keyof Tables>,
     Omit<Queries, keyof Members | 'then' | keyof Tables | keyof Reducers> {}
 
-/** What every world has. */
+/** The members that every world has. */
 export interface Members {
   /** The player's id. */
   readonly self: string;
-  /** The room's name, with which others can join it; null: the server's own world. */
+  /** The room's name, with which others can join it; null in the main world. */
   readonly room: string | null;
-  /** All tables, also those whose name another member has. */
+  /** All tables, including any whose name collides with another member. */
   readonly tables: Tables;
-  /** All reducers, also those whose name another member has. */
+  /** All reducers, including any whose name collides with another member. */
   readonly reducers: Reducers;
-  /** All queries, also those whose name another member has. */
+  /** All queries, including any whose name collides with another member. */
   readonly queries: Queries;
-  /** The own player, ahead of the server. */
+  /** The local player, predicted ahead of the server. */
   readonly me: Player;
-  /** Players in sight, the own one first. */
+  /** The visible players, the local player first. */
   readonly players: readonly Player[];
   readonly status: Status;
-  /** Round trip to the server; null until it is known. */
+  /** The round-trip time to the server in milliseconds; null until it is known. */
   readonly latencyMs: number | null;
-  /** Calls that the server has not answered yet. */
+  /** The number of reducer calls that the server has not answered yet. */
   readonly waiting: number;
-  /** How far rows that have a place are watched, in cells of 16 units around the player's own, 0 to 64; 6 at first. */
+  /** The radius of interest for rows that have a cell, in cells of 16 units around the player: 0 to 64, default 6. */
   view: number;
   /**
-   * What the player wants from now on; what is left out is 0. A function is asked before each step, also in a hidden
-   * tab.
+   * Sets the player's input until the next call; omitted fields are 0. A function is called before each step, even in a
+   * hidden tab.
    */
   move(wish: Input | (() => Input)): void;
-  /** The player's name, also of one who has left; the beginning of the id where the server has forgotten it. */
+  /** The name of a current or former player; the start of the id if the server no longer stores the name. */
   nameOf(id: string): string;
-  /** Calls back before each frame that the browser draws. Returns a function that ends it, as all of these do. */
+  /** Calls back before each animation frame. Like all `on…` methods, it returns a function that unsubscribes. */
   onFrame(listener: () => void): () => void;
   /** Calls back now, and after each frame in which rows of any table have changed. */
   onChange(listener: () => void): () => void;
-  /** Another player has come into sight. */
+  /** Calls back when another player becomes visible. */
   onJoin(listener: (player: Player) => void): () => void;
-  /** Another player has left, or is out of sight. */
+  /** Calls back when another player leaves or is no longer visible. */
   onLeave(listener: (player: Player) => void): () => void;
   /**
-   * Reports a player who breaks the rules; the reason has 1 to 200 bytes. The server asks others who see the player.
-   * False: there is no server, the player is not near, or the reason does not fit.
+   * Reports a player for breaking the rules, with a reason of 1 to 200 bytes. The server asks other players who can see
+   * that player. Returns false if there is no connection, the player is not near, or the reason is empty or too long.
    */
   report(id: string, reason: string): boolean;
-  /** Says something to all players; false: it is empty, longer than 1,024 bytes, or too soon after the last. */
+  /** Sends a chat message to all players. Returns false if it is empty, over 1,024 bytes, or rate limited. */
   say(text: string): boolean;
-  /** A player says something, this one included. */
+  /** Calls back with each chat message, including the local player's. */
   onSay(listener: (said: Said) => void): () => void;
   /** Sends a JSON value of at most 1 KiB to all other pages. False: too long, or more than ten a second. */
   broadcast(value: unknown): boolean;
@@ -140,27 +140,33 @@ export interface Members {
   readonly shared: SharedMap;
   /** The code that another player passes to `meet`. */
   meetingCode(): Uint8Array;
-  /** Takes another player's code, to link without a server. False: no code, the own one, or already linked. */
+  /**
+   * Uses another player's code to link without a server. Returns false if the code is invalid or this player's own, or
+   * if the link exists.
+   */
   meet(code: Uint8Array): boolean;
   onStatus(listener: (change: StatusChange) => void): () => void;
   /**
-   * Something for the player to know: the server refuses what is no call, such as too many messages, or the browser
-   * keeps nothing. Also calls back with what was to be said before.
+   * Calls back with notices for the player: the server has refused something other than a call, such as too many
+   * messages, or the browser cannot store data. Earlier notices are delivered too.
    */
   onNotice(listener: (text: string) => void): () => void;
   /** The names of the game's modules. */
   readonly modules: readonly string[];
   /** One of the game's modules. Throws if the game has none of that name. */
   module(name: string): Module;
-  /** How the game is connected, for a panel that shows it a few times a second. */
+  /** Connection metrics, for a panel that refreshes a few times a second. */
   figures(): Figures;
-  /** What the browser says of each direct link. */
+  /** The browser's WebRTC statistics for each direct link. */
   links(): Promise<Link[]>;
-  /** How long .NET took in the last step, with what it did since the step before, milliseconds. */
+  /** The milliseconds spent in .NET in the last step, including its work since the previous step. */
   readonly stepMs: number;
-  /** When states left and came since the last call, at most 4,096 of each; the first call turns it on. */
+  /**
+   * The send and receive times of motion states since the last call, at most 4,096 of each. The first call starts
+   * tracing.
+   */
   trace(): Trace;
-  /** Ends it for this page; `join` can then enter another world. */
+  /** Leaves the world; `join` can then enter another one. */
   leave(): void;
 }
 
@@ -171,7 +177,7 @@ export interface Module {
    * repeated after a lost connection. False: there is no connection, it is too long, or the rate limit is reached.
    */
   send(message: Uint8Array): boolean;
-  /** Calls back with each later message from the module on the server. Returns a function that ends it. */
+  /** Calls back with each later message from the module on the server. Returns a function that unsubscribes. */
   onMessage(listener: (message: Uint8Array) => void): () => void;
   /**
    * Downloads the modules that load on demand, and starts their C# client parts. Queries that use their code work from
@@ -180,7 +186,7 @@ export interface Module {
   load(): Promise<Module>;
   /** Calls the module's C# client part, which answers at once. Throws if that part is not running. */
   request(request: Uint8Array): Uint8Array;
-  /** Calls back with each event of the module's C# client part. Returns a function that ends it. */
+  /** Calls back with each event of the module's C# client part. Returns a function that unsubscribes. */
   onEvent(listener: (event: Uint8Array) => void): () => void;
 }
 
@@ -188,10 +194,10 @@ export interface Module {
 export interface SharedMap extends Iterable<[string, unknown]> {
   readonly size: number;
   get(key: string): unknown;
-  /** At most 4 KiB. False: too long, or too much at once. */
+  /** Sets a value of at most 4 KiB. Returns false if it is too long, or too much is written at once. */
   set(key: string, value: unknown): boolean;
   delete(key: string): boolean;
-  /** Calls back with each value that is there, then with each change; undefined: it was deleted. */
+  /** Calls back with each existing value, then with each change. A deleted value is undefined. */
   onChange(listener: (key: string, value: unknown) => void): () => void;
 }
 
@@ -199,26 +205,26 @@ export type Status = 'live' | 'connecting' | 'refused';
 
 export interface StatusChange {
   readonly status: Status;
-  /** A sentence for the player; empty while all is well. */
+  /** A sentence for the player; empty if there is no problem. */
   readonly text: string;
-  /** With `refused`: why. */
+  /** The reason, if the status is `refused`. */
   readonly code?: ErrorCode;
-  /** The same for a page of its own, once the world is closed to this page: its button reloads the page. */
+  /** The texts for an error screen, once the world is closed to this page. Its button reloads the page. */
   readonly end?: { readonly title: string; readonly text: string; readonly button: string };
 }
 
 export interface Figures {
-  /** Movement ticks since the player came. */
+  /** The movement ticks since the player joined. */
   readonly tick: number;
-  /** Who decides movement. */
+  /** The authority for movement. */
   readonly authority: 'Server' | 'Hybrid' | 'Mesh';
-  /** Players with a direct link, and those whom the server relays. */
+  /** The number of players with a direct link; `relayed` counts the players that the server relays. */
   readonly direct: number;
   readonly relayed: number;
-  /** Round trip to them over direct links, and by way of the server, median; null: unknown. */
+  /** The median round-trip time to peers over direct links (`viaServerMs`: through the server); null if unknown. */
   readonly directMs: number | null;
   readonly viaServerMs: number | null;
-  /** Round trip to the server. */
+  /** The round-trip time to the server in milliseconds. */
   readonly serverMs: number | null;
   /** Counters since the page opened. */
   readonly socket: Readonly<Record<string, number>>;
@@ -229,7 +235,7 @@ export interface Figures {
 export interface Link {
   /** The other player's id. */
   readonly peer: string;
-  /** `Open` once it is there. */
+  /** The link's state; `Open` once it is established. */
   readonly state: string;
   /** Candidate types of the selected pair (`host`, `srflx`, `prflx`, `relay`); empty before there is one. */
   readonly localType: string;
@@ -241,7 +247,7 @@ export interface Link {
   readonly reflexDropped: number;
 }
 
-/** When own states left and others' newest were read, in milliseconds since the Unix epoch. */
+/** When local motion states were sent and other players' latest were read, in milliseconds since the Unix epoch. */
 export interface Trace {
   readonly sent: readonly { readonly tick: number; readonly atMs: number }[];
   readonly heard: readonly {
@@ -252,43 +258,43 @@ export interface Trace {
   }[];
 }
 
-/** What a player has said. */
+/** A chat message. */
 export interface Said {
   /** The speaker's id. */
   readonly id: string;
   /** The speaker's name. */
   readonly name: string;
-  /** People write it: show it with `textContent`, never as HTML. */
+  /** Untrusted text: show it with `textContent`, never as HTML. */
   readonly text: string;
 }
 
-/** A player in sight: the same object from frame to frame. */
+/** A visible player. The object stays the same from frame to frame. */
 export interface Player {
   readonly id: string;
   readonly name: string;
-  /** The place in the game's units. */
+  /** The position, in the game's units. */
   readonly x: number;
   readonly y: number;
-  /** How the newest word of the player came; null for the own one. */
+  /** The route of the player's latest update; null for the local player. */
   readonly way: 'direct' | 'relay' | 'server' | 'others' | null;
-  /** Round trip by that way; null while it is unknown, and for the own player. */
+  /** The round-trip time on that route in milliseconds; null while it is unknown, and for the local player. */
   readonly latencyMs: number | null;
-  /** Nothing was heard of the player for a second. */
+  /** Whether no update about the player has arrived for a second. */
   readonly isStale: boolean;
-  /** The player broke the rules within the last two seconds, and is shown where they allow. */
+  /** Whether the player broke the movement rules in the last two seconds, and is shown at a legal position. */
   readonly isCorrected: boolean;
 }
 
 /** The tables of the game. */
 export interface Tables {}
 
-/** What players may ask for. Resolves when the server has done it and kept it; rejects with the game's reason. */
+/** The game's reducers. A call resolves once its transaction is durable, or rejects with the game's reason. */
 export interface Reducers {}
 
-/** What the page asks its own .NET, which answers at once from the rows that are here. */
+/** The game's queries. They run synchronously in the page's own .NET, on the cached rows. */
 export interface Queries {}
 
-/** What moves a player. */
+/** The input of the game's motion. */
 export interface Input {}
 
 /** A live table: the rows that the server has, with the player's own predicted changes on top. */
@@ -299,8 +305,8 @@ export interface Table<Row, Key> extends Iterable<Row> {
   find(test: (row: Row) => unknown): Row | undefined;
   filter(test: (row: Row) => unknown): Row[];
   /**
-   * Calls back with each row that is there, and then with each change: the row as it is now, and as it was before;
-   * undefined for one that was not there, or is not any more.
+   * Calls back with each existing row, then with the new and the old row of each change. `before` is undefined for an
+   * insert, and `now` is undefined for a delete.
    */
   onChange(listener: (now: Row | undefined, before: Row | undefined) => void): () => void;
 }

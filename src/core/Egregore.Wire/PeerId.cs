@@ -5,18 +5,18 @@ using System.Security.Cryptography;
 namespace Egregore;
 
 /// <summary>
-/// Names a peer in the whole network: the first 16 bytes of the SHA-256 of its raw public key (65 bytes, 0x04 || X ||
-/// Y), read big-endian. The default value is nobody.
+/// A peer's globally unique id: the first 16 bytes of the SHA-256 of its raw public key (65 bytes, 0x04 || X || Y),
+/// read big-endian. The default value means no peer.
 /// </summary>
 public readonly partial record struct PeerId : IComparable<PeerId>
 {
     /// <summary>The length of <see cref="ToString"/>.</summary>
     public const int TextLength = 32;
 
-    /// <summary>Whether it is the default value, which names nobody.</summary>
+    /// <summary>Whether this is the default value, which identifies no peer.</summary>
     public bool IsNone => (High | Low) == 0;
 
-    /// <summary>The id of whoever holds this key.</summary>
+    /// <summary>Derives a peer's id from its public key.</summary>
     /// <param name="rawPoint">The uncompressed P-256 point, 65 bytes.</param>
     /// <exception cref="ArgumentException">Not 65 bytes.</exception>
     public static PeerId FromPublicKey(ReadOnlySpan<byte> rawPoint)
@@ -30,7 +30,7 @@ public readonly partial record struct PeerId : IComparable<PeerId>
         return new PeerId(BinaryPrimitives.ReadUInt64BigEndian(hash), BinaryPrimitives.ReadUInt64BigEndian(hash[8..]));
     }
 
-    /// <summary>Reads what <see cref="ToString"/> writes; upper case is accepted.</summary>
+    /// <summary>Parses the format of <see cref="ToString"/>. Upper case is accepted.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out PeerId id)
     {
         id = default;
@@ -46,7 +46,7 @@ public readonly partial record struct PeerId : IComparable<PeerId>
         return true;
     }
 
-    /// <summary>By their 16 bytes, the first one most significant.</summary>
+    /// <summary>Compares the 16 bytes, most significant first.</summary>
     public int CompareTo(PeerId other) => High != other.High ? High.CompareTo(other.High) : Low.CompareTo(other.Low);
 
     /// <summary>32 lower-case hexadecimal digits.</summary>

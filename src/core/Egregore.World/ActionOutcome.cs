@@ -3,8 +3,11 @@ using Egregore.World;
 
 namespace Egregore;
 
-/// <summary>What running a reducer gave.</summary>
-/// <param name="Code">None, or why it left no trace.</param>
-/// <param name="Text">The reason.</param>
-/// <param name="Transaction">Durable once <see cref="Truth.DurableTransaction"/> has reached it; 0: refused.</param>
+/// <summary>The result of a reducer call.</summary>
+/// <param name="Code">None on success; otherwise why the call was refused. A refused call changes nothing.</param>
+/// <param name="Text">The reason for a refusal.</param>
+/// <param name="Transaction">
+/// The transaction's number, or 0 if the call was refused. The transaction is durable once
+/// <see cref="Truth.DurableTransaction"/> has reached this number.
+/// </param>
 public readonly record struct ActionOutcome(RefusalCode Code, string Text, ulong Transaction);

@@ -17,7 +17,7 @@ internal readonly record struct RowChange(Table Table, object? Before, object? A
 internal readonly record struct TransactionLimits(int RowChangesMax, int RowSizeBytesMax);
 
 /// <summary>
-/// All tables of one world in one place: truth's own, a client's cache, a replay's. In memory, one thread.
+/// All tables of one world, in memory: on the server, in a client's cache or in a replay. Not thread-safe.
 /// </summary>
 public sealed class Database
 {
@@ -37,7 +37,7 @@ public sealed class Database
     /// <summary>The world time of the reducer that runs.</summary>
     internal long ReducerTimeMs { get; set; }
 
-    /// <summary>Makes empty tables as the definition says.</summary>
+    /// <summary>Creates the definition's tables, all empty.</summary>
     public Database(WorldDefinition definition)
     {
         Definition = definition;
@@ -52,7 +52,7 @@ public sealed class Database
         }
     }
 
-    /// <summary>What the game registered.</summary>
+    /// <summary>The game's registered tables and reducers.</summary>
     public WorldDefinition Definition { get; }
 
     internal ReadOnlySpan<Table> Tables => _tables;
@@ -69,7 +69,7 @@ public sealed class Database
         where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)_tables[table.Ordinal];
 
     /// <summary>
-    /// A table by the types of its rows and keys, for code that lacks the handle; the first registered of those types.
+    /// Returns the first registered table with these row and key types, for code that lacks the table's handle.
     /// </summary>
     /// <exception cref="KeyNotFoundException">No such table.</exception>
     public Table<TRow, TKey> Table<TRow, TKey>()
@@ -93,8 +93,8 @@ public sealed class Database
     }
 
     /// <summary>
-    /// SHA-256 over all tables by name and their rows by key: the same for the same content, whatever its history.
-    /// Linear in the rows.
+    /// Computes the SHA-256 of all tables, in name order, and their rows, in key order. Equal content gives an equal
+    /// hash, regardless of history. The cost is linear in the number of rows.
     /// </summary>
     /// <returns>32 bytes.</returns>
     public byte[] StateHash()

@@ -18,10 +18,10 @@ public sealed class DeterministicRandom
     /// <summary>Supplies the bits instead of the seeded generator; null: none does.</summary>
     internal Func<ulong>? Source { get; set; }
 
-    /// <summary>Starts at a seed.</summary>
+    /// <summary>Creates a generator from a seed.</summary>
     public DeterministicRandom(ulong seed) => Reset(seed);
 
-    /// <summary>Starts again at a seed.</summary>
+    /// <summary>Restarts the generator from a seed.</summary>
     public void Reset(ulong seed)
     {
         Source = null;
@@ -49,7 +49,9 @@ public sealed class DeterministicRandom
         return result;
     }
 
-    /// <summary>0 up to, not including, <paramref name="exclusiveMax"/>, without bias (Lemire, 2019).</summary>
+    /// <summary>
+    /// Returns an unbiased random integer from 0 to <paramref name="exclusiveMax"/> - 1 (Lemire, 2019).
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="exclusiveMax"/> is not above 0.</exception>
     public int Next(int exclusiveMax)
     {
@@ -67,14 +69,16 @@ public sealed class DeterministicRandom
         return (int)(product >> 32);
     }
 
-    /// <summary><paramref name="min"/> up to, not including, <paramref name="exclusiveMax"/>.</summary>
+    /// <summary>Returns a random integer from <paramref name="min"/> to <paramref name="exclusiveMax"/> - 1.</summary>
     public int Next(int min, int exclusiveMax)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(exclusiveMax, min);
         return checked(min + Next(checked(exclusiveMax - min)));
     }
 
-    /// <summary>True in <paramref name="numerator"/> of <paramref name="denominator"/> draws.</summary>
+    /// <summary>
+    /// Returns true with the probability <paramref name="numerator"/> / <paramref name="denominator"/>.
+    /// </summary>
     public bool Chance(int numerator, int denominator) => Next(denominator) < numerator;
 
     private static ulong SplitMix(ref ulong state)

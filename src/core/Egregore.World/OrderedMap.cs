@@ -5,14 +5,14 @@ using System.Runtime.CompilerServices;
 namespace Egregore;
 
 /// <summary>
-/// A map sorted by key: the order of iteration depends on its content alone, never on its history, so that truth, a
-/// cache, a recovery and a replay all see rows in one order. Strings are ordered by UTF-16 code unit, everything else
-/// by <see cref="IComparable{T}"/>.
+/// A map sorted by key. The iteration order depends only on the content, so the server, client caches, recovery and
+/// replays all see rows in the same order. Strings are ordered by UTF-16 code unit, other keys by
+/// <see cref="IComparable{T}"/>.
 /// </summary>
 /// <remarks>
-/// A list of sorted chunks of up to 128 entries (a B+ tree of two levels): find costs two binary searches, insert moves
-/// at most 128 entries. Changing it while iterating is defined: iteration goes on behind the last key given. One
-/// thread.
+/// A list of sorted chunks of up to 128 entries (a two-level B+ tree): a lookup costs two binary searches, and an
+/// insert moves at most 128 entries. The map may be modified during iteration, which then continues after the last key
+/// returned. Not thread-safe.
 /// </remarks>
 public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
     where TKey : notnull, IComparable<TKey>
@@ -23,7 +23,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
     private readonly List<Chunk> _chunks = [];
     private int _version;
 
-    /// <summary>Entries.</summary>
+    /// <summary>The number of entries.</summary>
     public int Count { get; private set; }
 
     /// <summary>The value of a key, or null.</summary>
@@ -38,7 +38,9 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
         return at >= 0 ? chunk.Values[at] : null;
     }
 
-    /// <summary>Sets, or with null removes, a key's value; gives the value before, or null.</summary>
+    /// <summary>
+    /// Sets a key's value, or removes the key if the value is null. Returns the previous value, or null.
+    /// </summary>
     public TValue? Set(TKey key, TValue? value)
     {
         if (value is null)
@@ -90,10 +92,10 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
         return copy;
     }
 
-    /// <summary>Values by rising key.</summary>
+    /// <summary>Enumerates the values in ascending key order.</summary>
     public Enumerator GetEnumerator() => new(this, hasFrom: false, default!);
 
-    /// <summary>Values by rising key, from <paramref name="from"/> on (included).</summary>
+    /// <summary>The values in ascending key order, starting at <paramref name="from"/> (inclusive).</summary>
     public Range From(TKey from) => new(this, from);
 
     IEnumerator<TValue> IEnumerable<TValue>.GetEnumerator() => GetEnumerator();
@@ -224,7 +226,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
         }
     }
 
-    /// <summary>A part of a map, for <c>foreach</c>.</summary>
+    /// <summary>A key range of a map, for <c>foreach</c>.</summary>
     public readonly struct Range : IEnumerable<TValue>
     {
         private readonly OrderedMap<TKey, TValue> _map;
@@ -243,7 +245,7 @@ public sealed class OrderedMap<TKey, TValue> : IEnumerable<TValue>
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 
-    /// <summary>Walks a map; allocates nothing in a <c>foreach</c> over the map itself.</summary>
+    /// <summary>Enumerates a map. A <c>foreach</c> directly over the map allocates nothing.</summary>
     public struct Enumerator : IEnumerator<TValue>
     {
         private readonly OrderedMap<TKey, TValue> _map;

@@ -4,12 +4,14 @@ using System.Text;
 namespace Egregore;
 
 /// <summary>
-/// What others may show as a player's name: names as people write them, in any script, and nothing that draws nothing,
-/// turns the direction of text or towers over its line. Names are not unique.
+/// Validates and sanitizes display names. Any script is allowed; invisible characters, text direction controls and tall
+/// stacks of combining marks are not. Names are not unique.
 /// </summary>
 public static class PlayerName
 {
-    /// <summary>Most characters, as <see cref="string.Length"/> and a page's <c>maxlength</c> count them.</summary>
+    /// <summary>
+    /// The maximum length in UTF-16 code units, as <see cref="string.Length"/> and HTML's <c>maxlength</c> count.
+    /// </summary>
     public const int LengthMax = 32;
 
     /// <summary>
@@ -17,7 +19,7 @@ public static class PlayerName
     /// </summary>
     private const int MarksMax = 4;
 
-    /// <summary>Why others could not read the name, as a sentence for its owner; null: they can.</summary>
+    /// <summary>Returns why a name is invalid, as a sentence for the player, or null if it is valid.</summary>
     public static string? Problem(string name)
     {
         var clean = Clean(name);
@@ -30,7 +32,9 @@ public static class PlayerName
             : "A name is made of letters, digits, punctuation and emoji that others can see.";
     }
 
-    /// <summary>The part of a name that others can read; empty when there is none.</summary>
+    /// <summary>
+    /// Removes disallowed characters and truncates the name. Returns an empty string if nothing readable remains.
+    /// </summary>
     public static string Clean(string name)
     {
         var clean = new StringBuilder(LengthMax);

@@ -3,10 +3,10 @@ using Egregore.World;
 namespace Egregore;
 
 /// <summary>
-/// When reducers deleted the last 4,096 to 8,192 rows of a table. Movement is judged seconds later, and whoever stood
-/// on something that is gone by then would seem to have flown.
+/// The deletion times of the last 4,096 to 8,192 rows that reducers deleted from a table. Movement is validated seconds
+/// later, so without them a player who stood on a deleted object would appear to have flown.
 /// </summary>
-/// <remarks>It is in no journal and differs between machines, so reducers must not read it.</remarks>
+/// <remarks>It is not journaled and differs between machines, so reducers must not read it.</remarks>
 public sealed class RecentDeletes<TKey>
     where TKey : notnull
 {
@@ -17,7 +17,7 @@ public sealed class RecentDeletes<TKey>
 
     internal RecentDeletes() { }
 
-    /// <summary>Whether the row of a key was deleted after a world time, milliseconds.</summary>
+    /// <summary>Whether a key's row was deleted after the given world time, in milliseconds.</summary>
     public bool Contains(TKey key, long afterMs) =>
         (_newer.TryGetValue(key, out var atMs) || _older.TryGetValue(key, out atMs)) && atMs > afterMs;
 

@@ -3,13 +3,15 @@ using Egregore.World;
 namespace Egregore;
 
 /// <summary>
-/// A reducer with its arguments: what a client sends and <see cref="ReducerContext"/> schedules. Games get typed ones
-/// from the build.
+/// A reducer's name and arguments, as a client sends them or <see cref="ReducerContext"/> schedules them. The source
+/// generator writes a typed factory method for each reducer.
 /// </summary>
-/// <param name="Reducer">Its name.</param>
-/// <param name="Arguments">The argument table's bytes.</param>
+/// <param name="Reducer">The reducer's name.</param>
+/// <param name="Arguments">The arguments, serialized as a FlatBuffers table.</param>
 public readonly record struct ReducerCall(string Reducer, ReadOnlyMemory<byte> Arguments)
 {
-    /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
+    /// <summary>
+    /// Returns the type's name. The compiler's version would add unused code to the browser's download.
+    /// </summary>
     public override string ToString() => nameof(ReducerCall);
 }

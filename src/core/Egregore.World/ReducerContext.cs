@@ -6,11 +6,12 @@ using Egregore.World;
 namespace Egregore;
 
 /// <summary>
-/// What a reducer may use: the tables, who calls, where players are, the time of the world and seeded random numbers.
-/// Valid during the call only.
+/// Everything a reducer may use: the tables, the caller, player positions, the world time and random numbers. Valid
+/// only during the call.
 /// </summary>
 /// <remarks>
-/// A reducer is deterministic: it reads nothing else. Truth, a client's prediction and a replay run the same code.
+/// A reducer must be deterministic, so it reads nothing else. The server, client-side prediction and replays all run
+/// the same code.
 /// </remarks>
 public sealed class ReducerContext
 {
@@ -34,8 +35,7 @@ public sealed class ReducerContext
     }
 
     /// <summary>The context of the reducer that runs on this thread.</summary>
-    /// <exception cref="InvalidOperationException">None runs: a game's tables are open to its reducers and queries
-    /// only.</exception>
+    /// <exception cref="InvalidOperationException">No reducer or query is running on this thread.</exception>
     public static ReducerContext Current =>
         _s_current
         ?? throw new InvalidOperationException("A game's tables are open while one of its reducers or queries runs.");
@@ -48,34 +48,39 @@ public sealed class ReducerContext
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> => Db.Table(table);
 
-    /// <summary>The peer that asked; default for scheduled reducers.</summary>
+    /// <summary>The caller; the default value for scheduled reducers.</summary>
     public PeerId Sender { get; private set; }
 
     /// <summary>
-    /// Milliseconds since the Unix epoch as truth counts them; never falls. In a prediction: the client's estimate of
-    /// it.
+    /// The server's time, in milliseconds since the Unix epoch. It never decreases. In a prediction, it is the client's
+    /// estimate.
     /// </summary>
     public long WorldTimeMs { get; private set; }
 
     /// <summary>The transaction's number, from 1; 0 in a prediction.</summary>
     public ulong Transaction { get; private set; }
 
-    /// <summary>Whether this runs on a client's cache ahead of truth.</summary>
+    /// <summary>
+    /// Whether this is a client-side prediction, which runs on the client's cache ahead of the server.
+    /// </summary>
     public bool IsPrediction { get; private set; }
 
     /// <summary>
-    /// Where the sender is: judged by the game's movement rules when the action came, and kept with the transaction.
+    /// The sender's position when the call arrived, validated by the game's movement rules. It is stored with the
+    /// transaction.
     /// </summary>
-    /// <exception cref="ReducerRejectedException">Nobody knows: the sender has not moved yet, or is no
-    /// player.</exception>
+    /// <exception cref="ReducerRejectedException">
+    /// The position is unknown: the sender has not moved yet, or is not a player.
+    /// </exception>
     public ReflexPosition Here =>
         State(Sender) is { IsEmpty: false } state
             ? _states.PositionOf(state)
             : throw new ReducerRejectedException("You are not in the world yet.");
 
     /// <summary>
-    /// A peer's movement state as truth had it when the transaction ran; empty: the peer is not here. A replay gives
-    /// the same bytes, because the journal keeps what was asked for.
+    /// Returns a player's motion state on the server when the transaction ran; empty if the player is absent. The
+    /// journal stores the states that were read, so a replay gets the same bytes. Reading more players' states than the
+    /// limit per transaction rejects the call.
     /// </summary>
     public ReadOnlySpan<byte> State(PeerId peer)
     {
@@ -98,9 +103,11 @@ public sealed class ReducerContext
         return state;
     }
 
-    /// <summary>The peers that are at most <paramref name="distance"/> from a place, by rising id.</summary>
-    /// <param name="place">The middle.</param>
-    /// <param name="distance">In 1/256 block.</param>
+    /// <summary>
+    /// Returns the players within <paramref name="distance"/> of a position, in ascending order of id.
+    /// </summary>
+    /// <param name="place">The centre of the search.</param>
+    /// <param name="distance">The radius, in 1/256 unit.</param>
     public IReadOnlyList<PeerId> PeersNear(ReflexPosition place, int distance)
     {
         AskedForStates = true;
@@ -130,20 +137,21 @@ public sealed class ReducerContext
         }
     }
 
-    /// <summary>Ends the reducer; its transaction leaves no trace and the caller gets the reason.</summary>
-    /// <returns>Never; <c>throw ctx.Reject(…)</c> tells the compiler so where a value is needed.</returns>
+    /// <summary>Aborts the reducer: its transaction is rolled back, and the caller receives the reason.</summary>
+    /// <returns>Never returns. Write <c>throw ctx.Reject(…)</c> where the compiler needs a value.</returns>
     /// <exception cref="ReducerRejectedException">Always.</exception>
     [DoesNotReturn]
     [SuppressMessage("Performance", "CA1822", Justification = "Reads as what the context does.")]
     public Exception Reject(string reason) => throw new ReducerRejectedException(reason);
 
     /// <summary>
-    /// Lets a reducer run at a time of the world (at once when it has passed, in a transaction of its own). Kept in the
-    /// journal.
+    /// Schedules a reducer call for a world time, in milliseconds. It runs in its own transaction, at once if the time
+    /// has passed. Scheduled calls are stored in the journal.
     /// </summary>
     /// <returns>The call's id, for <see cref="Cancel"/>.</returns>
-    /// <exception cref="ReducerRejectedException">Over the bound of scheduled calls of a transaction or of the
-    /// world.</exception>
+    /// <exception cref="ReducerRejectedException">
+    /// The transaction or the world has reached its limit of scheduled calls.
+    /// </exception>
     public ScheduledId Schedule<TArgs>(string reducer, TArgs arguments, long atMs)
         where TArgs : class, IFlatTable<TArgs>
     {
@@ -154,7 +162,9 @@ public sealed class ReducerContext
         return Schedule(new ReducerCall(reducer, arguments.ToArray()), atMs);
     }
 
-    /// <summary>The same, with a call that the build made for the game.</summary>
+    /// <summary>
+    /// Schedules a generated, typed call for a world time, in milliseconds. Does nothing in a prediction.
+    /// </summary>
     public ScheduledId Schedule(ReducerCall call, long atMs)
     {
         if (IsPrediction)
@@ -183,21 +193,26 @@ public sealed class ReducerContext
         return id;
     }
 
-    /// <summary>Takes back a scheduled call; false when it is not there (any more).</summary>
+    /// <summary>Cancels a scheduled call. Returns false if it is not scheduled, or in a prediction.</summary>
     public bool Cancel(ScheduledId id) => !IsPrediction && Db.Table(Db.Definition.Scheduled).Delete(id);
 
     /// <summary>
-    /// Tells truth's detector of aim that the sender hit something. Many hits within 150 ms are a suspicion that the
-    /// operator reads, and never a penalty. The last call of an action counts, also if the action is rejected.
+    /// Reports a hit by the sender to the server's aimbot detector. Many hits within 150 ms flag the player for the
+    /// operator, but never cause a sanction. Only the last report in a reducer call counts, even if the call is
+    /// rejected.
     /// </summary>
-    /// <param name="visibleMs">For how long the sender could see the target.</param>
+    /// <param name="visibleMs">How long the target was visible to the sender, in milliseconds.</param>
     public void NoteHit(int visibleMs) => HitAfterMs = visibleMs;
 
     /// <summary>
-    /// Tells truth's detector of clairvoyance that the sender acted on something that may be hidden. Twelve more
-    /// unknown things than known ones are a conviction. The last call of an action counts, also if it is rejected.
+    /// Reports to the server's wallhack detector that the sender acted on something that may be hidden. The player is
+    /// convicted when unknown targets outnumber known ones by twelve. Only the last report in a reducer call counts,
+    /// even if the call is rejected.
     /// </summary>
-    /// <param name="couldKnow">False only where honest players get there less than once in five times.</param>
+    /// <param name="couldKnow">
+    /// Whether the sender could know the target. Pass false only for cases that honest players reach less than one time
+    /// in five.
+    /// </param>
     public void NoteKnowledge(bool couldKnow) => CouldKnow = couldKnow;
 
     internal ReducerDefinition? Running { get; set; }

@@ -1,7 +1,7 @@
 namespace Egregore;
 
 /// <summary>
-/// A reducer said no: its transaction leaves no trace and the caller gets the reason. Thrown by
+/// A reducer call was rejected: its transaction is rolled back, and the caller receives the reason. Thrown by
 /// <see cref="ReducerContext.Reject"/> and by tables.
 /// </summary>
 public sealed class ReducerRejectedException : Exception

@@ -1,9 +1,9 @@
 namespace Egregore;
 
-/// <summary>A position in 1/256 block, or unit of the game: what all movement is counted in.</summary>
+/// <summary>A fixed-point position, in 1/256 unit. All movement uses this scale.</summary>
 public readonly record struct ReflexPosition(int X, int Y, int Z)
 {
-    /// <summary>Whether another position is at most so far away, in 1/256 block.</summary>
+    /// <summary>Whether another position is within the given distance, in 1/256 unit.</summary>
     public bool IsWithin(int distance, ReflexPosition other)
     {
         long dx = Math.Abs((long)X - other.X),
@@ -16,7 +16,7 @@ public readonly record struct ReflexPosition(int X, int Y, int Z)
             && (ulong)(dx * dx) + (ulong)(dy * dy) + (ulong)(dz * dz) <= (ulong)((long)distance * distance);
     }
 
-    /// <summary>How far away a place is; all in whole blocks or units of the game.</summary>
+    /// <summary>The distance to a point. The arguments and the result are in whole units, not 1/256 unit.</summary>
     /// <remarks>The same on every machine: IEEE 754 rounds each of these operations exactly.</remarks>
     public double DistanceTo(double x, double y, double z = 0)
     {

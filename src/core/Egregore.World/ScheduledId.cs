@@ -4,8 +4,8 @@ using Egregore.World;
 namespace Egregore;
 
 /// <summary>
-/// A scheduled call: when, and a number unique in its world. Ordered by time, then by number: the order in which they
-/// run.
+/// Identifies a scheduled call by its world time, in milliseconds, and a number that is unique in its world. Ids sort
+/// in execution order: by time, then by number.
 /// </summary>
 public readonly record struct ScheduledId(long AtMs, ulong Number) : IComparable<ScheduledId>
 {

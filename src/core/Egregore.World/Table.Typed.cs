@@ -8,8 +8,8 @@ namespace Egregore;
 
 /// <summary>The rows of one table. Rows are immutable records: to change one, put another with the same key.</summary>
 /// <remarks>
-/// Writing is possible inside a transaction only (in a reducer). One thread. Iteration is by rising key, and may change
-/// the table as it goes.
+/// Only a reducer can write, inside its transaction. Iteration is in ascending key order, and the table may be modified
+/// during it. Not thread-safe.
 /// </remarks>
 public sealed class Table<TRow, TKey> : Table
     where TRow : class, IFlatTable<TRow>
@@ -38,7 +38,7 @@ public sealed class Table<TRow, TKey> : Table
     /// <inheritdoc/>
     public override IEnumerable<object> Objects => _rows;
 
-    /// <summary>All rows by rising key.</summary>
+    /// <summary>All rows, in ascending key order.</summary>
     public OrderedMap<TKey, TRow> Rows => _rows;
 
     internal TableDefinition<TRow, TKey> Typed { get; }
@@ -59,7 +59,7 @@ public sealed class Table<TRow, TKey> : Table
     public bool Contains(TKey key) => _rows.Find(key) is not null;
 
     /// <summary>Adds a row.</summary>
-    /// <exception cref="ReducerRejectedException">Its key has a row already.</exception>
+    /// <exception cref="ReducerRejectedException">A row with this key already exists.</exception>
     public void Insert(TRow row)
     {
         var key = _key(row);
@@ -71,7 +71,7 @@ public sealed class Table<TRow, TKey> : Table
     }
 
     /// <summary>Replaces the row with the same key.</summary>
-    /// <exception cref="ReducerRejectedException">Its key has no row.</exception>
+    /// <exception cref="ReducerRejectedException">No row has this key.</exception>
     public void Update(TRow row)
     {
         var key = _key(row);
@@ -99,7 +99,7 @@ public sealed class Table<TRow, TKey> : Table
         return true;
     }
 
-    /// <summary>Rows whose value of an index equals <paramref name="value"/>, by rising key.</summary>
+    /// <summary>The rows whose indexed value equals <paramref name="value"/>, in ascending key order.</summary>
     /// <exception cref="ArgumentException">No index of that name and type.</exception>
     public OrderedMap<TKey, TRow> Where<TIndex>(string index, TIndex value)
         where TIndex : notnull
@@ -114,12 +114,14 @@ public sealed class Table<TRow, TKey> : Table
         throw new ArgumentException($"Table {Typed.Name} has no index {index} of {typeof(TIndex)}.", nameof(index));
     }
 
-    /// <summary>Rows of one area-of-interest cell, by rising key.</summary>
+    /// <summary>The rows in one interest management cell, in ascending key order.</summary>
     /// <exception cref="InvalidOperationException">The table's rows have no cells.</exception>
     public OrderedMap<TKey, TRow> InCell(Cell cell) =>
         (_cells ?? throw new InvalidOperationException($"Table {Typed.Name} has no cells.")).Rows(cell);
 
-    /// <summary>For the rules of movement: what reducers have deleted here since the first call.</summary>
+    /// <summary>
+    /// Returns the table's recent deletions, for movement validation. Tracking starts with the first call.
+    /// </summary>
     public RecentDeletes<TKey> TrackDeletes() => _deletes ??= new RecentDeletes<TKey>();
 
     internal override void Undo(in RowChange change) =>

@@ -1,15 +1,17 @@
 namespace Egregore;
 
-/// <summary>What a check of one reflex state against the one before it says.</summary>
+/// <summary>The result of validating a motion state against the previous one.</summary>
 public enum VerdictKind : byte
 {
     /// <summary>The rules allow the step.</summary>
     Accept = 0,
 
-    /// <summary>The rules forbid the step; the reason says which.</summary>
+    /// <summary>The rules forbid the step; the reason names the rule.</summary>
     Reject = 1,
 
-    /// <summary>Cannot be judged (a gap, a late state, terrain not known here); never held against a peer.</summary>
+    /// <summary>
+    /// The step cannot be validated (a gap, a late state, unknown terrain). It never counts against a player.
+    /// </summary>
     Ignore = 2,
 }
 
@@ -19,10 +21,12 @@ public readonly record struct Verdict(VerdictKind Kind, string Reason)
     /// <summary>The rules allow the step.</summary>
     public static Verdict Accept { get; } = new(VerdictKind.Accept, "");
 
-    /// <summary>Cannot be judged here.</summary>
+    /// <summary>The step cannot be validated on this machine.</summary>
     public static Verdict Ignore { get; } = new(VerdictKind.Ignore, "");
 
     /// <summary>The rules forbid the step.</summary>
-    /// <param name="reason">A constant text that names the rule: verdicts are on a hot path and do not format.</param>
+    /// <param name="reason">
+    /// A constant string that names the rule. Validation is a hot path, so do not format it.
+    /// </param>
     public static Verdict Reject(string reason) => new(VerdictKind.Reject, reason);
 }

@@ -7,13 +7,13 @@ using Egregore.Wire;
 namespace Egregore.Client;
 
 /// <summary>
-/// The direct links of a native participant: one peer connection for each neighbour with the two negotiated channels
-/// that the tab makes too (web/src/edge/rtc.ts): id 0, <c>reliable</c>, and id 1, <c>reflex</c>, unordered and never
-/// retransmitted. All but the handlers run on the participant's thread; those fill a queue that <see cref="Pump"/>
-/// empties.
+/// The direct links of a native client: one WebRTC peer connection for each neighbour. Each has the same two negotiated
+/// channels as in the browser (web/src/edge/rtc.ts): id 0, <c>reliable</c>, and id 1, <c>reflex</c>, which is unordered
+/// and never retransmitted. Everything runs on the client's thread, except the WebRTC handlers, which fill a queue that
+/// <see cref="Pump"/> drains.
 /// </summary>
-/// <param name="host">The sockets; shared by all participants of the process.</param>
-/// <param name="certificate">Shown to every peer.</param>
+/// <param name="host">The sockets, shared by all clients in the process.</param>
+/// <param name="certificate">The certificate presented to every peer.</param>
 public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDisposable
 {
     private const int LinksMax = 32;
@@ -32,13 +32,13 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     private readonly Queue<(PeerId Peer, uint Connection)> _failed = new();
     private int _waiting;
 
-    /// <summary>Ice servers as truth names them, for links made from now on.</summary>
+    /// <summary>The ICE servers that the server announced. They apply to new links.</summary>
     public IReadOnlyList<RtcIceServer> IceServers { get; set; } = [];
 
-    /// <summary>Whether peers see the address of a TURN server alone, for links made from now on.</summary>
+    /// <summary>Whether peers see only a TURN server's address. It applies to new links.</summary>
     public bool HidesAddress { get; init; }
 
-    /// <summary>Messages and bytes that came over links since the last call.</summary>
+    /// <summary>Returns the messages and bytes received over links since the last call.</summary>
     public (long Messages, long Bytes) TakeFigures()
     {
         var figures = (_messagesIn, _bytesIn);
@@ -49,10 +49,10 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     private long _messagesIn;
     private long _bytesIn;
 
-    /// <summary>Links whose channels are open.</summary>
+    /// <summary>The number of links whose channels are open.</summary>
     public int OpenCount => _links.Values.Count(link => link.Open);
 
-    /// <summary>Dials; a link to the same peer goes.</summary>
+    /// <summary>Starts a connection to a peer, replacing any existing link to it.</summary>
     public void Offer(PeerId peer, uint connection)
     {
         if (Make(peer, connection) is not { } link)
@@ -60,7 +60,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         Describe(link, SignalType.Offer, link.Connection.CreateOffer());
     }
 
-    /// <summary>Takes a signal; what a peer says wrongly ends its attempt and nothing else.</summary>
+    /// <summary>Handles a signalling message. An invalid one ends only that peer's connection attempt.</summary>
     public void Signal(PeerId peer, uint connection, SignalType type, string data, string mid)
     {
         if (type == SignalType.Offer)
@@ -95,7 +95,8 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     }
 
     /// <summary>
-    /// Sends where the channel is open; what does not fit is dropped, and a gap in the reliable channel ends the link.
+    /// Sends a message if the channel is open. A message that does not fit is dropped; on the reliable channel, that
+    /// closes the link.
     /// </summary>
     public void Send(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message)
     {
@@ -112,14 +113,14 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         }
     }
 
-    /// <summary>Ends a link; the participant is not told.</summary>
+    /// <summary>Closes a link without notifying the client core.</summary>
     public void HangUp(PeerId peer)
     {
         if (_links.Remove(peer, out var link))
             link.Connection.Close();
     }
 
-    /// <summary>Hands over what came since the last time.</summary>
+    /// <summary>Delivers everything received since the last call to the client core.</summary>
     public void Pump(Participant participant, long nowMs)
     {
         while (_failed.TryDequeue(out var failed))

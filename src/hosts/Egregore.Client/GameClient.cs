@@ -10,13 +10,13 @@ using Egregore.World.Journal;
 namespace Egregore.Client;
 
 /// <summary>
-/// A native program in a world: a bot, an NPC, a desktop game. It is a member like a browser's tab: it has a key, a
-/// copy of the rows, its own motion ahead of the server, and direct links.
+/// A native client, for a bot, an NPC or a desktop game. Like a browser client, it has a key, a cache of the rows,
+/// client-side prediction of its own movement, and direct links to peers.
 /// </summary>
 /// <remarks>
-/// One thread, the program's own: call <see cref="Update"/> once a frame. Everything else here shows what the last
-/// update took. If the server goes away, players still see each other move, calls wait, and the client connects again
-/// by itself.
+/// Use it from one thread, and call <see cref="Update"/> once per frame. The other members show the state as of the
+/// last update. If the server goes down, players still see each other move, reducer calls wait, and the client
+/// reconnects automatically.
 /// </remarks>
 public sealed class GameClient : IAsyncDisposable, IDisposable
 {
@@ -96,16 +96,16 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         _idleTimer = time.CreateTimer(_ => CheckIdle(), null, period, period);
     }
 
-    /// <summary>The member itself, for what this class does not show: mesh, figures, events.</summary>
+    /// <summary>The client core, for what this class does not expose: the mesh, metrics and events.</summary>
     public Participant Participant { get; }
 
     /// <summary>The player's own id.</summary>
     public PeerId Self => Participant.Self;
 
-    /// <summary>The own player, ahead of the server.</summary>
+    /// <summary>The local player, predicted ahead of the server.</summary>
     public GamePlayer Me => Players[0];
 
-    /// <summary>Everybody who is seen, the own player first.</summary>
+    /// <summary>All visible players, the local player first.</summary>
     public IReadOnlyList<GamePlayer> Players { get; private set; } = [];
 
     /// <summary>The room's name, or the code of a private one; empty in the server's main world.</summary>
@@ -115,29 +115,31 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     public bool IsLive => Participant.TruthLive;
 
     /// <summary>
-    /// Why the server does not let the player back in; null while it does. The same player is here from elsewhere, for
-    /// example, or the server runs another version of the game.
+    /// Why the server refuses to let the player reconnect, or null. For example, the same player has joined from
+    /// elsewhere, or the server runs another version of the game.
     /// </summary>
     public string? Refusal =>
         Participant.TruthState == TruthState.Refused ? Participant.TruthRefusal?.Text ?? "" : null;
 
-    /// <summary>Players to whom there is a direct link now.</summary>
+    /// <summary>The number of open direct links to other players.</summary>
     public int DirectLinkCount => _host.Links?.OpenCount ?? 0;
 
-    /// <summary>Why <see cref="GameClientOptions.ModulesFolder"/> could not be written last; null: it could.</summary>
+    /// <summary>
+    /// The error of the last write to <see cref="GameClientOptions.ModulesFolder"/>, or null if it succeeded.
+    /// </summary>
     public string? ModulesProblem => _store?.Problem;
 
     private double NowMs => _startMs + _time.GetElapsedTime(_startStamp).TotalMilliseconds;
 
-    /// <summary>Joins a world. When it ends, the player has a place, and all rows are here.</summary>
-    /// <param name="server">As a browser would open it, <c>http://HOST:PORT</c>, with its path prefix.</param>
-    /// <param name="game">The game: the class that the server runs, an object of its own for each client.</param>
+    /// <summary>Joins a world. Completes when the player has a position and the initial rows have arrived.</summary>
+    /// <param name="server">The server's URL, <c>http://HOST:PORT</c>, including any path prefix.</param>
+    /// <param name="game">An instance of the class that the server runs. Each client needs its own.</param>
     /// <param name="options">Name, room, key and links.</param>
-    /// <param name="time">Where time comes from; the system's by default.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="HttpRequestException">The server is not there, or refuses; the message says why.</exception>
+    /// <param name="time">The clock. Default: the system clock.</param>
+    /// <param name="cancellationToken">Cancels the join.</param>
+    /// <exception cref="HttpRequestException">The server is unreachable or refuses; the message says why.</exception>
     /// <exception cref="IOException">The key's file or the modules' folder cannot be read or written.</exception>
-    /// <exception cref="CryptographicException">It holds no key.</exception>
+    /// <exception cref="CryptographicException">The key file contains no valid key.</exception>
     public static async Task<GameClient> JoinAsync(
         Uri server,
         Game game,
@@ -176,13 +178,15 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>What the player holds down from now on, as the motion has it: <see cref="TopDownInput"/>.</summary>
-    /// <exception cref="ArgumentException">The game's motion has another input.</exception>
+    /// <summary>
+    /// Sets the player's input until the next call. Use the motion's input type, such as <see cref="TopDownInput"/>.
+    /// </summary>
+    /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
     public void Move<TInput>(TInput input)
         where TInput : unmanaged => Move(MemoryMarshal.AsBytes(new ReadOnlySpan<TInput>(in input)));
 
-    /// <summary>The same for an input that is bytes already.</summary>
-    /// <exception cref="ArgumentException">The game's motion has another input.</exception>
+    /// <summary>Sets the player's input from its serialized bytes, until the next call.</summary>
+    /// <exception cref="ArgumentException">The size differs from that of the game's input.</exception>
     public void Move(ReadOnlySpan<byte> input)
     {
         if (input.Length != _input.Length)
@@ -190,13 +194,14 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         input.CopyTo(_input);
     }
 
-    /// <summary>The rows of a table, with own actions ahead of the server.</summary>
+    /// <summary>The cached rows of a table, including the changes of this client's predicted reducer calls.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> => Participant.Cache.Db.Table<TRow, TKey>();
 
     /// <summary>
-    /// A player's name, also of one of the last 1,000 who were here; the beginning of the id where it is not known.
+    /// Returns the name of a current player or of one of the last 1,000. If the name is unknown, returns the first six
+    /// digits of the id.
     /// </summary>
     public string NameOf(PeerId player)
     {
@@ -205,10 +210,12 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Asks the server to run a reducer. The task ends in the <see cref="Update"/> that takes the answer, when the
-    /// server has done it and kept it, so what awaits it goes on in the program's own thread.
+    /// Calls a reducer on the server. The server answers once the transaction is durable. The task completes inside the
+    /// <see cref="Update"/> that receives the answer, so continuations run on the program's own thread.
     /// </summary>
-    /// <exception cref="ReducerRejectedException">From the task: the server said no, and why.</exception>
+    /// <exception cref="ReducerRejectedException">
+    /// From the task: the server rejected the call; the message says why.
+    /// </exception>
     /// <exception cref="InvalidOperationException">
     /// Too many calls wait for an answer. From the task: <see cref="Update"/> was not called for 15 to 20 seconds.
     /// </exception>
@@ -227,14 +234,15 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Raised with what a player says, in <see cref="Update"/>; with this one's own words, in <see cref="Say"/>. Nobody
-    /// keeps them: those who come later do not hear them.
+    /// Raised for each chat message: in <see cref="Update"/> for other players, and in <see cref="Say"/> for the local
+    /// player. Messages are not stored, so players who join later do not receive them.
     /// </summary>
     public event Action<PeerId, string>? Said;
 
-    /// <summary>Says something to all players.</summary>
+    /// <summary>Sends a chat message to all players.</summary>
     /// <returns>
-    /// False: it is empty, longer than <see cref="ParticipantOptions.SayBytesMax"/>, or too soon after the last.
+    /// False if the text is empty or longer than <see cref="ParticipantOptions.SayBytesMax"/>, or the rate limit is
+    /// reached.
     /// </returns>
     public bool Say(string text)
     {
@@ -263,12 +271,12 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Reports a player who breaks the rules. The server asks others who see the player; a report alone costs nobody
-    /// anything but, if nobody agrees, the one who made it.
+    /// Reports a player for breaking the rules. The server asks other players who can see that player. A report alone
+    /// never penalizes the reported player; if no one confirms it, it counts against the reporter.
     /// </summary>
     /// <param name="player">One of <see cref="Players"/>.</param>
-    /// <param name="reason">What it does, 1 to 200 bytes in UTF-8.</param>
-    /// <returns>False: there is no server, the player is not near, or the reason is empty or too long.</returns>
+    /// <param name="reason">What the player did, 1 to 200 bytes in UTF-8.</param>
+    /// <returns>False if there is no connection, the player is not near, or the reason is empty or too long.</returns>
     public bool Report(PeerId player, string reason)
     {
         var isSent = Participant.Report(player, reason);
@@ -276,7 +284,9 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         return isSent;
     }
 
-    /// <summary>Takes what came, moves the player on, and sends what there is to say. Once a frame.</summary>
+    /// <summary>
+    /// Processes received messages, advances the local player, and sends queued messages. Call it once per frame.
+    /// </summary>
     public void Update()
     {
         var now = NowMs;
@@ -306,10 +316,12 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>What went through the socket since the last call.</summary>
+    /// <summary>Returns the socket's traffic since the last call.</summary>
     public (long BytesIn, long BytesOut, long MessagesIn) TakeFigures() => _host.TakeFigures();
 
-    /// <summary>Says goodbye: the others no longer see the player. Calls without an answer are cancelled.</summary>
+    /// <summary>
+    /// Leaves the world, so that other players no longer see this one. Unanswered calls are cancelled.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (_hasLeft)
@@ -327,7 +339,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// As <see cref="DisposeAsync"/>, and waits for it: for programs whose window must stay in their first thread.
+    /// A blocking <see cref="DisposeAsync"/>, for programs whose window must stay on the main thread.
     /// </summary>
     public void Dispose() => Task.Run(() => DisposeAsync().AsTask()).GetAwaiter().GetResult();
 

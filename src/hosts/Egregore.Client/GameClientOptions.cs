@@ -2,51 +2,53 @@ using Egregore.World.Client;
 
 namespace Egregore.Client;
 
-/// <summary>How a native program joins a world.</summary>
+/// <summary>The settings with which a native client joins a world.</summary>
 public sealed record GameClientOptions
 {
-    /// <summary>The name that others see, cut to 32 characters. Default empty: the server gives one.</summary>
+    /// <summary>The display name, truncated to 32 characters. Default empty: the server assigns one.</summary>
     public string Name { get; init; } = "";
 
     /// <summary>
-    /// A room by name, or a private one by its code. Default null: the server's main world, or what
-    /// <see cref="Private"/> or <see cref="Match"/> says.
+    /// A room's name, or a private room's code. Default null: the server's main world, unless <see cref="Private"/> or
+    /// <see cref="Match"/> is set.
     /// </summary>
     public string? Room { get; init; }
 
-    /// <summary>Whether to make a room that only its code opens; <see cref="GameClient.Room"/> is the code.</summary>
+    /// <summary>
+    /// Whether to create a private room. <see cref="GameClient.Room"/> is then the code for joining it.
+    /// </summary>
     public bool Private { get; init; }
 
-    /// <summary>Whether to be put into a room where others wait.</summary>
+    /// <summary>Whether to use matchmaking, which joins a room where other players wait.</summary>
     public bool Match { get; init; }
 
     /// <summary>
-    /// A file for the player's key, made where it is missing: with it, the player is the same the next time. Default
+    /// The file that stores the player's key, and so its identity, between runs. Created if it is missing. Default
     /// null: a new player each time.
     /// </summary>
     public string? KeyFile { get; init; }
 
     /// <summary>
-    /// A folder for the saved state of client modules, such as the content library. Created if it is missing.
-    /// Default null: nothing is kept.
+    /// A folder for the saved state of client modules, such as the content library. Created if it is missing. Default
+    /// null: nothing is stored.
     /// </summary>
     public string? ModulesFolder { get; init; }
 
     /// <summary>
-    /// Whether to link directly to players near by, over WebRTC. It needs OpenSSL 3; without it the server relays.
+    /// Whether to open direct WebRTC links to nearby players. This needs OpenSSL 3; without it, the server relays.
     /// Default true.
     /// </summary>
     public bool Direct { get; init; } = true;
 
     /// <summary>
-    /// Whether other players are not to learn the own network address: direct links then go through the world's TURN
-    /// server, and where it has none, the server relays. Default false.
+    /// Whether to hide this machine's IP address from other players. Direct links then go through the world's TURN
+    /// server; if there is none, the server relays. Default false.
     /// </summary>
     public bool HideAddress { get; init; }
 
     /// <summary>
-    /// Bounds of the rows and of the calls that wait. A world with more rows ends the session, or the join, with an
-    /// error that names the bound.
+    /// The limits on cached rows and pending calls. If the world has more rows, the session or the join fails with an
+    /// error that names the limit.
     /// </summary>
     public ClientCacheOptions Cache { get; init; } = new();
 }

@@ -2,13 +2,13 @@ using Egregore.Wire;
 
 namespace Egregore.Client;
 
-/// <summary>A player as it is to be drawn now.</summary>
+/// <summary>A player, as it should be drawn in the current frame.</summary>
 /// <param name="Id">The player's id.</param>
 /// <param name="Name">The player's name.</param>
-/// <param name="X">In units of the game.</param>
-/// <param name="Y">In units of the game.</param>
-/// <param name="Z">In units of the game; 0 in a flat one.</param>
-/// <param name="State">The newest state, as the game's motion writes it.</param>
+/// <param name="X">The X coordinate, in units.</param>
+/// <param name="Y">The Y coordinate, in units.</param>
+/// <param name="Z">The Z coordinate, in units; 0 in a 2D game.</param>
+/// <param name="State">The latest motion state, in the format of the game's motion.</param>
 public readonly record struct GamePlayer(
     PeerId Id,
     string Name,

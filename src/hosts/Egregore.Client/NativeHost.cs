@@ -9,13 +9,13 @@ using Egregore.Wire;
 namespace Egregore.Client;
 
 /// <summary>
-/// Carries out what a bot's participant decides: one WebSocket to truth, direct links over WebRTC, a native key.
-/// Without links its dials fail, and the mesh relays through truth. The swarm's one thread calls <see cref="Pump"/> and
-/// everything else; the socket's tasks only fill and empty queues.
+/// Performs the I/O of a native client core: one WebSocket to the server, direct links over WebRTC, and signing.
+/// Without links, connection attempts fail and the mesh relays through the server. Call <see cref="Pump"/> and all
+/// other members from one thread; the socket's tasks only fill and drain queues.
 /// </summary>
-/// <param name="room">The world's room; empty: the main world.</param>
-/// <param name="login">Of this host alone: it knows the node that runs the world.</param>
-/// <param name="key">The player's.</param>
+/// <param name="room">The room's name; empty for the main world.</param>
+/// <param name="login">This host's own login, which tracks the node that runs the world.</param>
+/// <param name="key">The player's key.</param>
 /// <param name="links">Direct links, or null.</param>
 public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, DirectLinks? links)
     : IParticipantHost,
@@ -62,7 +62,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
 
     public DirectLinks? Links => links;
 
-    /// <summary>Tells the links which servers help them to find their way, as truth names them.</summary>
+    /// <summary>Passes the ICE servers that the server announced to the direct links.</summary>
     public void UseIce(IceServers servers)
     {
         if (links is null)
@@ -78,14 +78,14 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         ];
     }
 
-    /// <summary>Whether the socket to truth is open.</summary>
+    /// <summary>Whether the WebSocket to the server is open.</summary>
     public bool Connected => _opened && !_closed;
 
     private long _bytesIn;
     private long _bytesOut;
     private long _messagesIn;
 
-    /// <summary>Bytes in and out and messages in since the last call.</summary>
+    /// <summary>Returns the bytes received, bytes sent and messages received since the last call.</summary>
     public (long BytesIn, long BytesOut, long MessagesIn) TakeFigures()
     {
         var figures = (_bytesIn, _bytesOut, _messagesIn);
@@ -94,12 +94,10 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     }
 
     /// <summary>Logs in and opens the socket.</summary>
-    /// <exception cref="HttpRequestException">The server is not there or refused.</exception>
+    /// <exception cref="HttpRequestException">The server is unreachable or refused the login.</exception>
     public async Task ConnectAsync(long nowMs, CancellationToken cancel) => Opened(await OpenAsync(cancel), nowMs);
 
-    /// <summary>
-    /// Hands over what came, and sends what the participant had to say since the last time, in one go.
-    /// </summary>
+    /// <summary>Delivers received messages to the client core, and sends its queued messages in one batch.</summary>
     public void Pump(long nowMs)
     {
         while (_refusedDials.TryDequeue(out var dial))
@@ -238,7 +236,9 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         _receiving = ReceiveAsync(opened.Socket);
     }
 
-    /// <summary>Sends what was collected since the last flush, unless the last send is still under way.</summary>
+    /// <summary>
+    /// Sends the messages queued since the last flush, unless the previous send is still in progress.
+    /// </summary>
     public void Flush()
     {
         if (_outgoing.Length == 0 || !_sending.IsCompleted || !Connected)
@@ -293,8 +293,8 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     ) => _verified.Enqueue((request, _keys.Verify(publicKey, bytes, signature)));
 
     /// <summary>
-    /// Says goodbye to truth and neighbours, and waits until truth has closed the socket, for a second at most. Then
-    /// only <see cref="DisposeAsync"/> may follow.
+    /// Notifies the server and neighbours that the player leaves, and waits at most a second for the server to close
+    /// the socket. Afterwards, only <see cref="DisposeAsync"/> may be called.
     /// </summary>
     public async Task LeaveAsync(long nowMs)
     {

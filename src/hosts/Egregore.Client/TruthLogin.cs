@@ -8,11 +8,11 @@ using Egregore.Wire;
 namespace Egregore.Client;
 
 /// <summary>
-/// The HTTP half of joining a world: a challenge is signed, a ticket comes back. See docs/server-protocol.md.
+/// The HTTP part of joining a world: the client signs a challenge and receives a ticket. See docs/server-protocol.md.
 /// </summary>
 /// <remarks>
-/// Begins with the client's base address. Where a server has several nodes, <see cref="FindAsync"/> leads to the one
-/// that runs the world, and remembers the others: any of them can be asked when that one is gone.
+/// It starts at the client's base address. In a cluster, <see cref="FindAsync"/> finds the node that runs the world,
+/// and remembers the other nodes for failover.
 /// </remarks>
 public sealed class TruthLogin(HttpClient http)
 {
@@ -22,12 +22,12 @@ public sealed class TruthLogin(HttpClient http)
     private Uri[] _nodes = [Folder(http.BaseAddress!)];
 
     /// <summary>
-    /// Asks all known nodes where a world runs, and takes the first answer. From now on tickets are of that node.
+    /// Asks all known nodes where a world runs, and uses the first answer. Later tickets come from that node.
     /// </summary>
-    /// <param name="path">Of its WebSocket: <c>/ws</c>, or <c>/ws/ROOM</c>.</param>
-    /// <param name="cancel">Gives up.</param>
-    /// <returns>Where its WebSocket is.</returns>
-    /// <exception cref="HttpRequestException">As of <see cref="TicketAsync"/>.</exception>
+    /// <param name="path">The WebSocket's path: <c>/ws</c>, or <c>/ws/ROOM</c>.</param>
+    /// <param name="cancel">Cancels the request.</param>
+    /// <returns>The WebSocket's URL.</returns>
+    /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
     public async Task<Uri> FindAsync(string path, CancellationToken cancel)
     {
         using var answered = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -51,10 +51,10 @@ public sealed class TruthLogin(HttpClient http)
         }
     }
 
-    /// <summary>Goes on at a node that the server has named; from now on tickets are of that one.</summary>
-    /// <param name="node">Its address; empty: the same as before.</param>
-    /// <param name="path">Of the WebSocket there.</param>
-    /// <returns>Where that is.</returns>
+    /// <summary>Follows the server's redirect to a node. Later tickets come from that node.</summary>
+    /// <param name="node">The node's address; empty for the current node.</param>
+    /// <param name="path">The WebSocket's path on that node.</param>
+    /// <returns>The WebSocket's URL.</returns>
     public Uri Turn(string node, string path)
     {
         if (node.Length > 0)
@@ -82,7 +82,7 @@ public sealed class TruthLogin(HttpClient http)
             : await FailureAsync(reply, cancel);
     }
 
-    /// <exception cref="HttpRequestException">The server is not there, or refused; the message says why.</exception>
+    /// <exception cref="HttpRequestException">The server is unreachable or refuses; the message says why.</exception>
     public async Task<string> TicketAsync(EcdsaP256 key, CancellationToken cancel)
     {
         var publicKey = Base64Url.EncodeToString(key.PublicKey.Span);
@@ -109,16 +109,16 @@ public sealed class TruthLogin(HttpClient http)
         return ticket.Ticket;
     }
 
-    /// <summary>The seed of the server's world, of which games make land.</summary>
-    /// <exception cref="HttpRequestException">As of <see cref="TicketAsync"/>.</exception>
+    /// <summary>Fetches the world's seed, from which games generate procedural terrain.</summary>
+    /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
     public async Task<ulong> SeedAsync(CancellationToken cancel)
     {
         using var reply = await http.GetAsync(new Uri(_node, "api/world"), cancel);
         return ulong.Parse((await ReadAsync(reply, LoginJson.Default.WorldReply, cancel)).Seed);
     }
 
-    /// <summary>The name of the room that the options ask for; empty: the main world.</summary>
-    /// <exception cref="HttpRequestException">As of <see cref="TicketAsync"/>.</exception>
+    /// <summary>Returns the name of the room that the options select; empty for the main world.</summary>
+    /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
     public async Task<string> RoomAsync(GameClientOptions options, CancellationToken cancel)
     {
         if (options is { Room: null, Private: false, Match: false })

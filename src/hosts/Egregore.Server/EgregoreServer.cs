@@ -18,7 +18,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 namespace Egregore.Server;
 
 /// <summary>
-/// A world's server, ready made: Kestrel, <see cref="EgregoreServices.AddEgregore"/> and
+/// A standalone game server: Kestrel, configured with <see cref="EgregoreServices.AddEgregore"/> and
 /// <see cref="EgregoreServices.MapEgregore"/>.
 /// </summary>
 public sealed class EgregoreServer : IAsyncDisposable
@@ -49,25 +49,26 @@ public sealed class EgregoreServer : IAsyncDisposable
         ];
     }
 
-    /// <summary>Where it listens; with the port that was taken when 0 was asked for.</summary>
+    /// <summary>The address that the server listens on. If port 0 was requested, it has the assigned port.</summary>
     public Uri Address { get; }
 
     /// <summary>
-    /// Where other devices in the network reach it, the likeliest address first; empty without
-    /// <see cref="ServerOptions.LanPort"/>.
+    /// The server's addresses for other devices on the LAN, the most likely first. Empty unless
+    /// <see cref="ServerOptions.LanPort"/> is set.
     /// </summary>
     public IReadOnlyList<Uri> LanAddresses { get; }
 
     /// <summary>The application's services.</summary>
     public IServiceProvider Services => _app.Services;
 
-    /// <summary>Opens the world and listens.</summary>
+    /// <summary>Opens the world and starts listening.</summary>
     /// <param name="game">The game.</param>
-    /// <param name="options">Its settings.</param>
-    /// <param name="configure">Overrides parts, such as the clock or the store.</param>
-    /// <param name="cancellationToken">Gives up starting.</param>
-    /// <exception cref="EgregoreEnvironmentException">The environment does not let it run; the message is one line for
-    /// the person.</exception>
+    /// <param name="options">The server's options.</param>
+    /// <param name="configure">Overrides services, such as the clock or the journal store.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="EgregoreEnvironmentException">
+    /// The server cannot run in this environment; the message is one line for the operator.
+    /// </exception>
     public static async Task<EgregoreServer> StartAsync(
         Game game,
         ServerOptions options,
@@ -124,12 +125,12 @@ public sealed class EgregoreServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts and runs until the process is asked to end (Ctrl-C, SIGTERM) or the token is.</summary>
+    /// <summary>Starts the server, and runs it until Ctrl-C, SIGTERM or cancellation.</summary>
     /// <param name="game">The game.</param>
-    /// <param name="options">Its settings.</param>
-    /// <param name="started">Told when it listens.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="EgregoreEnvironmentException">The environment does not let it run.</exception>
+    /// <param name="options">The server's options.</param>
+    /// <param name="started">Called once the server is listening.</param>
+    /// <param name="cancellationToken">Stops the server.</param>
+    /// <exception cref="EgregoreEnvironmentException">The server cannot run in this environment.</exception>
     public static async Task RunAsync(
         Game game,
         ServerOptions options,
@@ -169,7 +170,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         await stopped;
     }
 
-    /// <summary>Tells sessions, keeps what is not kept yet, and stops.</summary>
+    /// <summary>Notifies the clients, persists pending transactions, and stops the server.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_isAbandoned)

@@ -46,8 +46,8 @@ public static class EgregoreServices
     }
 
     /// <summary>
-    /// Registers the world and all it needs. Override a part by registering it first (<see cref="TimeProvider"/>,
-    /// <see cref="IJournalStore"/>).
+    /// Registers the world and its services. To override a service, such as <see cref="TimeProvider"/> or
+    /// <see cref="IJournalStore"/>, register it first.
     /// </summary>
     /// <exception cref="EgregoreEnvironmentException">An option is out of its bounds.</exception>
     public static IServiceCollection AddEgregore(this IServiceCollection services, Game game, ServerOptions options)

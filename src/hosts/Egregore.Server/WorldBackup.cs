@@ -5,16 +5,18 @@ using Egregore.World.Journal;
 namespace Egregore.Server;
 
 /// <summary>
-/// Copies of a data folder, with its rooms, its helpers' credits and its keys: keep them as safe as the folder itself.
+/// Backs up a data folder, including its rooms, helper credits and keys. Protect a backup like the folder itself.
 /// </summary>
 public static class WorldBackup
 {
     private static readonly string[] s_left = ["-wal", "-shm", "-journal", ".lock", ".salvage"];
 
-    /// <summary>Copies a data folder, also while a server runs with it.</summary>
+    /// <summary>Copies a data folder, even while a server uses it.</summary>
     /// <param name="from">The data folder, or an earlier copy.</param>
-    /// <param name="to">The new folder; it is there once it is complete.</param>
-    /// <param name="until">Leaves out what happened later. Default null: nothing.</param>
+    /// <param name="to">The new folder. It appears only when the copy is complete.</param>
+    /// <param name="until">
+    /// Omits everything after this time, for point-in-time recovery. Default null: copies everything.
+    /// </param>
     /// <returns>
     /// One sentence for each journal that is damaged, and for each room whose journal does not reach back that far.
     /// Both are copied as they are.

@@ -7,10 +7,10 @@ using Egregore.World.Crowds;
 namespace Egregore.Voxels;
 
 /// <summary>
-/// Players are bodies among blocks: they walk, run, jump, fall and swim (<see cref="VoxelMovement"/>). The game says
-/// which blocks there are.
+/// A motion for voxel worlds: players walk, run, jump, fall and swim (<see cref="VoxelMovement"/>). The game supplies
+/// the blocks.
 /// </summary>
-/// <typeparam name="TVoxels">Answers for every block. A struct: it is made anew for each step.</typeparam>
+/// <typeparam name="TVoxels">Looks up blocks. Use a struct, because a new one is created for each step.</typeparam>
 public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
     where TVoxels : IVoxelSource
 {
@@ -48,15 +48,17 @@ public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
     /// <summary>The tick rate, and the speeds that follow from it. It must not change. Default: 20 Hz.</summary>
     protected virtual MovementLimits Limits => MovementLimits.Default;
 
-    /// <summary>World time, milliseconds: what changed a moment ago may not have reached everybody yet.</summary>
+    /// <summary>
+    /// The world time in milliseconds. Use it to allow for recent changes that not all clients have received.
+    /// </summary>
     protected long NowMs { get; private set; }
 
-    /// <summary>The blocks as a body meets them.</summary>
-    /// <param name="world">The tables as this machine has them.</param>
-    /// <param name="sinceMs">How long nothing was heard of the body; 0 for the own one.</param>
+    /// <summary>Returns the blocks that players collide with.</summary>
+    /// <param name="world">This machine's copy of the tables.</param>
+    /// <param name="sinceMs">The milliseconds since the player's previous state; 0 for the local player.</param>
     protected abstract TVoxels Voxels(Database world, long sinceMs);
 
-    /// <summary>Where a player begins who was never here.</summary>
+    /// <summary>Returns the spawn state of a new player.</summary>
     protected abstract MoveState Start(PeerId peer);
 
     /// <inheritdoc/>
@@ -99,9 +101,9 @@ public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Velocity x and z in 1/256 block a tick, y in 1/64, yaw in 256 to the turn, pitch, flags and what is held down:
-    /// what the eye needs between two frames, and what the body goes on with after the last one. All round towards
-    /// zero, so that nobody seems to be faster than the rules allow.
+    /// Packs what interpolation and extrapolation need: velocity (x and z in 1/256 block per tick, y in 1/64), yaw (256
+    /// per full turn), pitch, flags and buttons. Velocities round towards zero, so that no player appears faster than
+    /// the rules allow.
     /// </remarks>
     public void Pack(ReadOnlySpan<byte> state, Span<byte> look)
     {

@@ -2,10 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Egregore.Voxels;
 
-/// <summary>What a player of a <see cref="Voxel{TVoxels}"/> game holds down.</summary>
-/// <param name="Yaw">Heading, 65,536 to the turn: 0 looks to -z, a quarter turn to -x.</param>
+/// <summary>A player's input in a <see cref="Voxel{TVoxels}"/> game.</summary>
+/// <param name="Yaw">The heading; a full turn is 65,536. 0 faces -z, and a quarter turn faces -x.</param>
 /// <param name="Pitch">-127 straight down to 127 straight up.</param>
-/// <param name="Buttons">Keys.</param>
-/// <remarks>Six bytes, as a state ends with them: the last two are the step's own, and no input.</remarks>
+/// <param name="Buttons">The buttons that are held down.</param>
+/// <remarks>Six bytes, to match the end of a state. The last two are written by the step and are not input.</remarks>
 [StructLayout(LayoutKind.Sequential, Pack = 2, Size = 6)]
 public readonly record struct VoxelInput(ushort Yaw, sbyte Pitch, MoveButtons Buttons);

@@ -2,7 +2,7 @@ namespace Egregore.Voxels;
 
 public static partial class VoxelMovement
 {
-    /// <summary>All buttons there are.</summary>
+    /// <summary>The mask of all valid buttons.</summary>
     public const MoveButtons ButtonsKnown =
         MoveButtons.Forward
         | MoveButtons.Back
@@ -19,19 +19,19 @@ public static partial class VoxelMovement
     private const int RoundingPerTick = 2;
 
     /// <summary>
-    /// Whether <paramref name="next"/> may follow <paramref name="previous"/>. One tick apart: it must be what
-    /// <see cref="Step"/> gives for the input that it carries. Up to <see cref="MovementLimits.GapTicksMax"/> apart:
-    /// bounds on distance, rise, fall and speed, no solid voxel inside the body, free fall exact where there is nothing
-    /// to touch, and a way between the two that does not pass through walls. Further apart: the distance, and no solid
-    /// voxel inside the body, else Ignore.
+    /// Validates that <paramref name="next"/> can follow <paramref name="previous"/>. After one tick, it must equal the
+    /// result of <see cref="Step"/> for the input that it carries. After up to <see cref="MovementLimits.GapTicksMax"/>
+    /// ticks, distance, rise, fall and speed must be within bounds, the body must not overlap a solid voxel, an
+    /// unobstructed fall must be exact, and a path must exist that crosses no wall. After more ticks, only distance and
+    /// overlap are checked, and the verdict is Ignore if they pass.
     /// </summary>
     /// <remarks>
-    /// Every bound is one that no sequence of steps exceeds: an honest body is never rejected, but where voxels that it
-    /// touched are in doubt it is ignored.
+    /// No legal sequence of steps exceeds a bound, so an honest player is never rejected. If the body touched unknown
+    /// or uncertain voxels, the verdict is Ignore.
     /// </remarks>
-    /// <param name="previous">The last state judged.</param>
-    /// <param name="next">The state to judge; any content.</param>
-    /// <param name="ticks">Ticks from one to the other; below 1 (late or repeated) is ignored.</param>
+    /// <param name="previous">The last validated state.</param>
+    /// <param name="next">The state to validate, with any content.</param>
+    /// <param name="ticks">The ticks between the states. Below 1 (late or repeated), the verdict is Ignore.</param>
     /// <param name="voxels">The world as this node knows it.</param>
     /// <param name="limits">The world's rules.</param>
     public static Verdict Check<TVoxels>(
@@ -66,8 +66,8 @@ public static partial class VoxelMovement
     }
 
     /// <summary>
-    /// Whether <paramref name="next"/> may follow so many ticks after <paramref name="previous"/>, whatever blocks
-    /// there are: the bounds on distance, rise, fall and speed.
+    /// Validates that <paramref name="next"/> can follow <paramref name="previous"/> after the given ticks, regardless
+    /// of terrain. It checks only the bounds on distance, rise, fall and speed.
     /// </summary>
     public static Verdict CheckAnywhere(in MoveState previous, in MoveState next, int ticks, MovementLimits limits) =>
         Possible(previous, limits) && Possible(next, limits)

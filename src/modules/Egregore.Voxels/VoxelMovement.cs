@@ -1,16 +1,17 @@
 namespace Egregore.Voxels;
 
 /// <summary>
-/// How a body moves among voxels: one fixed tick, integers only, the same on every host. Truth, neighbours and the
-/// player's own tab all run this.
+/// Character movement among voxels, with a fixed tick and integer arithmetic, so that it is deterministic. The server,
+/// nearby peers and the player's own client all run it.
 /// </summary>
-/// <remarks>Pure, allocates nothing. About 30 voxels are read a step.</remarks>
+/// <remarks>Pure and allocation-free. A step reads about 30 voxels.</remarks>
 public static partial class VoxelMovement
 {
     /// <summary>One tick: velocity from input, then movement by axis with collision, then gravity.</summary>
-    /// <param name="state">Where the body is. Any content: positions beyond the world's edge come back to it, speeds to
-    /// their limits.</param>
-    /// <param name="input">What its owner wants.</param>
+    /// <param name="state">
+    /// The current state, with any content: position and velocity are clamped to their limits.
+    /// </param>
+    /// <param name="input">The player's input.</param>
     /// <param name="voxels">The world.</param>
     /// <param name="limits">The world's rules.</param>
     public static MoveState Step<TVoxels>(in MoveState state, MoveInput input, TVoxels voxels, MovementLimits limits)

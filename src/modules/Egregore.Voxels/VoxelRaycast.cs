@@ -1,27 +1,24 @@
 namespace Egregore.Voxels;
 
-/// <summary>What a ray met.</summary>
-/// <param name="X">The voxel.</param>
-/// <param name="Y">The voxel.</param>
-/// <param name="Z">The voxel.</param>
-/// <param name="NormalX">The face that was met points this way; (0, 0, 0) when the ray started inside the
-/// voxel.</param>
+/// <summary>The voxel that a ray hit.</summary>
+/// <param name="X">The voxel's X coordinate.</param>
+/// <param name="Y">The voxel's Y coordinate.</param>
+/// <param name="Z">The voxel's Z coordinate.</param>
+/// <param name="NormalX">The normal of the face that was hit; (0, 0, 0) if the ray started inside the voxel.</param>
 /// <param name="NormalY">See <paramref name="NormalX"/>.</param>
 /// <param name="NormalZ">See <paramref name="NormalX"/>.</param>
 public readonly record struct VoxelHit(int X, int Y, int Z, int NormalX, int NormalY, int NormalZ);
 
-/// <summary>
-/// Which voxel a player looks at: Amanatides and Woo, "A Fast Voxel Traversal Algorithm" (1987), in integers.
-/// </summary>
+/// <summary>Integer raycasts through voxels: Amanatides and Woo, "A Fast Voxel Traversal Algorithm" (1987).</summary>
 public static class VoxelRaycast
 {
     private const int Shift = MoveState.BlockShift;
 
-    /// <summary>Looks from the eyes of a body along its heading.</summary>
-    /// <param name="state">The body.</param>
-    /// <param name="reachUnits">How far, in 1/4096 block; at most 64 blocks.</param>
-    /// <param name="voxels">The world; solid voxels are met, unknown ones end the look without a hit.</param>
-    /// <param name="limits">For the eyes' height.</param>
+    /// <summary>Casts a ray from a player's eyes in the view direction. Returns whether it hit a solid voxel.</summary>
+    /// <param name="state">The player's state.</param>
+    /// <param name="reachUnits">The ray's length, in 1/4096 block; clamped to 64 blocks.</param>
+    /// <param name="voxels">The world. An unknown voxel ends the ray without a hit.</param>
+    /// <param name="limits">Supplies the eye height.</param>
     /// <param name="hit">The first solid voxel.</param>
     public static bool Look<TVoxels>(
         in MoveState state,
@@ -41,14 +38,14 @@ public static class VoxelRaycast
         return Cast(state.X, state.Y + limits.EyeHeight, state.Z, dx, sinPitch, dz, reachUnits, voxels, out hit);
     }
 
-    /// <summary>Follows a ray from voxel to voxel.</summary>
+    /// <summary>Casts a ray. Returns whether it hit a solid voxel.</summary>
     /// <param name="x">Start, in 1/4096 block.</param>
     /// <param name="y">Start, in 1/4096 block.</param>
     /// <param name="z">Start, in 1/4096 block.</param>
     /// <param name="dx">Direction, of length 2^14.</param>
     /// <param name="dy">Direction, of length 2^14.</param>
     /// <param name="dz">Direction, of length 2^14.</param>
-    /// <param name="reachUnits">How far, in 1/4096 block; at most 64 blocks.</param>
+    /// <param name="reachUnits">The ray's length, in 1/4096 block; clamped to 64 blocks.</param>
     /// <param name="voxels">The world.</param>
     /// <param name="hit">The first solid voxel.</param>
     public static bool Cast<TVoxels>(

@@ -5,16 +5,16 @@ namespace Egregore;
 /// by reducers through a property that the build adds to the class: <c>Coins</c> for a record <c>Coin</c>.
 /// </summary>
 /// <remarks>
-/// Parameters of the record are the row's fields, in their order. A world that has rows can take new parameters at the
-/// end, with a default.
+/// The record's parameters are the row's fields, in order. If the table already has stored rows, add new parameters at
+/// the end and give them a default.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class TableAttribute : Attribute
 {
-    /// <summary>The property's name; null: the record's, in the plural.</summary>
+    /// <summary>The property's name. Default null: the record's name in the plural.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Whether rows stay on the server: no player is sent them.</summary>
+    /// <summary>Whether rows stay on the server and are never sent to clients.</summary>
     public bool Private { get; init; }
 
     /// <summary>
@@ -47,32 +47,31 @@ public sealed class RemovedTableAttribute(params string[] names) : Attribute
     public IReadOnlyList<string> Names { get; } = names;
 }
 
-/// <summary>Marks the field that names a row of a table. Each table has one.</summary>
+/// <summary>Marks a table's primary key. Each table has exactly one.</summary>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class KeyAttribute : Attribute;
 
 /// <summary>
-/// Marks a field by whose value rows can be found, as in <c>ItemsByOwner(player)</c>, or a property that the record
-/// calculates from its fields.
+/// Indexes a field or a computed property, so that rows can be found by its value, as in <c>ItemsByOwner(player)</c>.
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class IndexAttribute : Attribute;
 
 /// <summary>
-/// Marks the <see cref="Cell"/> that a row is in, a field or a property that the record calculates from its
-/// fields: players are sent the rows around them alone. A cell is 16 units wide.
+/// Marks the field or computed property that gives a row's <see cref="Cell"/>, for interest management: each player
+/// receives only the rows in nearby cells. A cell is 16 units wide.
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class CellAttribute : Attribute;
 
 /// <summary>
-/// Numbers of fields that a table or a reducer had in an earlier version, counted from 0 with those that are still
-/// there: nothing else takes their places, so that kept rows and calls read as before.
+/// Reserves the numbers of fields that were removed from a table or a reducer, so that stored rows and calls stay
+/// readable. Fields are numbered from 0, counting both current and removed fields.
 /// </summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method, Inherited = false)]
 public sealed class GoneAttribute(params int[] fields) : Attribute
 {
-    /// <summary>The numbers.</summary>
+    /// <summary>The numbers of the removed fields.</summary>
     public IReadOnlyList<int> Fields { get; } = fields;
 }
 
@@ -83,11 +82,15 @@ public sealed class GoneAttribute(params int[] fields) : Attribute
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class ReducerAttribute : Attribute
 {
-    /// <summary>Whether the player's own machine runs it at once, and takes it back where the server decides
-    /// otherwise.</summary>
+    /// <summary>
+    /// Enables client-side prediction: the caller's client runs the reducer at once, and rolls it back if the server's
+    /// result differs.
+    /// </summary>
     public bool Predicted { get; init; }
 
-    /// <summary>Whether players may not call it: it runs when the game schedules it.</summary>
+    /// <summary>
+    /// Whether players are forbidden to call it. The game can still schedule it, and server code can call it.
+    /// </summary>
     public bool Internal { get; init; }
 }
 

@@ -1,9 +1,9 @@
 namespace Egregore;
 
 /// <summary>
-/// The environment does not let the server run: a taken port, a folder that cannot be written, a journal beyond
-/// recovery. <see cref="Exception.Message"/> is one clear line for the person; a command line prints it and ends with
-/// <see cref="ExitCode"/>.
+/// The server cannot run in its environment: for example, a port is in use, a folder is not writable, or the journal
+/// cannot be recovered. <see cref="Exception.Message"/> is one line for the operator. The command line prints it and
+/// exits with <see cref="ExitCode"/>.
 /// </summary>
 public sealed class EgregoreEnvironmentException : Exception
 {

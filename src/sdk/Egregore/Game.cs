@@ -15,31 +15,36 @@ public abstract class Game
     /// <summary>The class's name in lower case, as in <c>coin-rush</c>.</summary>
     public virtual string Name => Lower(GetType().Name);
 
-    /// <summary>Raise it when rows change their meaning. Default 1.</summary>
+    /// <summary>The game's version. Increase it when the meaning of rows changes. Default 1.</summary>
     public virtual int Version => 1;
 
-    /// <summary>Players that one room takes at once, 1 to 1,000; 0: the game has no rooms. Default 64.</summary>
+    /// <summary>
+    /// The maximum number of players in one room, 1 to 1,000, or 0 for a game without rooms. Default 64.
+    /// </summary>
     public virtual int PlayersMax => 64;
 
     /// <summary>
-    /// Players whose place a world remembers, so that they come back to it, 1 to 1,000,000; those seen longest ago are
-    /// forgotten first. Default 10,000.
+    /// The maximum number of players whose last position a world stores for their return, 1 to 1,000,000. The least
+    /// recently seen are evicted first. Default 10,000.
     /// </summary>
     public virtual int KeptPlacesMax => 10_000;
 
     /// <summary>
-    /// Cuts a large world into square zones of so many cells along one side, each with its own part of the rows, so
-    /// that several machines can carry it. A cell has 16 by 16 units. At least 32; default 0: the world stays whole.
+    /// The side length of a zone, in cells of 16 by 16 units. Zones partition a large world and its rows into squares,
+    /// so that several machines can run it. At least 32; default 0: no zones.
     /// </summary>
     public virtual int ZoneCells => 0;
 
     /// <summary>
-    /// Lets a busy zone split into quarters, and those again, down to so many cells along one side. Every table then
-    /// needs a cell or a player, and keys that are unique in the whole world. At least 4; default 0: zones never split.
+    /// The minimum side length of a zone, in cells. A busy zone splits into quadrants, repeatedly, down to this size.
+    /// Every table then needs a cell or a player, and keys that are unique in the whole world. At least 4; default 0:
+    /// zones never split.
     /// </summary>
     public virtual int ZoneCellsMin => 0;
 
-    /// <summary>What the host says of the world; set before anything else here is asked for.</summary>
+    /// <summary>
+    /// The world's options from the host. They are set before the game's tables and motion are created.
+    /// </summary>
     protected WorldOptions Options { get; private set; } = new();
 
     /// <summary>How players move. Default: they do not.</summary>
@@ -61,15 +66,13 @@ public abstract class Game
     /// <summary>While true, <see cref="Modules"/> is not read: a browser has not loaded their assemblies yet.</summary>
     internal bool AreModulesDeferred { get; set; }
 
-    /// <summary>
-    /// Makes a player whom the game plays itself. Default: one that holds down something else every second.
-    /// </summary>
+    /// <summary>Creates a bot for load tests. The default bot changes its input at random every 20 ticks.</summary>
     public virtual IBot NewBot(BotOptions options) => new RestlessBot(options.Seed);
 
-    /// <summary>Runs when a player has come, as a reducer; <c>ctx.Sender</c> is the player.</summary>
+    /// <summary>Runs as a reducer when a player joins; <c>ctx.Sender</c> is the player.</summary>
     protected virtual void OnJoin(ReducerContext ctx) { }
 
-    /// <summary>Runs when a player has left for good, as a reducer.</summary>
+    /// <summary>Runs as a reducer when a player has left and its session has ended.</summary>
     protected virtual void OnLeave(ReducerContext ctx) { }
 
     internal void Define(WorldBuilder world)
@@ -97,7 +100,7 @@ public abstract class Game
         world.Reflex(_motion ??= Motion);
     }
 
-    /// <summary>Registers tables and reducers. The build writes it.</summary>
+    /// <summary>Registers tables and reducers. The source generator writes it.</summary>
     protected abstract void Register(WorldBuilder world);
 
     /// <summary>A class name in lower case, with hyphens between its words.</summary>

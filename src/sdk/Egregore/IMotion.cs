@@ -5,35 +5,37 @@ using Egregore.World.Crowds;
 namespace Egregore;
 
 /// <summary>
-/// How players of a game move: a rule that the player's own machine runs, and that neighbours and the server run again.
-/// Derive from <see cref="Motion{TState, TInput}"/> instead of implementing it.
+/// A game's movement rules. The player's client runs them for client-side prediction; nearby peers and the server run
+/// them again for validation. Derive from <see cref="Motion{TState, TInput}"/> instead of implementing this.
 /// </summary>
 public interface IMotion : IReflexRules, IReflexKeeper
 {
-    /// <summary>Bytes of one tick's input; constant. A state ends with the input that led to it.</summary>
+    /// <summary>
+    /// The constant size of one tick's input, in bytes. A state ends with the input that produced it.
+    /// </summary>
     int InputSizeBytes { get; }
 
-    /// <summary>What an input is made of.</summary>
+    /// <summary>The fields of an input.</summary>
     IReadOnlyList<MotionField> InputFields { get; }
 
-    /// <summary>What a state is made of, beside the input that led to it.</summary>
+    /// <summary>The fields of a state, excluding the input at its end.</summary>
     IReadOnlyList<MotionField> StateFields { get; }
 
-    /// <summary>Where a player begins who was never here.</summary>
+    /// <summary>Writes the spawn state of a new player.</summary>
     /// <param name="peer">The player.</param>
     /// <param name="state">Receives <see cref="IReflexRules.StateSizeBytes"/> bytes.</param>
     void Start(PeerId peer, Span<byte> state);
 
-    /// <summary>One tick.</summary>
-    /// <param name="state">The state before it; any content.</param>
-    /// <param name="input">What the player wants, <see cref="InputSizeBytes"/> bytes of any content.</param>
-    /// <param name="world">The tables as this machine has them.</param>
-    /// <param name="next">Receives the state after it.</param>
+    /// <summary>Simulates one tick.</summary>
+    /// <param name="state">The previous state. It is untrusted and may have any content.</param>
+    /// <param name="input">The player's input: <see cref="InputSizeBytes"/> untrusted bytes.</param>
+    /// <param name="world">This machine's copy of the tables.</param>
+    /// <param name="next">Receives the next state.</param>
     void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next);
 }
 
-/// <summary>A number in a motion's state or input.</summary>
-/// <param name="Name">As the game's struct names it.</param>
-/// <param name="Type">Of FlatBuffers: byte, ubyte, short, ushort, int, uint, long or ulong.</param>
-/// <param name="Offset">Bytes before it.</param>
+/// <summary>An integer field of a motion's state or input.</summary>
+/// <param name="Name">The field's name in the game's struct.</param>
+/// <param name="Type">The FlatBuffers type: byte, ubyte, short, ushort, int, uint, long or ulong.</param>
+/// <param name="Offset">The field's offset in bytes.</param>
 public sealed record MotionField(string Name, string Type, int Offset);

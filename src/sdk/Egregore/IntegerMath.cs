@@ -1,16 +1,18 @@
 namespace Egregore;
 
-/// <summary>Sine and square root in integers: the same on every host by construction.</summary>
+/// <summary>Fixed-point sine, cosine and square root, with identical results on every machine.</summary>
 public static class IntegerMath
 {
-    /// <summary>What <see cref="Sin"/> gives for 1.</summary>
+    /// <summary>The fixed-point value of 1 in the results of <see cref="Sin"/> and <see cref="Cos"/>.</summary>
     public const int One = 1 << 14;
 
     // A quarter turn in 1,024 steps, made by the Taylor series to the 9th power in 2^-28; the largest error is half of
     // 2^-14.
     private static readonly short[] Quarter = MakeQuarter();
 
-    /// <summary>Sine in 2^-14 of an angle of 65,536 to the turn, in steps of 16.</summary>
+    /// <summary>
+    /// The sine, scaled by 2^14. A full turn is 65,536; the angle is rounded down to a multiple of 16.
+    /// </summary>
     public static int Sin(ushort angle)
     {
         var step = angle >> 4 & 0x3FF;
@@ -23,7 +25,9 @@ public static class IntegerMath
         };
     }
 
-    /// <summary>Cosine in 2^-14 of an angle of 65,536 to the turn, in steps of 16.</summary>
+    /// <summary>
+    /// The cosine, scaled by 2^14. A full turn is 65,536; the angle is rounded down to a multiple of 16.
+    /// </summary>
     public static int Cos(ushort angle) => Sin((ushort)(angle + 0x4000));
 
     /// <summary>The largest integer whose square is not above <paramref name="value"/>.</summary>

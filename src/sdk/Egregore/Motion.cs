@@ -8,11 +8,11 @@ using Egregore.World.Crowds;
 namespace Egregore;
 
 /// <summary>
-/// A rule of motion over two structs of whole numbers. It is the same on every machine, because it uses nothing but
-/// integers and what it is given.
+/// Movement rules over two structs of integers. They must be deterministic: use only integer arithmetic and the
+/// arguments, so that every machine computes the same result.
 /// </summary>
-/// <typeparam name="TState">Where a player is, and how fast: integers and enums, without gaps between them.</typeparam>
-/// <typeparam name="TInput">What a player holds down in one tick: the same.</typeparam>
+/// <typeparam name="TState">A player's position and velocity: integers and enums, without padding.</typeparam>
+/// <typeparam name="TInput">A player's input for one tick: integers and enums, without padding.</typeparam>
 public abstract class Motion<TState, TInput> : IMotion
     where TState : unmanaged
     where TInput : unmanaged
@@ -33,31 +33,31 @@ public abstract class Motion<TState, TInput> : IMotion
     /// <inheritdoc/>
     public int InputSizeBytes => Unsafe.SizeOf<TInput>();
 
-    /// <summary>Bytes of a state, with the input that led to it behind it.</summary>
+    /// <summary>The size of a state in bytes, including the input at its end.</summary>
     public int StateSizeBytes => StateBytes + InputSizeBytes;
 
-    /// <summary>Ticks a second, 10 to 60. Default 20.</summary>
+    /// <summary>The tick rate in Hz, 10 to 60. Default 20.</summary>
     public virtual int TickRateHz { get; init; } = 20;
 
     /// <inheritdoc/>
     public virtual bool IsFlat => true;
 
     /// <summary>
-    /// See <see cref="IReflexRules.Fingerprint"/>. By default the hash of a trial walk of 512 ticks. Override it to
-    /// add what such a walk may not meet, such as a level's far walls.
+    /// See <see cref="IReflexRules.Fingerprint"/>. The default is the hash of 512 simulated ticks. Override it to
+    /// include anything that this simulation may not reach, such as a level's distant walls.
     /// </summary>
     public virtual ushort Fingerprint => (ushort)(_fingerprint < 0 ? _fingerprint = HashTrialWalk() : _fingerprint);
 
-    /// <summary>How far one tick can bring a player at most, in 1/256 unit.</summary>
+    /// <summary>The maximum distance that a player can move in one tick, in 1/256 unit.</summary>
     protected abstract int ReachPerTick { get; }
 
-    /// <summary>Where a player begins who was never here.</summary>
+    /// <summary>Returns the spawn state of a new player.</summary>
     protected abstract TState Start(PeerId peer);
 
-    /// <summary>One tick. Both come from strangers: any content gives a state that the rules allow.</summary>
+    /// <summary>Simulates one tick. Both arguments are untrusted: return a legal state for any values.</summary>
     protected abstract TState Step(TState state, TInput input);
 
-    /// <summary>Where a state is, in 1/256 unit.</summary>
+    /// <summary>Returns a state's position, in 1/256 unit.</summary>
     protected abstract ReflexPosition Position(in TState state);
 
     /// <inheritdoc/>
@@ -78,8 +78,8 @@ public abstract class Motion<TState, TInput> : IMotion
     ReflexPosition IReflexRules.Position(ReadOnlySpan<byte> state) => Position(MemoryMarshal.Read<TState>(state));
 
     /// <summary>
-    /// One tick apart, the second state must be what <see cref="Step"/> makes of the first; further apart, within
-    /// <see cref="ReachPerTick"/>.
+    /// Validates a move. After one tick, the new state must equal the result of <see cref="Step"/>. After more ticks,
+    /// it must be within <see cref="ReachPerTick"/> per tick of the previous state.
     /// </summary>
     public virtual Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
         ticks < 1 ? Verdict.Ignore : CheckAnywhere(previous, next, ticks);

@@ -13,22 +13,22 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     private const int Unit = 256;
     private const int FallSecondsMax = 1;
 
-    /// <summary>Units a second to the left and right, 1 to 100. Default 8.</summary>
+    /// <summary>The horizontal speed in units per second, 1 to 100. Default 8.</summary>
     public int Speed { get; init; } = 8;
 
-    /// <summary>How high a jump reaches, units, 1 to 100. Default 4.</summary>
+    /// <summary>The height of a jump in units, 1 to 100. Default 4.</summary>
     public int JumpHeight { get; init; } = 4;
 
-    /// <summary>How fast a fall becomes faster, units a second each second, 2 to 1,000. Default 40.</summary>
+    /// <summary>The downward acceleration in units per second squared, 2 to 1,000. Default 40.</summary>
     public int Gravity { get; init; } = 40;
 
-    /// <summary>Units from the left edge to the right one, 1 to 10,000. Default 100.</summary>
+    /// <summary>The world's width in units, 1 to 10,000. Default 100.</summary>
     public int Width { get; init; } = 100;
 
-    /// <summary>Units from the upper edge down to the ground, 1 to 10,000. Default 20.</summary>
+    /// <summary>The distance from the top edge to the ground in units, 1 to 10,000. Default 20.</summary>
     public int Height { get; init; } = 20;
 
-    /// <summary>What players can stand on besides the ground. Default: nothing.</summary>
+    /// <summary>The platforms that players can stand on, besides the ground. Default: none.</summary>
     public ImmutableArray<Platform> Platforms { get; init; } = [];
 
     /// <inheritdoc/>
@@ -56,7 +56,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
 
     private int FallSpeedMax => GravityPerTick * TickRateHz * FallSecondsMax;
 
-    /// <summary>On the ground, in the middle third, by the player's id.</summary>
+    /// <summary>Spawns a player on the ground in the middle third, at a position derived from its id.</summary>
     protected override PlatformerState Start(PeerId peer) =>
         new((Width * Unit / 3) + (int)((uint)peer.Low % (uint)Math.Max(1, Width * Unit / 3)), Height * Unit, 0);
 
@@ -82,7 +82,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     /// <inheritdoc/>
     protected override ReflexPosition Position(in PlatformerState state) => new(state.X, state.Y, 0);
 
-    /// <summary>The first thing at or below a place that holds a player.</summary>
+    /// <summary>The Y of the first platform or ground at or below a position.</summary>
     private int Ground(int x, int y)
     {
         var ground = Height * Unit;
@@ -97,17 +97,17 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     }
 }
 
-/// <summary>Something to stand on; all in whole units.</summary>
-/// <param name="X">Its left end.</param>
-/// <param name="Y">Its upper side, counted down from the upper edge of the world.</param>
-/// <param name="Width">From its left end to its right one.</param>
+/// <summary>A platform that players can stand on. All values are in whole units.</summary>
+/// <param name="X">The position of its left end.</param>
+/// <param name="Y">The position of its surface, measured down from the top edge of the world.</param>
+/// <param name="Width">Its width.</param>
 public readonly record struct Platform(int X, int Y, int Width);
 
 /// <summary>
-/// Where a player's feet are, in 1/256 unit from the upper left corner, and how fast they fall, in 1/256 unit a tick; a
-/// jump has a negative one.
+/// The position of a player's feet, in 1/256 unit from the top left corner, and the downward velocity, in 1/256 unit
+/// per tick. The velocity is negative while the player rises.
 /// </summary>
 public readonly record struct PlatformerState(int X, int Y, int Fall);
 
-/// <summary>Where a player wants to go: X from -127 to 127, to the right, and Jump 1 to jump.</summary>
+/// <summary>A player's input. X is -127 (left) to 127 (right); set Jump to 1 to jump.</summary>
 public readonly record struct PlatformerInput(sbyte X, byte Jump);

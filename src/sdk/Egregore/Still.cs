@@ -3,7 +3,7 @@ using Egregore.World;
 
 namespace Egregore;
 
-/// <summary>Nobody moves, and everybody is near everybody: for board and card games.</summary>
+/// <summary>A motion for board and card games: no player moves, and all players are near each other.</summary>
 public sealed class Still : Motion<byte, byte>
 {
     /// <inheritdoc/>

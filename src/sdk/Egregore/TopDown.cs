@@ -8,20 +8,20 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
 {
     private const int Unit = 256;
 
-    /// <summary>Units a second, 1 to 100. Default 6.</summary>
+    /// <summary>The speed in units per second, 1 to 100. Default 6.</summary>
     public int Speed { get; init; } = 6;
 
-    /// <summary>Units from the left edge to the right one, 1 to 10,000. Default 100.</summary>
+    /// <summary>The world's width in units, 1 to 10,000. Default 100.</summary>
     public int Width { get; init; } = 100;
 
-    /// <summary>Units from the upper edge to the lower one, 1 to 10,000. Default 100.</summary>
+    /// <summary>The world's height in units, 1 to 10,000. Default 100.</summary>
     public int Height { get; init; } = 100;
 
     /// <inheritdoc/>
     /// <remarks>A step rounds the input's length down, which makes some directions up to 1/127 faster.</remarks>
     protected override int ReachPerTick => (Speed * Unit * 128 / (127 * TickRateHz)) + 1;
 
-    /// <summary>Somewhere in the middle third, by the player's id.</summary>
+    /// <summary>Spawns a player in the middle third of the world, at a position derived from its id.</summary>
     protected override TopDownState Start(PeerId peer) =>
         new(Middle(Width, (uint)peer.Low), Middle(Height, (uint)(peer.Low >> 32)));
 
@@ -44,11 +44,11 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
         (size * Unit / 3) + (int)(random % (uint)Math.Max(1, size * Unit / 3));
 }
 
-/// <summary>Where a player is, in 1/256 unit from the upper left corner.</summary>
+/// <summary>A player's position, in 1/256 unit from the top left corner.</summary>
 public readonly record struct TopDownState(int X, int Y)
 {
     internal TopDownState Within(int width, int height) => new(Math.Clamp(X, 0, width), Math.Clamp(Y, 0, height));
 }
 
-/// <summary>Where a player wants to go: each -127 to 127, to the right and down.</summary>
+/// <summary>A player's direction of movement. Each axis is -127 to 127; positive is right and down.</summary>
 public readonly record struct TopDownInput(sbyte X, sbyte Y);
