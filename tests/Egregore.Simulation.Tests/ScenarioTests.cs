@@ -58,7 +58,9 @@ public sealed class ScenarioTests
             .Range(1_000, 200)
             .AsParallel()
             .WithDegreeOfParallelism(2)
-            .Select(seed => SimulationRunner.Run(Small with { Seed = (ulong)seed, Messages = 40 }))
+            .Select(seed => Small with { Seed = (ulong)seed, Messages = 40 })
+            .Select(settings => settings.Seed % 2 == 0 ? settings with { Loss = 0, Drop = 0.02 } : settings)
+            .Select(settings => SimulationRunner.Run(settings))
             .Where(report => !report.Passed)
             .ToList();
         Assert.True(failed.Count == 0, string.Join('\n', failed));

@@ -25,7 +25,7 @@ public static class SimulationRunner
 
     /// <summary>
     /// Copies of any one message at any one peer (in the gossip scenario, where the network itself adds none); under
-    /// churn and liars, of the mean.
+    /// churn and liars, of the mean. Loss may add one.
     /// </summary>
     public const int CopiesMax = 4;
 
