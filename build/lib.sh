@@ -26,7 +26,7 @@ need_debian() {
     # A screen and a keyboard for the desktop window.
     command -v Xvfb >/dev/null || missing+=(xvfb)
     command -v xdotool >/dev/null || missing+=(xdotool)
-    # The proxies of docs/operations.md.
+    # The proxies of docs/guides/operations.md.
     [ -x /usr/sbin/nginx ] || missing+=(nginx)
     command -v caddy >/dev/null || missing+=(caddy)
   fi

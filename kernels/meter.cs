@@ -2,7 +2,7 @@
 #:property PublishAot=false
 
 // Meters compiled kernels: [--any-nan] IN OUT [IN OUT ...]. The options are part of what every kernel's hash names
-// (docs/kernels.md); the tests hold the files against them.
+// (docs/guides/kernels.md); the tests hold the files against them.
 //
 //   --any-nan   Leaves NaNs as the processor computes them: for a kernel whose answer is the same with any.
 using Egregore.Wasm.Metering;

@@ -72,7 +72,7 @@ public partial class VoxelArenaGame
     [Table]
     public partial record Belonging([Key] ulong Id, [Index] PeerId Owner, string Name, ReadOnlyMemory<byte> Creation);
 
-    // The workshop of the engine offers it under this name (docs/content.md).
+    // The workshop of the engine offers it under this name (docs/guides/content.md).
     [Reducer]
     private void PutThing(ReducerContext ctx, ReadOnlyMemory<byte> creation)
     {

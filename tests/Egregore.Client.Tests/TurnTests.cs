@@ -8,7 +8,7 @@ using Egregore.Wire;
 
 namespace Egregore.Client.Tests;
 
-/// <summary>With the real coturn, as docs/operations.md sets it up.</summary>
+/// <summary>With the real coturn, as docs/guides/operations.md sets it up.</summary>
 [Trait("Suite", "Full")]
 public sealed class TurnTests
 {

@@ -13,7 +13,7 @@ public sealed class Alone;
 [Trait("Suite", "Full")]
 public sealed class FailoverTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>
 {
-    // The promises of docs/cluster.md, "When a node ends".
+    // The promises of docs/guides/cluster.md, "When a node ends".
     private const int KilledSecondsMax = 5;
     private const int HungSecondsMax = 15;
     internal const int StoppedSecondsMax = 3;
@@ -39,7 +39,7 @@ public sealed class FailoverTests(Postgres postgres, ITestOutputHelper output) :
                 1 => ("database stopped", DatabaseSecondsMax, await trial.LoseDatabaseAsync(postgres.Stop)),
                 < 6 => ("killed", KilledSecondsMax, await trial.ReplaceAsync(node => node.Kill())),
                 6 => ("hung", HungSecondsMax, await trial.ReplaceAsync(node => node.Pause())),
-                // A rolling upgrade, as docs/operations.md tells it.
+                // A rolling upgrade, as docs/guides/operations.md tells it.
                 _ => (
                     "stopped",
                     StoppedSecondsMax,

@@ -6,7 +6,7 @@ using Npgsql;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>The commands with which docs/operations.md takes a cluster back to a point in time.</summary>
+/// <summary>The commands with which docs/guides/operations.md takes a cluster back to a point in time.</summary>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres>

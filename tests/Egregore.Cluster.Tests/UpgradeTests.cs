@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Egregore.Cluster.Tests;
 
-/// <summary>What docs/operations.md says of a cluster's new versions and of its backups.</summary>
+/// <summary>What docs/guides/operations.md says of a cluster's new versions and of its backups.</summary>
 [Collection(nameof(Alone))]
 [Trait("Suite", "Full")]
 public sealed class UpgradeTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>

@@ -8,7 +8,7 @@ namespace Egregore.Crdt.Tests;
 /// A candidate is made of one report of each member: the least of the clocks, each member's own counter, and of those
 /// who left the highest that a member knows. It is stable once every member has reported a vector that covers it.
 /// Members are all replicas that hold the store's state or may write to it; one that went away for good is taken out by
-/// <see cref="Leave"/>, and must come back as a new one (see docs/crdt.md).
+/// <see cref="Leave"/>, and must come back as a new one (see docs/internals/crdt.md).
 /// </remarks>
 internal sealed class StabilityTracker
 {

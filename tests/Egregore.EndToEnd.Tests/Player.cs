@@ -5,7 +5,7 @@ using Microsoft.Playwright;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>
-/// A person in a page of their own, through the page's own buttons and its documented test handle (docs/web.md).
+/// A person in a page of their own, through the page's own buttons and its documented test handle (docs/guides/web.md).
 /// </summary>
 public sealed class Player : IAsyncDisposable
 {

@@ -2,7 +2,7 @@ using Egregore.Peer.Tests.Support;
 
 namespace Egregore.Peer.Tests;
 
-/// <summary>The bounds of talk in docs/client.md, each just below, at and just above its value.</summary>
+/// <summary>The bounds of talk in docs/guides/client.md, each just below, at and just above its value.</summary>
 public sealed class LimitTests
 {
     private readonly Arena _arena = new();

@@ -421,7 +421,7 @@ public sealed class ParticipantTests
         Assert.Equal(last.X >> 4, newest.X >> 4);
     }
 
-    /// <summary>Truth's crowd frame with one body in it, whole (docs/server-protocol.md).</summary>
+    /// <summary>Truth's crowd frame with one body in it, whole (docs/reference/server-protocol.md).</summary>
     private static void TellRoom(Puppet to, ushort handle, MoveState state)
     {
         var record = new byte[13];

@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
-/// <summary>Behind nginx, as docs/operations.md sets it up: limits count players, not the proxy.</summary>
+/// <summary>Behind nginx, as docs/guides/operations.md sets it up: limits count players, not the proxy.</summary>
 [Trait("Suite", "Full")]
 public sealed class ProxyTests
 {

@@ -5,7 +5,9 @@ using Egregore.World.Client;
 
 namespace Egregore.Tests;
 
-/// <summary>The bounds in docs/game.md and docs/world.md, each just below, at and just above its value.</summary>
+/// <summary>
+/// The bounds in docs/guides/game.md and docs/concepts/world.md, each just below, at and just above its value.
+/// </summary>
 public sealed class LimitTests
 {
     private const string TooManyChanges = "more than 4096 row changes in one transaction";

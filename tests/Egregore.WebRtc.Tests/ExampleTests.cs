@@ -2,7 +2,9 @@ using System.Threading.Channels;
 
 namespace Egregore.WebRtc.Tests;
 
-/// <summary>The example of docs/webrtc.md, with signaling in memory that keeps order, as a WebSocket does.</summary>
+/// <summary>
+/// The example of docs/internals/webrtc.md, with signaling in memory that keeps order, as a WebSocket does.
+/// </summary>
 public sealed class ExampleTests
 {
     private sealed class Signaling

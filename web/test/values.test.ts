@@ -59,9 +59,9 @@ describe('the published types', () => {
     expect(differing).toEqual({});
   });
 
-  it('have each member that docs/client.md lists', () => {
+  it('have each member that docs/guides/client.md lists', () => {
     const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
-    const [pages] = read('../../docs/client.md').split('## Native programs');
+    const [pages] = read('../../docs/guides/client.md').split('## Native programs');
     const listed = [...pages!.matchAll(/^\| `world\.[^|]*/gm)].flatMap(([cell]) => cell.match(/(?<=world\.)\w+/g)!);
     const types = read('../npm/api.d.ts');
     expect(listed).toContain('broadcast');

@@ -26,11 +26,11 @@ public enum WriteResult : byte
 /// equal. Replicas that have merged the same deltas, in whatever order and however often, hold the same.
 /// </summary>
 /// <remarks>
-/// Deltas are bytes, described in docs/crdt.md; what comes from a peer is verified whole before anything changes. A
-/// removed key stays as a mark until <see cref="Compact"/>. Values are handed out as spans over the map's own buffers,
-/// valid until the next change. Merging allocates only for new keys, new replicas and values that outgrow their buffer.
-/// Not for concurrent use. Sources: Shapiro, Preguiça, Baquero, Zawirski: Conflict-free Replicated Data Types (SSS
-/// 2011); Almeida, Shoker, Baquero: Delta State Replicated Data Types (JPDC 2018).
+/// Deltas are bytes, described in docs/internals/crdt.md; what comes from a peer is verified whole before anything
+/// changes. A removed key stays as a mark until <see cref="Compact"/>. Values are handed out as spans over the map's
+/// own buffers, valid until the next change. Merging allocates only for new keys, new replicas and values that outgrow
+/// their buffer. Not for concurrent use. Sources: Shapiro, Preguiça, Baquero, Zawirski: Conflict-free Replicated Data
+/// Types (SSS 2011); Almeida, Shoker, Baquero: Delta State Replicated Data Types (JPDC 2018).
 /// </remarks>
 public sealed partial class LwwMap : IDeltaItems
 {

@@ -125,7 +125,7 @@ public readonly ref struct GossipMessage
     public ulong Id { get; init; }
 
     /// <summary>
-    /// 20 to 39: a kind of the wire whose table is the body (see docs/mesh.md); others are the game's.
+    /// 20 to 39: a kind of the wire whose table is the body (see docs/concepts/mesh.md); others are the game's.
     /// </summary>
     public byte Topic { get; init; }
 

@@ -9,7 +9,7 @@ namespace Egregore.Mesh;
 /// </summary>
 /// <remarks>
 /// Not thread-safe: one host thread. Everything from a link is checked and bounded; nothing a peer sends throws. See
-/// docs/mesh.md.
+/// docs/concepts/mesh.md.
 /// </remarks>
 public sealed partial class MeshNode
 {

@@ -1,8 +1,8 @@
 namespace Egregore.Mesh;
 
 /// <summary>
-/// Every parameter of a node, with unit and default. Bounds hold against hostile peers. See docs/mesh.md for where the
-/// defaults come from.
+/// Every parameter of a node, with unit and default. Bounds hold against hostile peers. See docs/concepts/mesh.md for
+/// where the defaults come from.
 /// </summary>
 public sealed record MeshOptions
 {

@@ -14,7 +14,7 @@ namespace Egregore.Peer;
 /// </summary>
 /// <remarks>
 /// Use it on one thread. Times are the host's clock in milliseconds since the Unix epoch, and never decrease. This
-/// class only connects its parts, each of which owns its state. See docs/peer.md.
+/// class only connects its parts, each of which owns its state. See docs/internals/peer.md.
 /// </remarks>
 public sealed class Participant
 {

@@ -6,8 +6,8 @@ using Egregore.Wire;
 namespace Egregore.World;
 
 /// <summary>
-/// How a key is written as bytes: in deletes of a delta, in subscriptions by index, in the journal (docs/journal.md,
-/// "Keys").
+/// How a key is written as bytes: in deletes of a delta, in subscriptions by index, in the journal
+/// (docs/reference/journal.md, "Keys").
 /// </summary>
 /// <typeparam name="TKey">A key: immutable, compared and hashed by value.</typeparam>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -8,7 +8,8 @@ using Egregore.Wire;
 namespace Egregore.Client;
 
 /// <summary>
-/// The HTTP part of joining a world: the client signs a challenge and receives a ticket. See docs/server-protocol.md.
+/// The HTTP part of joining a world: the client signs a challenge and receives a ticket. See
+/// docs/reference/server-protocol.md.
 /// </summary>
 /// <remarks>
 /// It starts at the client's base address. In a cluster, <see cref="FindAsync"/> finds the node that runs the world,

@@ -124,7 +124,7 @@ public static class EgregoreServices
                     document.Info.Version = "1";
                     document.Info.Description =
                         "Sessions and what the dashboard shows. The world itself speaks FlatBuffers on /ws "
-                        + "(docs/wire.md).";
+                        + "(docs/reference/wire.md).";
                     return Task.CompletedTask;
                 }
             ));

@@ -13,7 +13,8 @@ using Egregore.Work;
 namespace Egregore.Kernels;
 
 /// <summary>
-/// The standard kernels: what a coordinator has to know of each, and their modules. docs/kernels.md has the table.
+/// The standard kernels: what a coordinator has to know of each, and their modules. docs/guides/kernels.md has the
+/// table.
 /// </summary>
 public static class StandardKernels
 {

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Egregore.Authority.Telemetry;
 using Egregore.Helpers;
 using Egregore.Kernels;
 using Egregore.Kernels.Rays;
@@ -373,7 +372,6 @@ internal sealed class PhotoHost : WorldModule, ISettlements
 
     private void Refuse(PeerId player, uint photo, string text)
     {
-        ServerMeter.Refused(RefusalCode.Rejected);
         var state = new PhotoState
         {
             Photo = photo,

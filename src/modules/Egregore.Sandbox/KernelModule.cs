@@ -7,7 +7,7 @@ namespace Egregore.Sandbox;
 
 /// <summary>
 /// From a module as a compiler wrote it to the module that every host runs: held against the kernel ABI
-/// (docs/kernels.md) and metered.
+/// (docs/guides/kernels.md) and metered.
 /// </summary>
 public static class KernelModule
 {

@@ -7,8 +7,8 @@ using Egregore.Wire;
 namespace Egregore.Work;
 
 /// <summary>
-/// Writes what is kept of owners and balances. Layout: docs/work.md. Little-endian but for peer ids and hashes, as
-/// everywhere.
+/// Writes what is kept of owners and balances. Layout: docs/concepts/work.md. Little-endian but for peer ids and
+/// hashes, as everywhere.
 /// </summary>
 internal ref struct StandingWriter(int capacity)
 {

@@ -14,8 +14,8 @@ public sealed partial class WorkCoordinator
     public ulong StandingVersion { get; private set; }
 
     /// <summary>
-    /// Owners' trust, failures and bans, and all balances, as bytes for the host to keep (docs/work.md has the layout).
-    /// Balances in it add up to zero. What was measured of helpers' speed is not in it.
+    /// Owners' trust, failures and bans, and all balances, as bytes for the host to keep (docs/concepts/work.md has the
+    /// layout). Balances in it add up to zero. What was measured of helpers' speed is not in it.
     /// </summary>
     /// <param name="nowUs">The host's time.</param>
     /// <param name="wallUs">The same moment in microseconds since the Unix epoch: the host's clock begins anew with

@@ -6,7 +6,7 @@ namespace Egregore.Work;
 
 /// <summary>
 /// Hands tasks to helpers that nobody trusts and decides what of their answers counts: leases, deadlines, hedging,
-/// failover, verification, trust, pay. See docs/work.md.
+/// failover, verification, trust, pay. See docs/concepts/work.md.
 /// </summary>
 /// <remarks>
 /// A core: it has no clock and no threads; times are microseconds of the host's clock and must not fall. One thread at

@@ -8,9 +8,9 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Egregore.Generator;
 
 /// <summary>
-/// Warns where a game's rules use a clock, randomness, I/O, threads or state outside the tables (docs/game.md). The
-/// rules are the methods of a game or module that take a <c>ReducerContext</c>, and all code of the same project that
-/// they reach.
+/// Warns where a game's rules use a clock, randomness, I/O, threads or state outside the tables (docs/guides/game.md).
+/// The rules are the methods of a game or module that take a <c>ReducerContext</c>, and all code of the same project
+/// that they reach.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer

@@ -10,7 +10,7 @@ namespace Egregore.Generator;
 /// <summary>
 /// Turns every <c>.fbs</c> file among a project's AdditionalFiles into C#: enums, structs, and for each table a view, a
 /// record, a verifier and a writer over Egregore.Wire's runtime types. A schema it cannot honour is an error at its
-/// line (docs/wire.md).
+/// line (docs/reference/wire.md).
 /// </summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class FlatBuffersGenerator : IIncrementalGenerator

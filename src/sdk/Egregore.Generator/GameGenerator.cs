@@ -8,7 +8,7 @@ namespace Egregore.Generator;
 
 /// <summary>
 /// Completes a class derived from <c>Egregore.Game</c> or <c>Egregore.Module</c>: its records become tables, its
-/// methods reducers and queries (docs/game.md). A declaration that it cannot honour is an error at its place.
+/// methods reducers and queries (docs/guides/game.md). A declaration that it cannot honour is an error at its place.
 /// </summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class GameGenerator : IIncrementalGenerator

@@ -7,7 +7,9 @@ using Egregore.Work;
 
 namespace Egregore.Content.Tests.Kernels;
 
-/// <summary>Generators and validators that a game adds: the examples of docs/content-kernels.md, in Wasmtime.</summary>
+/// <summary>
+/// Generators and validators that a game adds: the examples of docs/guides/content-kernels.md, in Wasmtime.
+/// </summary>
 public sealed class ContentKernelTests : IDisposable
 {
     private static readonly ReadOnlyMemory<byte> Spoon = Example("spoon");

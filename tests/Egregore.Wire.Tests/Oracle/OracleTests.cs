@@ -18,14 +18,20 @@ public sealed class OracleTests
     [Fact]
     public void Every_message_of_the_wire() => AgreeOnAll("egregore.fbs", typeof(Envelope));
 
+    [Fact]
+    public void Every_message_of_the_photos_module() => AgreeOnAll("photos.fbs", typeof(Photos.Server.PhotoRequest));
+
     private static void AgreeOnAll(string schema, Type one)
     {
         using var flatc = new Flatc(schema);
         var agree = typeof(OracleTests).GetMethod(nameof(Agree), BindingFlags.NonPublic | BindingFlags.Static)!;
-        foreach (var type in Corpus.TypesOf(one))
+        foreach (var type in Corpus.TypesOf(one).Where(type => IsPhoto(type) == IsPhoto(one)))
         {
             agree.MakeGenericMethod(type).CreateDelegate<Action<Flatc>>()(flatc);
         }
+
+        // This assembly has the tables of two schemas.
+        static bool IsPhoto(Type type) => type.Namespace == typeof(Photos.Server.PhotoRequest).Namespace;
     }
 
     private static void Agree<T>(Flatc flatc)

@@ -1,6 +1,6 @@
 namespace Egregore.Simulation.Clusters;
 
-/// <summary>What worlds and players cost a node. docs/scale.md says where each comes from.</summary>
+/// <summary>What worlds and players cost a node. docs/concepts/scale.md says where each comes from.</summary>
 /// <param name="PlayerCpu">CPU time of a player who walks about, seconds a second.</param>
 /// <param name="PlayerBytes">What truth sends a player, bytes a second.</param>
 public sealed record ClusterCosts(double PlayerCpu, double PlayerBytes)

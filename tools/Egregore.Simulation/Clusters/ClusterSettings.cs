@@ -2,7 +2,7 @@ namespace Egregore.Simulation.Clusters;
 
 /// <summary>
 /// Everything that a run of <c>simulate cluster</c> depends on: the same settings give the same report. Where a cost
-/// comes from is in docs/scale.md.
+/// comes from is in docs/concepts/scale.md.
 /// </summary>
 public sealed record ClusterSettings
 {

@@ -29,7 +29,7 @@ internal sealed class BenchCommand : Command
     };
 
     public BenchCommand()
-        : base("bench", "Measure beside other libraries in the same run (docs/bench.md)")
+        : base("bench", "Measure beside other libraries in the same run (docs/internals/bench.md)")
     {
         Add(_area);
         Add(_json);

@@ -7,7 +7,8 @@ internal sealed class SimulateClusterCommand()
     : SummedSimulation<ClusterSettings, (ClusterDay Server, ClusterDay Hybrid)>(
         "cluster",
         "A day with a million players on a hundred nodes, from measured costs: what breaks first, and what a player "
-            + "costs; knobs: --players, --worlds, --nodes, --actions, --databases, --node-price, ... (docs/scale.md)"
+            + "costs; knobs: --players, --worlds, --nodes, --actions, --databases, --node-price, ... "
+            + "(docs/concepts/scale.md)"
     )
 {
     protected override bool TryParse(IReadOnlyList<string> knobs, out ClusterSettings settings, out string error) =>

@@ -6,7 +6,7 @@ namespace Egregore.Bench;
 
 /// <summary>
 /// One figure, and the peer's of the same run beside it: a line of <c>egregore bench</c>. Scripts read it, so fields
-/// are only added (docs/bench.md).
+/// are only added (docs/internals/bench.md).
 /// </summary>
 /// <param name="Name">Area, dot, what is measured: <c>crdt.map</c>.</param>
 /// <param name="Unit">Of all values: <c>ops/s</c>, <c>bytes</c>, <c>ms</c>.</param>
@@ -83,7 +83,7 @@ public sealed record Measure(
     public static Measure AreaMissing(string area, string missing) =>
         new(area, "", null, null, null, null, "not measured") { Missing = missing };
 
-    /// <summary>One line of JSON with the fields of this record, named as in docs/bench.md.</summary>
+    /// <summary>One line of JSON with the fields of this record, named as in docs/internals/bench.md.</summary>
     public string ToJson() => JsonSerializer.Serialize(this, Json);
 
     /// <summary>One line for a person.</summary>

@@ -36,7 +36,8 @@ public static class NodePeers
             if (process.ExitCode == 0)
                 return;
             throw new BenchException(
-                $"npm ci in tools/bench/peers failed (is the network there?): {LastLines(await errors.ConfigureAwait(false))}"
+                $"npm ci in tools/bench/peers failed (is the network there?): "
+                    + $"{LastLines(await errors.ConfigureAwait(false))}"
             );
         }
         finally

@@ -15,8 +15,8 @@ export function kernelLoad(kernel: ByteView): number {
 }
 
 /**
- * Runs a kernel in this thread, so little fuel is given (docs/kernels.md). Null: it refused, trapped, or answered too
- * much. `lend/abi.ts` does the same for strangers' kernels, in workers, and says what went wrong.
+ * Runs a kernel in this thread, so little fuel is given (docs/guides/kernels.md). Null: it refused, trapped, or
+ * answered too much. `lend/abi.ts` does the same for strangers' kernels, in workers, and says what went wrong.
  */
 export function kernelRun(kernel: number, input: ByteView, fuel: number, outputMax: number): Uint8Array | null {
   try {

@@ -4,8 +4,8 @@ import type { VoxelArena } from './game';
 import { Action, Button } from './input';
 
 /**
- * `window.egregore`: what tests and curious players read and press. Documented in docs/web.md; positions are of the
- * feet, in blocks.
+ * `window.egregore`: what tests and curious players read and press. Documented in docs/guides/web.md; positions are of
+ * the feet, in blocks.
  */
 export interface DebugHandle {
   stats(): Record<string, number | boolean | string | null>;

@@ -6,12 +6,12 @@ namespace Egregore.Authority.Crowds;
 /// Who is sent which reflex states, and how often. Sans-I/O: the host places accepted states, lets each viewer look
 /// around, and once a tick asks for the bytes of each viewer's frame.
 /// <para>
-/// A viewer's frame says what changed since the states that it was sent last (layout: docs/server-protocol.md).
-/// Attention decides the rates: the nearest <see cref="CrowdOptions.Focus"/> at every tick, the others from
-/// <see cref="CrowdOptions.NearRateHz"/> down to <see cref="CrowdOptions.FarRateHz"/> with distance. A body that did
-/// not move is not sent again. Each viewer has a byte budget that grows with the crowd around; everything else the host
-/// sends is charged to it, so the bound holds by construction: frames yield. Those who wait gain credit, so nobody
-/// starves.
+/// A viewer's frame says what changed since the states that it was sent last (layout:
+/// docs/reference/server-protocol.md). Attention decides the rates: the nearest <see cref="CrowdOptions.Focus"/> at
+/// every tick, the others from <see cref="CrowdOptions.NearRateHz"/> down to <see cref="CrowdOptions.FarRateHz"/> with
+/// distance. A body that did not move is not sent again. Each viewer has a byte budget that grows with the crowd
+/// around; everything else the host sends is charged to it, so the bound holds by construction: frames yield. Those who
+/// wait gain credit, so nobody starves.
 /// </para>
 /// </summary>
 /// <remarks>

@@ -11,7 +11,7 @@ namespace Egregore.Authority.Sessions;
 /// Under <c>hybrid</c>, every step of every player is checked by somebody whom the player did not choose. Truth draws
 /// witnesses for that. If their attestations are missing, contradict or accuse, truth asks the player for the steps
 /// that it has made already, so a cheat cannot behave just while truth looks. Now and then it asks although they
-/// agree, since they may be the player's friends (docs/immunity.md).
+/// agree, since they may be the player's friends (docs/concepts/immunity.md).
 /// </summary>
 /// <remarks>Belongs to the world's loop. Acts when a place comes, so its words go out with the answer.</remarks>
 /// <param name="rules">The game's.</param>

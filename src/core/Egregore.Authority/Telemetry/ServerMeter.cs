@@ -4,7 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Telemetry;
 
-/// <summary>Meter and activity source <c>Egregore.Server</c>; the names are listed in docs/server.md.</summary>
+/// <summary>Meter and activity source <c>Egregore.Server</c>; the names are listed in docs/guides/server.md.</summary>
 internal static class ServerMeter
 {
     public const string Name = "Egregore.Server";

@@ -45,7 +45,7 @@ public sealed record TableSchema(string Name, ImmutableArray<FieldSchema> Fields
 {
     /// <summary>
     /// The key, declared renames, and the members of all enums, structs and tables that the fields use, as text
-    /// (docs/journal.md). Empty if the table has none of these.
+    /// (docs/reference/journal.md). Empty if the table has none of these.
     /// </summary>
     public string Layout { get; init; } = "";
 

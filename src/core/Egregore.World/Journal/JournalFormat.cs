@@ -5,8 +5,8 @@ using System.Numerics;
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// The journal's constants and integers; docs/journal.md describes the format. Append-only: a new version reads all
-/// older ones.
+/// The journal's constants and integers; docs/reference/journal.md describes the format. Append-only: a new version
+/// reads all older ones.
 /// </summary>
 /// <remarks>
 /// Group: <c>u32 "EGJ1" | u16 version | u16 0 | u64 number | u64 first transaction | u32 records | u32 bytes of records

@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.World.Journal;
 
-/// <summary>A table, struct, enum or union of a <see cref="TableSchema.Layout"/> (docs/journal.md).</summary>
+/// <summary>A table, struct, enum or union of a <see cref="TableSchema.Layout"/> (docs/reference/journal.md).</summary>
 /// <param name="Kind"><c>table</c>, <c>struct</c>, <c>enum</c>, <c>flags</c> or <c>union</c>.</param>
 /// <param name="Name">With its namespace.</param>
 /// <param name="Note">An enum's underlying type, or the hashes of the first table.</param>

@@ -8,7 +8,7 @@ namespace Egregore.Server.Pages;
 
 /// <summary>
 /// A game as its pages see it (<c>/_egregore/game.json</c>): what is in a row, what a reducer takes, what moves a
-/// player. docs/client.md shows how a page uses it.
+/// player. docs/guides/client.md shows how a page uses it.
 /// </summary>
 /// <param name="Name">The game's name.</param>
 /// <param name="Version">The game's version.</param>

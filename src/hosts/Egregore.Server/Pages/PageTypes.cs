@@ -8,7 +8,7 @@ namespace Egregore.Server.Pages;
 
 /// <summary>
 /// A game's rows, calls and motion as TypeScript declarations, for editors and <c>tsc</c>: with them,
-/// <c>world.coins</c> completes, and a wrong argument is an error. docs/client.md shows how a page gets them.
+/// <c>world.coins</c> completes, and a wrong argument is an error. docs/guides/client.md shows how a page gets them.
 /// </summary>
 public static class PageTypes
 {

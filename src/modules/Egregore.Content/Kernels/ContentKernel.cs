@@ -5,8 +5,8 @@ using Egregore.Wire;
 namespace Egregore.Content.Kernels;
 
 /// <summary>
-/// Generators and validators that a game or a player adds as WebAssembly kernels (docs/content-kernels.md): what they
-/// get, and what becomes of their answers. A host runs them. A kernel can only be stricter than
+/// Generators and validators that a game or a player adds as WebAssembly kernels (docs/guides/content-kernels.md): what
+/// they get, and what becomes of their answers. A host runs them. A kernel can only be stricter than
 /// <see cref="ContentValidator"/>: whatever it makes has to pass that, too.
 /// </summary>
 public static class ContentKernel

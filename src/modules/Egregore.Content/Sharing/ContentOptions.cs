@@ -45,8 +45,8 @@ public sealed record ContentOptions
     public int CompareMs { get; init; } = 1_000;
 
     /// <summary>
-    /// Metered kernels that make things, beside the engine's own (docs/content-kernels.md). Default none. Each array
-    /// has to stay the same object, since a machine compiles it once.
+    /// Metered kernels that make things, beside the engine's own (docs/guides/content-kernels.md). Default none. Each
+    /// array has to stay the same object, since a machine compiles it once.
     /// </summary>
     public ImmutableArray<ReadOnlyMemory<byte>> Generators { get; init; } = [];
 

@@ -4,7 +4,7 @@ using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Emit;
 
-/// <summary>Writes <c>TableSchema.Layout</c>, whose format docs/journal.md describes.</summary>
+/// <summary>Writes <c>TableSchema.Layout</c>, whose format docs/reference/journal.md describes.</summary>
 internal static class SchemaLayout
 {
     /// <summary>Empty if it would add nothing to the list of fields, and for the protocol's messages.</summary>

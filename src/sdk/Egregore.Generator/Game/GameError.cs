@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.Text;
 namespace Egregore.Generator.Game;
 
 /// <summary>
-/// What is wrong with a game's declaration; each value is one diagnostic id (docs/game.md lists them).
+/// What is wrong with a game's declaration; each value is one diagnostic id (docs/guides/game.md lists them).
 /// </summary>
 internal enum GameErrorKind
 {

@@ -1,6 +1,6 @@
 namespace Egregore.Generator.Schema;
 
-/// <summary>What is wrong with a schema; each value is one diagnostic id (docs/wire.md lists them).</summary>
+/// <summary>What is wrong with a schema; each value is one diagnostic id (docs/reference/wire.md lists them).</summary>
 internal enum SchemaErrorKind
 {
     /// <summary>EGFB001: the text is not a FlatBuffers schema.</summary>

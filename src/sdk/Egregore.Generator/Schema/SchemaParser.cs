@@ -2,7 +2,7 @@ namespace Egregore.Generator.Schema;
 
 /// <summary>
 /// Reads the FlatBuffers schema language (https://flatbuffers.dev/grammar): namespaces, enums, structs, tables, unions,
-/// attributes. What the generator does not do ends the reading at the very token, see docs/wire.md.
+/// attributes. What the generator does not do ends the reading at the very token, see docs/reference/wire.md.
 /// </summary>
 internal sealed class SchemaParser
 {

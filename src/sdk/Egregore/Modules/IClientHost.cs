@@ -62,7 +62,9 @@ public interface IClientHost
         Action<bool> then
     );
 
-    /// <summary>Runs a kernel (docs/kernels.md) synchronously. Returns its output, or null if it failed.</summary>
+    /// <summary>
+    /// Runs a kernel (docs/guides/kernels.md) synchronously. Returns its output, or null if it failed.
+    /// </summary>
     /// <param name="kernel">Metered WebAssembly. Pass the same array each time, so that it is compiled once.</param>
     /// <param name="input">The kernel's input.</param>
     /// <param name="fuelMax">The most fuel that it may use. Every machine counts fuel alike.</param>

@@ -6,8 +6,8 @@ using Egregore.World;
 namespace Egregore.Bench.Nodes;
 
 /// <summary>
-/// A player who costs little: a key, a ticket and a WebSocket as docs/server-protocol.md has them, without rows,
-/// movement and direct links.
+/// A player who costs little: a key, a ticket and a WebSocket as docs/reference/server-protocol.md has them, without
+/// rows, movement and direct links.
 /// </summary>
 internal sealed class LeanPlayer : IDisposable
 {

@@ -50,7 +50,7 @@ let canTell = false;
 const own = new OwnKernels();
 let kept: Promise<void> | undefined;
 let content: Module;
-/** Puts a thing into the world, in games that have a reducer for it (docs/content.md). */
+/** Puts a thing into the world, in games that have a reducer for it (docs/guides/content.md). */
 let putThing: ((creation: Uint8Array) => Promise<void>) | undefined;
 
 void begin();

@@ -2,7 +2,7 @@ import { kernelProblem } from '../helpers/problem';
 import type { FromRunner, Ran, ToRunner } from '../helpers/pool';
 import { shelfRead, shelfWrite } from './shelf';
 
-/** A generator or a rule that the player has added (docs/content-kernels.md). Others neither see nor run it. */
+/** A generator or a rule that the player has added (docs/guides/content-kernels.md). Others neither see nor run it. */
 export interface Own {
   name: string;
   isRule: boolean;
