@@ -6,6 +6,6 @@ apiRules:
   - include: { uidRegex: ^Egregore\.Wire\.PeerId }
   - include:
       {
-        uidRegex: ^Egregore\.World\.(ReducerContext|ReducerCall|ReducerRejectedException|Table`2|ReflexPosition|ScheduledId|Cell|DeterministicRandom),
+        uidRegex: ^Egregore\.World\.(ReducerContext|ReducerCall|ReducerRejectedException|Table`2|Position|ScheduledId|Cell|DeterministicRandom),
       }
   - exclude: { uidRegex: .*, type: Type }

@@ -105,7 +105,7 @@ public partial class VoxelArenaGame
         if (TopOfBodies(box) is not null)
             ctx.Reject("Something lies there.");
         // In 1/256 block, from the middle to beyond the corners.
-        var middle = new ReflexPosition((left + right) << 7, level << 8, (back + front) << 7);
+        var middle = new Position((left + right) << 7, level << 8, (back + front) << 7);
         foreach (var peer in ctx.PeersNear(middle, (plan.Width + plan.Height) << 8))
         {
             if (

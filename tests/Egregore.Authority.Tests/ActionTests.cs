@@ -64,11 +64,11 @@ public sealed class ActionTests
         var world = new TestWorld<Dice>(
             options: new()
             {
-                Server = new() { ActionsPerSecond = 5, MessagesPerSecond = messagesPerSecond },
+                Server = new() { CallsPerSecond = 5, MessagesPerSecond = messagesPerSecond },
             }
         );
         var ada = world.Join("Ada");
-        ada.Participant.RefusedByTruth += refusal => Assert.Fail(refusal.Text);
+        ada.ClientCore.RefusedByTruth += refusal => Assert.Fail(refusal.Text);
         var calls = Enumerable.Range(0, 15).Select(_ => ada.BeginCall(Dice.Calls.Roll(-1))).ToArray();
         world.AdvanceUntil(() => calls.All(call => call.IsDone), secondsMax: 3);
         Assert.All(calls, call => Assert.Equal("A die has sides.", call.Error));

@@ -32,13 +32,13 @@ public sealed class CheatTests
         // The last conviction rests on a proof, or on the server's own check.
         Assert.Matches(@"rules forbid \((does not follow from its input|too far for the time)\)", _mallory.Refusal);
         Assert.Contains("in 60 minutes", _mallory.Refusal);
-        Assert.InRange(_ada.Participant.Stats.Accusations + _bob.Participant.Stats.Accusations, 3, long.MaxValue);
+        Assert.InRange(_ada.ClientCore.Stats.Accusations + _bob.ClientCore.Stats.Accusations, 3, long.MaxValue);
         Assert.True(_ada.IsConnected && _bob.IsConnected);
         var refused = Assert.Throws<InvalidOperationException>(_world.Add("Mallory", "", null, _key).WaitUntilJoined);
         Assert.Contains("You were removed", refused.Message);
 
         // Anybody who has the game can verify the evidence.
-        var rules = WorldDefinition.Of(new Dice()).Reflex!;
+        var rules = WorldDefinition.Of(new Dice()).Motion!;
         var evidence = _world.Conduct().EvidenceOf(Assert.Single(_world.Conduct().Incidents).Id)!.ToArray();
         Assert.Equal(_mallory.Id, MovementProof.Verify(evidence, rules)!.Checkpoint.Peer);
         evidence[^5] ^= 1;
@@ -49,18 +49,18 @@ public sealed class CheatTests
     public void Without_a_server_the_others_remove_whoever_is_too_fast()
     {
         JudgePart[] judges = [new(), new()];
-        _ada.Participant.Modules.Add("judges", judges[0]);
-        _bob.Participant.Modules.Add("judges", judges[1]);
+        _ada.ClientCore.Modules.Add("judges", judges[0]);
+        _bob.ClientCore.Modules.Add("judges", judges[1]);
         _world.StopServer();
         RunUntil(() => Array.TrueForAll(judges, judge => judge.Removed.Contains(_mallory.Id)) && IsGone());
 
         Assert.False(_ada.IsConnected);
         Assert.All(judges, judge => Assert.Equal([_mallory.Id], judge.Removed));
-        Assert.Equal(_bob.Id, Assert.Single(_ada.Participant.Neighbours).Peer);
+        Assert.Equal(_bob.Id, Assert.Single(_ada.ClientCore.Neighbours).Peer);
         Assert.Equal((1, 1), (DirectLinks(_ada), DirectLinks(_bob)));
     }
 
-    private int DirectLinks(TestPlayer player) => _world.Players.Count(other => player.Participant.IsDirect(other.Id));
+    private int DirectLinks(TestPlayer player) => _world.Players.Count(other => player.ClientCore.IsDirect(other.Id));
 
     private bool IsGone() => _ada.PositionOf(_mallory) is null && _bob.PositionOf(_mallory) is null;
 

@@ -1,6 +1,6 @@
 using Egregore.Authority.Tests.Support;
 using Egregore.Wire;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore.Authority.Tests;
 
@@ -14,10 +14,10 @@ public sealed class CrowdTests
         var world = LineWorld.Start(new() { Authority = AuthorityMode.Hybrid });
         var player = RawClient.Join(world);
         var steps = Enumerable.Range(1, 16).SelectMany(tick => LineGame.State(10 * tick, 0)).ToArray();
-        player.Send(Kind.Reflex, steps, sequence: 16);
+        player.Send(Kind.Motion, steps, sequence: 16);
         world.AdvanceUntil(() => world.StatesAccepted() == 16);
 
-        player.Send(Kind.Reflex, [.. steps, .. LineGame.State(170, 0)], sequence: 33);
+        player.Send(Kind.Motion, [.. steps, .. LineGame.State(170, 0)], sequence: 33);
         var refusal = player.Receive(Kind.Refusal).As<Refusal>();
         Assert.Equal((RefusalCode.Malformed, "not a valid motion state"), (refusal.Code, refusal.Text));
     }
@@ -28,8 +28,8 @@ public sealed class CrowdTests
         var world = LineWorld.Start();
         var first = RawClient.Join(world);
         var second = RawClient.Join(world);
-        first.Send(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
-        second.Send(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
+        first.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
+        second.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
         var met = Assert.Single(first.Receive(Kind.Neighbours).As<Neighbours>().Peers);
         second.Connection.CloseFromClient();
         var left = first.Receive(Kind.Neighbours).As<Neighbours>();
@@ -43,21 +43,21 @@ public sealed class CrowdTests
         var world = LineWorld.Start();
         var cheat = RawClient.Join(world);
         var watcher = RawClient.Join(world);
-        watcher.Send(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
-        cheat.Send(Kind.Reflex, LineGame.State(Block, 0), sequence: 1);
-        cheat.Send(Kind.Reflex, LineGame.State(50 * Block, 0), sequence: 2);
+        watcher.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
+        cheat.Send(Kind.Motion, LineGame.State(Block, 0), sequence: 1);
+        cheat.Send(Kind.Motion, LineGame.State(50 * Block, 0), sequence: 2);
         var refusal = cheat.Receive(Kind.Refusal).As<Refusal>();
         Assert.Equal((RefusalCode.Rejected, 2u, "too fast"), (refusal.Code, refusal.Sequence, refusal.Text));
-        var correction = cheat.Receive(Kind.Reflex);
+        var correction = cheat.Receive(Kind.Motion);
         Assert.Equal(LineGame.State(Block, 0), correction.Payload);
         Assert.Equal(1u, correction.Sequence);
         Assert.True(correction.Sender.IsNone);
 
-        cheat.Send(Kind.Reflex, LineGame.State(Block + 10, 0), sequence: 3);
-        var seen = new CrowdReader(lookBytes: 6);
+        cheat.Send(Kind.Motion, LineGame.State(Block + 10, 0), sequence: 3);
+        var seen = new MotionSnapshotReader(lookBytes: 6);
         while (true)
         {
-            var x = watcher.Receive(Kind.Crowd).OnlyRecord(seen).X;
+            var x = watcher.Receive(Kind.Snapshot).OnlyRecord(seen).X;
             Assert.InRange(x, Block, Block + 10);
             if (x == Block + 10)
                 break;
@@ -75,7 +75,7 @@ public sealed class CrowdTests
         for (var tick = 1u; tick <= places.Length; tick++)
         {
             world.Advance(seconds: 0.1);
-            ada.Send(Kind.Reflex, LineGame.State(places[tick - 1], 0), sequence: tick);
+            ada.Send(Kind.Motion, LineGame.State(places[tick - 1], 0), sequence: tick);
             ada.Act(tick, "none", []);
             while (ada.Receive() is { Kind: not Kind.ActionResult } message)
             {
@@ -92,8 +92,8 @@ public sealed class CrowdTests
     {
         var world = LineWorld.Start();
         var client = RawClient.Join(world);
-        client.Send(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
-        client.Send(Kind.Reflex, LineGame.State(1, 0), sequence: 1000);
+        client.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
+        client.Send(Kind.Motion, LineGame.State(1, 0), sequence: 1000);
         Assert.Equal(RefusalCode.BadTime, client.Receive(Kind.Refusal).As<Refusal>().Code);
     }
 
@@ -109,7 +109,7 @@ public sealed class CrowdTests
             foreach (var (i, client) in clients.Index())
             {
                 client.Send(
-                    Kind.Reflex,
+                    Kind.Motion,
                     LineGame.State((i * 2 * Block) + (tick * 40), tick * 20),
                     sequence: (uint)tick
                 );

@@ -51,7 +51,7 @@ public sealed class HostileInputTests
     [Fact]
     public void Actions_have_a_rate_of_their_own()
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { ActionsPerSecond = 2 });
+        var world = LineWorld.Start(LineWorld.Streaming with { CallsPerSecond = 2 });
         var client = RawClient.Join(world);
         for (var request = 1u; request <= 20; request++)
             client.Act(request, "set-mark", new SetMark { Id = request, Text = "x" }.ToArray());

@@ -62,7 +62,7 @@ public sealed class ModuleTests
         for (var i = 0; i < 100; i++)
             Send(eve, "probe", "x");
         world.Advance(seconds: 1);
-        Assert.Equal(1 + (2 * new AuthorityOptions().ActionsPerSecond), _parts[0].Events.Count);
+        Assert.Equal(1 + (2 * new AuthorityOptions().CallsPerSecond), _parts[0].Events.Count);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class PlaceTests
         client.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         Assert.Equal("", Ask(client, 1, null, 0));
 
-        client.Send(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
+        client.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
         Assert.Equal("1280", Ask(client, 2, LineGame.State(5 * Block, 0), 11));
         // A place that no walk of that time leads to, and a time that has not passed.
         Assert.Equal("1280", Ask(client, 3, LineGame.State(500 * Block, 0), 12));
@@ -36,7 +36,7 @@ public sealed class PlaceTests
         var world = LineWorld.Start(new() { Authority = AuthorityMode.Mesh });
         var client = RawClient.Join(world);
         client.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
-        client.Send(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
+        client.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
         client.Ping(1);
         Ask(client, 1, null, 0);
         world.Advance(seconds: 30);
@@ -49,7 +49,7 @@ public sealed class PlaceTests
     {
         var world = LineWorld.Start(new() { Authority = AuthorityMode.Hybrid });
         var first = RawClient.Join(world);
-        first.Send(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
+        first.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
         first.Ping(1);
         first.Abort();
         world.AdvanceUntil(() => world.Sessions().ConnectionCount == 0);
@@ -59,7 +59,7 @@ public sealed class PlaceTests
         Assert.Equal(LineGame.State(0, 0), second.Welcome.State.ToArray());
         second.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
         Assert.Equal($"{100 * Block}", Ask(second, 1, LineGame.State(100 * Block, 0), 101));
-        second.Send(Kind.Reflex, LineGame.State(300 * Block, 0), sequence: 401);
+        second.Send(Kind.Motion, LineGame.State(300 * Block, 0), sequence: 401);
         Assert.Equal($"{300 * Block}", Ask(second, 2, null, 0));
     }
 
@@ -70,7 +70,7 @@ public sealed class PlaceTests
         var world = LineWorld.Start(new() { Authority = AuthorityMode.Mesh });
         var ada = RawClient.Join(world);
         var bob = RawClient.Join(world);
-        bob.Send(Kind.Reflex, LineGame.State(Block, 0), sequence: 1);
+        bob.Send(Kind.Motion, LineGame.State(Block, 0), sequence: 1);
         bob.Receive(Kind.Attend, message => message.As<Attend>().Every > 1);
 
         // By then nobody looks at a newcomer any more.
@@ -91,8 +91,8 @@ public sealed class PlaceTests
         {
             // Bob comes and goes. Truth refuses what he sends next, so his place has arrived, too.
             var isNear = round % 2 == 1;
-            bob.Send(Kind.Reflex, LineGame.State((isNear ? 5 : 15) * Block, 0), sequence: 20 * round);
-            bob.Send(Kind.Reflex, [1, 2, 3], sequence: 0);
+            bob.Send(Kind.Motion, LineGame.State((isNear ? 5 : 15) * Block, 0), sequence: 20 * round);
+            bob.Send(Kind.Motion, [1, 2, 3], sequence: 0);
             bob.Receive(Kind.Refusal);
             world.Advance(seconds: 1);
             Assert.Equal(isNear ? "2" : "1", Ask(ada, round, LineGame.State(0, 0), round, "mark-near"));

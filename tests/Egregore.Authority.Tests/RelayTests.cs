@@ -10,7 +10,7 @@ public sealed class RelayTests
     [InlineData(Kind.ActionResult)]
     [InlineData(Kind.Welcome)]
     [InlineData(Kind.Refusal)]
-    [InlineData(Kind.Crowd)]
+    [InlineData(Kind.Snapshot)]
     [InlineData(Kind.Neighbours)]
     [InlineData(Kind.Batch)]
     public void What_only_truth_may_say_is_not_passed_on(Kind kind)

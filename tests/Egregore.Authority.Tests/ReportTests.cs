@@ -119,7 +119,7 @@ public sealed class ReportTests
     private static RawClient Join(TestWorld world, string name)
     {
         var client = RawClient.Join(world, name: name);
-        client.Send(Kind.Reflex, LineGame.State(0, 0), sequence: 1);
+        client.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
         client.Ping(1);
         return client;
     }

@@ -111,7 +111,7 @@ public sealed partial class SplitTests
         Assert.Equal(0, LagMs());
 
         world.Server!.Scheduler.LoadPercent = 100;
-        world.AdvanceUntil(() => Zones(world) is [{ Step: nameof(LoadStep.SlowTime), LagMs: > 400 }, ..]);
+        world.AdvanceUntil(() => Zones(world) is [{ Step: nameof(LoadStep.TimeDilation), LagMs: > 400 }, ..]);
         Assert.InRange(LagMs(), 400, 2_000);
 
         // How far the time that a reducer reads is behind the clock.
@@ -132,13 +132,13 @@ public sealed partial class SplitTests
         var world = new TestWorld<Straight>(options: new() { Server = LineWorld.Streaming with { ZoneLoad = load } });
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         if (busyPlayers > 0)
-            world.AdvanceUntil(() => Zones(world) is [{ Step: nameof(LoadStep.SlowTime) }]);
+            world.AdvanceUntil(() => Zones(world) is [{ Step: nameof(LoadStep.TimeDilation) }]);
 
         var ticks = new HashSet<uint>();
         world.AdvanceUntil(() =>
         {
-            bob.Move(new TopDownInput((sbyte)(bob.Participant.ReflexTick / 10 % 2 == 0 ? 127 : -127), 0));
-            return ada.Participant.Neighbours is [var seen] && ticks.Add(seen.Track.NewestTick) && ticks.Count > 30;
+            bob.Move(new TopDownInput((sbyte)(bob.ClientCore.MotionTick / 10 % 2 == 0 ? 127 : -127), 0));
+            return ada.ClientCore.Neighbours is [var seen] && ticks.Add(seen.Track.NewestTick) && ticks.Count > 30;
         });
         Assert.Equal(framesInTwoTicks, ticks.CountBy(tick => tick / 2).Max(pair => pair.Value));
     }

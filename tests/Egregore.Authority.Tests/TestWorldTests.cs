@@ -73,7 +73,7 @@ public sealed class TestWorldTests
             }
 
             var traffic = players.Select(player =>
-                (player.Participant.Stats.TruthBytesIn, player.PositionOf(players[0]))
+                (player.ClientCore.Stats.TruthBytesIn, player.PositionOf(players[0]))
             );
             return $"{world.NowMs} {string.Join(' ', world.Rows<Dice.Score>())} {string.Join(' ', traffic)}";
         }
@@ -114,7 +114,7 @@ public sealed class TestWorldTests
         Assert.NotEqual(start, ada.Position);
         Assert.Equal(ada.Position, bob.PositionOf(ada));
         Assert.Equal(0, ada.Corrections);
-        Assert.Equal(mode != AuthorityMode.Server, bob.Participant.IsDirect(ada.Id));
+        Assert.Equal(mode != AuthorityMode.Server, bob.ClientCore.IsDirect(ada.Id));
         Assert.Empty(world.Server!.Services.Conduct.Incidents);
     }
 
@@ -124,7 +124,7 @@ public sealed class TestWorldTests
         var world = new TestWorld<Dice>(options: new() { Network = new() { DirectLinks = false } });
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Advance(seconds: 10);
-        Assert.False(bob.Participant.IsDirect(ada.Id));
+        Assert.False(bob.ClientCore.IsDirect(ada.Id));
         Assert.Equal(ada.Position, bob.PositionOf(ada));
     }
 

@@ -44,7 +44,7 @@ public sealed class VoteTests
         for (var tick = 222u; tick < 250; tick++)
         {
             world.Advance(seconds: 0.05);
-            ada.Send(Kind.Reflex, LineGame.State((int)(tick - 221) * 10, 0), sequence: tick);
+            ada.Send(Kind.Motion, LineGame.State((int)(tick - 221) * 10, 0), sequence: tick);
         }
 
         ada.Ping(3);
@@ -78,7 +78,7 @@ public sealed class VoteTests
     [Fact]
     public void Votes_and_relayed_times_are_not_held_against_the_sender()
     {
-        var world = LineWorld.Start(LineWorld.Streaming with { ActionsPerSecond = 1, OffencesMax = 1 });
+        var world = LineWorld.Start(LineWorld.Streaming with { CallsPerSecond = 1, OffencesMax = 1 });
         var ada = Join(world, 0);
         var eve = Join(world, 5);
         var ahead = (ulong)(world.NowMs + 25_000) << 16;
@@ -191,7 +191,7 @@ public sealed class VoteTests
         {
             Assert.True(tick < 2_000, "truth saw nothing in 50 s at twice the pace");
             world.Advance(seconds: 0.025);
-            dora.Send(Kind.Reflex, LineGame.State(0, 0), sequence: tick);
+            dora.Send(Kind.Motion, LineGame.State(0, 0), sequence: tick);
             dora.Ping(tick);
         }
 
@@ -226,7 +226,7 @@ public sealed class VoteTests
                 : tick is >= 500 and < 620 ? 0.025
                 : 0.05
             );
-            ada.Send(Kind.Reflex, LineGame.State(0, 0), sequence: tick);
+            ada.Send(Kind.Motion, LineGame.State(0, 0), sequence: tick);
         }
 
         world.Advance(seconds: 0.05);
@@ -248,7 +248,7 @@ public sealed class VoteTests
     private static RawClient Join(TestWorld world, int blocks, EcdsaP256? key = null)
     {
         var client = RawClient.Join(world, key);
-        client.Send(Kind.Reflex, LineGame.State(blocks * Block, 0), sequence: 1);
+        client.Send(Kind.Motion, LineGame.State(blocks * Block, 0), sequence: 1);
         client.Ping(1);
         return client;
     }

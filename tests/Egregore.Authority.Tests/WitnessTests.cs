@@ -138,7 +138,7 @@ public sealed class WitnessTests
     {
         for (var round = 0; round < 8; round++)
         {
-            _dora.Send(Kind.Reflex, LineGame.State((int)_tick, 50_000), sequence: ++_tick);
+            _dora.Send(Kind.Motion, LineGame.State((int)_tick, 50_000), sequence: ++_tick);
             Settle(_dora);
             _past = new SignedPast(_dora.Id, _tick, new LineGame.Rules());
             for (var i = 0; i < 6; i++)
@@ -263,7 +263,7 @@ public sealed class WitnessTests
     private RawClient Join(int blocks)
     {
         var client = RawClient.Join(_world);
-        client.Send(Kind.Reflex, LineGame.State(blocks * 256, 0), sequence: 1);
+        client.Send(Kind.Motion, LineGame.State(blocks * 256, 0), sequence: 1);
         Settle(client);
         return client;
     }
@@ -275,7 +275,7 @@ public sealed class WitnessTests
     {
         var account = SignSteps(leapZ);
         _world.Advance(seconds: 2);
-        _dora.Send(Kind.Reflex, LineGame.State((int)_tick, toldZ), sequence: _tick);
+        _dora.Send(Kind.Motion, LineGame.State((int)_tick, toldZ), sequence: _tick);
         Settle(_dora);
         return account;
     }
@@ -286,7 +286,7 @@ public sealed class WitnessTests
         for (var i = 1; i <= Ticks; i++)
         {
             _world.Advance(seconds: 0.05);
-            _dora.Send(Kind.Reflex, LineGame.State((int)_tick + 1, 0), sequence: ++_tick);
+            _dora.Send(Kind.Motion, LineGame.State((int)_tick + 1, 0), sequence: ++_tick);
             if (i % 10 == 0)
                 Settle(_dora);
         }

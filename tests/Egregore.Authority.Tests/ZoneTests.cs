@@ -23,10 +23,10 @@ public sealed class ZoneTests
         ada.Call(Frontier.Calls.Plant(1, 0));
         ada.Call(Frontier.Calls.Take(1));
         ada.Call(Frontier.Calls.Plant(2, 0));
-        var session = bob.Participant.Session;
+        var session = bob.ClientCore.Session;
         Walk(bob, 285);
         bob.Call(Frontier.Calls.Plant(3, 0));
-        Assert.Equal(session, bob.Participant.Session);
+        Assert.Equal(session, bob.ClientCore.Session);
         Assert.NotNull(_world.World("z-1-0").Sessions.Find(bob.Id));
 
         // Each sees the other, and the other's flag.
@@ -93,7 +93,7 @@ public sealed class ZoneTests
         (int, int) Handles() => (HandleOf(ada, cay), HandleOf(bob, cay));
 
         static int HandleOf(TestPlayer viewer, TestPlayer other) =>
-            viewer.Participant.FindNeighbour(other.Id)?.Handle ?? 0;
+            viewer.ClientCore.FindNeighbour(other.Id)?.Handle ?? 0;
     }
 
     private static int[] Flags(TestPlayer player) => [.. player.Rows<Frontier.Flag>().Select(flag => flag.Id)];

@@ -64,7 +64,7 @@ public sealed partial class CheatTests
         // The last conviction is by a proof, or by truth's own eyes.
         Assert.Matches(@"rules forbid \((does not follow from its input|too far for the time)\)", mallory.Refusal);
         Assert.Contains("in 60 minutes", mallory.Refusal);
-        Assert.InRange(ada.Participant.Stats.Accusations + bob.Participant.Stats.Accusations, 3, long.MaxValue);
+        Assert.InRange(ada.ClientCore.Stats.Accusations + bob.ClientCore.Stats.Accusations, 3, long.MaxValue);
         Assert.True(ada.IsLive && bob.IsLive);
         var refused = await Assert.ThrowsAsync<HttpRequestException>(() =>
             GameClient.JoinAsync(server.Address, new CoinRush(), key)
@@ -74,9 +74,9 @@ public sealed partial class CheatTests
         // Anybody who has the game can judge the evidence again.
         using var http = new HttpClient { BaseAddress = server.Address };
         var evidence = await http.GetByteArrayAsync("api/incidents/1/evidence");
-        var proof = MovementProof.Verify(evidence, WorldDefinition.Of(new CoinRush()).Reflex!);
+        var proof = MovementProof.Verify(evidence, WorldDefinition.Of(new CoinRush()).Motion!);
         Assert.Equal(mallory.Self, proof!.Checkpoint.Peer);
         evidence[^5] ^= 1;
-        Assert.Null(MovementProof.Verify(evidence, WorldDefinition.Of(new CoinRush()).Reflex!));
+        Assert.Null(MovementProof.Verify(evidence, WorldDefinition.Of(new CoinRush()).Motion!));
     }
 }

@@ -17,8 +17,8 @@ public sealed partial class JoinFailureTests
         // Pages have the same client core, and stop when it says that the refusal is final.
         await using var other = await GameServer.StartAsync();
         await using var client = await other.JoinAsync("Bob");
-        client.Participant.TruthMissed(new Refusal { Code = RefusalCode.Internal });
-        Assert.Equal(TruthState.Refused, client.Participant.TruthState);
+        client.ClientCore.TruthMissed(new Refusal { Code = RefusalCode.Internal });
+        Assert.Equal(TruthState.Refused, client.ClientCore.TruthState);
     }
 
     [Fact]

@@ -38,7 +38,7 @@ public sealed class LimitTests
         await using var server = await GameServer.StartAsync(() => new Notes(1));
         await using var ada = await server.JoinAsync("Ada", Relayed);
         var welcomes = 0;
-        ada.Participant.Welcomed += _ => welcomes++;
+        ada.ClientCore.Welcomed += _ => welcomes++;
         var arguments = new Refusal { Text = new string('x', bytes - 100) }.ToArray();
         Array.Resize(ref arguments, bytes);
 
@@ -63,7 +63,7 @@ public sealed class LimitTests
         {
             await using var ada = await server.JoinAsync(new string('a', letters), Relayed);
             var name = new string('a', Math.Min(letters, 32));
-            Assert.Equal((name, name), (ada.Participant.Name, ada.NameOf(ada.Self)));
+            Assert.Equal((name, name), (ada.ClientCore.Name, ada.NameOf(ada.Self)));
         }
     }
 

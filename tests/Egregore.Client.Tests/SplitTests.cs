@@ -82,7 +82,7 @@ public sealed partial class SplitTests
         await using var ada = await server.JoinAsync("Ada");
 
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (await ZonesAsync(server) is not [{ Step: nameof(LoadStep.SlowTime), LagMs: > 400 }, ..])
+        while (await ZonesAsync(server) is not [{ Step: nameof(LoadStep.TimeDilation), LagMs: > 400 }, ..])
         {
             limit.Token.ThrowIfCancellationRequested();
             var toil = Task.WhenAll(ada.CallAsync(Quarry.Calls.Toil()), ada.CallAsync(Quarry.Calls.Toil()));
@@ -98,7 +98,7 @@ public sealed partial class SplitTests
             askedMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
             var carry = ada.CallAsync(Quarry.Calls.Carry(1));
             await GameServer.UntilAsync(
-                () => carry.IsCompleted && ada.Participant.Cache.PendingCount == 0 && WageOf(ada)!.Stones == stones,
+                () => carry.IsCompleted && ada.ClientCore.Cache.PendingCount == 0 && WageOf(ada)!.Stones == stones,
                 [ada]
             );
         }

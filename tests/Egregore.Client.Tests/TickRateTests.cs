@@ -21,7 +21,7 @@ public sealed class TickRateTests
         GameClient[] all = [ada, bob];
         List<string> refusals = [];
         foreach (var client in all)
-            client.Participant.RefusedByTruth += refusal => refusals.Add(refusal.Text);
+            client.ClientCore.RefusedByTruth += refusal => refusals.Add(refusal.Text);
 
         // 40 s of play. The clock waits for the server four times a second.
         for (var round = 0; round < 160; round++)
@@ -41,7 +41,7 @@ public sealed class TickRateTests
         using var http = new HttpClient { BaseAddress = server.Address };
         Assert.Equal("[]", await http.GetStringAsync("api/incidents"));
         Assert.Empty(refusals);
-        Assert.All(all, client => Assert.Equal((true, 0), (client.IsLive, client.Participant.Stats.Corrections)));
+        Assert.All(all, client => Assert.Equal((true, 0), (client.IsLive, client.ClientCore.Stats.Corrections)));
     }
 
     [Theory]
@@ -86,7 +86,7 @@ public sealed class TickRateTests
                 X = state.X + (20 * Math.Sign(input.X)),
             };
 
-        protected override ReflexPosition Position(in TopDownState state) => new(state.X, state.Y, 0);
+        protected override Position Position(in TopDownState state) => new(state.X, state.Y, 0);
     }
 
     /// <summary>The system's clock, which the test moves ahead for the server and its clients alike.</summary>

@@ -26,10 +26,10 @@ public sealed class ZoneTests
         await ActAsync(ada, Frontier.Calls.Plant(1, 0), all);
         await ActAsync(ada, Frontier.Calls.Take(1), all);
         await ActAsync(ada, Frontier.Calls.Plant(2, 0), all);
-        var session = bob.Participant.Session;
+        var session = bob.ClientCore.Session;
         await WalkAsync(bob, 285, all);
         await ActAsync(bob, Frontier.Calls.Plant(3, 0), all);
-        Assert.Equal(session, bob.Participant.Session);
+        Assert.Equal(session, bob.ClientCore.Session);
         Assert.True(Directory.Exists(server.FileOf("data/rooms/z-1-0")));
 
         // Each sees the other, and the other's flag.
@@ -108,11 +108,11 @@ public sealed class ZoneTests
             await WalkAsync(ada, 38, [ada]);
 
         await using var again = await server.JoinAsync("Ada", key);
-        await GameServer.UntilAsync(() => again.Participant.ReflexTick > 0, [again]);
+        await GameServer.UntilAsync(() => again.ClientCore.MotionTick > 0, [again]);
         Assert.Equal(PlaceOf(ada), PlaceOf(again));
 
-        static ReflexPosition PlaceOf(GameClient client) =>
-            client.Participant.World.Reflex!.Position(client.Participant.Cache.States.Find(client.Self));
+        static Position PlaceOf(GameClient client) =>
+            client.ClientCore.World.Motion!.Position(client.ClientCore.Cache.States.Find(client.Self));
     }
 
     private static Task WalkAsync(GameClient client, int x, GameClient[] all) =>

@@ -20,14 +20,14 @@ internal sealed class Player(GameClient client, int number, int pauseMs)
     public Tally.Mark Acknowledged { get; private set; } = new(number, 0, 0);
 
     /// <summary>Its first session, which should be its last one.</summary>
-    public ulong Session { get; } = client.Participant.Session;
+    public ulong Session { get; } = client.ClientCore.Session;
 
     /// <summary>The longest time that a call or the lost session was waited for, since <see cref="Forget"/>.</summary>
     public TimeSpan Gap { get; private set; }
 
     /// <inheritdoc/>
     public override string ToString() =>
-        $"{number} of '{client.Room}' ({client.Participant.TruthState}, {client.Participant.TruthRefusal?.Text})";
+        $"{number} of '{client.Room}' ({client.ClientCore.TruthState}, {client.ClientCore.TruthRefusal?.Text})";
 
     /// <summary>How long the player had no session after each border, in milliseconds.</summary>
     public List<double> Crossings { get; } = [];

@@ -72,7 +72,7 @@ public sealed class PointInTimeTests(Postgres postgres) : IClassFixture<Postgres
     {
         using var patience = new CancellationTokenSource(Patience);
         var call = client.CallAsync(Tally.Calls.Count(0, token));
-        while (!call.IsCompleted || client.Participant.Cache.PendingCount > 0)
+        while (!call.IsCompleted || client.ClientCore.Cache.PendingCount > 0)
         {
             await Task.Delay(5, patience.Token);
             client.Update();

@@ -17,7 +17,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
 {
     // The zone from x = 256 to 768, and its quarter up to x = 512, in which players begin.
     private const string Parent = "z-1-0";
-    private const string Quarter = "z-2-1-1";
+    private const string Quadrant = "z-2-1-1";
 
     private readonly NpgsqlDataSource _data = NpgsqlDataSource.Create(postgres.Database);
     private readonly List<Planter> _planters = [];
@@ -42,7 +42,7 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
     public async Task No_tree_is_lost_or_planted_twice()
     {
         PrepareHold();
-        Hold(Quarter);
+        Hold(Quadrant);
         foreach (var x in (int[])[340, 428, 340, 428])
         {
             var options = new GameClientOptions { Direct = false };
@@ -51,9 +51,9 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
 
         await KillWhenHeldAsync(Parent);
         Hold(Parent);
-        Assert.Contains(_nodes, node => node.Log.Contains($"zone {Quarter} splits from {Parent}"));
+        Assert.Contains(_nodes, node => node.Log.Contains($"zone {Quadrant} splits from {Parent}"));
         await StopAsync(_planters[1..]);
-        await KillWhenHeldAsync(Quarter);
+        await KillWhenHeldAsync(Quadrant);
         await StopAsync(_planters[..1]);
 
         _nodes.Single(node => !node.HasEnded).Kill();
@@ -79,13 +79,13 @@ public sealed class SplitTests(Postgres postgres, ITestOutputHelper output) : IC
     {
         // The journal names a table by the FNV-1a of its name.
         var table = "$deeds".Aggregate(2166136261u, (hash, letter) => unchecked((hash ^ letter) * 16777619));
-        var deeds = Convert.ToHexString(BitConverter.GetBytes(table));
+        var ownerships = Convert.ToHexString(BitConverter.GetBytes(table));
         Ask(
             $"""
             CREATE TABLE held AS SELECT '' AS world;
             CREATE SEQUENCE turned_down;
             CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-              IF NEW.world IN (SELECT world FROM held) AND position('\x{deeds}'::bytea IN NEW.bytes) > 0 THEN
+              IF NEW.world IN (SELECT world FROM held) AND position('\x{ownerships}'::bytea IN NEW.bytes) > 0 THEN
                 PERFORM nextval('turned_down');
                 RAISE serialization_failure;
               END IF;

@@ -172,7 +172,7 @@ internal sealed class Trial : IAsyncDisposable
     public async Task CheckAsync()
     {
         await PlayUntilAsync(Task.WhenAll(Players.Select(player => player.StopAsync())));
-        Assert.All(Players, player => Assert.Equal(player.Session, player.Client.Participant.Session));
+        Assert.All(Players, player => Assert.Equal(player.Session, player.Client.ClientCore.Session));
         await CheckAsync(Nodes.First(node => !node.IsGone));
     }
 

@@ -47,7 +47,7 @@ public sealed class AgentTests
             {
                 Theme = seed % 2 == 0 ? "" : "sea",
             };
-            var agent = new ContentAgent(task, memories, new TasteModel(), 0);
+            var agent = new ContentAgent(task, memories, new PreferenceModel(), 0);
             var made = agent.Make();
             agent.Learn(5, 0);
             Assert.Equal<string>(ContentTags.Of(made), memories.Recall(ContentTags.Of(made), 0, 1)[0].Tags);
@@ -57,7 +57,7 @@ public sealed class AgentTests
     [Fact]
     public void An_agent_makes_what_the_player_likes()
     {
-        var taste = new TasteModel();
+        var taste = new PreferenceModel();
         for (var i = 0; i < 60; i++)
         {
             var made = ContentGenerator.Make(new(ThingType.Item, (ulong)i));
@@ -87,7 +87,12 @@ public sealed class AgentTests
         var memories = new Memories();
         for (var i = 0; i < 3; i++)
         {
-            var agent = new ContentAgent(new(kind, _s_player, (ulong)i) { Level = 3 }, memories, new TasteModel(), i);
+            var agent = new ContentAgent(
+                new(kind, _s_player, (ulong)i) { Level = 3 },
+                memories,
+                new PreferenceModel(),
+                i
+            );
             Assert.Null(ContentValidator.Check(agent.Make().ToArray(), out _));
             agent.Learn(5, i);
         }
@@ -106,7 +111,7 @@ public sealed class AgentTests
     [Fact]
     public void Agents_learn_from_those_before_them()
     {
-        var (taste, memories) = (new TasteModel(), new Memories());
+        var (taste, memories) = (new PreferenceModel(), new Memories());
         Assert.Throws<InvalidOperationException>(() => Start(0).Learn(5, 0));
         var swords = 0;
         for (var i = 0; i < 100; i++)
@@ -129,7 +134,7 @@ public sealed class AgentTests
     {
         var (memories, others) = (new Memories(), new Memories());
         for (var i = 0; i < Memories.DefaultCapacity; i++)
-            memories.Add(Remember(1, i, [.. Enumerable.Repeat(new string('x', 40), TasteModel.TagsMax)]));
+            memories.Add(Remember(1, i, [.. Enumerable.Repeat(new string('x', 40), PreferenceModel.TagsMax)]));
         Assert.Null(others.Import(memories.Export()));
         Assert.Equal(Memories.DefaultCapacity, others.Count);
     }

@@ -15,11 +15,11 @@ public sealed class TasteTests
     [Fact]
     public void A_player_is_understood_after_five_ratings()
     {
-        var taste = new TasteModel();
+        var taste = new PreferenceModel();
         ImmutableArray<string> bow = ["kind:item", "item:bow", "theme:sea"];
         ImmutableArray<string> axe = ["kind:item", "item:axe", "theme:sea"];
         var plain = taste.Predict(_s_player, Thing(100), bow);
-        for (var i = 0; i < TasteModel.PersonalMin; i++)
+        for (var i = 0; i < PreferenceModel.PersonalMin; i++)
         {
             Assert.Equal(taste.Predict(_s_player, Thing(100), bow), taste.Predict(Player(9), Thing(100), bow));
             Assert.Null(taste.Rate(_s_player, 1, Thing(i), i % 2 == 0 ? bow : axe, i % 2 == 0 ? 5 : 1));
@@ -47,7 +47,7 @@ public sealed class TasteTests
     [Fact]
     public void A_flood_of_new_players_moves_nothing()
     {
-        var taste = TwoCamps(new TasteOptions { PlayersMax = 500, CreationsMax = Things });
+        var taste = TwoCamps(new PreferenceOptions { PlayersMax = 500, CreationsMax = Things });
         var before = Predictions(taste);
         for (var i = 0; i < 5_000; i++)
         {
@@ -65,13 +65,13 @@ public sealed class TasteTests
     [Fact]
     public void Ratings_of_the_untrusted_count_for_themselves_alone()
     {
-        var taste = new TasteModel();
+        var taste = new PreferenceModel();
         for (var i = 0; i < 20; i++)
         {
             taste.Rate(Player(1), 0, Thing(i), ["item:bow"], 5);
             taste.Rate(Player(2), 0, Thing(i), ["item:axe"], 1);
         }
-        var unknown = new TasteModel().Predict(_s_player, Thing(1), []);
+        var unknown = new PreferenceModel().Predict(_s_player, Thing(1), []);
         Assert.Equal(unknown, taste.Predict(_s_player, Thing(1), []), 0.001);
         Assert.True(taste.Predict(Player(1), Thing(99), []) > unknown + 0.5);
 
@@ -98,7 +98,7 @@ public sealed class TasteTests
     [Fact]
     public void A_profile_cannot_say_what_others_things_are()
     {
-        var (liar, taste) = (new TasteModel(), new TasteModel());
+        var (liar, taste) = (new PreferenceModel(), new PreferenceModel());
         for (var i = 0; i < 20; i++)
         {
             liar.Rate(_s_player, 1, Thing(i), ["item:spam"], 5);
@@ -112,9 +112,9 @@ public sealed class TasteTests
     [Fact]
     public void A_full_profile_can_be_read_again()
     {
-        var (taste, count) = (new TasteModel(), new TasteOptions().RatingsMax);
+        var (taste, count) = (new PreferenceModel(), new PreferenceOptions().RatingsMax);
         for (var i = 0; i < count + 10; i++)
-            taste.Rate(_s_player, 1, Thing(i), [.. Enumerable.Repeat(new string('x', 40), TasteModel.TagsMax)], 3);
+            taste.Rate(_s_player, 1, Thing(i), [.. Enumerable.Repeat(new string('x', 40), PreferenceModel.TagsMax)], 3);
         Assert.Null(taste.Import(Player(1), 1, taste.Export(_s_player)));
         Assert.Equal(2 * count, taste.Count);
     }
@@ -133,7 +133,7 @@ public sealed class TasteTests
             if (taste.Import(Player(7_000), 0.5, broken) is { } reason)
                 Assert.EndsWith(".", reason, StringComparison.Ordinal);
         }
-        Assert.Contains("bytes", taste.Import(_s_player, 1, new byte[TasteModel.ProfileBytesMax + 1])!);
+        Assert.Contains("bytes", taste.Import(_s_player, 1, new byte[PreferenceModel.ProfileBytesMax + 1])!);
         var six = new Profile { Ratings = [new ProfileRating { Creation = new byte[32], Stars = 6 }] };
         Assert.Contains("1 to 5 stars", taste.Import(_s_player, 1, six.ToArray())!);
         Assert.NotNull(taste.Rate(_s_player, 1, Thing(1), [], 0));
@@ -142,8 +142,8 @@ public sealed class TasteTests
     [Fact]
     public void Everything_has_a_bound()
     {
-        var taste = new TasteModel(
-            new TasteOptions
+        var taste = new PreferenceModel(
+            new PreferenceOptions
             {
                 PlayersMax = 3,
                 CreationsMax = 4,
@@ -163,9 +163,9 @@ public sealed class TasteTests
     }
 
     /// <summary>Even players love even things and hate the others; odd ones the other way round.</summary>
-    private static TasteModel TwoCamps(TasteOptions? options = null)
+    private static PreferenceModel TwoCamps(PreferenceOptions? options = null)
     {
-        var taste = new TasteModel(options);
+        var taste = new PreferenceModel(options);
         for (var player = 0; player < Players; player++)
         {
             for (var thing = 0; thing < (player == 0 ? Things / 2 : Things); thing++)
@@ -174,7 +174,7 @@ public sealed class TasteTests
         return taste;
     }
 
-    private static double[] Predictions(TasteModel taste) =>
+    private static double[] Predictions(PreferenceModel taste) =>
         [.. Enumerable.Range(0, Things).Select(thing => taste.Predict(_s_player, Thing(thing), []))];
 
     private static PeerId Player(int number) => new(1, (ulong)number);

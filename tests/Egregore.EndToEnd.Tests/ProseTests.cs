@@ -16,7 +16,7 @@ public sealed class ProseTests
     {
         using var model = new FakeModel();
         using var client = new OpenAiChatClient(model.Address, "small", "secret");
-        var writer = new ProseWriter(client);
+        var writer = new LlmTextWriter(client);
 
         model.Answer = "**The Kind Blade**\n\nIt never cut anybody.\nIt is proud of that.";
         var told = await writer.WriteAsync(Sword, default);
@@ -52,7 +52,7 @@ public sealed class ProseTests
         model.Status = 500;
         Assert.Null(await writer.WriteAsync(Sword, default));
         model.IsSilent = true;
-        var hasty = new ProseWriter(client) { Patience = TimeSpan.FromMilliseconds(100) };
+        var hasty = new LlmTextWriter(client) { Patience = TimeSpan.FromMilliseconds(100) };
         Assert.Null(await hasty.WriteAsync(Sword, default));
     }
 }

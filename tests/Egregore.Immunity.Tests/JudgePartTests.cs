@@ -158,7 +158,7 @@ public sealed class JudgePartTests : IDisposable
 
         public IReadOnlyList<PeerId> Linked => [_other];
 
-        public IReflexRules Rules => Motion;
+        public IMotionRules Rules => Motion;
 
         public bool HasServer => false;
 

@@ -1,4 +1,4 @@
-using Egregore.Kernels.Crowds;
+using Egregore.Kernels.Interest;
 
 namespace Egregore.Kernels.Tests;
 

@@ -138,7 +138,7 @@ public sealed class MeshTests
                         var hidden =
                             task.Look(x + dx, y + dy, z + dz) == MeshLook.Opaque
                             || task.Kind(x + dx, y + dy, z + dz) == task.Kind(x, y, z);
-                        if (look != MeshLook.Unseen && !hidden)
+                        if (look != MeshLook.MissingPlayers && !hidden)
                         {
                             faces[(x, y, z, face)] = (
                                 task.Kind(x, y, z),

@@ -82,7 +82,7 @@ public sealed class CommandTests
         CancellationToken interrupt = default
     )
     {
-        var start = Confinement.Program(null, ServerProcess.Cli, 512 << 20, ["lend", .. arguments]);
+        var start = Isolation.Program(null, ServerProcess.Cli, 512 << 20, ["lend", .. arguments]);
         if (apiKey is not null)
             start.Environment["EGREGORE_API_KEY"] = apiKey;
         start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");

@@ -23,7 +23,7 @@ public sealed class ConfinementTests
             var port = ((IPEndPoint)listener.LocalEndpoint).Port.ToString(
                 System.Globalization.CultureInfo.InvariantCulture
             );
-            var within = await ProbeAsync(Confinement.FindBubblewrap(), port, secret);
+            var within = await ProbeAsync(Isolation.FindBubblewrap(), port, secret);
             Assert.Equal(11, within.Count);
             Assert.All(within, line => Assert.StartsWith("no", line.Value, StringComparison.Ordinal));
             // The same program without walls gets through: the probe works.
@@ -49,7 +49,7 @@ public sealed class ConfinementTests
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
         await using var helper = new Helper(coordinator, worker: () =>
-            Confinement.Worker(Confinement.FindBubblewrap(), 256 << 20, 1_024)
+            Isolation.Worker(Isolation.FindBubblewrap(), 256 << 20, 1_024)
         );
         await coordinator.WelcomeAsync();
         await coordinator.ParkedAsync(1);
@@ -70,7 +70,7 @@ public sealed class ConfinementTests
         var assembly = Path.Combine(AppContext.BaseDirectory, "Egregore.Lend.Probe.dll");
         Environment.SetEnvironmentVariable("EGREGORE_API_KEY", "key");
         // Bubblewrap ends with the thread that started it, and a test's thread may end at any time.
-        var start = Confinement.Program(bubblewrap, assembly, 128 << 20, arguments);
+        var start = Isolation.Program(bubblewrap, assembly, 128 << 20, arguments);
         using var process = await WorkerStarter.StartAsync(start);
         var lines = await process.StandardOutput.ReadToEndAsync().WaitAsync(FakeCoordinator.Patience);
         await process.WaitForExitAsync();
@@ -90,7 +90,7 @@ internal sealed class BubblewrapFactAttribute : FactAttribute
 
     private static string? Look()
     {
-        if (Confinement.FindBubblewrap() is not { } bubblewrap)
+        if (Isolation.FindBubblewrap() is not { } bubblewrap)
             return "bubblewrap is not installed (Debian: bubblewrap)";
         using var process = Process.Start(
             new ProcessStartInfo(bubblewrap, "--unshare-all --ro-bind / / true") { RedirectStandardError = true }

@@ -357,7 +357,7 @@ public sealed class LenderTests
             await using var coordinator = await FakeCoordinator.StartAsync();
             await using var helper = new Helper(
                 coordinator,
-                senses: new PauseSenses("/none", power.FullName, 1, onBattery: false)
+                senses: new IdleDetection("/none", power.FullName, 1, onBattery: false)
             );
             await coordinator.WelcomeAsync();
             await coordinator.ParkedAsync(1);

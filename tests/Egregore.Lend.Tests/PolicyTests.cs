@@ -14,7 +14,7 @@ public sealed class PolicyTests : IDisposable
     [Fact]
     public void It_pauses_while_others_are_busy_and_goes_on_when_they_are_clearly_not()
     {
-        var senses = new PauseSenses(_folder.FullName, "/none", 0.5, onBattery: true);
+        var senses = new IdleDetection(_folder.FullName, "/none", 0.5, onBattery: true);
         Assert.Null(Look(busy: 0, idle: 0, own: 0));
         // All processors are busy, but with this program's own work.
         Assert.Null(Look(busy: 100, idle: 0, own: 100));
@@ -49,8 +49,8 @@ public sealed class PolicyTests : IDisposable
         File.WriteAllText(Path.Combine(supply, "type"), type + "\n");
         File.WriteAllText(Path.Combine(supply, "scope"), scope + "\n");
         File.WriteAllText(Path.Combine(supply, "status"), status + "\n");
-        Assert.Equal(pauses, new PauseSenses("/none", _folder.FullName, 1, onBattery: false).Look(0) is not null);
-        Assert.Null(new PauseSenses("/none", _folder.FullName, 1, onBattery: true).Look(0));
+        Assert.Equal(pauses, new IdleDetection("/none", _folder.FullName, 1, onBattery: false).Look(0) is not null);
+        Assert.Null(new IdleDetection("/none", _folder.FullName, 1, onBattery: true).Look(0));
     }
 
     [Theory]

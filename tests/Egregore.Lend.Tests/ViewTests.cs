@@ -11,7 +11,7 @@ public sealed class ViewTests
     private static readonly LendSnapshot Snapshot = new(
         "computing",
         "",
-        new SlotFigures(4, 1, 1, 1, 1),
+        new SlotMetrics(4, 1, 1, 1, 1),
         12.5,
         100,
         2,

@@ -61,7 +61,7 @@ public sealed class WorkerTests
     {
         const int Pages = 512;
         using var worker = await WorkerProcess.StartAsync(
-            Confinement.Worker(null, 128 << 20, Pages),
+            Isolation.Worker(null, 128 << 20, Pages),
             FakeCoordinator.Patience,
             CancellationToken.None
         );
@@ -84,7 +84,7 @@ public sealed class WorkerTests
     public async Task A_worker_with_less_memory_than_a_run_may_ask_for_fails_that_run_alone()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();
-        await using var helper = new Helper(coordinator, worker: () => Confinement.Worker(null, 48 << 20, 4_096));
+        await using var helper = new Helper(coordinator, worker: () => Isolation.Worker(null, 48 << 20, 4_096));
         await coordinator.WelcomeAsync();
         await coordinator.ParkedAsync(1);
         await coordinator.AssignAsync(1, ProbeKernel.Greedy);
@@ -100,7 +100,7 @@ public sealed class WorkerTests
     public async Task A_run_sees_nothing_of_the_one_before()
     {
         using var worker = await WorkerProcess.StartAsync(
-            Confinement.Worker(null, 128 << 20, 64),
+            Isolation.Worker(null, 128 << 20, 64),
             FakeCoordinator.Patience,
             CancellationToken.None
         );
@@ -142,7 +142,7 @@ public sealed class WorkerTests
 
         static Task<WorkerProcess> StartAsync() =>
             WorkerProcess.StartAsync(
-                Confinement.Worker(null, 128 << 20, 64),
+                Isolation.Worker(null, 128 << 20, 64),
                 FakeCoordinator.Patience,
                 CancellationToken.None
             );
@@ -163,7 +163,7 @@ public sealed class WorkerTests
     [Fact]
     public async Task A_worker_ends_with_its_input_even_while_a_kernel_runs()
     {
-        using var process = Process.Start(Confinement.Worker(null, 128 << 20, 64))!;
+        using var process = Process.Start(Isolation.Worker(null, 128 << 20, 64))!;
         var output = process.StandardOutput.BaseStream;
         Assert.Equal(FrameType.Ready, (await WorkerFrames.ReadAsync(output, CancellationToken.None))!.Value.Type);
         await WorkerFrames.WriteAsync(

@@ -13,7 +13,7 @@ public sealed class HostileTests
         var node = new Wired(1);
         Assert.Equal(
             ReceiveResult.UnknownLink,
-            node.Node.Receive(Peer, Wired.Envelope(Kind.Reflex, new byte[8]), Mesh.StartMs)
+            node.Node.Receive(Peer, Wired.Envelope(Kind.Motion, new byte[8]), Mesh.StartMs)
         );
         Assert.Equal(1, node.Node.Stats.Received(ReceiveResult.UnknownLink));
     }
@@ -26,7 +26,7 @@ public sealed class HostileTests
         Assert.Equal(ReceiveResult.Malformed, node.Node.Receive(Peer, [1, 2, 3], Mesh.StartMs));
         Assert.Equal(
             ReceiveResult.TooLarge,
-            node.Node.Receive(Peer, Wired.Envelope(Kind.Reflex, new byte[800]), Mesh.StartMs)
+            node.Node.Receive(Peer, Wired.Envelope(Kind.Motion, new byte[800]), Mesh.StartMs)
         );
         Assert.Equal(
             ReceiveResult.UnexpectedKind,
@@ -56,9 +56,9 @@ public sealed class HostileTests
     public void A_batch_holds_no_batch()
     {
         var node = Linked();
-        var inner = Batch(Wired.Envelope(Kind.Reflex, new byte[8]));
+        var inner = Batch(Wired.Envelope(Kind.Motion, new byte[8]));
         Assert.Equal(ReceiveResult.Accepted, node.Node.Receive(Peer, inner, Mesh.StartMs));
-        Assert.Single(node.Reflexes);
+        Assert.Single(node.MotionStates);
         Assert.Equal(ReceiveResult.UnexpectedKind, node.Node.Receive(Peer, Batch(inner), Mesh.StartMs));
     }
 
@@ -142,7 +142,7 @@ public sealed class HostileTests
         mesh.Link(a, b);
         b.Node.SetState("k", new byte[20], mesh.NowMs);
         b.Node.Publish(1, new byte[50], mesh.NowMs);
-        b.Node.SendReflex(1, new byte[24], mesh.NowMs);
+        b.Node.SendMotion(1, new byte[24], mesh.NowMs);
         b.Node.SendRouted(a.Id, new byte[9]);
         b.Node.Tick(mesh.NowMs + 6_000);
         var corpus = b.Sent.Select(s => s.Envelope).ToArray();

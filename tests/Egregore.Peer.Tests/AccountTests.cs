@@ -20,11 +20,11 @@ public sealed class AccountTests
         walker.State = walker.State with { X = walker.State.X + (20 * MoveState.BlockUnits) };
         _arena.Run(2_000, walker.Step);
 
-        var seen = bob.Participant.FindNeighbour(ada.Id)!;
+        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
         Assert.True(seen.Rejected > 0);
         Assert.True(bob.AccountsAsked > 0);
         Assert.Empty(bob.Accusations);
-        Assert.Equal(0, bob.Participant.Stats.Votes);
+        Assert.Equal(0, bob.ClientCore.Stats.Votes);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class AccountTests
         walker.State = walker.State with { X = walker.State.X + (20 * MoveState.BlockUnits) };
         _arena.Run(500, walker.Step);
 
-        var proof = MovementProof.Verify(Assert.Single(bob.Accusations), bob.Participant.World.Reflex!);
+        var proof = MovementProof.Verify(Assert.Single(bob.Accusations), bob.ClientCore.World.Motion!);
         Assert.Equal(ada.Id, proof!.Checkpoint.Peer);
         Assert.Equal("too far for the time", proof.Reason);
     }
@@ -50,9 +50,9 @@ public sealed class AccountTests
         _arena.TamperSteps(ada);
         _arena.Run(4_000, walker.Step);
 
-        var seen = bob.Participant.FindNeighbour(ada.Id)!;
+        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
         Assert.Contains("signs other movement", seen.LastRejection);
-        Assert.True(bob.Participant.Stats.Votes > 0);
+        Assert.True(bob.ClientCore.Stats.Votes > 0);
         var shown = seen.Track.NewestTick;
         _arena.Run(1_000, walker.Step);
         Assert.Equal(shown, seen.Track.NewestTick);
@@ -72,14 +72,14 @@ public sealed class AccountTests
         ada = _arena.Reload(ada);
         _arena.Join(ada, bob);
         _arena.Run(3_000);
-        Assert.True(bob.Participant.IsDirect(ada.Id));
+        Assert.True(bob.ClientCore.IsDirect(ada.Id));
 
         // The same ticks as before, and other steps.
         walker = new Walker(ada);
         walker.State = walker.State with { Z = walker.State.Z + MoveState.BlockUnits };
         _arena.Run(3_000, walker.Step);
-        Assert.Equal(0, bob.Participant.FindNeighbour(ada.Id)!.CheckpointsWrong);
-        Assert.Equal(0, bob.Participant.Stats.Votes);
+        Assert.Equal(0, bob.ClientCore.FindNeighbour(ada.Id)!.CheckpointsWrong);
+        Assert.Equal(0, bob.ClientCore.Stats.Votes);
     }
 
     [Fact]
@@ -94,8 +94,8 @@ public sealed class AccountTests
             walker.Step();
             for (var i = 0; i < 10; i++)
             {
-                var question = new AccountRequest { Tick = ada.Participant.ReflexTick }.ToArray();
-                bob.Participant.Mesh.Send(ada.Id, Kind.AccountRequest, 1, question, Reliability.Reliable);
+                var question = new AccountRequest { Tick = ada.ClientCore.MotionTick }.ToArray();
+                bob.ClientCore.Mesh.Send(ada.Id, Kind.AccountRequest, 1, question, Reliability.Reliable);
             }
         });
         Assert.InRange(ada.Signatures - signed, 10, 21);
@@ -115,9 +115,9 @@ public sealed class AccountTests
         _arena.Run(5_000, () =>
         {
             for (var i = 0; i < 6 * ticks.Length; i++)
-                ada.Participant.Mesh.SendReflex(ticks[i % ticks.Length], wild, _arena.NowMs);
+                ada.ClientCore.Mesh.SendMotion(ticks[i % ticks.Length], wild, _arena.NowMs);
         });
-        Assert.InRange(bob.Participant.Stats.Votes, 300, 2_000);
+        Assert.InRange(bob.ClientCore.Stats.Votes, 300, 2_000);
         Assert.InRange(bob.Told.Count(message => message.Kind == Kind.Vote), 1, 24 + 15);
     }
 
@@ -127,7 +127,7 @@ public sealed class AccountTests
         var bob = _arena.Add("Bob");
         _arena.Join(ada, bob);
         _arena.Run(5_000);
-        Assert.True(bob.Participant.IsDirect(ada.Id));
+        Assert.True(bob.ClientCore.IsDirect(ada.Id));
         return (ada, bob);
     }
 }

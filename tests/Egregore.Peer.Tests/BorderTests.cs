@@ -22,7 +22,7 @@ public sealed class BorderTests
         arena.Run(3_000, () =>
         {
             MoveState.AtBlock(++x, 40, 0).Write(state);
-            ada.Participant.SendReflex(state, arena.NowMs);
+            ada.ClientCore.SendMotion(state, arena.NowMs);
         });
         Assert.Equal(told, ada.StatesTold.Select(one => one.Tick));
     }

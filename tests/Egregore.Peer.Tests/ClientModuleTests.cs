@@ -16,8 +16,8 @@ public sealed class ClientModuleTests
     public ClientModuleTests()
     {
         (_ada, _bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
-        _ada.Participant.Modules.Add("postman", _adas);
-        _bob.Participant.Modules.Add("postman", _bobs);
+        _ada.ClientCore.Modules.Add("postman", _adas);
+        _bob.ClientCore.Modules.Add("postman", _bobs);
         _arena.Join(_ada, _bob);
         _arena.Run(3_000);
         _arena.StopServer();
@@ -27,7 +27,7 @@ public sealed class ClientModuleTests
     public void It_speaks_with_itself_on_other_machines_and_with_its_page()
     {
         var news = new List<byte>();
-        _bob.Participant.Modules.Emitted += (_, said) => news.AddRange(said.Span);
+        _bob.ClientCore.Modules.Emitted += (_, said) => news.AddRange(said.Span);
         Assert.True(_adas.Mail.Publish([1]));
         Assert.True(_adas.Mail.Send(_bob.Id, [2]));
         Assert.False(_adas.Mail.Send(default, [3]));
@@ -37,7 +37,7 @@ public sealed class ClientModuleTests
         Assert.Equal([(ada, 1, false), (ada, 2, true)], _bobs.Letters.Order());
         Assert.Equal<byte>([1, 2], [.. news.Order()]);
         Assert.Equal([(ada, 4)], _bobs.Routed);
-        Assert.Equal([7], _bob.Participant.Modules.Request("postman", [6], _arena.NowMs));
+        Assert.Equal([7], _bob.ClientCore.Modules.Request("postman", [6], _arena.NowMs));
         Assert.Equal([ada], _bobs.Mail.Players);
     }
 
@@ -69,7 +69,7 @@ public sealed class ClientModuleTests
     public void Messages_from_the_server_reach_the_named_module_and_the_host()
     {
         var received = new List<(string, int)>();
-        _ada.Participant.Modules.MessageReceived += (name, body) => received.Add((name, body.Span[0]));
+        _ada.ClientCore.Modules.MessageReceived += (name, body) => received.Add((name, body.Span[0]));
         _arena.Join(_ada);
         _ada.Tell(Kind.Module, new ModuleMessage { Name = "postman", Body = new byte[] { 1 } }.ToArray());
         _ada.Tell(Kind.Module, new ModuleMessage { Name = "other", Body = new byte[] { 2 } }.ToArray());
@@ -81,7 +81,7 @@ public sealed class ClientModuleTests
     public void Messages_to_the_server_need_a_session_and_stay_within_the_limits_of_calls()
     {
         Assert.False(_adas.Mail.SendToServer([1]));
-        _ada.Participant.TruthOpened("ticket", _ada.NowMs);
+        _ada.ClientCore.TruthOpened("ticket", _ada.NowMs);
         var welcome = new Welcome
         {
             Session = 2,

@@ -20,7 +20,7 @@ public sealed class CompanyTests
         _arena.KeepApart(_first, _last);
         _arena.Join(all);
         _arena.Run(30_000);
-        Assert.True(_first.Participant.Mesh.HasCompany && _last.Participant.Mesh.HasCompany);
+        Assert.True(_first.ClientCore.Mesh.HasCompany && _last.ClientCore.Mesh.HasCompany);
     }
 
     private IEnumerable<(Kind Kind, byte[] Payload)> Relayed => _all.SelectMany(puppet => puppet.Relayed);
@@ -32,7 +32,7 @@ public sealed class CompanyTests
             && signal!.Type == SignalType.Offer
         );
 
-    private static bool AreLinked(Puppet one, Puppet other) => one.Participant.Mesh.IsLinked(other.Id);
+    private static bool AreLinked(Puppet one, Puppet other) => one.ClientCore.Mesh.IsLinked(other.Id);
 
     [Fact]
     public void Truth_relays_nothing_between_those_who_have_company()

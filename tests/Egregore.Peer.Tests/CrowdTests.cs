@@ -24,7 +24,7 @@ public sealed class CrowdTests
         _arena.Join(all);
         _walker = new Walker(_ada);
         _arena.Run(2_000);
-        Assert.True(_bob.Participant.IsDirect(_ada.Id) && _bob.Participant.IsDirect(_eve.Id));
+        Assert.True(_bob.ClientCore.IsDirect(_ada.Id) && _bob.ClientCore.IsDirect(_eve.Id));
         _arena.StopServer();
         _arena.Run(3_000, _walker.Step);
     }
@@ -32,9 +32,9 @@ public sealed class CrowdTests
     [Fact]
     public void Who_cannot_be_reached_is_seen_through_a_common_neighbour_also_without_truth()
     {
-        var seen = _eve.Participant.FindNeighbour(_ada.Id)!;
-        Assert.False(_eve.Participant.IsDirect(_ada.Id));
-        Assert.Equal(NeighbourPath.Hearsay, seen.Path);
+        var seen = _eve.ClientCore.FindNeighbour(_ada.Id)!;
+        Assert.False(_eve.ClientCore.IsDirect(_ada.Id));
+        Assert.Equal(NeighbourPath.RelayedPosition, seen.Path);
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
         Assert.InRange(Math.Abs(newest.X - _walker.State.X), 0, 4 * MoveState.BlockUnits);
         Assert.Equal(0, seen.Rejected + seen.Doubted);
@@ -44,7 +44,7 @@ public sealed class CrowdTests
     public void A_neighbour_in_another_zone_moves_nobody_who_has_the_same_handle_here()
     {
         var (other, handle) = (new PeerId(7, 7), _eve.HandleOf(_ada));
-        _eve.Participant.TruthOpened("ticket", _eve.NowMs);
+        _eve.ClientCore.TruthOpened("ticket", _eve.NowMs);
         var welcome = new Welcome
         {
             Authority = AuthorityMode.Hybrid,
@@ -54,8 +54,8 @@ public sealed class CrowdTests
         _eve.Tell(Kind.Welcome, welcome.ToArray());
         _eve.Tell(Kind.Neighbours, new Neighbours { Peers = [new() { Peer = other, Handle = handle }] }.ToArray());
         _arena.Run(3_000, _walker.Step);
-        var seen = _eve.Participant.FindNeighbour(other)!;
-        Assert.NotEqual(NeighbourPath.Hearsay, seen.Path);
+        var seen = _eve.ClientCore.FindNeighbour(other)!;
+        Assert.NotEqual(NeighbourPath.RelayedPosition, seen.Path);
         Assert.Equal(0, seen.Doubted);
     }
 
@@ -84,7 +84,7 @@ public sealed class CrowdTests
         _arena.Run(2_100, _walker.Step);
         var count = _ada.StatesTold.Count;
         _arena.Run(200, _walker.Send);
-        Assert.Equal(_ada.Participant.ReflexTick, Assert.Single(_ada.StatesTold.Skip(count)).Tick);
+        Assert.Equal(_ada.ClientCore.MotionTick, Assert.Single(_ada.StatesTold.Skip(count)).Tick);
         _arena.Run(2_000, _walker.Send);
         Assert.Equal(count + 1, _ada.StatesTold.Count);
     }
@@ -129,7 +129,7 @@ public sealed class CrowdTests
     [Fact]
     public void What_a_neighbour_makes_up_moves_nobody_farther_than_they_can_walk()
     {
-        var seen = _eve.Participant.FindNeighbour(_ada.Id)!;
+        var seen = _eve.ClientCore.FindNeighbour(_ada.Id)!;
         Assert.True(MoveState.TryRead(seen.Track.Newest, out var before));
         _arena.Tamper = (from, to, message) => from == _bob.Id && to == _eve.Id ? Falsify(message) ?? message : message;
         _arena.Run(2_000, _walker.Step);
@@ -154,10 +154,10 @@ public sealed class CrowdTests
         _arena.Tamper = null;
         _arena.Run(ageMs, _walker.Step);
 
-        _bob.Participant.ReceiveLink(_eve.Id, kept!, _bob.NowMs);
+        _bob.ClientCore.ReceiveLink(_eve.Id, kept!, _bob.NowMs);
         _arena.Run(1_000, _walker.Step);
         Assert.Equal(asked, _bob.AccountsAsked);
-        Assert.Equal(0, _bob.Participant.Stats.Votes);
+        Assert.Equal(0, _bob.ClientCore.Stats.Votes);
     }
 
     /// <summary>A digest with its first record's place half a world away; null: the message is no digest.</summary>
@@ -166,7 +166,7 @@ public sealed class CrowdTests
         if (
             EnvelopeCodec.TryRead(message, out var view) != VerifyError.None
             || view.Header.Kind != Kind.Digest
-            || CrowdFrameView.TryRead(view.Payload, out var frame) != VerifyError.None
+            || MotionSnapshotView.TryRead(view.Payload, out var frame) != VerifyError.None
         )
         {
             return null;

@@ -25,8 +25,8 @@ public sealed class JudgeTests
         _mallory = _arena.Add("Mallory", isLawless: true);
         _judges = [.. _honest.Select(_ => new JudgePart())];
         for (var i = 0; i < _honest.Length; i++)
-            _honest[i].Participant.Modules.Add("judges", _judges[i]);
-        _mallory.Participant.Modules.Add("judges", _liar);
+            _honest[i].ClientCore.Modules.Add("judges", _judges[i]);
+        _mallory.ClientCore.Modules.Add("judges", _liar);
         _walker = new Walker(_mallory);
         Meet();
     }
@@ -39,7 +39,7 @@ public sealed class JudgeTests
         _honest[3].Client.BreakLink(Mallory);
         _arena.KeepApart(_honest[3], _mallory);
         _arena.Run(1_000, Play);
-        Assert.False(_honest[3].Participant.IsDirect(Mallory));
+        Assert.False(_honest[3].ClientCore.IsDirect(Mallory));
         _arena.StopServer();
         for (var offences = 1; offences <= 4; offences++)
         {
@@ -48,16 +48,16 @@ public sealed class JudgeTests
         }
 
         Assert.All(_judges, judge => Assert.Equal([Mallory], judge.Removed));
-        Assert.All(_honest, host => Assert.Null(host.Participant.FindNeighbour(Mallory)));
-        Assert.All(_honest, host => Assert.False(host.Participant.IsDirect(Mallory)));
-        Assert.True(_honest[0].Participant.IsDirect(_honest[1].Id));
+        Assert.All(_honest, host => Assert.Null(host.ClientCore.FindNeighbour(Mallory)));
+        Assert.All(_honest, host => Assert.False(host.ClientCore.IsDirect(Mallory)));
+        Assert.True(_honest[0].ClientCore.IsDirect(_honest[1].Id));
 
         // The server is back. It hears of it, and decides.
         Assert.All(_honest, host => Assert.Empty(host.Accusations));
         Meet();
         _arena.Run(15_000, Play);
         Assert.All(_judges, judge => Assert.Empty(judge.Removed));
-        var rules = _honest[0].Participant.World.Reflex!;
+        var rules = _honest[0].ClientCore.World.Motion!;
         var told = _honest.SelectMany(host => host.Accusations).Select(one => MovementProof.Verify(one, rules)!);
         Assert.Equal(4, told.Select(proof => proof.Checkpoint.End).Distinct().Count());
     }
@@ -104,7 +104,7 @@ public sealed class JudgeTests
             _walker.State = _walker.State with { Y = y, VelocityY = 0, Flags = MoveFlags.Grounded };
             _walker.Send();
         });
-        Assert.True(_honest[0].Participant.FindNeighbour(Mallory)!.Rejected > 100);
+        Assert.True(_honest[0].ClientCore.FindNeighbour(Mallory)!.Rejected > 100);
         Assert.All(_judges, judge => Assert.Null(judge.PenaltyOf(Mallory)));
     }
 

@@ -6,13 +6,13 @@ namespace Egregore.Peer.Tests;
 public sealed class LimitTests
 {
     private readonly Arena _arena = new();
-    private readonly Participant _ada;
-    private readonly Participant _bob;
+    private readonly ClientCore _ada;
+    private readonly ClientCore _bob;
 
     public LimitTests()
     {
         var (ada, bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
-        (_ada, _bob) = (ada.Participant, bob.Participant);
+        (_ada, _bob) = (ada.ClientCore, bob.ClientCore);
         _arena.Join(ada, bob);
         _arena.Run(2_000);
     }
@@ -51,7 +51,7 @@ public sealed class LimitTests
     public void Shared_keys_include_deleted_ones()
     {
         // Alone, and beside the rate: otherwise these writes take seven minutes.
-        var eve = _arena.Add("Eve").Participant;
+        var eve = _arena.Add("Eve").ClientCore;
         for (var i = 1; i <= 4_094; i++)
             eve.Mesh.SetState($"{i}", "x"u8, _arena.NowMs);
         // Until their signatures are made, nothing else is published.

@@ -16,32 +16,32 @@ public sealed class MeetingTests
         foreach (var (from, to) in new[] { (ada, bob), (bob, ada), (ada, bob) })
         {
             _arena.Run(eachMs);
-            var code = from.Participant.MeetingCode();
-            Assert.True(to.Participant.Meet(code, to.NowMs));
+            var code = from.ClientCore.MeetingCode();
+            Assert.True(to.ClientCore.Meet(code, to.NowMs));
             // People paste twice.
             _arena.Run(100);
-            to.Participant.Meet(code, to.NowMs);
+            to.ClientCore.Meet(code, to.NowMs);
         }
 
         _arena.Run(100);
-        Assert.Equal(isInTime, ada.Participant.IsDirect(bob.Id));
+        Assert.Equal(isInTime, ada.ClientCore.IsDirect(bob.Id));
     }
 
     [Fact]
     public void A_code_that_is_cut_short_renamed_or_meant_for_another_player_opens_nothing()
     {
         var (ada, bob, eve) = (_arena.Add("Ada"), _arena.Add("Bob"), _arena.Add("Eve"));
-        Assert.False(ada.Participant.Meet(ada.Participant.MeetingCode(), ada.NowMs));
-        eve.Participant.Meet(ada.Participant.MeetingCode(), eve.NowMs);
+        Assert.False(ada.ClientCore.Meet(ada.ClientCore.MeetingCode(), ada.NowMs));
+        eve.ClientCore.Meet(ada.ClientCore.MeetingCode(), eve.NowMs);
         _arena.Run(100);
-        var offer = eve.Participant.MeetingCode();
-        Assert.False(ada.Participant.Meet(offer.AsSpan(0, offer.Length / 2), ada.NowMs));
-        bob.Participant.Meet(offer, bob.NowMs);
+        var offer = eve.ClientCore.MeetingCode();
+        Assert.False(ada.ClientCore.Meet(offer.AsSpan(0, offer.Length / 2), ada.NowMs));
+        bob.ClientCore.Meet(offer, bob.NowMs);
         bob.Id.Write(offer);
-        ada.Participant.Meet(offer, ada.NowMs);
+        ada.ClientCore.Meet(offer, ada.NowMs);
         _arena.Run(100);
         Assert.All([ada, bob], player =>
-            Assert.Equal((0, 1), (player.Signals.Count, (int)player.Participant.Stats.SignalsRefused))
+            Assert.Equal((0, 1), (player.Signals.Count, (int)player.ClientCore.Stats.SignalsRefused))
         );
     }
 }

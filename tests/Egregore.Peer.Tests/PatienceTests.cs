@@ -10,10 +10,10 @@ public sealed class PatienceTests
     {
         var arena = new Arena();
         var ada = arena.Add("Ada");
-        ada.Participant.TruthOpened("ticket", ada.NowMs);
+        ada.ClientCore.TruthOpened("ticket", ada.NowMs);
         arena.Run(4_900);
-        Assert.False(ada.Participant.IsTruthSilent);
+        Assert.False(ada.ClientCore.IsTruthSilent);
         arena.Run(100);
-        Assert.True(ada.Participant.IsTruthSilent);
+        Assert.True(ada.ClientCore.IsTruthSilent);
     }
 }

@@ -15,19 +15,19 @@ public sealed class SayTests
     public SayTests()
     {
         (_ada, _bob) = (_arena.Add("Ada"), _arena.Add("Bob"));
-        _bob.Participant.Heard += (speaker, text) => _heard.Add((speaker, text));
+        _bob.ClientCore.Heard += (speaker, text) => _heard.Add((speaker, text));
     }
 
     [Fact]
     public void Words_reach_others_and_the_speaker_as_plain_text()
     {
         var own = new List<string>();
-        _ada.Participant.Heard += (_, text) => own.Add(text);
+        _ada.ClientCore.Heard += (_, text) => own.Add(text);
         // Before there is a link: it waits for one.
-        Assert.True(_ada.Participant.Say("Hello", _arena.NowMs));
+        Assert.True(_ada.ClientCore.Say("Hello", _arena.NowMs));
         _arena.Join(_ada, _bob);
         _arena.Run(2_000);
-        Assert.True(_ada.Participant.Say("Grüße\u001b[2J\n", _arena.NowMs));
+        Assert.True(_ada.ClientCore.Say("Grüße\u001b[2J\n", _arena.NowMs));
         _arena.Run(1_000);
         Assert.Equal(["Hello", "Grüße [2J "], _heard.Select(said => said.Text));
         Assert.All(_heard, said => Assert.Equal(_ada.Id, said.Speaker));
@@ -38,7 +38,7 @@ public sealed class SayTests
     public void An_honest_speaker_is_told_what_is_too_long_or_too_much()
     {
         _arena.Join(_ada, _bob);
-        var say = (string text) => _ada.Participant.Say(text, _arena.NowMs);
+        var say = (string text) => _ada.ClientCore.Say(text, _arena.NowMs);
         Assert.False(say(""));
         Assert.False(say(new string('x', 1_025)));
         Assert.Equal([true, true, true, true, false], Enumerable.Range(0, 5).Select(i => say($"{i}")));
@@ -46,7 +46,7 @@ public sealed class SayTests
         Assert.Equal([true, true, false], Enumerable.Range(5, 3).Select(i => say($"{i}")));
         _arena.Run(1_000);
         Assert.Equal(6, _heard.Count);
-        Assert.Equal(0, _bob.Participant.Stats.SaysRefused);
+        Assert.Equal(0, _bob.ClientCore.Stats.SaysRefused);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class SayTests
         _arena.Run(2_000);
         Flood(100, 10);
         Assert.Equal(8, _heard.Count);
-        Assert.Equal(92, _bob.Participant.Stats.SaysRefused);
+        Assert.Equal(92, _bob.ClientCore.Stats.SaysRefused);
 
         _arena.Run(5_000);
         Flood(1, 10);
@@ -74,7 +74,7 @@ public sealed class SayTests
         for (var i = 0; i < count; i++)
         {
             var text = Encoding.UTF8.GetBytes($"{i}".PadRight(bytes));
-            _ada.Participant.Mesh.Publish(Participant.SayTopic, text, _arena.NowMs);
+            _ada.ClientCore.Mesh.Publish(ClientCore.SayTopic, text, _arena.NowMs);
             // As many as may be verified at a time.
             if (i % 32 == 31)
                 _arena.Run(50);

@@ -21,26 +21,26 @@ public sealed class SharedTests
     public void A_shared_value_is_everybodys_also_without_truth()
     {
         var changed = new List<string>();
-        _bob.Participant.SharedChanged += changed.Add;
-        Assert.True(_ada.Participant.Share("map", "hills", _arena.NowMs));
+        _bob.ClientCore.SharedChanged += changed.Add;
+        Assert.True(_ada.ClientCore.Share("map", "hills", _arena.NowMs));
         _arena.Run(500);
-        Assert.Equal("hills", _bob.Participant.Shared("map"));
-        Assert.True(_bob.Participant.Share("map", null, _arena.NowMs));
+        Assert.Equal("hills", _bob.ClientCore.Shared("map"));
+        Assert.True(_bob.ClientCore.Share("map", null, _arena.NowMs));
         _arena.Run(500);
-        Assert.Null(_ada.Participant.Shared("map"));
+        Assert.Null(_ada.ClientCore.Shared("map"));
         Assert.Equal(["map", "map"], changed);
-        Assert.False(_ada.Participant.Share("", "x", _arena.NowMs));
+        Assert.False(_ada.ClientCore.Share("", "x", _arena.NowMs));
     }
 
     [Fact]
     public void Broadcasts_are_heard_once_and_too_many_are_not()
     {
         var heard = new List<string>();
-        _bob.Participant.BroadcastHeard += (_, text) => heard.Add(text);
-        var sent = Enumerable.Range(0, 50).Count(i => _ada.Participant.Broadcast($"{i}", _arena.NowMs));
+        _bob.ClientCore.BroadcastHeard += (_, text) => heard.Add(text);
+        var sent = Enumerable.Range(0, 50).Count(i => _ada.ClientCore.Broadcast($"{i}", _arena.NowMs));
         _arena.Run(1_000);
         Assert.Equal(20, sent);
         Assert.Equal(20, heard.Count);
-        Assert.False(_ada.Participant.Broadcast(new string('x', 1_025), _arena.NowMs));
+        Assert.False(_ada.ClientCore.Broadcast(new string('x', 1_025), _arena.NowMs));
     }
 }

@@ -26,7 +26,7 @@ public sealed class WitnessTests
         _arena.Join(all);
         (_adaWalks, _eveWalks) = (new Walker(_ada), new Walker(_eve));
         Run(4_000);
-        Assert.Equal(NeighbourPath.Hearsay, _eve.Participant.FindNeighbour(_ada.Id)!.Path);
+        Assert.Equal(NeighbourPath.RelayedPosition, _eve.ClientCore.FindNeighbour(_ada.Id)!.Path);
         _ada.Tell(Kind.Witnesses, new Witnesses { Peers = [_eve.Id] }.ToArray());
     }
 
@@ -59,8 +59,8 @@ public sealed class WitnessTests
     [Fact]
     public void A_small_correction_by_truth_is_not_taken_for_a_step()
     {
-        var motion = (IMotion)_ada.Participant.World.Reflex!;
-        var own = new OwnMotion(motion, _ada.Participant);
+        var motion = (IMotion)_ada.ClientCore.World.Motion!;
+        var own = new OwnMotion(motion, _ada.ClientCore);
         var state = new byte[MoveState.SizeBytes];
         _adaWalks.State.Write(state);
         own.Advance(_arena.NowMs, default);
@@ -93,7 +93,7 @@ public sealed class WitnessTests
             }
         );
         Run(6_000);
-        Assert.True(_eve.Participant.Stats.CheckpointsRefused > 5);
+        Assert.True(_eve.ClientCore.Stats.CheckpointsRefused > 5);
         Assert.Empty(Attested());
         Assert.Empty(_eve.Accusations);
     }
@@ -106,9 +106,9 @@ public sealed class WitnessTests
         foreach (var padding in (int[])[0, 1_000])
         {
             var padded = account! with { OtherCheckpoint = new byte[padding] };
-            _ada.Participant.Mesh.SendAcross(_eve.Id, padded.ToArray(), Kind.Account);
+            _ada.ClientCore.Mesh.SendAcross(_eve.Id, padded.ToArray(), Kind.Account);
             Run(50);
-            Assert.Equal(padding / 1_000, _eve.Participant.Stats.CheckpointsRefused);
+            Assert.Equal(padding / 1_000, _eve.ClientCore.Stats.CheckpointsRefused);
         }
     }
 
@@ -157,7 +157,7 @@ public sealed class WitnessTests
 
     private static void MoveAda(byte[] message, byte[] digest)
     {
-        CrowdFrameView.TryRead(digest, out var frame);
+        MotionSnapshotView.TryRead(digest, out var frame);
         message[message.AsSpan().IndexOf(frame.States) + 2] ^= 0x80;
     }
 

@@ -75,7 +75,7 @@ public sealed class EnvironmentTests
             o with
             {
                 JournalBytesMax = 1_048_576,
-                ActionsPerSecond = 100_000,
+                CallsPerSecond = 100_000,
                 MessagesPerSecond = 100_000,
                 BytesPerSecond = 100_000_000,
             }

@@ -156,7 +156,7 @@ public sealed class HostileInputTests
             o with
             {
                 SendQueueBytesMax = 262_144,
-                ActionsPerSecond = 100_000,
+                CallsPerSecond = 100_000,
                 MessagesPerSecond = 100_000,
                 BytesPerSecond = 100_000_000,
             }
@@ -183,7 +183,7 @@ public sealed class HostileInputTests
                 o with
                 {
                     SendQueueBytesMax = 2 << 20,
-                    ActionsPerSecond = 100_000,
+                    CallsPerSecond = 100_000,
                     MessagesPerSecond = 100_000,
                     BytesPerSecond = 100_000_000,
                 },

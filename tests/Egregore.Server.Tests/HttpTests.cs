@@ -72,7 +72,7 @@ public sealed class HttpTests
     {
         await using var server = await TestServer.StartAsync();
         await using var client = await TestClient.JoinAsync(server, name: "somebody");
-        await client.SendAsync(Kind.Reflex, LineGame.State(512, 256), sequence: 1);
+        await client.SendAsync(Kind.Motion, LineGame.State(512, 256), sequence: 1);
         await server.WaitAsync(report => report.Sessions.Count == 1 && report.Sessions[0].X is not null);
         var world = await server.Http.GetFromJsonAsync<JsonElement>("/api/world");
         Assert.Equal(

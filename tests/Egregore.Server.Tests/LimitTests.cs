@@ -91,7 +91,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
 
     [Theory]
     [InlineData("TickRateHz", 1, 60)]
-    [InlineData("HybridCrowdRateHz", 1, 60)]
+    [InlineData("HybridSnapshotRateHz", 1, 60)]
     [InlineData("LanPort", 0, 65_535)]
     [InlineData("GameCacheBytesMax", 65_536, 1_073_741_824)]
     [InlineData("TicketSeconds", 1, 300)]
@@ -109,12 +109,12 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData("RoomSleepSeconds", 1, 86_400)]
     [InlineData("RoomKeepDays", 1, 36_500)]
     [InlineData("BorderCells", 1, 16)]
-    [InlineData("LandBytesMax", 1_024, 8_388_608)]
+    [InlineData("RegionBytesMax", 1_024, 8_388_608)]
     [InlineData("IdentityRequestsPerSecond", 1, 100_000)]
     [InlineData("ApiRequestsPerSecond", 1, 100_000)]
     [InlineData("MessagesPerSecond", 1, 100_000)]
     [InlineData("BytesPerSecond", 1_024, 100_000_000)]
-    [InlineData("ActionsPerSecond", 1, 100_000)]
+    [InlineData("CallsPerSecond", 1, 100_000)]
     [InlineData("OffencesMax", 1, 1_000_000)]
     [InlineData("RemovalMinutes", 1, 10_000)]
     [InlineData("WitnessSeconds", 16, 3_600)]
@@ -139,10 +139,10 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData("PlayersMax", 0, null)]
     [InlineData("PlayersMax", 1_000, null)]
     [InlineData("PlayersMax", 1_001, "PlayersMax is 1001; it must be 0 to 1000")]
-    [InlineData("KeptPlacesMax", 0, "KeptPlacesMax is 0; it must be 1 to 1000000")]
-    [InlineData("KeptPlacesMax", 1, null)]
-    [InlineData("KeptPlacesMax", 1_000_000, null)]
-    [InlineData("KeptPlacesMax", 1_000_001, "KeptPlacesMax is 1000001; it must be 1 to 1000000")]
+    [InlineData("StoredPositionsMax", 0, "StoredPositionsMax is 0; it must be 1 to 1000000")]
+    [InlineData("StoredPositionsMax", 1, null)]
+    [InlineData("StoredPositionsMax", 1_000_000, null)]
+    [InlineData("StoredPositionsMax", 1_000_001, "StoredPositionsMax is 1000001; it must be 1 to 1000000")]
     [InlineData("ZoneCells", -1, "ZoneCells is -1; it must be 0, or at least 32")]
     [InlineData("ZoneCells", 31, "ZoneCells is 31; it must be 0, or at least 32")]
     [InlineData("ZoneCells", 32, null)]
@@ -177,7 +177,8 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     {
         public override int PlayersMax => setting == nameof(PlayersMax) ? value : base.PlayersMax;
 
-        public override int KeptPlacesMax => setting == nameof(KeptPlacesMax) ? value : base.KeptPlacesMax;
+        public override int StoredPositionsMax =>
+            setting == nameof(StoredPositionsMax) ? value : base.StoredPositionsMax;
 
         public override int ZoneCells => setting == nameof(ZoneCells) ? value : 0;
 
@@ -203,7 +204,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
 
         protected override Bytes56 Step(Bytes56 state, TInput input) => state;
 
-        protected override ReflexPosition Position(in Bytes56 state) => default;
+        protected override Position Position(in Bytes56 state) => default;
     }
 
     private readonly record struct Bytes8(int A, int B);

@@ -28,7 +28,7 @@ public sealed class RelayTests
     }
 
     [Theory]
-    [InlineData(Kind.Reflex)]
+    [InlineData(Kind.Motion)]
     [InlineData(Kind.Gossip)]
     [InlineData(Kind.Heartbeat)]
     [InlineData(Kind.Checkpoint)]

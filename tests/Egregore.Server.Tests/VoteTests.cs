@@ -163,7 +163,7 @@ public sealed class VoteTests
     )
     {
         var client = await TestClient.JoinAsync(server, key, name: name);
-        await client.SendAsync(Kind.Reflex, LineGame.State(blocks * Block, 0), sequence: 1);
+        await client.SendAsync(Kind.Motion, LineGame.State(blocks * Block, 0), sequence: 1);
         await client.PingAsync(1);
         return client;
     }

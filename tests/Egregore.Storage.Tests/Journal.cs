@@ -51,7 +51,7 @@ public sealed class Journal : IDisposable
         return truth.Db.StateHash();
     }
 
-    public static ActionOutcome Add(Truth truth, ulong id, string note) =>
+    public static CallOutcome Add(Truth truth, ulong id, string note) =>
         truth.Run(
             "add",
             new Add

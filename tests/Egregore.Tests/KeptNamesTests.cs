@@ -9,13 +9,13 @@ public sealed class KeptNamesTests
     public void The_last_thousand_are_kept()
     {
         var run = new GameRun(new CoinRush());
-        for (var i = 0; i <= KeptNames.NamesMax; i++)
-            KeptNames.Keep(run.Truth, new PeerId(1, (ulong)i), $"player {i}", i);
-        KeptNames.Keep(run.Truth, new PeerId(1, 1), "Ada", 5_000);
-        KeptNames.Keep(run.Truth, new PeerId(2, 0), "Bob", 6_000);
+        for (var i = 0; i <= StoredNames.NamesMax; i++)
+            StoredNames.Keep(run.Truth, new PeerId(1, (ulong)i), $"player {i}", i);
+        StoredNames.Keep(run.Truth, new PeerId(1, 1), "Ada", 5_000);
+        StoredNames.Keep(run.Truth, new PeerId(2, 0), "Bob", 6_000);
 
         var names = run.Db.Table<KeptName, string>();
-        Assert.Equal(KeptNames.NamesMax, names.Count);
+        Assert.Equal(StoredNames.NamesMax, names.Count);
         Assert.Null(names.Find(new PeerId(1, 0).ToString()));
         Assert.Equal("Ada", names.Find(new PeerId(1, 1).ToString())!.Name);
         Assert.Null(names.Find(new PeerId(1, 2).ToString()));

@@ -11,11 +11,11 @@ public sealed class KeptPlacesTests
     {
         var run = new GameRun(new SmallGame());
         for (var i = 0; i < 100; i++)
-            KeptPlaces.Keep(new Still(), run.Truth, new PeerId(1, (ulong)i), [1], i);
-        KeptPlaces.Keep(new Still(), run.Truth, new PeerId(1, 0), [2], 200);
+            StoredPositions.Keep(new Still(), run.Truth, new PeerId(1, (ulong)i), [1], i);
+        StoredPositions.Keep(new Still(), run.Truth, new PeerId(1, 0), [2], 200);
         Assert.Equal(100, run.Db.Table<KeptPlace, PeerId>().Count);
 
-        KeptPlaces.Keep(new Still(), run.Truth, new PeerId(2, 0), [3], 201);
+        StoredPositions.Keep(new Still(), run.Truth, new PeerId(2, 0), [3], 201);
         Assert.InRange(run.Db.Table<KeptPlace, PeerId>().Count, 90, 100);
         Assert.Equal([2], Find(run.Db, new PeerId(1, 0)));
         Assert.Null(Find(run.Db, new PeerId(1, 1)));
@@ -52,12 +52,12 @@ public sealed class KeptPlacesTests
 
         protected override TState Step(TState state, byte input) => state;
 
-        protected override ReflexPosition Position(in TState state) => default;
+        protected override Position Position(in TState state) => default;
     }
 
     private sealed class SmallGame : Game
     {
-        public override int KeptPlacesMax => 100;
+        public override int StoredPositionsMax => 100;
 
         protected override void Register(WorldBuilder world) { }
     }

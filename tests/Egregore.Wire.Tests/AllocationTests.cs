@@ -15,7 +15,7 @@ public sealed class AllocationTests
             {
                 var length = EnvelopeCodec.Write(
                     buffer,
-                    Kind.Reflex,
+                    Kind.Motion,
                     1,
                     payload,
                     3,
@@ -99,7 +99,7 @@ public sealed class AllocationTests
     public void Refusing_a_hostile_buffer()
     {
         var buffer = new byte[64];
-        EnvelopeCodec.Write(buffer, Kind.Reflex, 1, new byte[24]);
+        EnvelopeCodec.Write(buffer, Kind.Motion, 1, new byte[24]);
         buffer[14] = 0xff;
         Assert.Equal(0, Allocated(() => (ulong)EnvelopeCodec.TryRead(buffer.AsSpan(0, 56), out _)));
         Assert.NotEqual(VerifyError.None, EnvelopeCodec.TryRead(buffer.AsSpan(0, 56), out _));

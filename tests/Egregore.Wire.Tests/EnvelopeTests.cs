@@ -9,10 +9,10 @@ public sealed class EnvelopeTests
     public void A_reflex_with_24_bytes_takes_56()
     {
         var buffer = new byte[200];
-        var length = EnvelopeCodec.Write(buffer, Kind.Reflex, 9, new byte[24]);
+        var length = EnvelopeCodec.Write(buffer, Kind.Motion, 9, new byte[24]);
         Assert.Equal(56, length);
         Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(buffer.AsSpan(0, length), out var view));
-        Assert.Equal(new Header(9, Kind.Reflex, 0, 0), view.Header);
+        Assert.Equal(new Header(9, Kind.Motion, 0, 0), view.Header);
         Assert.Equal(24, view.Payload.Length);
         Assert.False(view.HasSender || view.HasTarget || view.HasSignature);
     }

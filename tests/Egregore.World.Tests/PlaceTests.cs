@@ -105,7 +105,7 @@ public sealed class PlaceTests : IDisposable
     private static string Golden(string name = "group-v2.hex") =>
         File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "golden", name)).ReplaceLineEndings("");
 
-    private static ActionOutcome Put(Truth truth, ulong id) =>
+    private static CallOutcome Put(Truth truth, ulong id) =>
         truth.Run("put-item", new PutItem { Id = id }, Ann, 1_000_000);
 
     private static string[] Items(Database db) => [.. db.Table<Item, ulong>().Rows.Select(item => item.Name)];
@@ -127,7 +127,7 @@ public sealed class PlaceTests : IDisposable
     }
 
     /// <summary>Players on a line; an item is named after where its maker stands, and how many are near.</summary>
-    private sealed class PlaceGame(bool asks) : IReflexRules
+    private sealed class PlaceGame(bool asks) : IMotionRules
     {
         public const int StateBytes = 4;
 
@@ -147,11 +147,10 @@ public sealed class PlaceTests : IDisposable
                     ctx.Table(items).Put(new Item { Id = args.Id, Name = name });
                 })
                 .Predicted();
-            world.Reflex(this);
+            world.Motion(this);
         }
 
-        public ReflexPosition Position(ReadOnlySpan<byte> state) =>
-            new(BinaryPrimitives.ReadInt32LittleEndian(state), 0, 0);
+        public Position Position(ReadOnlySpan<byte> state) => new(BinaryPrimitives.ReadInt32LittleEndian(state), 0, 0);
 
         public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
             Verdict.Accept;

@@ -89,7 +89,7 @@ public sealed class RandomTests
         Assert.Equal(JournalFormat.VersionWithRandomKeys, world.Store.Groups[2][4]);
     }
 
-    private static ActionOutcome Roll(Truth truth, int count, bool isRejected = false) =>
+    private static CallOutcome Roll(Truth truth, int count, bool isRejected = false) =>
         truth.Run("draw", new Roll { Id = isRejected ? 0ul : 1, Sides = count }, default, 1_000_000);
 
     /// <summary>Undoes the output function of xoshiro256**: the factors are the inverses of 9 and 5.</summary>

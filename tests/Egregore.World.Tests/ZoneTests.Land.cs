@@ -8,7 +8,7 @@ namespace Egregore.World.Tests;
 public sealed partial class ZoneTests
 {
     // Cells 0 to 15 on both axes.
-    private static readonly ZoneId Quarter = new(1, 1, 1);
+    private static readonly ZoneId Quadrant = new(1, 1, 1);
 
     [Fact]
     public void The_quarter_with_half_of_the_players_is_split_off_first()
@@ -16,9 +16,9 @@ public sealed partial class ZoneTests
         var map = new ZoneMap(SideCells, default);
         Cell[] players = [new(-1, -1), new(0, 0), new(15, 15), new(-1, 5), new(16, 0)];
 
-        Assert.Equal([Quarter, new(0, 0, 1), new(0, 1, 1)], map.QuartersToSplit(players, sideCellsMin: 16));
-        Assert.Empty(map.QuartersToSplit(players, sideCellsMin: 17));
-        Assert.Empty(new ZoneMap(33, default).QuartersToSplit(players, sideCellsMin: 4));
+        Assert.Equal([Quadrant, new(0, 0, 1), new(0, 1, 1)], map.QuadrantsToSplit(players, sideCellsMin: 16));
+        Assert.Empty(map.QuadrantsToSplit(players, sideCellsMin: 17));
+        Assert.Empty(new ZoneMap(33, default).QuadrantsToSplit(players, sideCellsMin: 4));
     }
 
     [Fact]
@@ -26,22 +26,22 @@ public sealed partial class ZoneTests
     {
         var map = new ZoneMap(SideCells, default);
 
-        Assert.Empty(map.QuartersToSplit([new(0, 0), new(7, 7)], sideCellsMin: 8));
-        Assert.Equal([Quarter], map.QuartersToSplit([new(0, 0), new(7, 8)], sideCellsMin: 8));
+        Assert.Empty(map.QuadrantsToSplit([new(0, 0), new(7, 7)], sideCellsMin: 8));
+        Assert.Equal([Quadrant], map.QuadrantsToSplit([new(0, 0), new(7, 8)], sideCellsMin: 8));
     }
 
     [Fact]
     public void A_large_parcel_outlasts_a_snapshot_and_a_crash_and_one_beyond_the_bound_stays()
     {
-        var (parent, child) = (new OneZone(default), new OneZone(Quarter));
+        var (parent, child) = (new OneZone(default), new OneZone(Quadrant));
         for (var key = 1; key <= 5_000; key++)
             parent.Mint(key, x: key % 16);
 
-        Assert.False(parent.Truth.GiveLand(Quarter, Sight, bytesMax: 500_000, 0));
+        Assert.False(parent.Truth.GiveLand(Quadrant, Sight, bytesMax: 500_000, 0));
         Assert.Equal(RefusalCode.None, parent.Mint(5_001, x: 0));
-        Assert.True(parent.Truth.GiveLand(Quarter, Sight, LandBytesMax, 0));
+        Assert.True(parent.Truth.GiveLand(Quadrant, Sight, RegionBytesMax, 0));
         Assert.Equal(RefusalCode.Rejected, parent.Mint(5_002, x: 0));
-        Assert.Empty(parent.Truth.LandParcels);
+        Assert.Empty(parent.Truth.RegionHandoffs);
         parent.Restart();
         parent.SendTo(child);
 
@@ -51,19 +51,19 @@ public sealed partial class ZoneTests
     [Fact]
     public void A_key_that_is_used_on_both_sides_costs_no_row()
     {
-        var (parent, child) = (new OneZone(default), new OneZone(Quarter));
-        parent.Truth.GiveLand(Quarter, Sight, LandBytesMax, 0);
+        var (parent, child) = (new OneZone(default), new OneZone(Quadrant));
+        parent.Truth.GiveLand(Quadrant, Sight, RegionBytesMax, 0);
         parent.SendTo(child);
         parent.Mint(7, x: -1);
         child.Mint(7, x: 1);
 
-        parent.Truth.Mirror(child.Truth.Watch(default, Sight).Take([])!, Quarter, 0);
-        Assert.True(child.Truth.GiveLand(Quarter, Sight, LandBytesMax, 0));
+        parent.Truth.Mirror(child.Truth.Watch(default, Sight).Take([])!, Quadrant, 0);
+        Assert.True(child.Truth.GiveLand(Quadrant, Sight, RegionBytesMax, 0));
         child.SendTo(parent);
         parent.SendTo(child);
 
         Assert.Equal((-1, 1), (parent.Coins.Find(7)!.X, child.Coins.Find(7)!.X));
-        Assert.Equal([new Deed(Quarter, 3)], child.Truth.Deeds);
+        Assert.Equal([new Ownership(Quadrant, 3)], child.Truth.Ownerships);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed partial class ZoneTests
     [InlineData(3, false)]
     public void An_older_version_takes_rows_only_while_their_new_column_has_its_default(int light, bool isTaken)
     {
-        var (newer, older) = (new OneZone(default, LitCoinGame()), new OneZone(Quarter));
+        var (newer, older) = (new OneZone(default, LitCoinGame()), new OneZone(Quadrant));
         newer.Truth.Run(
             "mint",
             new Two.Block
@@ -97,11 +97,11 @@ public sealed partial class ZoneTests
             default,
             0
         );
-        Assert.True(newer.Truth.GiveLand(Quarter, Sight, LandBytesMax, 0));
+        Assert.True(newer.Truth.GiveLand(Quadrant, Sight, RegionBytesMax, 0));
         newer.Restart();
 
-        Assert.Equal(isTaken, older.Truth.TakeLand(newer.Truth.LandParcels.Single(), 0));
-        var upgraded = new OneZone(Quarter, LitCoinGame());
+        Assert.Equal(isTaken, older.Truth.AcceptRegion(newer.Truth.RegionHandoffs.Single(), 0));
+        var upgraded = new OneZone(Quadrant, LitCoinGame());
         newer.SendTo(upgraded);
         Assert.Equal(light, upgraded.Truth.Db.Table<Two.Block, long>().Find(1)!.Light);
     }
@@ -142,10 +142,10 @@ public sealed partial class ZoneTests
         public void SendTo(OneZone other)
         {
             Persist();
-            Assert.True(other.Truth.TakeLand(Truth.LandParcels.Single(), 0));
+            Assert.True(other.Truth.AcceptRegion(Truth.RegionHandoffs.Single(), 0));
             other.Persist();
-            Truth.Hear(other.Truth.Deeds, 0);
-            Assert.False(Truth.IsLandOnTheWay);
+            Truth.Hear(other.Truth.Ownerships, 0);
+            Assert.False(Truth.IsRegionInTransit);
         }
 
         private Truth Open(ZoneId at)

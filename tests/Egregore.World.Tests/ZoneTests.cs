@@ -10,7 +10,7 @@ public sealed partial class ZoneTests
     private const int SideCells = 32;
     private const int Sight = 8;
     private const int PolishMsMax = 20_000;
-    private const int LandBytesMax = 4 * 1024 * 1024;
+    private const int RegionBytesMax = 4 * 1024 * 1024;
 
     [Theory]
     [InlineData(0, 0, 0, 0, 0)]
@@ -130,7 +130,7 @@ public sealed partial class ZoneTests
         }
     }
 
-    /// <summary>Three zones and their quarters, their hosts, the players, and all that can go wrong.</summary>
+    /// <summary>Three zones and their quadrants, their hosts, the players, and all that can go wrong.</summary>
     private sealed class Land
     {
         private const int Players = 4;
@@ -141,7 +141,7 @@ public sealed partial class ZoneTests
         private readonly CoinGame _game = new();
         private readonly WorldDefinition _definition;
         private readonly List<Zone> _zones = [];
-        private readonly List<LandParcel> _sent = [];
+        private readonly List<RegionHandoff> _sent = [];
         private readonly bool _splits;
         private readonly Client[] _clients;
         private long _now = 1_000_000;
@@ -226,7 +226,7 @@ public sealed partial class ZoneTests
             {
                 coins += Own(zone).Length;
                 Assert.All(Own(zone), coin => Assert.Equal(1, coin.Kind));
-                Assert.False(zone.Truth.IsLandOnTheWay);
+                Assert.False(zone.Truth.IsRegionInTransit);
                 // What lies beyond the borders is seen as it is there, and nothing else is kept.
                 zone.Truth.ForgetFarRows(Sight, _now);
                 var there = _zones
@@ -237,7 +237,7 @@ public sealed partial class ZoneTests
             }
             Assert.Equal(Coins * Squares, coins);
             Assert.All(Middles, cell => Assert.Single(_zones, zone => zone.Map.Of(cell) == zone.At));
-            Assert.Equal(_splits, _sent.Any(parcel => parcel.Deed.Number > 2));
+            Assert.Equal(_splits, _sent.Any(handoff => handoff.Ownership.Number > 2));
             Assert.True(_clients.Sum(client => client.Crossings) > 0);
             Assert.True(_turnedAway > 0);
         }
@@ -266,18 +266,18 @@ public sealed partial class ZoneTests
         {
             switch (_random.Next(20))
             {
-                // Few quarters, so that each changes hands often. They meet at the border of the first two squares.
+                // Few quadrants, so that each changes hands often. They meet at the border of the first two squares.
                 case < 2 when zone.At is { Depth: < 2, X: < 2 }:
-                    var quarter = zone.At.Quarter(zone.At == default ? 1 + (2 * _random.Next(2)) : zone.At.Depth);
-                    zone.Truth.GiveLand(quarter, Sight, LandBytesMax, _now);
+                    var quadrant = zone.At.Quadrant(zone.At == default ? 1 + (2 * _random.Next(2)) : zone.At.Depth);
+                    zone.Truth.GiveLand(quadrant, Sight, RegionBytesMax, _now);
                     break;
                 case 2:
-                    zone.Truth.GiveLand(zone.At, Sight, LandBytesMax, _now);
+                    zone.Truth.GiveLand(zone.At, Sight, RegionBytesMax, _now);
                     break;
-                // A parcel that was believed lost comes after all.
+                // A handoff that was believed lost comes after all.
                 case 3 when _sent.Count > 0:
                     var late = _sent[_random.Next(_sent.Count)];
-                    Assert.True(Find(late.Deed.Holder).Truth.TakeLand(late, _now));
+                    Assert.True(Find(late.Ownership.Holder).Truth.AcceptRegion(late, _now));
                     break;
                 case 4:
                     zone.Truth.ForgetFarRows(Sight, _now);
@@ -292,14 +292,14 @@ public sealed partial class ZoneTests
 
         private void SendLand(Zone zone, bool loses)
         {
-            foreach (var parcel in zone.Truth.LandParcels.ToArray())
+            foreach (var handoff in zone.Truth.RegionHandoffs.ToArray())
             {
-                _sent.Add(parcel);
+                _sent.Add(handoff);
                 if (loses && _random.Next(3) == 0)
                     continue;
-                var next = Find(parcel.Deed.Holder);
-                Assert.True(next.Truth.TakeLand(parcel, _now));
-                zone.Truth.Hear(next.Truth.Deeds, _now);
+                var next = Find(handoff.Ownership.Holder);
+                Assert.True(next.Truth.AcceptRegion(handoff, _now));
+                zone.Truth.Hear(next.Truth.Ownerships, _now);
             }
         }
 
@@ -434,7 +434,7 @@ public sealed partial class ZoneTests
         private bool Connect(Client client)
         {
             var place = client.Zone.Truth.WhereIs(client.Peer);
-            if (place is { Parcel.Length: > 0 })
+            if (place is { Handoff.Length: > 0 })
                 return false;
             if (place is null ? client.Zone.At != default : place.Value.Zone.Length > 0)
             {
@@ -465,7 +465,7 @@ public sealed partial class ZoneTests
                 client.Zone.Truth.Depart(client.Peer, to, _now);
         }
 
-        /// <summary>Brings durable parcels to the next zone; some get lost, and some answers.</summary>
+        /// <summary>Brings durable handoffs to the next zone; some get lost, and some answers.</summary>
         private void Deliver(Zone zone, bool loses = true)
         {
             foreach (var player in zone.Truth.OnTheWay.ToArray())
@@ -475,15 +475,15 @@ public sealed partial class ZoneTests
                 if (zone.Truth.DurableTransaction < zone.Truth.Transaction || (loses && _random.Next(3) == 0))
                     continue;
                 var next = Find(place.Zone);
-                // The zone is full for a moment, and then another copy of the parcel comes.
+                // The zone is full for a moment, and then another copy of the handoff comes.
                 if (loses && _random.Next(5) == 0)
                     next.Truth.TurnAway(player, place.Number, zone.At, _now);
-                var outcome = next.Truth.Arrive(place.Parcel, place.Number, _now);
+                var outcome = next.Truth.Arrive(place.Handoff, place.Number, _now);
                 if (outcome.Code == RefusalCode.Rejected)
                 {
                     Persist(next, fails: false);
                     if (!loses || _random.Next(2) == 0)
-                        Assert.Equal(RefusalCode.None, zone.Truth.Arrive(place.Parcel, place.Number + 1, _now).Code);
+                        Assert.Equal(RefusalCode.None, zone.Truth.Arrive(place.Handoff, place.Number + 1, _now).Code);
                     _turnedAway++;
                     continue;
                 }
@@ -508,7 +508,7 @@ public sealed partial class ZoneTests
                 .Where(at => at.Depth > 0 || at is { X: >= 0 and < Squares, Z: 0 });
             foreach (var zone in near.Distinct().Select(Find).ToArray())
             {
-                zone.Truth.Hear(next.Truth.Deeds, _now);
+                zone.Truth.Hear(next.Truth.Ownerships, _now);
                 if (!zone.Watches.TryGetValue(next, out var watch))
                     zone.Watches.Add(next, watch = zone.Truth.Watch(next.At, Sight));
                 // Whoever begins has to be told all.
@@ -517,7 +517,7 @@ public sealed partial class ZoneTests
                 // News is under way until the next time, while land may change hands.
                 if (next.Coming.Remove(zone, out var earlier))
                     next.Truth.Mirror(earlier, zone.At, _now);
-                next.Truth.Hear(zone.Truth.Deeds, _now);
+                next.Truth.Hear(zone.Truth.Ownerships, _now);
                 PeerId[] players = [.. _clients.Select(client => client.Peer).Where(peer => IsHome(zone, peer))];
                 if (watch.Take(players) is not { } news)
                     continue;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Egregore;
 using Egregore.Voxels;
 using Egregore.World;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;
@@ -60,14 +60,14 @@ public sealed class MovementTests
     }
 
     /// <summary>
-    /// What a crowd frame or a digest says of a body is rounded. It must still be a body that the rules allow, and go
-    /// on as the player does.
+    /// What a motion snapshot or a digest says of a body is rounded. It must still be a body that the rules allow, and
+    /// go on as the player does.
     /// </summary>
     [Fact]
     public void A_body_seen_from_afar_keeps_to_the_rules_and_to_its_course()
     {
-        var rules = WorldDefinition.Of(new VoxelArenaGame()).Reflex!;
-        var crowd = (ICrowdStates)rules;
+        var rules = WorldDefinition.Of(new VoxelArenaGame()).Motion!;
+        var crowd = (IStateCompression)rules;
         var land = Walk.Land(7);
         var look = new byte[crowd.LookBytes];
         Span<byte> known = stackalloc byte[rules.StateSizeBytes];

@@ -207,7 +207,7 @@ public sealed class ReducerTests : ITruthOutput
 
     void ITruthOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail($"{reducer}: {exception}");
 
-    private IReflexRules Rules => _truth.Definition.Reflex!;
+    private IMotionRules Rules => _truth.Definition.Motion!;
 
     private VoxelWorld Voxels => new(_game.Terrain, _truth.Db.Table<Block, ulong>());
 

@@ -17,7 +17,7 @@ internal sealed class Deliveries(Swarm swarm, int bodyBytes)
         var text = $"#{_messages.Count:D8}".PadRight(bodyBytes, '.');
         _messages.Add(new Message(origin, text, swarm.NowMs));
         swarm.Require(
-            origin.Participant.Broadcast(text, origin.Client.NowMs),
+            origin.ClientCore.Broadcast(text, origin.Client.NowMs),
             $"{origin.Name} could not broadcast: --rate is too high for so few peers"
         );
         origin.Client.Flush();

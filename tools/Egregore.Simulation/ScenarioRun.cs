@@ -148,13 +148,13 @@ internal sealed class ScenarioRun
         if (Swarm.IsAmong(_joinedMs.Count, _settings.Liars))
             _liars.Add(player);
         _joinedMs[player] = _swarm.NowMs;
-        player.Participant.BroadcastHeard += (origin, text) => _deliveries.OnBroadcast(player, origin, text);
+        player.ClientCore.BroadcastHeard += (origin, text) => _deliveries.OnBroadcast(player, origin, text);
         // After its session has expired, a player is put back to where the server last saw it.
         ulong? session = null;
-        player.Participant.Welcomed += _ => session ??= player.Participant.Session;
-        player.Participant.RefusedByTruth += refusal =>
+        player.ClientCore.Welcomed += _ => session ??= player.ClientCore.Session;
+        player.ClientCore.RefusedByTruth += refusal =>
             _swarm.Require(
-                _liars.Contains(player) || (session is not null && session != player.Participant.Session),
+                _liars.Contains(player) || (session is not null && session != player.ClientCore.Session),
                 $"{player.Name} is honest, and the server says: {refusal.Text}"
             );
         player.Client.Arriving = (from, message) => OnArrival(player, from, message);
@@ -185,7 +185,7 @@ internal sealed class ScenarioRun
         if (
             _isTiming
             && EnvelopeCodec.TryRead(message, out var envelope) == VerifyError.None
-            && envelope.Header.Kind == Kind.Reflex
+            && envelope.Header.Kind == Kind.Motion
         )
         {
             _sentMs.TryAdd((player.Id, envelope.Header.Sequence), _swarm.NowMs);
@@ -243,7 +243,7 @@ internal sealed class ScenarioRun
         _deliveries.OnArrival(player, envelope);
         var sender = link.IsNone ? envelope.Sender : link;
         if (
-            envelope.Header.Kind == Kind.Reflex
+            envelope.Header.Kind == Kind.Motion
             && _sentMs.TryGetValue((sender, envelope.Header.Sequence), out var sentMs)
         )
         {
@@ -267,11 +267,11 @@ internal sealed class ScenarioRun
     {
         _swarm.Advance(afterMs);
         var writer = PickOrigin();
-        writer.Participant.Share(key, $"{writer.Name} {number}", writer.Client.NowMs);
+        writer.ClientCore.Share(key, $"{writer.Name} {number}", writer.Client.NowMs);
     }
 
     private bool AreEqual() =>
-        _swarm.Players.Except(_liars).DistinctBy(player => player.Participant.Mesh.StateDigest()).Take(2).Count() < 2;
+        _swarm.Players.Except(_liars).DistinctBy(player => player.ClientCore.Mesh.StateDigest()).Take(2).Count() < 2;
 
     private SimulationReport Report()
     {
@@ -287,7 +287,7 @@ internal sealed class ScenarioRun
             Scenario = _settings.Scenario.ToString().ToLowerInvariant(),
             Seed = _settings.Seed,
             Peers = _settings.Peers,
-            Links = Math.Round(_swarm.Players.Average(player => player.Participant.Mesh.LinkCount), 2),
+            Links = Math.Round(_swarm.Players.Average(player => player.ClientCore.Mesh.LinkCount), 2),
             BytesPerSecond = Math.Round((_swarm.BytesOut - _bytesBefore) / seconds / _settings.Peers, 1),
             Events = _arrivals,
             Hash = _hash.ToString("x16"),

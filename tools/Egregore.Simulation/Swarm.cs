@@ -68,7 +68,7 @@ internal sealed class Swarm
     public double NowMs => World.Clock.NowUs / 1_000.0;
 
     /// <summary>Bytes that all meshes have sent so far.</summary>
-    public long BytesOut => _bytesOfLeft + _players.Sum(player => player.Participant.Mesh.Stats.BytesOut);
+    public long BytesOut => _bytesOfLeft + _players.Sum(player => player.ClientCore.Mesh.Stats.BytesOut);
 
     /// <summary>While it is true, two halves cannot reach each other. The server is with the first.</summary>
     public bool IsPartitioned
@@ -120,7 +120,7 @@ internal sealed class Swarm
             player.Client.End();
         }
 
-        _bytesOfLeft += player.Participant.Mesh.Stats.BytesOut;
+        _bytesOfLeft += player.ClientCore.Mesh.Stats.BytesOut;
         _players.Remove(player);
     }
 
@@ -163,7 +163,7 @@ internal sealed class Swarm
         _cancel.ThrowIfCancellationRequested();
         foreach (var player in _players)
         {
-            var (mesh, options) = (player.Participant.Mesh, player.Participant.Mesh.Options);
+            var (mesh, options) = (player.ClientCore.Mesh, player.ClientCore.Mesh.Options);
             Bound(mesh.LinkCount, options.LinksMax, "links");
             Bound(mesh.SeenCount, options.SeenMax, "remembered messages");
             Bound(mesh.WantCount, options.WantsMax, "wanted messages");

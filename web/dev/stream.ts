@@ -83,7 +83,7 @@ export function reportAt(second: number): WorldReport {
       messagesOutPerSecond: wave(9, 500, 1400),
       bytesInPerSecond: wave(8, 9e3, 3e4),
       bytesOutPerSecond: wave(9, 2e4, 9e4),
-      actionsPerSecond: wave(5, 2, 20),
+      callsPerSecond: wave(5, 2, 20),
       statesAccepted: second * 180,
       statesRejected: 3,
       commandsWaiting: 0,

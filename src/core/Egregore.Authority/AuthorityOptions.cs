@@ -1,5 +1,5 @@
 using System.ComponentModel.DataAnnotations;
-using Egregore.Authority.Crowds;
+using Egregore.Authority.Interest;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
 using static Egregore.Authority.OptionBounds;
@@ -54,10 +54,10 @@ public record AuthorityOptions : IValidatableObject
     /// mesh. The tick rate caps it.
     /// </summary>
     [Range(1, 60)]
-    public int HybridCrowdRateHz { get; init; } = 2;
+    public int HybridSnapshotRateHz { get; init; } = 2;
 
     /// <summary>Interest management.</summary>
-    public CrowdOptions Crowd { get; init; } = new();
+    public InterestOptions Crowd { get; init; } = new();
 
     /// <summary>
     /// The STUN and TURN servers for WebRTC, each <c>stun:HOST[:PORT]</c> or <c>turn:HOST[:PORT]</c>.
@@ -141,8 +141,8 @@ public record AuthorityOptions : IValidatableObject
     /// The size limit of the rows that move when a quadrant is split off or merged, in bytes. A larger quadrant stays
     /// in its zone.
     /// </summary>
-    [Range(1_024, ZoneLand.BytesMax)]
-    public int LandBytesMax { get; init; } = 4 * 1024 * 1024;
+    [Range(1_024, ZoneRegions.BytesMax)]
+    public int RegionBytesMax { get; init; } = 4 * 1024 * 1024;
 
     /// <summary>Largest message on a socket, bytes. Only helpers' sockets have another bound.</summary>
     internal int MessageBytesMax { get; init; } = ProtocolLimits.MessageBytesMax;
@@ -157,7 +157,7 @@ public record AuthorityOptions : IValidatableObject
 
     /// <summary>The rate limit for one session's reducer calls. It allows bursts of two seconds' worth.</summary>
     [Range(1, 100_000)]
-    public int ActionsPerSecond { get; init; } = 30;
+    public int CallsPerSecond { get; init; } = 30;
 
     /// <summary>
     /// The number of malformed or rate-limited messages that closes a session. The count falls by one each second.

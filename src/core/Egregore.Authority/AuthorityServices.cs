@@ -25,12 +25,12 @@ internal sealed record AuthorityServices(
     Conduct Conduct,
     TrustSigner Trust,
     SchemaDigest Schemas,
-    AddressPlaces Slots,
+    AddressSlots Slots,
     IZoneTransport Zones,
     IServiceProvider ForModules
 )
 {
     /// <summary>More slots than sessions: some connections are being replaced, or have not sent a hello yet.</summary>
-    public static AddressPlaces SlotsFor(AuthorityOptions options) =>
+    public static AddressSlots SlotsFor(AuthorityOptions options) =>
         new(options.SessionsMax + (options.SessionsMax / 4) + 16, options.ConnectionsPerAddressMax);
 }

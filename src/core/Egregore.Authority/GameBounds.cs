@@ -1,6 +1,6 @@
-using Egregore.Authority.Crowds;
+using Egregore.Authority.Interest;
 using Egregore.World;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 using static Egregore.Authority.OptionBounds;
 
 namespace Egregore.Authority;
@@ -31,16 +31,16 @@ internal static class GameBounds
 
     // A closed match knows its members by their kept names.
     private static string? ProblemOf(Game game) =>
-        Range(game.PlayersMax, 0, KeptNames.NamesMax, nameof(game.PlayersMax))
-        ?? Range(game.KeptPlacesMax, 1, 1_000_000, nameof(game.KeptPlacesMax));
+        Range(game.PlayersMax, 0, StoredNames.NamesMax, nameof(game.PlayersMax))
+        ?? Range(game.StoredPositionsMax, 1, 1_000_000, nameof(game.StoredPositionsMax));
 
     private static string? ProblemOf(WorldDefinition definition)
     {
         if (definition.ZoneCells is not 0 and < Truth.ZoneCellsMin)
             return $"ZoneCells is {definition.ZoneCells}; it must be 0, or at least {Truth.ZoneCellsMin}";
-        var bytes = definition.Reflex is { } rules ? WholeCrowdStates.Of(rules).LookBytes : 0;
-        return bytes > CrowdOptions.LookBytesMax
-            ? $"its motion's state and input take {bytes} bytes; the limit is {CrowdOptions.LookBytesMax}"
+        var bytes = definition.Motion is { } rules ? UncompressedStates.Of(rules).LookBytes : 0;
+        return bytes > InterestOptions.LookBytesMax
+            ? $"its motion's state and input take {bytes} bytes; the limit is {InterestOptions.LookBytesMax}"
             : null;
     }
 }

@@ -44,7 +44,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
         return [.. hosts];
     }
 
-    public ActionOutcome Call(ReducerCall call)
+    public CallOutcome Call(ReducerCall call)
     {
         var outcome = Truth.Run(call, sender: default, world.NowMs);
         // A call from Report or PlayerLeft must not wait for a resting world's next tick to be stored.

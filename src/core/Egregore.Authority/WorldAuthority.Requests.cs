@@ -8,7 +8,7 @@ namespace Egregore.Authority;
 internal sealed partial class WorldAuthority
 {
     private readonly ConcurrentQueue<(Action Run, Action<string> Fail)> _requests = new();
-    private readonly Queue<(ulong Transaction, ActionOutcome Outcome, Action<ActionOutcome> Done)> _calls = new();
+    private readonly Queue<(ulong Transaction, CallOutcome Outcome, Action<CallOutcome> Done)> _calls = new();
     private volatile bool _hasStopped;
 
     /// <summary>Queues work for the loop. Exactly one of the two actions is called. Any thread.</summary>
@@ -31,7 +31,7 @@ internal sealed partial class WorldAuthority
     /// <summary>Runs a reducer as the server. Any thread.</summary>
     /// <param name="call">The reducer and its arguments.</param>
     /// <param name="done">Called once, when the call is refused or durable.</param>
-    public void Call(ReducerCall call, Action<ActionOutcome> done) =>
+    public void Call(ReducerCall call, Action<CallOutcome> done) =>
         Post(
             () =>
             {
@@ -41,7 +41,7 @@ internal sealed partial class WorldAuthority
                 else
                     _calls.Enqueue((_truth.Transaction, outcome, done));
             },
-            why => done(new ActionOutcome(RefusalCode.Overloaded, why, 0))
+            why => done(new CallOutcome(RefusalCode.Overloaded, why, 0))
         );
 
     private void RunRequests()
@@ -65,7 +65,7 @@ internal sealed partial class WorldAuthority
             if (!isDurable && failure is null)
                 return;
             _calls.Dequeue();
-            call.Done(isDurable ? call.Outcome : new ActionOutcome(RefusalCode.StorageUnavailable, failure!, 0));
+            call.Done(isDurable ? call.Outcome : new CallOutcome(RefusalCode.StorageUnavailable, failure!, 0));
         }
     }
 }

@@ -36,7 +36,7 @@ internal sealed partial class WorldAuthority
         var name = PlayerName.Clean(hello.Name);
         // Whoever comes from another zone is known there only.
         if (hello.Session == 0 || (Zone is not null && old is null))
-            KeptNames.Keep(_truth, greeting.Peer, name, now);
+            StoredNames.Keep(_truth, greeting.Peer, name, now);
         var opening = _truth.Open(greeting.Peer, hello.Session, hello.LastTransaction, now);
         if (opening.Code != RefusalCode.None)
         {
@@ -58,9 +58,9 @@ internal sealed partial class WorldAuthority
                 opening.Session,
                 greeting.Peer,
                 name,
-                Definition.Reflex?.StateSizeBytes ?? 0,
+                Definition.Motion?.StateSizeBytes ?? 0,
                 now,
-                Definition.Reflex?.TickRateHz ?? 0
+                Definition.Motion?.TickRateHz ?? 0
             )
             {
                 Address = connection.Address,
@@ -81,7 +81,7 @@ internal sealed partial class WorldAuthority
         // Whoever goes on after truth was down may have walked all that time.
         _crowd?.Attach(session, _truth.Db, opening.CameMs ?? (opening.SameSession ? _awayFromMs : now));
         Welcome(session, opening.Resumed);
-        _crowd?.Join(session, Zone?.Guests.Release(session.Peer));
+        _crowd?.Join(session, Zone?.Ghosts.Release(session.Peer));
         _unflushed.Add(session);
     }
 
@@ -141,7 +141,7 @@ internal sealed partial class WorldAuthority
     private bool HasPlace(Connection connection, long nowMs)
     {
         var place = _sessions.Look(connection.Address);
-        if (place == PlaceResult.Taken)
+        if (place == SlotResult.Taken)
             return true;
         var lost = _sessions
             .All.Where(session => session.DetachedMs != 0 && session.Address == connection.Address)
@@ -156,7 +156,7 @@ internal sealed partial class WorldAuthority
         Refuse(
             connection,
             RefusalCode.Overloaded,
-            place == PlaceResult.Full
+            place == SlotResult.Full
                 ? $"the world is full: {_options.SessionsMax} sessions"
                 : "too many sessions from this address",
             CloseStatus.TryAgainLater
@@ -183,7 +183,7 @@ internal sealed partial class WorldAuthority
                 Resumed = resumed,
                 CallsPerSecond = (ushort)
                     Math.Clamp(
-                        Math.Min(_options.ActionsPerSecond, _options.MessagesPerSecond / 4),
+                        Math.Min(_options.CallsPerSecond, _options.MessagesPerSecond / 4),
                         1,
                         new TruthOptions().ResultsPerSessionMax
                     ),

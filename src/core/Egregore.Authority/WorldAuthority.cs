@@ -35,7 +35,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private readonly CommandQueue _commands;
     private readonly Conduct _conduct;
     private readonly TruthHost _host;
-    private readonly CrowdHost? _crowd;
+    private readonly MotionHost? _crowd;
     private readonly ModuleHost[] _modules;
     private readonly RoomSeats? _seats;
     private readonly List<Session> _unflushed = [];
@@ -69,8 +69,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         }
 
         Definition = _truth.Definition;
-        _crowd = Definition.Reflex is { } rules
-            ? new CrowdHost(rules, options, _sessions, _conduct, _truth.States, services.Random)
+        _crowd = Definition.Motion is { } rules
+            ? new MotionHost(rules, options, _sessions, _conduct, _truth.States, services.Random)
             : null;
         _host = new TruthHost(
             _truth,
@@ -107,7 +107,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             );
         }
 
-        Router = new MessageRouter(options, Definition, _sessions, _commands, services, Zone?.Guests);
+        Router = new MessageRouter(options, Definition, _sessions, _commands, services, Zone?.Ghosts);
         _modules = ModuleHost.CreateAll(setup.Game.ActiveModules, this, services.ForModules);
         if (setup.HostReports is { } hostReports)
         {
@@ -134,7 +134,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     public Truth Truth => _truth;
 
     /// <summary>Null if the game has no motion. For the world's loop only.</summary>
-    public CrowdHost? Crowd => _crowd;
+    public MotionHost? Crowd => _crowd;
 
     /// <summary>Null: the world is whole.</summary>
     public ZoneHost? Zone { get; }
@@ -148,7 +148,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     /// <summary>Whether that has happened.</summary>
     public bool HasFaulted { get; private set; }
 
-    public LoadStep Step => Zone?.Load.Ladder.Step ?? LoadStep.Normal;
+    public LoadStep Step => Zone?.Load.Shedder.Step ?? LoadStep.Normal;
 
     public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -316,7 +316,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private bool IsTurn(int every) => _tick / every != _tickBefore / every;
 
     /// <summary>
-    /// Where peers carry movement, a calm world wakes up for crowd frames and for what its rules have planned.
+    /// Where peers carry movement, a calm world wakes up for motion snapshots and for what its rules have planned.
     /// </summary>
     public int RestTicks
     {

@@ -44,7 +44,7 @@ public static class Account
     public static AccountVerdict Judge(
         in AccusationView account,
         PeerId from,
-        IReflexRules rules,
+        IMotionRules rules,
         Database world,
         long worldTimeMs,
         ChainVerifier? sent,
@@ -81,7 +81,7 @@ public static class Account
     public static AccountVerdict JudgeSteps(
         ReadOnlySpan<byte> states,
         uint end,
-        IReflexRules rules,
+        IMotionRules rules,
         Database world,
         long worldTimeMs,
         ChainVerifier? sent
@@ -105,7 +105,7 @@ public static class Account
     private static AccountVerdict Follow(
         ReadOnlySpan<byte> states,
         uint end,
-        IReflexRules rules,
+        IMotionRules rules,
         Database world,
         ChainVerifier? sent
     )

@@ -18,7 +18,7 @@ public enum AccusationError : byte
     /// <summary>The states break no rule that holds in every world.</summary>
     Innocent,
 
-    /// <summary>The states were signed under other rules: see <see cref="IReflexRules.Fingerprint"/>.</summary>
+    /// <summary>The states were signed under other rules: see <see cref="IMotionRules.Fingerprint"/>.</summary>
     OtherRules,
 }
 
@@ -30,7 +30,7 @@ public enum AccusationError : byte
 /// <param name="Tick">The first state that may not follow the one before it.</param>
 /// <param name="Reason">The rule that it breaks.</param>
 /// <remarks>
-/// For what no world allows, such as speed and teleports (<see cref="IReflexRules.CheckAnywhere"/>). Walls may have
+/// For what no world allows, such as speed and teleports (<see cref="IMotionRules.CheckAnywhere"/>). Walls may have
 /// been elsewhere when the player walked.
 /// </remarks>
 public sealed record MovementProof(ChainCheckpoint Checkpoint, uint Tick, string Reason)
@@ -38,7 +38,7 @@ public sealed record MovementProof(ChainCheckpoint Checkpoint, uint Tick, string
     /// <summary>
     /// The proof in an <see cref="Kind.Accusation"/> of any content, its signature included; null: it is none.
     /// </summary>
-    public static MovementProof? Verify(ReadOnlySpan<byte> accusation, IReflexRules rules)
+    public static MovementProof? Verify(ReadOnlySpan<byte> accusation, IMotionRules rules)
     {
         Span<byte> signed = stackalloc byte[ChainCheckpoint.SigningBytes];
         return
@@ -60,7 +60,7 @@ public sealed record MovementProof(ChainCheckpoint Checkpoint, uint Tick, string
     /// <param name="proof">What is proved if the signature is right; null with an error.</param>
     public static AccusationError Judge(
         in AccusationView accusation,
-        IReflexRules rules,
+        IMotionRules rules,
         out CheckpointView checkpoint,
         out MovementProof? proof
     )
@@ -97,7 +97,7 @@ public sealed record MovementProof(ChainCheckpoint Checkpoint, uint Tick, string
     }
 
     /// <summary>The first state that may not follow the one before it; 0: there is none.</summary>
-    private static (int Index, string Reason) FindOffence(ReadOnlySpan<byte> states, IReflexRules rules)
+    private static (int Index, string Reason) FindOffence(ReadOnlySpan<byte> states, IMotionRules rules)
     {
         var size = rules.StateSizeBytes;
         for (var i = size; i < states.Length; i += size)

@@ -12,10 +12,10 @@ namespace Egregore.Immunity;
 /// <param name="self">Whose states they are.</param>
 /// <param name="number">
 /// Below 2^48, and higher than for any past that this player had before: the time in milliseconds will do. The chain's
-/// number is this one, followed by the 16 bits of <see cref="IReflexRules.Fingerprint"/>.
+/// number is this one, followed by the 16 bits of <see cref="IMotionRules.Fingerprint"/>.
 /// </param>
 /// <param name="rules">By which the player moves.</param>
-public sealed class SignedPast(PeerId self, ulong number, IReflexRules rules)
+public sealed class SignedPast(PeerId self, ulong number, IMotionRules rules)
 {
     /// <summary>States that can still be asked for: no answer reaches further back.</summary>
     public const int StatesMax = 1_024;

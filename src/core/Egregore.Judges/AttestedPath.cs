@@ -59,7 +59,7 @@ public sealed class AttestedPath(PeerId player, int stateBytes)
 
     /// <summary>The steps between the path's end and the last told place that truth has not seen.</summary>
     /// <returns>At most <see cref="SignedPast.StatesMax"/>.</returns>
-    public int CountUnseen()
+    public int CountMissingPlayers()
     {
         var count = 0;
         for (var tick = End + 1L; tick < _toldTick && count < SignedPast.StatesMax; tick++)

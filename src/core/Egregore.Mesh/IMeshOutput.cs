@@ -60,10 +60,10 @@ public interface IMeshOutput
     void DeliverGossip(in GossipMessage message);
 
     /// <summary>
-    /// Reflex states of the peer at the other end of a link: one, or a few in a row, of which the sequence is the last
+    /// Motion states of the peer at the other end of a link: one, or a few in a row, of which the sequence is the last
     /// one's. Newer than those before; late and repeated ones are dropped.
     /// </summary>
-    void DeliverReflex(PeerId from, uint sequence, ReadOnlySpan<byte> states);
+    void DeliverMotion(PeerId from, uint sequence, ReadOnlySpan<byte> states);
 
     /// <summary>
     /// A message for the host itself from a linked peer (ping, pong, checkpoint, signal, action and the like).

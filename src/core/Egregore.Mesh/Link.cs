@@ -148,12 +148,12 @@ internal sealed class Link(PeerId peer, int slot, MeshOptions options, long nowM
         return _penalty >= max;
     }
 
-    // Reflex.
-    public bool ReflexHeard { get; set; }
+    // Motion states.
+    public bool MotionHeard { get; set; }
 
-    public uint ReflexSequence { get; set; }
+    public uint MotionSequence { get; set; }
 
-    public int ReflexIntervalMs { get; set; }
+    public int MotionIntervalMs { get; set; }
 
-    public long NextReflexMs { get; set; }
+    public long NextMotionMs { get; set; }
 }

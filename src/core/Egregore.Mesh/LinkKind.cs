@@ -16,7 +16,7 @@ public enum Reliability : byte
     /// <summary>Ordered and retransmitted: gossip, shared state, signaling.</summary>
     Reliable = 0,
 
-    /// <summary>Unordered, never retransmitted: reflex states and heartbeats, which a newer one replaces.</summary>
+    /// <summary>Unordered, never retransmitted: motion states and heartbeats, which a newer one replaces.</summary>
     Unreliable = 1,
 }
 

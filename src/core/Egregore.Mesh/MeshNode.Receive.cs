@@ -83,8 +83,8 @@ public sealed partial class MeshNode
 
         switch (kind)
         {
-            case Kind.Reflex:
-                return ReceiveReflex(link, envelope, nowMs);
+            case Kind.Motion:
+                return ReceiveMotion(link, envelope, nowMs);
             case Kind.Gossip:
                 return _gossip.Receive(link, envelope, raw, nowMs);
             case Kind.GossipHave:

@@ -47,8 +47,8 @@ public sealed partial class MeshNode
         _gossip = new GossipEngine(_context, nowMs) { Handler = new Handler(this) };
         _router = new Router(_context);
         _maintenanceDueMs = nowMs + 1 + _context.Random.Next(Math.Min(200, options.MaintenanceMs));
-        _reflex = new byte[EnvelopeCodec.SizeMax(options.ReflexBytesMax)];
-        _gathered = new byte[options.ReflexBytesMax * options.ReflexTogether];
+        _motion = new byte[EnvelopeCodec.SizeMax(options.MotionBytesMax)];
+        _gathered = new byte[options.MotionBytesMax * options.MotionTogether];
         _reflexes = new byte[EnvelopeCodec.SizeMax(_gathered.Length)];
     }
 

@@ -4,7 +4,7 @@ using Egregore.Mesh;
 namespace Egregore.Peer;
 
 /// <summary>Chat, broadcasts between pages, and the shared map. They travel over the mesh and are not stored.</summary>
-internal sealed class Chat(Participant client, ParticipantOptions options)
+internal sealed class Chat(ClientCore client, ClientCoreOptions options)
 {
     public const byte BroadcastTopic = 3;
 
@@ -25,7 +25,7 @@ internal sealed class Chat(Participant client, ParticipantOptions options)
 
     public bool Say(string text)
     {
-        if (!Publish(Participant.SayTopic, _speakers, text))
+        if (!Publish(ClientCore.SayTopic, _speakers, text))
             return false;
         client.RaiseHeard(client.Self, Plain(text));
         return true;
@@ -58,7 +58,7 @@ internal sealed class Chat(Participant client, ParticipantOptions options)
 
     public void Deliver(in GossipMessage message)
     {
-        if (message.Topic == Participant.SayTopic)
+        if (message.Topic == ClientCore.SayTopic)
             client.RaiseHeard(message.Origin, Plain(Encoding.UTF8.GetString(message.Body)));
         else if (message.Topic == BroadcastTopic)
             client.RaiseBroadcastHeard(message.Origin, Encoding.UTF8.GetString(message.Body));

@@ -6,7 +6,7 @@ namespace Egregore.Peer;
 /// </summary>
 /// <param name="client">Numbers the requests.</param>
 /// <param name="pendingMax">The most signatures that may wait, and the most verifications.</param>
-internal sealed class CryptoQueue(Participant client, int pendingMax)
+internal sealed class CryptoQueue(ClientCore client, int pendingMax)
 {
     private readonly Dictionary<uint, Pending> _signing = [];
     private readonly Dictionary<uint, Pending> _verifying = [];

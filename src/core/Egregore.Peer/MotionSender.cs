@@ -5,14 +5,14 @@ using Egregore.World;
 namespace Egregore.Peer;
 
 /// <summary>Sends the player's own motion states to the mesh, and as many as it needs to the server.</summary>
-internal sealed class MotionSender(Participant client)
+internal sealed class MotionSender(ClientCore client)
 {
     private const int TurnMs = 1_000;
 
     private readonly byte[] _signedState = new byte[client.Rules.StateSizeBytes];
     private readonly byte[] _gatheredStates = new byte[ProtocolLimits.StatesTogetherMax * client.Rules.StateSizeBytes];
     private int _gathered;
-    private ReflexPosition? _toldTruth;
+    private Position? _toldTruth;
     private long _toldTruthMs;
     private long _turn;
     private bool _isTurnTaken;
@@ -60,7 +60,7 @@ internal sealed class MotionSender(Participant client)
     public void SendLast()
     {
         if (_toldTruth is not null)
-            client.Server.Send(Kind.Reflex, Tick, _signedState);
+            client.Server.Send(Kind.Motion, Tick, _signedState);
     }
 
     public void Send(ReadOnlySpan<byte> state, long nowMs, bool mayWait)
@@ -88,7 +88,7 @@ internal sealed class MotionSender(Participant client)
         client.Mesh.Position = place;
         client.Cache.States.Set(client.Self, state);
         if (client.Server.Authority != AuthorityMode.Server)
-            client.Mesh.SendReflex(tick, state, nowMs, mayWait);
+            client.Mesh.SendMotion(tick, state, nowMs, mayWait);
         if (client.Server.IsLive && IsForTruth(tick, position, nowMs))
         {
             _toldTruth = position;
@@ -104,9 +104,9 @@ internal sealed class MotionSender(Participant client)
 
     /// <summary>
     /// Truth is told each step where it decides, else a place now and then, and for a while as often as it asked. It
-    /// also hears soon where the participant came to rest: that is where a new connection begins.
+    /// also hears soon where the client core came to rest: that is where a new connection begins.
     /// </summary>
-    private bool IsForTruth(uint tick, ReflexPosition position, long nowMs) =>
+    private bool IsForTruth(uint tick, Position position, long nowMs) =>
         client.Server.Authority == AuthorityMode.Server
         || _toldTruth is null
         || (tick <= _attendUntil && IsAttended(nowMs))
@@ -145,14 +145,14 @@ internal sealed class MotionSender(Participant client)
     {
         if (_gathered == 0 && (tick > _attendUntil || _attendTogether == 1))
         {
-            client.Server.Send(Kind.Reflex, tick, state);
+            client.Server.Send(Kind.Motion, tick, state);
             return;
         }
 
         state.CopyTo(_gatheredStates.AsSpan(_gathered++ * state.Length));
         if (_gathered < _attendTogether && tick < _attendUntil)
             return;
-        client.Server.Send(Kind.Reflex, tick, _gatheredStates.AsSpan(0, _gathered * state.Length));
+        client.Server.Send(Kind.Motion, tick, _gatheredStates.AsSpan(0, _gathered * state.Length));
         _gathered = 0;
     }
 

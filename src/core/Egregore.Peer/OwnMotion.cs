@@ -1,21 +1,21 @@
 namespace Egregore.Peer;
 
 /// <summary>The player's own motion, ahead of the server: the game's rule over the input, tick by tick.</summary>
-/// <remarks>The host's thread, as for <see cref="Participant"/>.</remarks>
-public sealed class OwnMotion(IMotion motion, Participant participant)
+/// <remarks>The host's thread, as for <see cref="ClientCore"/>.</remarks>
+public sealed class OwnMotion(IMotion motion, ClientCore core)
 {
     private const int CatchUpMsMax = 500;
 
     /// <summary>
     /// Whom others show no farther off than this has nothing urgent to say: a tenth of a block, of 256 parts.
     /// </summary>
-    private const long ForeseenMax = 26;
+    private const long ExtrapolationErrorMax = 26;
 
     private readonly double _tickMs = 1000.0 / motion.TickRateHz;
     private byte[] _before = new byte[motion.StateSizeBytes];
     private byte[] _now = new byte[motion.StateSizeBytes];
-    private byte[] _foreseen = new byte[motion.StateSizeBytes];
-    private byte[] _foreseenBefore = new byte[motion.StateSizeBytes];
+    private byte[] _extrapolated = new byte[motion.StateSizeBytes];
+    private byte[] _extrapolatedBefore = new byte[motion.StateSizeBytes];
     private double _nextTickMs;
 
     /// <summary>Whether the player has a place.</summary>
@@ -30,9 +30,9 @@ public sealed class OwnMotion(IMotion motion, Participant participant)
         if (state.Length == _now.Length)
             state.CopyTo(_now);
         else
-            motion.Start(participant.Self, _now);
+            motion.Start(core.Self, _now);
         _now.CopyTo(_before, 0);
-        participant.Motion.WasPut = true;
+        core.Motion.WasPut = true;
         HasBegun = true;
     }
 
@@ -58,30 +58,30 @@ public sealed class OwnMotion(IMotion motion, Participant participant)
 
             _nextTickMs += _tickMs;
             (_before, _now) = (_now, _before);
-            motion.Step(_before, input, participant.Cache.Db, _now);
-            participant.SendReflex(_now, (long)nowMs, IsForeseen());
-            if (!participant.Mesh.IsReflexWaiting)
-                _now.CopyTo(_foreseen, 0);
+            motion.Step(_before, input, core.Cache.Db, _now);
+            core.SendMotion(_now, (long)nowMs, IsExtrapolated());
+            if (!core.Mesh.IsMotionWaiting)
+                _now.CopyTo(_extrapolated, 0);
         }
     }
 
     /// <summary>
-    /// Whether others, who go on with the input that was told last (<see cref="Playback"/>), show the player about
+    /// Whether others, who go on with the input that was told last (<see cref="Interpolation"/>), show the player about
     /// here.
     /// </summary>
-    private bool IsForeseen()
+    private bool IsExtrapolated()
     {
-        (_foreseenBefore, _foreseen) = (_foreseen, _foreseenBefore);
-        var input = _foreseenBefore.AsSpan(^motion.InputSizeBytes..);
-        motion.Step(_foreseenBefore, input, participant.Cache.Db, _foreseen);
-        var (there, here) = (motion.Position(_foreseen), motion.Position(_now));
+        (_extrapolatedBefore, _extrapolated) = (_extrapolated, _extrapolatedBefore);
+        var input = _extrapolatedBefore.AsSpan(^motion.InputSizeBytes..);
+        motion.Step(_extrapolatedBefore, input, core.Cache.Db, _extrapolated);
+        var (there, here) = (motion.Position(_extrapolated), motion.Position(_now));
         var (x, y, z) = ((long)there.X - here.X, (long)there.Y - here.Y, (long)there.Z - here.Z);
-        return (x * x) + (y * y) + (z * z) <= ForeseenMax * ForeseenMax;
+        return (x * x) + (y * y) + (z * z) <= ExtrapolationErrorMax * ExtrapolationErrorMax;
     }
 
     /// <summary>Where the player sees itself at this moment: on the way to <see cref="Now"/>.</summary>
-    public ShownPlace Place(double nowMs) =>
-        ShownPlace.Between(
+    public ShownPosition Place(double nowMs) =>
+        ShownPosition.Between(
             motion.Position(_before),
             motion.Position(_now),
             Math.Clamp(1 - ((_nextTickMs - nowMs) / _tickMs), 0, 1)

@@ -10,7 +10,7 @@ namespace Egregore.Peer;
 /// <param name="burst">Messages of one player at once; this player sends half as many.</param>
 /// <param name="allPerSecond">Messages of all others together; bursts of two seconds pass.</param>
 /// <param name="nowMs">The host's clock.</param>
-internal sealed class Speakers(ParticipantOptions options, int perSecond, int burst, int allPerSecond, long nowMs)
+internal sealed class Speakers(ClientCoreOptions options, int perSecond, int burst, int allPerSecond, long nowMs)
 {
     private readonly Dictionary<PeerId, Speaker> _speakers = [];
     private TokenBucket _all = new(allPerSecond, 2 * allPerSecond, nowMs);

@@ -18,8 +18,8 @@ public static class ProtocolLimits
     /// <summary>Longest reason of a report, in bytes of UTF-8.</summary>
     public const int ReasonBytesMax = 200;
 
-    /// <summary>Players that one <see cref="Unseen"/> names.</summary>
-    public const int UnseenMax = 128;
+    /// <summary>Players that one <see cref="MissingPlayers"/> names.</summary>
+    public const int MissingPlayersMax = 128;
 
     /// <summary>Movement states in one message.</summary>
     public const int StatesTogetherMax = 16;

@@ -1,4 +1,4 @@
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore;
 
@@ -8,8 +8,8 @@ public readonly record struct Cell(int X, int Z) : IComparable<Cell>
     /// <summary>
     /// Returns the cell, 16 units wide, that contains a position. A 2D game uses the position's X and Y.
     /// </summary>
-    public static Cell Of(ReflexPosition position, bool isFlat) =>
-        new(CrowdRecord.CellOf(position.X), CrowdRecord.CellOf(isFlat ? position.Y : position.Z));
+    public static Cell Of(Position position, bool isFlat) =>
+        new(MotionRecord.CellOf(position.X), MotionRecord.CellOf(isFlat ? position.Y : position.Z));
 
     /// <summary>
     /// The Chebyshev distance in cells: the larger of the distances along the two axes. Does not overflow.

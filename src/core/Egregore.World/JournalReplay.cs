@@ -93,7 +93,7 @@ public static class JournalReplay
             Db = new Database(start.Definition);
             Db.CopyFrom(start);
             _context = new ReducerContext(Db);
-            _states = new PeerStates(start.Definition.Reflex);
+            _states = new PeerStates(start.Definition.Motion);
         }
 
         public Database Db { get; }

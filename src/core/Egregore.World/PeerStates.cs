@@ -20,9 +20,9 @@ public sealed class PeerStates
     private const int HeaderBytes = 18;
 
     private readonly Dictionary<PeerId, byte[]> _states = [];
-    private readonly IReflexRules? _rules;
+    private readonly IMotionRules? _rules;
 
-    internal PeerStates(IReflexRules? rules) => _rules = rules;
+    internal PeerStates(IMotionRules? rules) => _rules = rules;
 
     /// <summary>
     /// Told of each peer whose state another one's reducer asks for: where states come seldom, a host sees to it that
@@ -57,10 +57,10 @@ public sealed class PeerStates
     /// <summary>The peer's newest state; empty: not known.</summary>
     public ReadOnlySpan<byte> Find(PeerId peer) => _states.GetValueOrDefault(peer);
 
-    internal ReflexPosition PositionOf(ReadOnlySpan<byte> state) => _rules!.Position(state);
+    internal Position PositionOf(ReadOnlySpan<byte> state) => _rules!.Position(state);
 
     /// <summary>Those at most <paramref name="distance"/> away, by rising id.</summary>
-    internal PeerId[] Near(ReflexPosition middle, int distance)
+    internal PeerId[] Near(Position middle, int distance)
     {
         var near = new List<PeerId>();
         foreach ((var peer, var state) in _states)

@@ -31,7 +31,7 @@ public sealed class ReducerContext
     internal ReducerContext(Database db)
     {
         Db = db;
-        _states = new PeerStates(db.Definition.Reflex);
+        _states = new PeerStates(db.Definition.Motion);
     }
 
     /// <summary>The context of the reducer that runs on this thread.</summary>
@@ -72,7 +72,7 @@ public sealed class ReducerContext
     /// <exception cref="ReducerRejectedException">
     /// The position is unknown: the sender has not moved yet, or is not a player.
     /// </exception>
-    public ReflexPosition Here =>
+    public Position Here =>
         State(Sender) is { IsEmpty: false } state
             ? _states.PositionOf(state)
             : throw new ReducerRejectedException("You are not in the world yet.");
@@ -108,7 +108,7 @@ public sealed class ReducerContext
     /// </summary>
     /// <param name="place">The centre of the search.</param>
     /// <param name="distance">The radius, in 1/256 unit.</param>
-    public IReadOnlyList<PeerId> PeersNear(ReflexPosition place, int distance)
+    public IReadOnlyList<PeerId> PeersNear(Position place, int distance)
     {
         AskedForStates = true;
         var near = _states.Near(place, distance);

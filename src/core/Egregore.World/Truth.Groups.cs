@@ -86,7 +86,7 @@ public sealed partial class Truth
         Database.Undo(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(group.Changes));
         Counters.Undone += _open.Transactions + group.Transactions;
         Transaction = DurableTransaction;
-        ReadDeeds();
+        ReadOwnerships();
         _publisher.Undone();
         _watches.ForEach(static watch => watch.Restart());
         _snapshot?.AbandonAfter(DurableTransaction);

@@ -5,7 +5,7 @@ using Egregore.World.Zones;
 namespace Egregore.World;
 
 /// <content>
-/// Splits and merges. A quarter moves between its parent and its own zone as players do: in a numbered parcel, which
+/// Splits and merges. A quadrant moves between its parent and its own zone as players do: in a numbered handoff, which
 /// the giver's journal keeps until the taker's journal has it.
 /// </content>
 public sealed partial class Truth
@@ -13,109 +13,118 @@ public sealed partial class Truth
     // A row is read with the bounds of a message, 64 KiB.
     private const int PieceBytes = 48 * 1024;
 
-    // The last transaction that wrote a deed.
-    private ulong _deedTransaction;
+    // The last transaction that wrote an ownership record.
+    private ulong _ownershipTransaction;
 
     /// <summary>
-    /// The deeds of this zone and its quarters, for other zones to <see cref="Hear"/>; none while one is not durable.
+    /// The ownership records of this zone and its quadrants, for other zones to <see cref="Hear"/>; none while one is
+    /// not durable.
     /// </summary>
-    public IReadOnlyList<Deed> Deeds => DurableTransaction < _deedTransaction ? [] : OwnDeeds;
+    public IReadOnlyList<Ownership> Ownerships => DurableTransaction < _ownershipTransaction ? [] : OwnOwnerships;
 
     /// <summary>Whether land has left that the other zone may not have yet.</summary>
-    public bool IsLandOnTheWay => Pieces.Count > 0;
+    public bool IsRegionInTransit => Pieces.Count > 0;
 
     /// <summary>The zones to which it goes.</summary>
-    public IEnumerable<ZoneId> LandTakers => OwnDeeds.Where(IsOnTheWay).Select(deed => deed.Holder);
+    public IEnumerable<ZoneId> RegionReceivers => OwnOwnerships.Where(IsOnTheWay).Select(ownership => ownership.Holder);
 
-    /// <summary>Parcels of land that are durable here, and have to be sent until the taker's deed is heard.</summary>
-    public IEnumerable<LandParcel> LandParcels =>
-        Deeds.Where(IsOnTheWay).Select(deed => new LandParcel(deed, Join(deed.Quarter)));
+    /// <summary>
+    /// Parcels of land that are durable here, and have to be sent until the taker's ownership record is heard.
+    /// </summary>
+    public IEnumerable<RegionHandoff> RegionHandoffs =>
+        Ownerships.Where(IsOnTheWay).Select(ownership => new RegionHandoff(ownership, Join(ownership.Quadrant)));
 
-    /// <summary>The game's tables whose rows have neither a cell nor a player, so that no parcel takes them.</summary>
+    /// <summary>The game's tables whose rows have neither a cell nor a player, so that no handoff takes them.</summary>
     public IEnumerable<string> TablesThatStay =>
         Definition.Tables.Select(table => table.Name).Where(name => !Db.Find(name)!.Travels);
 
-    private Table<LandDeed, string> DeedRows => Db.Table<LandDeed, string>();
+    private Table<LandDeed, string> OwnershipRows => Db.Table<LandDeed, string>();
 
     private Table<LandPiece, long> Pieces => Db.Table<LandPiece, long>();
 
     private Table<CallPlace, ScheduledId> CallPlaces => Db.Table<CallPlace, ScheduledId>();
 
-    private Deed[] OwnDeeds =>
-        [.. DeedRows.Rows.Select(row => new Deed(ZoneId.TryParse(row.Quarter, out var id) ? id : default, row.Number))];
+    private Ownership[] OwnOwnerships =>
+        [
+            .. OwnershipRows.Rows.Select(row => new Ownership(
+                ZoneId.TryParse(row.Quarter, out var id) ? id : default,
+                row.Number
+            )),
+        ];
 
     /// <summary>
-    /// Gives land away: one of this zone's quarters becomes a zone (a split), or this zone goes back to its parent (a
+    /// Gives land away: one of this zone's quadrants becomes a zone (a split), or this zone goes back to its parent (a
     /// merge). The rows stay as copies, which reducers cannot write, until <see cref="ForgetFarRows"/>.
     /// </summary>
-    /// <param name="quarter">One of this zone's quarters, or this zone itself.</param>
+    /// <param name="quadrant">One of this zone's quadrants, or this zone itself.</param>
     /// <param name="sightCells">Copies of the rows within so many cells around it go along.</param>
-    /// <param name="bytesMax">Of the parcel.</param>
+    /// <param name="bytesMax">Of the handoff.</param>
     /// <param name="nowMs">Now.</param>
-    /// <returns>False: the zone does not have all of that land, or the parcel would be too large.</returns>
+    /// <returns>False: the zone does not have all of that land, or the handoff would be too large.</returns>
     /// <remarks>Looks at all rows of the zone.</remarks>
-    public bool GiveLand(ZoneId quarter, int sightCells, int bytesMax, long nowMs)
+    public bool GiveLand(ZoneId quadrant, int sightCells, int bytesMax, long nowMs)
     {
         Advance(nowMs);
-        var isMerge = quarter == Map.Here;
-        if (!Map.IsOwn(quarter) || !Map.IsZone(Map.Here) || (isMerge ? Map.SplitOff.Any() : Map.IsZone(quarter)))
+        var isMerge = quadrant == Map.Here;
+        if (!Map.IsOwn(quadrant) || !Map.IsZone(Map.Here) || (isMerge ? Map.SplitOff.Any() : Map.IsZone(quadrant)))
         {
             return false;
         }
-        var calls = CallsWhere(cell => isMerge || (cell is { } at && Map.OutsideSquare(quarter, at) == 0)).ToArray();
-        var parcel = new PartWriter();
-        foreach (var row in RowsWhere(cell => Map.OutsideSquare(quarter, cell) <= sightCells).Concat(calls))
+        var calls = CallsWhere(cell => isMerge || (cell is { } at && Map.OutsideSquare(quadrant, at) == 0)).ToArray();
+        var handoff = new PartWriter();
+        foreach (var row in RowsWhere(cell => Map.OutsideSquare(quadrant, cell) <= sightCells).Concat(calls))
         {
-            BorderWatch.Write(parcel, [row]);
-            if (parcel.Length > bytesMax)
+            BorderWatch.Write(handoff, [row]);
+            if (handoff.Length > bytesMax)
             {
                 return false;
             }
         }
-        return WriteDeed(new Deed(quarter, Map.NumberOf(quarter) + 1), () =>
+        return WriteOwnership(new Ownership(quadrant, Map.NumberOf(quadrant) + 1), () =>
         {
             Drop(calls);
-            Keep(quarter, parcel.Written);
+            Keep(quadrant, handoff.Written);
         });
     }
 
     /// <summary>
-    /// Takes land over. A parcel that comes again changes nothing. One that brings a key which a row of this zone has
+    /// Takes land over. A handoff that comes again changes nothing. One that brings a key which a row of this zone has
     /// goes back with the next number, so both rows stay.
     /// </summary>
-    /// <returns>False: the parcel is not for this zone, or of another version of the game; nothing changed.</returns>
-    public bool TakeLand(LandParcel parcel, long nowMs)
+    /// <returns>False: the handoff is not for this zone, or of another version of the game; nothing changed.</returns>
+    public bool AcceptRegion(RegionHandoff handoff, long nowMs)
     {
         Advance(nowMs);
-        var (quarter, number) = parcel.Deed;
-        if (parcel.Deed.Holder != Map.Here || !Map.IsOwn(quarter))
+        var (quadrant, number) = handoff.Ownership;
+        if (handoff.Ownership.Holder != Map.Here || !Map.IsOwn(quadrant))
         {
             return false;
         }
-        if (number != Map.NumberOf(quarter) + 1)
+        if (number != Map.NumberOf(quadrant) + 1)
         {
-            return number <= Map.NumberOf(quarter);
+            return number <= Map.NumberOf(quadrant);
         }
         var clashes = false;
-        return WriteDeed(parcel.Deed, () => Unpack(parcel, ref clashes))
-            || (clashes && WriteDeed(new Deed(quarter, number + 1), () => Keep(quarter, parcel.Rows)));
+        return WriteOwnership(handoff.Ownership, () => Unpack(handoff, ref clashes))
+            || (clashes && WriteOwnership(new Ownership(quadrant, number + 1), () => Keep(quadrant, handoff.Rows)));
     }
 
     /// <summary>
-    /// Takes the <see cref="Deeds"/> of another zone: they correct the map, and are the receipt for a parcel of land.
+    /// Takes the <see cref="Ownerships"/> of another zone: they correct the map, and are the receipt for a handoff of
+    /// land.
     /// </summary>
-    public void Hear(IEnumerable<Deed> deeds, long nowMs)
+    public void Hear(IEnumerable<Ownership> ownerships, long nowMs)
     {
         Advance(nowMs);
-        foreach (var deed in deeds)
+        foreach (var ownership in ownerships)
         {
-            if (!Map.IsOwn(deed.Quarter))
+            if (!Map.IsOwn(ownership.Quadrant))
             {
-                Map.Hear(deed);
+                Map.Hear(ownership);
             }
-            else if (IsLandOnTheWay && deed.Number >= Map.NumberOf(deed.Quarter))
+            else if (IsRegionInTransit && ownership.Number >= Map.NumberOf(ownership.Quadrant))
             {
-                Execute(new Call(RecordKind.Border, null, "") { Write = () => DropPieces(deed.Quarter) });
+                Execute(new Call(RecordKind.Border, null, "") { Write = () => DropPieces(ownership.Quadrant) });
             }
         }
     }
@@ -128,7 +137,7 @@ public sealed partial class Truth
         Execute(new Call(RecordKind.Border, null, "") { Write = () => Drop(far) });
     }
 
-    private bool WriteDeed(Deed deed, Action write)
+    private bool WriteOwnership(Ownership ownership, Action write)
     {
         var outcome = Execute(
             new Call(RecordKind.Border, null, "")
@@ -136,10 +145,10 @@ public sealed partial class Truth
                 Write = () =>
                 {
                     // Land that comes back has arrived before, even if the receipt was lost.
-                    DropPieces(deed.Quarter);
+                    DropPieces(ownership.Quadrant);
                     write();
-                    var name = deed.Quarter.ToString();
-                    DeedRows.ApplyRow(name, new LandDeed { Quarter = name, Number = deed.Number });
+                    var name = ownership.Quadrant.ToString();
+                    OwnershipRows.ApplyRow(name, new LandDeed { Quarter = name, Number = ownership.Number });
                 },
             }
         );
@@ -147,28 +156,28 @@ public sealed partial class Truth
         {
             return false;
         }
-        ReadDeeds();
+        ReadOwnerships();
         return true;
     }
 
-    /// <summary>After deeds were loaded, written or undone.</summary>
-    private void ReadDeeds()
+    /// <summary>After ownership records were loaded, written or undone.</summary>
+    private void ReadOwnerships()
     {
-        _deedTransaction = Transaction;
-        _map?.Own(OwnDeeds);
+        _ownershipTransaction = Transaction;
+        _map?.Own(OwnOwnerships);
     }
 
-    private void Unpack(LandParcel parcel, ref bool clashes)
+    private void Unpack(RegionHandoff handoff, ref bool clashes)
     {
-        var quarter = parcel.Deed.Quarter;
-        // Copies may be old: the parcel says what is there.
-        Drop(RowsWhere(cell => Map.OutsideSquare(quarter, cell) == 0));
-        var changes = new ChangeReader(parcel.Rows.Span);
+        var quadrant = handoff.Ownership.Quadrant;
+        // Copies may be old: the handoff says what is there.
+        Drop(RowsWhere(cell => Map.OutsideSquare(quadrant, cell) == 0));
+        var changes = new ChangeReader(handoff.Rows.Span);
         while (changes.MoveNext())
         {
             var (table, row) = ReadWhole(changes.Table, changes.Row);
             var known = table.FindBytes(changes.Key);
-            if (table.CellOf(row) is { } cell && Map.OutsideSquare(quarter, cell) > 0)
+            if (table.CellOf(row) is { } cell && Map.OutsideSquare(quadrant, cell) > 0)
             {
                 if (known is null && Map.Of(cell) != Map.Here)
                 {
@@ -185,42 +194,42 @@ public sealed partial class Truth
         }
     }
 
-    private void Keep(ZoneId quarter, ReadOnlyMemory<byte> parcel)
+    private void Keep(ZoneId quadrant, ReadOnlyMemory<byte> handoff)
     {
         var index = Pieces.Rows.LastOrDefault()?.Index ?? 0;
         // Land without rows has a piece as well.
         do
         {
-            var bytes = parcel[..Math.Min(parcel.Length, PieceBytes)];
-            parcel = parcel[bytes.Length..];
+            var bytes = handoff[..Math.Min(handoff.Length, PieceBytes)];
+            handoff = handoff[bytes.Length..];
             Pieces.ApplyRow(
                 ++index,
                 new LandPiece
                 {
                     Index = index,
-                    Quarter = quarter.ToString(),
+                    Quarter = quadrant.ToString(),
                     Bytes = bytes.ToArray(),
                 }
             );
-        } while (!parcel.IsEmpty);
+        } while (!handoff.IsEmpty);
     }
 
-    private Memory<byte> Join(ZoneId quarter)
+    private Memory<byte> Join(ZoneId quadrant)
     {
-        var parcel = new PartWriter();
-        foreach (var piece in PiecesOf(quarter))
+        var handoff = new PartWriter();
+        foreach (var piece in PiecesOf(quadrant))
         {
-            parcel.Raw(piece.Bytes.Span);
+            handoff.Raw(piece.Bytes.Span);
         }
-        return parcel.Written;
+        return handoff.Written;
     }
 
-    private LandPiece[] PiecesOf(ZoneId quarter) =>
-        [.. Pieces.Rows.Where(piece => piece.Quarter == quarter.ToString())];
+    private LandPiece[] PiecesOf(ZoneId quadrant) =>
+        [.. Pieces.Rows.Where(piece => piece.Quarter == quadrant.ToString())];
 
-    private bool IsOnTheWay(Deed deed) => PiecesOf(deed.Quarter).Length > 0;
+    private bool IsOnTheWay(Ownership ownership) => PiecesOf(ownership.Quadrant).Length > 0;
 
-    private void DropPieces(ZoneId quarter) => Array.ForEach(PiecesOf(quarter), Pieces.Drop);
+    private void DropPieces(ZoneId quadrant) => Array.ForEach(PiecesOf(quadrant), Pieces.Drop);
 
     private static void Drop(IEnumerable<(Table Table, object Row)> rows)
     {

@@ -55,16 +55,16 @@ public sealed partial class Truth
             );
         }
         _map = new ZoneMap(Definition.ZoneCells, zone);
-        ReadDeeds();
+        ReadOwnerships();
         _executed = splits ? PlaceCalls : null;
         Db.Guard = Guard;
         // Whoever was seen beyond a border may have gone meanwhile; their zones tell of them again.
-        var guests = Moved.Rows.Where(moved => moved is { Zone.Length: > 0, Parcel.Length: 0 });
+        var ghosts = Moved.Rows.Where(moved => moved is { Zone.Length: > 0, Parcel.Length: 0 });
         Mirror(
             new BorderNews(
                 [],
                 default,
-                [.. guests.Select(guest => new BorderPlayer(PeerOf(guest), guest.Number, false, default))]
+                [.. ghosts.Select(ghost => new BorderPlayer(PeerOf(ghost), ghost.Number, false, default))]
             ),
             zone,
             nowMs
@@ -79,7 +79,7 @@ public sealed partial class Truth
 
     /// <summary>The cell in which a body stands; null: the state is empty.</summary>
     public Cell? CellOf(ReadOnlySpan<byte> state) =>
-        state.IsEmpty ? null : Cell.Of(Definition.Reflex!.Position(state), Definition.Reflex.IsFlat);
+        state.IsEmpty ? null : Cell.Of(Definition.Motion!.Position(state), Definition.Motion.IsFlat);
 
     /// <summary>Whether a session came here for an action that its client has not sent again yet.</summary>
     public bool AwaitsAction(ulong session) =>
@@ -90,14 +90,14 @@ public sealed partial class Truth
 
     /// <summary>
     /// Lets a player go to another zone with its rows, and with its session if it has one. <see cref="WhereIs"/> gives
-    /// the parcel with them, until <see cref="Delivered"/>.
+    /// the handoff with them, until <see cref="Delivered"/>.
     /// </summary>
     /// <param name="player">The player.</param>
     /// <param name="zone">Where it goes.</param>
     /// <param name="nowMs">Now.</param>
     /// <returns>
-    /// The transaction, which has to be durable before the parcel leaves; 0: it cannot go, because its rows are more
-    /// than <see cref="TruthOptions.ParcelBytesMax"/>, or it is not here.
+    /// The transaction, which has to be durable before the handoff leaves; 0: it cannot go, because its rows are more
+    /// than <see cref="TruthOptions.HandoffBytesMax"/>, or it is not here.
     /// </returns>
     public ulong Depart(PeerId player, ZoneId zone, long nowMs)
     {
@@ -109,11 +109,11 @@ public sealed partial class Truth
         var state = _sessions.Values.FirstOrDefault(session => session.Peer == player && !session.HasEnded)
             ?? new SessionState(0, player, new Feeds.SessionFeed(0, player));
         (Table Table, object Row)[] rows = [.. RowsOf(state.Peer)];
-        var parcel = new PartWriter();
-        parcel.UInt32(state.BroughtBy);
-        state.Write(parcel);
-        BorderWatch.Write(parcel, rows);
-        if (parcel.Length > _options.ParcelBytesMax)
+        var handoff = new PartWriter();
+        handoff.UInt32(state.BroughtBy);
+        state.Write(handoff);
+        BorderWatch.Write(handoff, rows);
+        if (handoff.Length > _options.HandoffBytesMax)
         {
             return 0;
         }
@@ -126,7 +126,7 @@ public sealed partial class Truth
                 Write = () =>
                 {
                     Drop(rows);
-                    Note(state.Peer, number, zone.ToString(), parcel.Written);
+                    Note(state.Peer, number, zone.ToString(), handoff.Written);
                 },
             }
         );
@@ -139,18 +139,19 @@ public sealed partial class Truth
     }
 
     /// <summary>
-    /// Takes over a player from another zone: the same session goes on here. A parcel that comes again changes nothing.
+    /// Takes over a player from another zone: the same session goes on here. A handoff that comes again changes
+    /// nothing.
     /// </summary>
-    /// <param name="parcel">What <see cref="Depart"/> packed.</param>
+    /// <param name="handoff">What <see cref="Depart"/> packed.</param>
     /// <param name="number">Its number, of <see cref="Whereabouts"/>.</param>
     /// <param name="nowMs">Now.</param>
     /// <returns>
     /// The transaction, which has to be durable before the source hears of it; or why the player cannot come.
     /// </returns>
-    public ActionOutcome Arrive(ReadOnlyMemory<byte> parcel, uint number, long nowMs)
+    public CallOutcome Arrive(ReadOnlyMemory<byte> handoff, uint number, long nowMs)
     {
         Advance(nowMs);
-        var reader = new PartReader(parcel.Span);
+        var reader = new PartReader(handoff.Span);
         var broughtBy = reader.UInt32();
         var state = SessionState.Read(ref reader, _options.ResultsPerSessionMax);
         if (reader.Failed)
@@ -161,13 +162,13 @@ public sealed partial class Truth
         {
             return known.Refused == number
                 ? Refused(RefusalCode.Rejected, "it was turned away before")
-                : new ActionOutcome(RefusalCode.None, "", Transaction);
+                : new CallOutcome(RefusalCode.None, "", Transaction);
         }
         if (_sessions.Count >= _options.SessionsMax || _sessions.ContainsKey(state.Id))
         {
             return Refused(RefusalCode.Overloaded, "that part of the world is full");
         }
-        var rows = parcel[^reader.Left..];
+        var rows = handoff[^reader.Left..];
         EndOthers(state.Peer);
         state.Came(Transaction + 1, WorldTimeMs);
         state.BroughtBy = broughtBy;
@@ -198,7 +199,7 @@ public sealed partial class Truth
     }
 
     /// <summary>
-    /// Refuses a parcel for good. Its zone takes the player back, so a copy that is still on its way must not arrive.
+    /// Refuses a handoff for good. Its zone takes the player back, so a copy that is still on its way must not arrive.
     /// </summary>
     /// <returns>The transaction, which has to be durable before the source hears of it.</returns>
     public ulong TurnAway(PeerId player, uint number, ZoneId from, long nowMs)
@@ -216,7 +217,7 @@ public sealed partial class Truth
         return Transaction;
     }
 
-    /// <summary>The other zone has the parcel of that number, and answers for the player from now on.</summary>
+    /// <summary>The other zone has the handoff of that number, and answers for the player from now on.</summary>
     public void Delivered(PeerId player, uint number, long nowMs)
     {
         Advance(nowMs);
@@ -242,7 +243,7 @@ public sealed partial class Truth
                     foreach (var player in news.Players.Where(IsNews))
                     {
                         Take(player.Rows, from, table => table.RowsOf(player.Peer));
-                        NoteGuest(player, from);
+                        NoteGhost(player, from);
                     }
                 },
             }
@@ -300,7 +301,7 @@ public sealed partial class Truth
         }
     }
 
-    private void Note(PeerId player, uint number, string zone, ReadOnlyMemory<byte> parcel, bool isRefused = false) =>
+    private void Note(PeerId player, uint number, string zone, ReadOnlyMemory<byte> handoff, bool isRefused = false) =>
         ((Table)Moved).Put(
             (object)
                 new MovedPlayer
@@ -309,13 +310,13 @@ public sealed partial class Truth
                     Low = player.Low,
                     Number = number,
                     Zone = zone,
-                    Parcel = parcel.ToArray(),
+                    Parcel = handoff.ToArray(),
                     Refused = isRefused ? number : Moved.Find(player)?.Refused ?? 0,
                 }
         );
 
     /// <summary>Notes where a player is who can be seen from here, so that reducers leave its rows alone.</summary>
-    private void NoteGuest(BorderPlayer player, ZoneId from)
+    private void NoteGhost(BorderPlayer player, ZoneId from)
     {
         var known = Moved.Find(player.Peer);
         if (!player.IsThere)

@@ -49,7 +49,7 @@ public sealed partial class Truth
         _limits = new TransactionLimits(options.RowChangesMax, options.RowSizeBytesMax);
         _random = new SecretRandom(options.RandomSecret);
         _context = new ReducerContext(db) { RandomSource = _random.NextUInt64 };
-        States = new PeerStates(db.Definition.Reflex);
+        States = new PeerStates(db.Definition.Motion);
         Transaction = state.Transaction;
         DurableTransaction = state.Transaction;
         WorldTimeMs = state.WorldTimeMs;
@@ -100,7 +100,7 @@ public sealed partial class Truth
     /// Runs a reducer for the host itself or for a peer without session. The result is durable once
     /// <see cref="DurableTransaction"/> has reached it.
     /// </summary>
-    public ActionOutcome Run<TArgs>(string reducer, TArgs arguments, PeerId sender, long nowMs)
+    public CallOutcome Run<TArgs>(string reducer, TArgs arguments, PeerId sender, long nowMs)
         where TArgs : class, IFlatTable<TArgs>
     {
         if (Definition.FindReducer(reducer) is not ReducerDefinition<TArgs> definition)
@@ -111,7 +111,7 @@ public sealed partial class Truth
     }
 
     /// <summary>The same with a call that the build made for the game.</summary>
-    public ActionOutcome Run(ReducerCall call, PeerId sender, long nowMs)
+    public CallOutcome Run(ReducerCall call, PeerId sender, long nowMs)
     {
         var definition = Definition.FindReducer(call.Reducer);
         return definition?.ReadArguments(call.Arguments.Span) is { } arguments
@@ -119,7 +119,7 @@ public sealed partial class Truth
             : Refused(RefusalCode.UnknownReducer, "no such reducer with such arguments");
     }
 
-    private ActionOutcome Run(
+    private CallOutcome Run(
         ReducerDefinition reducer,
         object arguments,
         ReadOnlySpan<byte> bytes,
@@ -285,7 +285,7 @@ public sealed partial class Truth
     /// <summary>
     /// One transaction: runs the reducer and, when it does not throw, adds its record to the open group.
     /// </summary>
-    private ActionOutcome Execute(in Call call)
+    private CallOutcome Execute(in Call call)
     {
         var transaction = Transaction + 1;
         _random.BeginCall();
@@ -312,7 +312,7 @@ public sealed partial class Truth
             if (call.Kind == RecordKind.Border && Db.Changes.Count == 0)
             {
                 Db.Commit();
-                return new ActionOutcome(RefusalCode.None, "", Transaction);
+                return new CallOutcome(RefusalCode.None, "", Transaction);
             }
             _open.Add(
                 new TransactionRecord
@@ -356,13 +356,13 @@ public sealed partial class Truth
         {
             _executed?.Invoke(call.Sender, call.Scheduled);
         }
-        return new ActionOutcome(RefusalCode.None, "", transaction);
+        return new CallOutcome(RefusalCode.None, "", transaction);
     }
 
-    private ActionOutcome Refused(RefusalCode code, string text)
+    private CallOutcome Refused(RefusalCode code, string text)
     {
         Counters.Refused++;
-        return new ActionOutcome(code, text, 0);
+        return new CallOutcome(code, text, 0);
     }
 
     private void Advance(long nowMs) => WorldTimeMs = Math.Max(WorldTimeMs, nowMs - LagMs);

@@ -49,7 +49,7 @@ public sealed record TruthOptions
     public int ResultsPerSessionMax { get; init; } = 64;
 
     /// <summary>What a player takes along from one zone to another, in bytes at most. Default 48 KiB.</summary>
-    public int ParcelBytesMax { get; init; } = 48 * 1024;
+    public int HandoffBytesMax { get; init; } = 48 * 1024;
 
     /// <summary>Subscriptions of a session. Default 64.</summary>
     public int SubscriptionsPerSessionMax { get; init; } = 64;
@@ -90,7 +90,7 @@ public sealed record TruthOptions
         Check(GroupBytesMax, 64 * 1024, 512 * 1024 * 1024, nameof(GroupBytesMax));
         Check(SessionsMax, 1, 1_000_000, nameof(SessionsMax));
         Check(ResultsPerSessionMax, 1, 65_536, nameof(ResultsPerSessionMax));
-        Check(ParcelBytesMax, 1024, 60 * 1024, nameof(ParcelBytesMax));
+        Check(HandoffBytesMax, 1024, 60 * 1024, nameof(HandoffBytesMax));
         Check(SubscriptionsPerSessionMax, 1, 65_536, nameof(SubscriptionsPerSessionMax));
         Check(RadiusMax, 0, 64, nameof(RadiusMax));
         Check(RecentChangesMax, 0, 16_777_216, nameof(RecentChangesMax));

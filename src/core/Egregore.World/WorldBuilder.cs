@@ -16,7 +16,7 @@ public sealed class WorldBuilder
     private readonly List<QueryDefinition> _queries = [];
     private readonly List<(string Name, string Kind, string Owner)> _names = [];
     private string[] _removedTables = [];
-    private IReflexRules? _reflex;
+    private IMotionRules? _motion;
     private int _zoneCells;
 
     internal WorldBuilder(WorldOptions options)
@@ -102,10 +102,10 @@ public sealed class WorldBuilder
     /// <summary>Runs when a session ends for good (after the time in which it may be resumed).</summary>
     internal void OnDisconnect(Action<ReducerContext> body) => Add(new LifecycleReducer(DisconnectName, body));
 
-    /// <summary>Registers the rules of reflex states.</summary>
-    internal void Reflex(IReflexRules rules)
+    /// <summary>Registers the rules of motion states.</summary>
+    internal void Motion(IMotionRules rules)
     {
-        if (_reflex is not null)
+        if (_motion is not null)
         {
             throw new InvalidOperationException("A game has one set of reflex rules.");
         }
@@ -113,7 +113,7 @@ public sealed class WorldBuilder
         {
             throw new InvalidOperationException($"The motion's TickRateHz is {rules.TickRateHz}; it must be 10 to 60.");
         }
-        _reflex = rules;
+        _motion = rules;
     }
 
     /// <summary>
@@ -144,7 +144,7 @@ public sealed class WorldBuilder
         {
             table.Frozen = true;
         }
-        return new WorldDefinition(name, version, [.. _tables], [.. _reducers], Scheduled, _reflex, Options)
+        return new WorldDefinition(name, version, [.. _tables], [.. _reducers], Scheduled, _motion, Options)
         {
             Queries = [.. _queries],
             ZoneCells = _zoneCells,

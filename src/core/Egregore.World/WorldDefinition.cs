@@ -23,7 +23,7 @@ public sealed class WorldDefinition
         ImmutableArray<TableDefinition> tables,
         ImmutableArray<ReducerDefinition> reducers,
         TableDefinition<ScheduledCall, ScheduledId> scheduled,
-        IReflexRules? reflex,
+        IMotionRules? motion,
         WorldOptions options
     )
     {
@@ -32,7 +32,7 @@ public sealed class WorldDefinition
         AllTables = tables;
         Reducers = reducers;
         Scheduled = scheduled;
-        Reflex = reflex;
+        Motion = motion;
         Options = options;
         foreach (var reducer in reducers)
         {
@@ -62,8 +62,8 @@ public sealed class WorldDefinition
     /// <summary>The game's queries, in the order of their registration.</summary>
     public ImmutableArray<QueryDefinition> Queries { get; internal init; } = [];
 
-    /// <summary>The rules of reflex states, or null for a game without movement.</summary>
-    public IReflexRules? Reflex { get; }
+    /// <summary>The rules of motion states, or null for a game without movement.</summary>
+    public IMotionRules? Motion { get; }
 
     /// <summary>Cells along one side of a zone; 0: the world is not cut.</summary>
     public int ZoneCells { get; internal init; }
@@ -102,8 +102,8 @@ public sealed class WorldDefinition
     /// <summary>
     /// The same game with other rules of movement, as a changed client has them: to see what becomes of cheats.
     /// </summary>
-    public WorldDefinition With(IReflexRules reflex) =>
-        new(Name, Version, AllTables, Reducers, Scheduled, reflex, Options)
+    public WorldDefinition With(IMotionRules motion) =>
+        new(Name, Version, AllTables, Reducers, Scheduled, motion, Options)
         {
             Queries = Queries,
             ZoneCells = ZoneCells,
@@ -120,10 +120,10 @@ public sealed class WorldDefinition
         }
         var tables = AllTables;
         var moved = Add("$moved", (MovedPlayer player) => new PeerId(player.High, player.Low), KeyCodec.For<PeerId>());
-        Add("$deeds", (LandDeed deed) => deed.Quarter, KeyCodec.For<string>());
+        Add("$deeds", (LandDeed ownership) => ownership.Quarter, KeyCodec.For<string>());
         Add("$land", (LandPiece piece) => piece.Index, KeyCodec.For<long>());
         Add("$call_places", (CallPlace call) => new ScheduledId(call.At, call.Id), Scheduled.Codec);
-        return new(Name, Version, tables, Reducers, Scheduled, Reflex, Options)
+        return new(Name, Version, tables, Reducers, Scheduled, Motion, Options)
         {
             Queries = Queries,
             ZoneCells = ZoneCells,

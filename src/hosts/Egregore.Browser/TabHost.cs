@@ -8,10 +8,10 @@ using Egregore.Wire;
 namespace Egregore.Browser;
 
 /// <summary>
-/// Carries out what a participant decides, by the browser's WebSocket, RTCPeerConnection and WebCrypto, and brings it
+/// Carries out what a client core decides, by the browser's WebSocket, RTCPeerConnection and WebCrypto, and brings it
 /// what they have received. One thread; drained once a step.
 /// </summary>
-public sealed class TabHost : IParticipantHost
+public sealed class TabHost : IClientCoreHost
 {
     /// <summary>The queue of the socket holds something.</summary>
     public const int SocketQueue = 1;
@@ -45,7 +45,7 @@ public sealed class TabHost : IParticipantHost
     // Few: those that the game brings along.
     private readonly Dictionary<ReadOnlyMemory<byte>, int> _kernels = [];
 
-    // What WebCrypto answered since the last step; the participant bounds what it asks.
+    // What WebCrypto answered since the last step; the client core bounds what it asks.
     private readonly Queue<(uint Request, byte[] Signature)> _signed = new();
     private readonly Queue<(uint Request, bool Valid)> _verified = new();
     private readonly byte[] _batch = new byte[BatchBytesMax];
@@ -65,14 +65,14 @@ public sealed class TabHost : IParticipantHost
     public TabHost(string socketUrl) => _socketUrl = socketUrl;
 
     /// <summary>Set once, right after both are made.</summary>
-    public Participant Participant { get; set; } = null!;
+    public ClientCore ClientCore { get; set; } = null!;
 
     /// <summary>The host's clock of this step.</summary>
     public long NowMs { get; set; }
 
     /// <summary>Milliseconds until the next attempt to reach truth; 0: none is planned.</summary>
     public int RetryInMs =>
-        Participant.TruthState == TruthState.Down && !_connecting ? (int)Math.Max(1, _retryAtMs - NowMs) : 0;
+        ClientCore.TruthState == TruthState.Down && !_connecting ? (int)Math.Max(1, _retryAtMs - NowMs) : 0;
 
     /// <summary>Takes what came and reconnects when it is time.</summary>
     /// <param name="nowMs">The page's clock.</param>
@@ -82,24 +82,24 @@ public sealed class TabHost : IParticipantHost
     {
         NowMs = nowMs;
         while (_signed.TryDequeue(out var signed))
-            Participant.Signed(signed.Request, signed.Signature, nowMs);
+            ClientCore.Signed(signed.Request, signed.Signature, nowMs);
         while (_verified.TryDequeue(out var verified))
-            Participant.Verified(verified.Request, verified.Valid, nowMs);
+            ClientCore.Verified(verified.Request, verified.Valid, nowMs);
         if ((queues & SocketQueue) != 0)
             DrainSocket();
         while (Failed.TryDequeue(out var failed))
-            Participant.LinkClosed(failed.Peer, failed.Connection, nowMs);
+            ClientCore.LinkClosed(failed.Peer, failed.Connection, nowMs);
         if ((queues & LinksQueue) != 0)
             DrainLinks();
-        if (Participant.TakeTruthAhead() is { } ahead)
+        if (ClientCore.TakeTruthAhead() is { } ahead)
             Socket.Prepare(ahead.Node + ahead.Path);
-        if (Participant.IsTruthSilent)
+        if (ClientCore.IsTruthSilent)
         {
             Socket.Close();
             _socket = -1;
             Discard();
             _retryAtMs = nowMs;
-            Participant.TruthClosed(nowMs);
+            ClientCore.TruthClosed(nowMs);
         }
 
         // A server that hangs accepts connections all the same.
@@ -110,7 +110,7 @@ public sealed class TabHost : IParticipantHost
             Missed(null);
         }
 
-        if (Participant.TruthState == TruthState.Down && !_connecting && nowMs >= _retryAtMs)
+        if (ClientCore.TruthState == TruthState.Down && !_connecting && nowMs >= _retryAtMs)
             _ = ConnectAsync();
     }
 
@@ -121,13 +121,13 @@ public sealed class TabHost : IParticipantHost
     public void Leave(long nowMs, bool mayReturn)
     {
         NowMs = nowMs;
-        Participant.Leave(nowMs, mayReturn);
+        ClientCore.Leave(nowMs, mayReturn);
         Flush();
         Socket.Close();
         _socket = -1;
         _connecting = false;
         _retryAtMs = nowMs;
-        Participant.TruthClosed(nowMs);
+        ClientCore.TruthClosed(nowMs);
     }
 
     /// <summary>
@@ -238,7 +238,7 @@ public sealed class TabHost : IParticipantHost
         }
         catch (Exception e) when (e is FormatException or System.Runtime.InteropServices.JavaScript.JSException)
         {
-            // An empty signature tells the participant that the key could not sign.
+            // An empty signature tells the client core that the key could not sign.
         }
 
         _signed.Enqueue((request, signature));
@@ -279,7 +279,7 @@ public sealed class TabHost : IParticipantHost
 
     private void Missed((int Code, string Text)? answer)
     {
-        Participant.TruthMissed(
+        ClientCore.TruthMissed(
             answer is { } refused ? new Refusal { Code = (RefusalCode)refused.Code, Text = refused.Text } : null
         );
         RetryLater();
@@ -308,7 +308,7 @@ public sealed class TabHost : IParticipantHost
     }
 
     /// <summary>
-    /// Attempts that ended before they began; told to the participant at the next pump, since it must not be called
+    /// Attempts that ended before they began; told to the client core at the next pump, since it must not be called
     /// from inside its own call.
     /// </summary>
     private Queue<(PeerId Peer, uint Connection)> Failed { get; } = new();
@@ -326,11 +326,11 @@ public sealed class TabHost : IParticipantHost
                     _connecting = false;
                     _openedAtMs = NowMs;
                     Discard();
-                    Participant.TruthOpened(_ticket, NowMs);
+                    ClientCore.TruthOpened(_ticket, NowMs);
                     break;
                 case Socket.Message:
-                    Participant.ReceiveTruth(records.Body, NowMs);
-                    if (Participant.TruthState != TruthState.Down)
+                    ClientCore.ReceiveTruth(records.Body, NowMs);
+                    if (ClientCore.TruthState != TruthState.Down)
                         break;
                     // A refusal ends the attempt. The server's close would arrive later, and count as another failure.
                     Socket.Close();
@@ -338,15 +338,15 @@ public sealed class TabHost : IParticipantHost
                 default:
                     _socket = -1;
                     Discard();
-                    if (Participant.TruthLive && NowMs - _openedAtMs > SteadyMs)
+                    if (ClientCore.TruthLive && NowMs - _openedAtMs > SteadyMs)
                         _retryMs = RetryFirstMs;
                     var code = BinaryPrimitives.ReadUInt16LittleEndian(records.Body) - Socket.Refused;
                     if (_connecting)
                         Missed(code > 0 ? (code, Encoding.UTF8.GetString(records.Body[2..])) : null);
                     else
                         RetryLater();
-                    Participant.TruthClosed(NowMs);
-                    if (Participant.TruthMoved is { } next)
+                    ClientCore.TruthClosed(NowMs);
+                    if (ClientCore.TruthMoved is { } next)
                         (_next, _socketUrl, _retryAtMs) = (next, next.Path, NowMs);
                     break;
             }
@@ -363,14 +363,14 @@ public sealed class TabHost : IParticipantHost
             var body = records.Body;
             switch (records.Type)
             {
-                case Rtc.Reliable or Rtc.Reflex:
-                    Participant.ReceiveLink(link.Peer, body, NowMs);
+                case Rtc.Reliable or Rtc.Motion:
+                    ClientCore.ReceiveLink(link.Peer, body, NowMs);
                     break;
                 case Rtc.Signalled:
                     var midLength = body[5];
                     var mid = Encoding.UTF8.GetString(body.Slice(6, midLength));
                     var data = Encoding.UTF8.GetString(body[(6 + midLength)..]);
-                    Participant.LocalSignal(
+                    ClientCore.LocalSignal(
                         link.Peer,
                         BinaryPrimitives.ReadUInt32LittleEndian(body),
                         (SignalType)body[4],
@@ -380,13 +380,13 @@ public sealed class TabHost : IParticipantHost
                     );
                     break;
                 case Rtc.StateChanged when body[0] == Rtc.StateOpen:
-                    Participant.LinkOpened(link.Peer, link.Connection, NowMs);
+                    ClientCore.LinkOpened(link.Peer, link.Connection, NowMs);
                     break;
                 case Rtc.StateChanged when body[0] is Rtc.StateFailed or Rtc.StateClosed:
                     _links.Remove(records.Source);
                     if (_indexes.TryGetValue(link.Peer, out var index) && index == records.Source)
                         _indexes.Remove(link.Peer);
-                    Participant.LinkClosed(link.Peer, link.Connection, NowMs);
+                    ClientCore.LinkClosed(link.Peer, link.Connection, NowMs);
                     break;
             }
         }

@@ -8,7 +8,7 @@ namespace Egregore.Client;
 
 /// <summary>
 /// The direct links of a native client: one WebRTC peer connection for each neighbour. Each has the same two negotiated
-/// channels as in the browser (web/src/edge/rtc.ts): id 0, <c>reliable</c>, and id 1, <c>reflex</c>, which is unordered
+/// channels as in the browser (web/src/edge/rtc.ts): id 0, <c>reliable</c>, and id 1, <c>motion</c>, which is unordered
 /// and never retransmitted. Everything runs on the client's thread, except the WebRTC handlers, which fill a queue that
 /// <see cref="Pump"/> drains.
 /// </summary>
@@ -24,8 +24,8 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     // From the first signal to the open channels.
     private const int ConnectTimeoutMs = 15_000;
 
-    // A reflex state that would wait behind this much is late already.
-    private const int ReflexBufferBytesMax = 64 * 1024;
+    // A motion state that would wait behind this much is late already.
+    private const int MotionBufferBytesMax = 64 * 1024;
 
     private readonly Dictionary<PeerId, Link> _links = [];
     private readonly ConcurrentQueue<LinkEvent> _events = new();
@@ -39,7 +39,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     public bool HidesAddress { get; init; }
 
     /// <summary>Returns the messages and bytes received over links since the last call.</summary>
-    public (long Messages, long Bytes) TakeFigures()
+    public (long Messages, long Bytes) TakeMetrics()
     {
         var figures = (_messagesIn, _bytesIn);
         _messagesIn = _bytesIn = 0;
@@ -102,10 +102,10 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     {
         if (!_links.TryGetValue(peer, out var link) || !link.Open)
             return;
-        if (channel == LinkChannel.Reflex)
+        if (channel == LinkChannel.Motion)
         {
-            if (link.Reflex.BufferedAmount <= ReflexBufferBytesMax)
-                link.Reflex.TrySend(message);
+            if (link.Motion.BufferedAmount <= MotionBufferBytesMax)
+                link.Motion.TrySend(message);
         }
         else if (link.Reliable.TrySend(message) != RtcSendResult.Queued)
         {
@@ -121,15 +121,15 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     }
 
     /// <summary>Delivers everything received since the last call to the client core.</summary>
-    public void Pump(Participant participant, long nowMs)
+    public void Pump(ClientCore core, long nowMs)
     {
         while (_failed.TryDequeue(out var failed))
-            participant.LinkClosed(failed.Peer, failed.Connection, nowMs);
+            core.LinkClosed(failed.Peer, failed.Connection, nowMs);
         while (_events.TryDequeue(out var one))
         {
             Interlocked.Decrement(ref _waiting);
             if (_links.GetValueOrDefault(one.Link.Peer) == one.Link)
-                Take(participant, one, nowMs);
+                Take(core, one, nowMs);
             if (one.Message is not null)
                 ArrayPool<byte>.Shared.Return(one.Message);
         }
@@ -149,30 +149,30 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         _links.Clear();
     }
 
-    private void Take(Participant participant, in LinkEvent one, long nowMs)
+    private void Take(ClientCore core, in LinkEvent one, long nowMs)
     {
         var link = one.Link;
         switch (one.Type)
         {
             case EventType.Signal:
-                participant.LocalSignal(link.Peer, link.Number, one.Signal, one.Data, one.Mid, nowMs);
+                core.LocalSignal(link.Peer, link.Number, one.Signal, one.Data, one.Mid, nowMs);
                 break;
             case EventType.Opened
                 when !link.Open
                     && link.Reliable.ReadyState == RtcDataChannelState.Open
-                    && link.Reflex.ReadyState == RtcDataChannelState.Open:
+                    && link.Motion.ReadyState == RtcDataChannelState.Open:
                 link.Open = true;
-                participant.LinkOpened(link.Peer, link.Number, nowMs);
+                core.LinkOpened(link.Peer, link.Number, nowMs);
                 break;
             case EventType.Message:
                 _messagesIn++;
                 _bytesIn += one.Length;
-                participant.ReceiveLink(link.Peer, one.Message.AsSpan(0, one.Length), nowMs);
+                core.ReceiveLink(link.Peer, one.Message.AsSpan(0, one.Length), nowMs);
                 break;
             case EventType.Closed:
                 _links.Remove(link.Peer);
                 link.Connection.Close();
-                participant.LinkClosed(link.Peer, link.Number, nowMs);
+                core.LinkClosed(link.Peer, link.Number, nowMs);
                 break;
         }
     }
@@ -227,7 +227,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
             if (state is RtcPeerConnectionState.Failed or RtcPeerConnectionState.Closed)
                 Push(new LinkEvent(EventType.Closed, link));
         };
-        foreach (var channel in (RtcDataChannel[])[link.Reliable, link.Reflex])
+        foreach (var channel in (RtcDataChannel[])[link.Reliable, link.Motion])
         {
             channel.Opened += _ => Push(new LinkEvent(EventType.Opened, link));
             channel.Closed += _ => Push(new LinkEvent(EventType.Closed, link));
@@ -332,7 +332,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
         uint Number,
         RtcPeerConnection Connection,
         RtcDataChannel Reliable,
-        RtcDataChannel Reflex
+        RtcDataChannel Motion
     )
     {
         public List<RtcIceCandidate> Waiting { get; } = [];

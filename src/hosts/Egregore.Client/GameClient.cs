@@ -37,7 +37,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     private readonly long _startMs;
     private readonly long _startStamp;
     private readonly IMotion _motion;
-    private readonly RowsInSight _rows;
+    private readonly RelevantRows _rows;
     private readonly ConcurrentDictionary<uint, TaskCompletionSource> _calls = [];
     private readonly Queue<(TaskCompletionSource Call, string? Refusal)> _answered = new();
     private readonly byte[] _input;
@@ -60,7 +60,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         (_http, _key, _time, Room) = (http, key, time, room);
         (_startMs, _startStamp) = (time.GetUtcNow().ToUnixTimeMilliseconds(), time.GetTimestamp());
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed });
-        _motion = (IMotion)world.Reflex!;
+        _motion = (IMotion)world.Motion!;
         _input = new byte[_motion.InputSizeBytes];
         _rtc = options.Direct ? OpenRtc(server) : null;
         _host = new NativeHost(
@@ -71,36 +71,36 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
                 ? null
                 : new DirectLinks(_rtc, RtcCertificate.Generate()) { HidesAddress = options.HideAddress }
         );
-        Participant = new Participant(
+        ClientCore = new ClientCore(
             key.PublicKey,
             PlayerName.Clean(options.Name),
             world,
-            new ParticipantOptions { Cache = options.Cache, Schemas = SchemaDigest.Of(world) },
+            new ClientCoreOptions { Cache = options.Cache, Schemas = SchemaDigest.Of(world) },
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
             _host,
             (long)NowMs
         );
-        _host.Participant = Participant;
-        Participant.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);
-        Participant.Modules.Start(game);
+        _host.ClientCore = ClientCore;
+        ClientCore.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);
+        ClientCore.Modules.Start(game);
         _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
-        _own = new OwnMotion(_motion, Participant);
-        _views = new PlayerViews(_motion, Participant, _own);
-        Participant.IceServersTold += _host.UseIce;
-        Participant.Welcomed += Welcomed;
-        Participant.Corrected += state => _own.Begin(state.Span);
-        Participant.Cache.Settled = Settled;
-        Participant.Heard += (speaker, text) => Said?.Invoke(speaker, text);
-        _rows = new RowsInSight(Participant, world.Tables.Where(table => !table.IsHidden));
+        _own = new OwnMotion(_motion, ClientCore);
+        _views = new PlayerViews(_motion, ClientCore, _own);
+        ClientCore.IceServersTold += _host.UseIce;
+        ClientCore.Welcomed += Welcomed;
+        ClientCore.Corrected += state => _own.Begin(state.Span);
+        ClientCore.Cache.Settled = Settled;
+        ClientCore.Heard += (speaker, text) => Said?.Invoke(speaker, text);
+        _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
         var period = TimeSpan.FromSeconds(IdleCheckSeconds);
         _idleTimer = time.CreateTimer(_ => CheckIdle(), null, period, period);
     }
 
     /// <summary>The client core, for what this class does not expose: the mesh, metrics and events.</summary>
-    public Participant Participant { get; }
+    public ClientCore ClientCore { get; }
 
     /// <summary>The player's own id.</summary>
-    public PeerId Self => Participant.Self;
+    public PeerId Self => ClientCore.Self;
 
     /// <summary>The local player, predicted ahead of the server.</summary>
     public GamePlayer Me => Players[0];
@@ -112,14 +112,13 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     public string Room { get; }
 
     /// <summary>Whether there is a connection to the server.</summary>
-    public bool IsLive => Participant.TruthLive;
+    public bool IsLive => ClientCore.TruthLive;
 
     /// <summary>
     /// Why the server refuses to let the player reconnect, or null. For example, the same player has joined from
     /// elsewhere, or the server runs another version of the game.
     /// </summary>
-    public string? Refusal =>
-        Participant.TruthState == TruthState.Refused ? Participant.TruthRefusal?.Text ?? "" : null;
+    public string? Refusal => ClientCore.TruthState == TruthState.Refused ? ClientCore.TruthRefusal?.Text ?? "" : null;
 
     /// <summary>The number of open direct links to other players.</summary>
     public int DirectLinkCount => _host.Links?.OpenCount ?? 0;
@@ -161,7 +160,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
             // Last, since a place in a match is kept for some seconds only.
             var room = await login.RoomAsync(options, limit.Token);
             client = new GameClient(server, game, http, key, seed, room, options, time ?? TimeProvider.System);
-            client._store?.Attach(client.Participant, (long)client.NowMs);
+            client._store?.Attach(client.ClientCore, (long)client.NowMs);
             await client._host.ConnectAsync((long)client.NowMs, limit.Token);
             await client.EnterAsync(limit);
             return client;
@@ -197,7 +196,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     /// <summary>The cached rows of a table, including the changes of this client's predicted reducer calls.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => Participant.Cache.Db.Table<TRow, TKey>();
+        where TKey : notnull, IComparable<TKey> => ClientCore.Cache.Db.Table<TRow, TKey>();
 
     /// <summary>
     /// Returns the name of a current player or of one of the last 1,000. If the name is unknown, returns the first six
@@ -223,7 +222,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     {
         if (Refusal is { } refusal)
             return Task.FromException(new ReducerRejectedException(refusal));
-        var request = Participant.Act(call, (long)NowMs);
+        var request = ClientCore.Act(call, (long)NowMs);
         if (request == 0)
             throw new InvalidOperationException("Too many calls wait for the server's answer.");
         // No continuations elsewhere: the program has one thread.
@@ -241,12 +240,12 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
 
     /// <summary>Sends a chat message to all players.</summary>
     /// <returns>
-    /// False if the text is empty or longer than <see cref="ParticipantOptions.SayBytesMax"/>, or the rate limit is
+    /// False if the text is empty or longer than <see cref="ClientCoreOptions.SayBytesMax"/>, or the rate limit is
     /// reached.
     /// </returns>
     public bool Say(string text)
     {
-        var isSaid = Participant.Say(text, (long)NowMs);
+        var isSaid = ClientCore.Say(text, (long)NowMs);
         _host.Flush();
         return isSaid;
     }
@@ -260,12 +259,12 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     /// Sends a message to a module's part on the server. Messages share the rate limit of reducer calls, and are not
     /// repeated after a lost connection.
     /// </summary>
-    /// <param name="module">The module's name, such as <c>guest-book</c>.</param>
+    /// <param name="module">The module's name, such as <c>ghost-book</c>.</param>
     /// <param name="message">At most 60,000 bytes.</param>
     /// <returns>False if there is no connection, the message is too long, or the rate limit is reached.</returns>
     public bool SendToModule(string module, ReadOnlySpan<byte> message)
     {
-        var isSent = Participant.Modules.SendToServer(module, message, (long)NowMs);
+        var isSent = ClientCore.Modules.SendToServer(module, message, (long)NowMs);
         _host.Flush();
         return isSent;
     }
@@ -279,7 +278,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     /// <returns>False if there is no connection, the player is not near, or the reason is empty or too long.</returns>
     public bool Report(PeerId player, string reason)
     {
-        var isSent = Participant.Report(player, reason);
+        var isSent = ClientCore.Report(player, reason);
         _host.Flush();
         return isSent;
     }
@@ -292,7 +291,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         var now = NowMs;
         Volatile.Write(ref _idleChecks, 0);
         _host.Pump((long)now);
-        Participant.Tick((long)now);
+        ClientCore.Tick((long)now);
         _own.Advance(now, _input);
         if (_own.HasBegun)
             _rows.Follow(_motion.Position(_own.Now));
@@ -317,7 +316,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Returns the socket's traffic since the last call.</summary>
-    public (long BytesIn, long BytesOut, long MessagesIn) TakeFigures() => _host.TakeFigures();
+    public (long BytesIn, long BytesOut, long MessagesIn) TakeMetrics() => _host.TakeMetrics();
 
     /// <summary>
     /// Leaves the world, so that other players no longer see this one. Unanswered calls are cancelled.
@@ -362,7 +361,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         while (true)
         {
             Update();
-            if (Participant.TruthMoved is null && Participant.TruthRefusal is { } refusal)
+            if (ClientCore.TruthMoved is null && ClientCore.TruthRefusal is { } refusal)
             {
                 throw new HttpRequestException(
                     refusal.Code == RefusalCode.Internal
@@ -374,9 +373,9 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
             if (Players.Count > 0 && _rows.AreHere)
                 return;
             // The timeout bounds the wait for the next rows, not the time that all of them take.
-            if (Participant.Cache.ReceivedBytes > receivedBytes)
+            if (ClientCore.Cache.ReceivedBytes > receivedBytes)
                 limit.CancelAfter(JoinTimeoutMs);
-            receivedBytes = Participant.Cache.ReceivedBytes;
+            receivedBytes = ClientCore.Cache.ReceivedBytes;
             await Task.Delay(JoinPollMs, limit.Token);
         }
     }

@@ -12,16 +12,16 @@ internal sealed class ModuleStore(string folder)
 
     /// <summary>Restores each module, and stores what it saves from now on.</summary>
     /// <exception cref="IOException">The folder or a file cannot be read.</exception>
-    public void Attach(Participant participant, long nowMs)
+    public void Attach(ClientCore core, long nowMs)
     {
         Directory.CreateDirectory(folder);
-        foreach (var name in participant.Modules.Names)
+        foreach (var name in core.Modules.Names)
         {
             if (new FileInfo(PathOf(name)) is { Exists: true, Length: <= BytesMax } file)
-                participant.Modules.Restore(name, File.ReadAllBytes(file.FullName), nowMs);
+                core.Modules.Restore(name, File.ReadAllBytes(file.FullName), nowMs);
         }
 
-        participant.Modules.Saved += Save;
+        core.Modules.Saved += Save;
     }
 
     private void Save(string name, ReadOnlyMemory<byte> state)

@@ -18,7 +18,7 @@ namespace Egregore.Client;
 /// <param name="key">The player's key.</param>
 /// <param name="links">Direct links, or null.</param>
 public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, DirectLinks? links)
-    : IParticipantHost,
+    : IClientCoreHost,
         IAsyncDisposable
 {
     private const int MessageBytesMax = ProtocolLimits.MessageBytesMax;
@@ -58,7 +58,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     private SpareSocket? _spare;
     private string _path = room.Length == 0 ? "/ws" : $"/ws/{room}";
 
-    public Participant Participant { get; set; } = null!;
+    public ClientCore ClientCore { get; set; } = null!;
 
     public DirectLinks? Links => links;
 
@@ -86,7 +86,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     private long _messagesIn;
 
     /// <summary>Returns the bytes received, bytes sent and messages received since the last call.</summary>
-    public (long BytesIn, long BytesOut, long MessagesIn) TakeFigures()
+    public (long BytesIn, long BytesOut, long MessagesIn) TakeMetrics()
     {
         var figures = (_bytesIn, _bytesOut, _messagesIn);
         _bytesIn = _bytesOut = _messagesIn = 0;
@@ -101,31 +101,31 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     public void Pump(long nowMs)
     {
         while (_refusedDials.TryDequeue(out var dial))
-            Participant.LinkClosed(dial.Peer, dial.Connection, nowMs);
-        links?.Pump(Participant, nowMs);
+            ClientCore.LinkClosed(dial.Peer, dial.Connection, nowMs);
+        links?.Pump(ClientCore, nowMs);
         while (_signed.TryDequeue(out var signed))
-            Participant.Signed(signed.Request, signed.Signature, nowMs);
+            ClientCore.Signed(signed.Request, signed.Signature, nowMs);
         while (_verified.TryDequeue(out var verified))
-            Participant.Verified(verified.Request, verified.Valid, nowMs);
+            ClientCore.Verified(verified.Request, verified.Valid, nowMs);
         // Read first: truth's last word says where to go on, and must be handed over before the socket's end.
         var isClosed = _closed;
         while (_received.TryDequeue(out var message))
         {
             _messagesIn++;
             _bytesIn += message.Length;
-            Participant.ReceiveTruth(message, nowMs);
+            ClientCore.ReceiveTruth(message, nowMs);
         }
 
-        if (Connected && Participant.IsTruthSilent)
+        if (Connected && ClientCore.IsTruthSilent)
             _socket!.Abort();
         PrepareSpare(nowMs);
         if (_opened && isClosed)
         {
             _opened = false;
-            _retryMs = Participant.TruthLive ? RetryFirstMs : RetryMaxMs;
-            Participant.TruthClosed(nowMs);
-            _retryAtMs = Participant.TruthState == TruthState.Refused ? 0 : nowMs + _retryMs;
-            if (Participant.TruthMoved is { } next)
+            _retryMs = ClientCore.TruthLive ? RetryFirstMs : RetryMaxMs;
+            ClientCore.TruthClosed(nowMs);
+            _retryAtMs = ClientCore.TruthState == TruthState.Refused ? 0 : nowMs + _retryMs;
+            if (ClientCore.TruthMoved is { } next)
                 (_next, _path, _retryAtMs) = (next, next.Path, nowMs);
         }
 
@@ -134,7 +134,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
 
     private void PrepareSpare(long nowMs)
     {
-        var ahead = Participant.TakeTruthAhead();
+        var ahead = ClientCore.TakeTruthAhead();
         if (ahead is null && _spare?.IsOld(nowMs) != true)
             return;
         _ = _spare?.CloseAsync();
@@ -155,9 +155,9 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         }
         else
         {
-            Participant.TruthMissed(FinalRefusal(_reconnecting.Exception?.InnerException));
+            ClientCore.TruthMissed(FinalRefusal(_reconnecting.Exception?.InnerException));
             _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);
-            _retryAtMs = Participant.TruthState == TruthState.Refused ? 0 : nowMs + _retryMs;
+            _retryAtMs = ClientCore.TruthState == TruthState.Refused ? 0 : nowMs + _retryMs;
         }
 
         _reconnecting = null;
@@ -230,7 +230,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         _closed = false;
         _opened = true;
         _outgoing.SetLength(0);
-        Participant.TruthOpened(opened.Ticket, nowMs);
+        ClientCore.TruthOpened(opened.Ticket, nowMs);
         // Its hello must not wait for those who join with it: truth gives it five seconds.
         Flush();
         _receiving = ReceiveAsync(opened.Socket);
@@ -300,7 +300,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     {
         _stop.CancelAfter(GoodbyeMsMax);
         await _sending;
-        Participant.Leave(nowMs);
+        ClientCore.Leave(nowMs);
         Flush();
         await _sending;
         await _receiving;

@@ -38,7 +38,7 @@ public sealed class EgregoreWorlds
     /// </exception>
     public async Task CallAsync(ReducerCall call, string? room = null)
     {
-        var done = new TaskCompletionSource<ActionOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var done = new TaskCompletionSource<CallOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
         Find(room, writes: true).Call(call, done.SetResult);
         var outcome = await done.Task;
         if (outcome.Code == RefusalCode.Rejected)

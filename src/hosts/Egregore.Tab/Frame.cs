@@ -52,7 +52,7 @@ internal static partial class Frame
     [JSExport]
     internal static void View(int cells) => Tab.View = cells;
 
-    /// <summary>See <see cref="LinkFigures.ToJson"/>.</summary>
+    /// <summary>See <see cref="LinkMetrics.ToJson"/>.</summary>
     [JSExport]
     internal static string Figures() => Tab.Links.ToJson();
 

@@ -9,18 +9,18 @@ using Egregore.World;
 namespace Egregore.Tab;
 
 /// <summary>
-/// Any game in a tab: input becomes movement by the game's own rule, and what the participant knows becomes records for
+/// Any game in a tab: input becomes movement by the game's own rule, and what the client core knows becomes records for
 /// the page.
 /// </summary>
 internal sealed class GameTab
 {
     private readonly TabHost _host;
-    private readonly Participant _participant;
+    private readonly ClientCore _core;
     private readonly FrameRecords _records = new();
     private readonly OwnMotion _own;
     private readonly PlayerFeed _players;
     private readonly IMotion _motion;
-    private readonly RowsInSight _rows;
+    private readonly RelevantRows _rows;
     private readonly Game _game;
     private readonly string[] _modules;
     private StateTrace? _trace;
@@ -31,57 +31,55 @@ internal sealed class GameTab
         _game = game;
         _modules = modules;
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed });
-        _motion = (IMotion)world.Reflex!;
+        _motion = (IMotion)world.Motion!;
         _nowMs = nowMs;
         _host = new TabHost(socket);
-        _participant = new Participant(
+        _core = new ClientCore(
             Crypto.PublicKey(),
             name,
             world,
-            new ParticipantOptions(),
+            new ClientCoreOptions(),
             BinaryPrimitives.ReadUInt64LittleEndian(Crypto.Random(8)),
             _host,
             nowMs
         );
-        _host.Participant = _participant;
-        _own = new OwnMotion(_motion, _participant);
-        Links = new LinkFigures(_participant);
-        _players = new PlayerFeed(_motion, _participant, _own, Links, _records);
-        _participant.IceServersTold += ice =>
-            Rtc.Configure(string.Join('\n', ice.Urls), ice.TurnUsername, ice.TurnPassword);
-        _participant.Welcomed += OnWelcome;
-        _participant.Corrected += state => _own.Begin(state.Span);
-        _participant.Heard += (peer, text) => _records.Add(RecordType.Said, new SenderHead { Id = peer }, text);
-        _participant.BroadcastHeard += (peer, text) =>
-            _records.Add(RecordType.Broadcast, new SenderHead { Id = peer }, text);
-        _participant.SharedChanged += OnShared;
-        _participant.RefusedByTruth += refusal => _records.AddText(RecordType.Refused, refusal.Text);
-        _participant.Cache.Settled = OnSettled;
-        _participant.Cache.PredictionFailed = (reducer, exception) =>
+        _host.ClientCore = _core;
+        _own = new OwnMotion(_motion, _core);
+        Links = new LinkMetrics(_core);
+        _players = new PlayerFeed(_motion, _core, _own, Links, _records);
+        _core.IceServersTold += ice => Rtc.Configure(string.Join('\n', ice.Urls), ice.TurnUsername, ice.TurnPassword);
+        _core.Welcomed += OnWelcome;
+        _core.Corrected += state => _own.Begin(state.Span);
+        _core.Heard += (peer, text) => _records.Add(RecordType.Said, new SenderHead { Id = peer }, text);
+        _core.BroadcastHeard += (peer, text) => _records.Add(RecordType.Broadcast, new SenderHead { Id = peer }, text);
+        _core.SharedChanged += OnShared;
+        _core.RefusedByTruth += refusal => _records.AddText(RecordType.Refused, refusal.Text);
+        _core.Cache.Settled = OnSettled;
+        _core.Cache.PredictionFailed = (reducer, exception) =>
             _records.AddText(RecordType.PredictionFailed, $"The prediction of {reducer} failed: {exception}");
-        _participant.Modules.MessageReceived += (module, body) => Pass(RecordType.ModuleMessage, module, body);
-        _participant.Modules.Emitted += (module, body) => Pass(RecordType.ModuleEvent, module, body);
-        _participant.Modules.Saved += (module, state) => _ = Store.SaveAsync(KeyOf(module), state.ToArray());
-        _rows = new RowsInSight(_participant, tables.Select((table, i) => Watch(world, table, i)).ToArray());
+        _core.Modules.MessageReceived += (module, body) => Pass(RecordType.ModuleMessage, module, body);
+        _core.Modules.Emitted += (module, body) => Pass(RecordType.ModuleEvent, module, body);
+        _core.Modules.Saved += (module, state) => _ = Store.SaveAsync(KeyOf(module), state.ToArray());
+        _rows = new RelevantRows(_core, tables.Select((table, i) => Watch(world, table, i)).ToArray());
     }
 
     /// <summary>The player's id.</summary>
-    public string Self => _participant.Self.ToString();
+    public string Self => _core.Self.ToString();
 
     /// <summary>How players are reached.</summary>
-    public LinkFigures Links { get; }
+    public LinkMetrics Links { get; }
 
     /// <summary>How far rows are watched, in cells around the player's own.</summary>
-    public int View { get; set; } = RowsInSight.RadiusDefault;
+    public int View { get; set; } = RelevantRows.RadiusDefault;
 
     /// <summary>One frame: takes what came, runs the ticks that are due, and tells what changed.</summary>
     public byte[] Step(double nowMs, int queues, ReadOnlySpan<byte> input)
     {
         Take(nowMs, queues);
-        _participant.Tick(_nowMs);
-        var tick = _participant.ReflexTick;
+        _core.Tick(_nowMs);
+        var tick = _core.MotionTick;
         _own.Advance(nowMs, input);
-        _trace?.Left(tick, _participant.ReflexTick, nowMs);
+        _trace?.Left(tick, _core.MotionTick, nowMs);
         if (_own.HasBegun)
             _rows.Follow(_motion.Position(_own.Now), View);
         _host.Flush();
@@ -100,7 +98,7 @@ internal sealed class GameTab
     /// <summary>Calls a reducer; gives the request's number, or 0: too many wait.</summary>
     public uint Act(string reducer, byte[] arguments)
     {
-        var request = _participant.Act(new ReducerCall(reducer, arguments), _nowMs);
+        var request = _core.Act(new ReducerCall(reducer, arguments), _nowMs);
         _host.Flush();
         return request;
     }
@@ -109,9 +107,9 @@ internal sealed class GameTab
     /// <exception cref="ArgumentException">The game has no such query, or it takes other arguments.</exception>
     public byte[] Ask(string query, byte[] arguments) =>
         (
-            _participant.World.FindQuery(query)
-            ?? throw new ArgumentException($"{_participant.World.Name} has no query {query}.", nameof(query))
-        ).Ask(_participant.Cache.Db, arguments);
+            _core.World.FindQuery(query)
+            ?? throw new ArgumentException($"{_core.World.Name} has no query {query}.", nameof(query))
+        ).Ask(_core.Cache.Db, arguments);
 
     /// <summary>JSON of when states left and came since the last call.</summary>
     public string Trace() => (_trace ??= new StateTrace()).Take();
@@ -119,19 +117,18 @@ internal sealed class GameTab
     /// <summary>
     /// Reports a player; false: there is no server, the player is not near, or the reason does not fit.
     /// </summary>
-    public bool Report(string id, string reason) =>
-        PeerId.TryParse(id, out var peer) && _participant.Report(peer, reason);
+    public bool Report(string id, string reason) => PeerId.TryParse(id, out var peer) && _core.Report(peer, reason);
 
-    /// <summary>See <see cref="Participant.MeetingCode"/>.</summary>
-    public byte[] MeetingCode() => _participant.MeetingCode();
+    /// <summary>See <see cref="ClientCore.MeetingCode"/>.</summary>
+    public byte[] MeetingCode() => _core.MeetingCode();
 
-    /// <summary>See <see cref="Participant.Meet"/>.</summary>
-    public bool Meet(byte[] code) => _participant.Meet(code, _nowMs);
+    /// <summary>See <see cref="ClientCore.Meet"/>.</summary>
+    public bool Meet(byte[] code) => _core.Meet(code, _nowMs);
 
     /// <summary>Says something to all players; the next frame tells the own page as well.</summary>
     public bool Say(string text)
     {
-        var isSaid = _participant.Say(text, _nowMs);
+        var isSaid = _core.Say(text, _nowMs);
         _host.Flush();
         return isSaid;
     }
@@ -139,7 +136,7 @@ internal sealed class GameTab
     /// <summary>Tells all other pages something; false: too long or too much.</summary>
     public bool Broadcast(string text)
     {
-        var isSent = _participant.Broadcast(text, _nowMs);
+        var isSent = _core.Broadcast(text, _nowMs);
         _host.Flush();
         return isSent;
     }
@@ -147,7 +144,7 @@ internal sealed class GameTab
     /// <summary>Sets a value of the map that all pages share; null removes it. False: too long or too much.</summary>
     public bool Share(string key, string? value)
     {
-        var isShared = _participant.Share(key, value, _nowMs);
+        var isShared = _core.Share(key, value, _nowMs);
         _host.Flush();
         return isShared;
     }
@@ -156,15 +153,15 @@ internal sealed class GameTab
     public void StartModules()
     {
         _game.AreModulesDeferred = false;
-        _participant.Modules.Start(_game);
-        foreach (var module in _participant.Modules.Names)
+        _core.Modules.Start(_game);
+        foreach (var module in _core.Modules.Names)
             _ = RestoreAsync(module);
     }
 
     /// <summary>See <see cref="ClientModules.SendToServer"/>.</summary>
     public bool SendToModule(string module, byte[] message)
     {
-        var isSent = _participant.Modules.SendToServer(module, message, _nowMs);
+        var isSent = _core.Modules.SendToServer(module, message, _nowMs);
         _host.Flush();
         return isSent;
     }
@@ -172,7 +169,7 @@ internal sealed class GameTab
     /// <summary>See <see cref="ClientModules.Request"/>.</summary>
     public byte[] RequestModule(string module, byte[] request)
     {
-        var answer = _participant.Modules.Request(module, request, _nowMs);
+        var answer = _core.Modules.Request(module, request, _nowMs);
         _host.Flush();
         return answer;
     }
@@ -180,7 +177,7 @@ internal sealed class GameTab
     private async Task RestoreAsync(string module)
     {
         if (await Store.LoadAsync(KeyOf(module)) > 0)
-            _participant.Modules.Restore(module, Store.Take(KeyOf(module)), _nowMs);
+            _core.Modules.Restore(module, Store.Take(KeyOf(module)), _nowMs);
     }
 
     private static string KeyOf(string module) => "part/" + module;
@@ -192,7 +189,7 @@ internal sealed class GameTab
     {
         _nowMs = (long)nowMs;
         _host.Pump(_nowMs, queues);
-        _trace?.Read(_participant.Neighbours, nowMs);
+        _trace?.Read(_core.Neighbours, nowMs);
     }
 
     private void Pass(RecordType type, string module, ReadOnlyMemory<byte> body)
@@ -205,7 +202,7 @@ internal sealed class GameTab
     {
         var table = world.Tables.FirstOrDefault(table => table.Name == name)
             ?? throw new ArgumentException($"{world.Name} has no table {name}.", nameof(name));
-        _participant.Cache.Watch(table, (row, isThere) =>
+        _core.Cache.Watch(table, (row, isThere) =>
             row.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length))
         );
         return table;
@@ -222,7 +219,7 @@ internal sealed class GameTab
 
     private void OnShared(string key)
     {
-        var value = _participant.Shared(key);
+        var value = _core.Shared(key);
         _records.Add(
             RecordType.Shared,
             new SharedHead { KeyLength = key.Length, IsRemoved = value is null },
@@ -235,12 +232,12 @@ internal sealed class GameTab
         var head = new StatusHead
         {
             // The page does not see a zone handoff as a lost connection.
-            State = _participant.TruthMoved is null ? _participant.TruthState : TruthState.Greeting,
-            Code = _participant.TruthRefusal?.Code ?? RefusalCode.None,
+            State = _core.TruthMoved is null ? _core.TruthState : TruthState.Greeting,
+            Code = _core.TruthRefusal?.Code ?? RefusalCode.None,
             IsReady = _own.HasBegun && _rows.AreHere,
-            RttMs = (float)_participant.TruthRttMs,
+            RttMs = (float)_core.TruthRttMs,
             RetryInMs = _host.RetryInMs,
         };
-        _records.Add(RecordType.Status, head, _participant.TruthRefusal?.Text ?? "");
+        _records.Add(RecordType.Status, head, _core.TruthRefusal?.Text ?? "");
     }
 }

@@ -9,9 +9,9 @@ namespace Egregore.Tab;
 /// <summary>Tells the page who is there and where, played back smoothly.</summary>
 internal sealed class PlayerFeed(
     IMotion motion,
-    Participant participant,
+    ClientCore core,
     OwnMotion own,
-    LinkFigures links,
+    LinkMetrics links,
     FrameRecords records
 )
 {
@@ -32,7 +32,7 @@ internal sealed class PlayerFeed(
     {
         if (!own.HasBegun)
             return;
-        foreach (var neighbour in participant.Neighbours)
+        foreach (var neighbour in core.Neighbours)
             Introduce(neighbour);
         ForgetGone();
         links.Read(nowMs);
@@ -43,12 +43,12 @@ internal sealed class PlayerFeed(
         foreach ((var neighbour, var shown) in _shown)
         {
             body = body[size..];
-            shown.Playback.TryShow(nowMs, participant.LagMs(neighbour), out var place, out var state);
+            shown.Interpolation.TryShow(nowMs, core.LagMs(neighbour), out var place, out var state);
             Write(body, HeadOf(neighbour, shown.Handle, nowMs), place, state);
         }
     }
 
-    private static void Write(Span<byte> to, PlayerHead head, ShownPlace place, ReadOnlySpan<byte> state)
+    private static void Write(Span<byte> to, PlayerHead head, ShownPosition place, ReadOnlySpan<byte> state)
     {
         (head.X, head.Y, head.Z) = (place.X / Unit, place.Y / Unit, place.Z / Unit);
         MemoryMarshal.Write(to, head);
@@ -76,7 +76,7 @@ internal sealed class PlayerFeed(
             return;
         if (!_shown.TryGetValue(neighbour, out var shown))
         {
-            var playback = new Playback(motion, neighbour.Track, participant.Cache.Db);
+            var playback = new Interpolation(motion, neighbour.Track, core.Cache.Db);
             _shown[neighbour] = shown = new Shown(++_handle, playback);
         }
 
@@ -90,7 +90,7 @@ internal sealed class PlayerFeed(
     {
         foreach (var neighbour in _shown.Keys)
         {
-            if (participant.FindNeighbour(neighbour.Peer) != neighbour)
+            if (core.FindNeighbour(neighbour.Peer) != neighbour)
                 _gone.Add(neighbour);
         }
 
@@ -100,11 +100,11 @@ internal sealed class PlayerFeed(
     }
 
     /// <summary>A neighbour as the page knows it.</summary>
-    private sealed class Shown(uint handle, Playback playback)
+    private sealed class Shown(uint handle, Interpolation playback)
     {
         public uint Handle => handle;
 
-        public Playback Playback => playback;
+        public Interpolation Interpolation => playback;
 
         /// <summary>As the page knows it; null: it does not know the player.</summary>
         public string? Name { get; set; }

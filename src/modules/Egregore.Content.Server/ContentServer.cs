@@ -27,13 +27,13 @@ public sealed class ContentServer : ServerModule
         services
             .AddModuleOptions<ProseOptions>("Prose")
             .AddSingleton(s => s.GetRequiredService<ProseOptions>().CreateClient())
-            .AddSingleton(s => new ProseWriter(s.GetRequiredService<OpenAiChatClient>()))
-            .AddSingleton<ProseApi>();
+            .AddSingleton(s => new LlmTextWriter(s.GetRequiredService<OpenAiChatClient>()))
+            .AddSingleton<LlmTextApi>();
 
     /// <inheritdoc/>
     public override void Map(IEndpointRouteBuilder routes)
     {
         if (routes.ServiceProvider.GetRequiredService<ProseOptions>().Url.Length > 0)
-            routes.Map("/api/prose", routes.ServiceProvider.GetRequiredService<ProseApi>().AnswerAsync);
+            routes.Map("/api/prose", routes.ServiceProvider.GetRequiredService<LlmTextApi>().AnswerAsync);
     }
 }

@@ -48,11 +48,11 @@ internal sealed class OpenAiChatClient : IChatClient
         using var response = await _http.PostAsJsonAsync(
             "chat/completions",
             request,
-            ProseJson.Default.Request,
+            LlmTextJson.Default.Request,
             cancellationToken
         );
         response.EnsureSuccessStatusCode();
-        var answer = await response.Content.ReadFromJsonAsync(ProseJson.Default.Response, cancellationToken);
+        var answer = await response.Content.ReadFromJsonAsync(LlmTextJson.Default.Response, cancellationToken);
         var text = answer?.Choices is [var choice, ..] ? choice?.Message?.Content : null;
         return new ChatResponse(new ChatMessage(ChatRole.Assistant, text));
     }
@@ -94,4 +94,4 @@ internal sealed class OpenAiChatClient : IChatClient
 )]
 [JsonSerializable(typeof(OpenAiChatClient.Request))]
 [JsonSerializable(typeof(OpenAiChatClient.Response))]
-internal sealed partial class ProseJson : JsonSerializerContext;
+internal sealed partial class LlmTextJson : JsonSerializerContext;

@@ -56,6 +56,6 @@ public static class ContentGenerator
             Seed = recipe.Seed,
         };
 
-        Teller With(Lexicon words) => new(theme, words, recipe.Seed);
+        TextTemplates With(Lexicon words) => new(theme, words, recipe.Seed);
     }
 }

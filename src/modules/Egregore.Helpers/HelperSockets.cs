@@ -53,7 +53,7 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
             MessagesPerSecond = _options.MessagesPerSecond,
             BytesPerSecond = _options.BytesPerSecond,
         };
-        Places = new AddressPlaces(
+        Places = new AddressSlots(
             _options.Enabled ? Descriptors.Left(options, _options.ConnectionsMax) : 0,
             _options.ConnectionsPerAddressMax
         );
@@ -64,7 +64,7 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
 
     public long NowMs => _work.NowMs;
 
-    public AddressPlaces Places { get; }
+    public AddressSlots Places { get; }
 
     public bool IsPrompt => true;
 

@@ -10,7 +10,7 @@ namespace Egregore.Helpers;
 /// threads, results to those who wait for them.
 /// </summary>
 internal sealed class WorkDecisions(
-    HelperCrowd helpers,
+    HelperConnections helpers,
     ReceiptSigner signer,
     WorkTally tally,
     Func<HelperId, HelperView?> standingOf,

@@ -45,10 +45,10 @@ internal sealed partial class WorkHost : IHostedService, IDisposable
     private readonly WorkCoordinator _coordinator;
     private readonly KernelSandbox _sandbox;
     private readonly LocalRuns _local;
-    private readonly StandingKeeper _keeper;
+    private readonly ReputationStore _keeper;
     private readonly ReceiptSigner _signer;
     private readonly WorkTally _tally;
-    private readonly HelperCrowd _helpers;
+    private readonly HelperConnections _helpers;
     private readonly WorkDecisions _decisions;
     private readonly Thread _thread;
     private readonly AutoResetEvent _taskCame = new(false);
@@ -75,7 +75,7 @@ internal sealed partial class WorkHost : IHostedService, IDisposable
         _sandbox = new KernelSandbox(_options.Sandbox, time);
         Library = new KernelLibrary(_sandbox, log);
         _tally = new WorkTally(Library);
-        _helpers = new HelperCrowd(_gate);
+        _helpers = new HelperConnections(_gate);
         _local = new LocalRuns(_sandbox, Library, _options.Coordinator.LocalRunsMax, LocalDone);
         _decisions = new WorkDecisions(
             _helpers,
@@ -94,7 +94,7 @@ internal sealed partial class WorkHost : IHostedService, IDisposable
                 AddKernel(manifest, module);
         }
 
-        _keeper = new StandingKeeper(
+        _keeper = new ReputationStore(
             options.DataFolder,
             "work.db",
             "helpers' trust and balances",

@@ -217,7 +217,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         if (_photos.Count >= _options.PhotosMax || _startedMs.Count >= 64 * _options.PhotosMax)
             return "too many pictures are being traced: try again";
         // Who walks sees what is around; a picture is no way to look elsewhere.
-        if (_world.MotionState(player).IsEmpty || _world.Truth.Definition.Reflex is not { } rules)
+        if (_world.MotionState(player).IsEmpty || _world.Truth.Definition.Motion is not { } rules)
             return "the server does not know where you stand";
         var feet = rules.Position(_world.MotionState(player));
         var reach = (long)_options.EyeBlocksMax * MoveState.BlockUnits;

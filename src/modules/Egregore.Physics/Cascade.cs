@@ -33,7 +33,7 @@ public sealed class Cascade
     private ulong _key;
     private long _dueMs;
     private long _lateMs;
-    private CascadeFigures _figures;
+    private CascadeMetrics _figures;
 
     /// <param name="bodies">The game's bodies.</param>
     /// <param name="work">Who computes.</param>
@@ -47,7 +47,7 @@ public sealed class Cascade
     }
 
     /// <summary>What it has done.</summary>
-    public CascadeFigures Figures => _figures;
+    public CascadeMetrics Figures => _figures;
 
     /// <summary>Whether no body was awake at the last turn, and no frame is under way.</summary>
     public bool IsResting => _now.Count == 0 && _frames.Count == 0;

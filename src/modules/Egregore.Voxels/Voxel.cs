@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore.Voxels;
 
@@ -11,7 +11,7 @@ namespace Egregore.Voxels;
 /// the blocks.
 /// </summary>
 /// <typeparam name="TVoxels">Looks up blocks. Use a struct, because a new one is created for each step.</typeparam>
-public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
+public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     where TVoxels : IVoxelSource
 {
     private const int FlagsOffset = 22;
@@ -65,10 +65,10 @@ public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
     public void BeginTick(long worldTimeMs) => NowMs = worldTimeMs;
 
     /// <inheritdoc/>
-    public ReflexPosition Position(ReadOnlySpan<byte> state)
+    public Position Position(ReadOnlySpan<byte> state)
     {
         MoveState.TryRead(state, out var body);
-        return new ReflexPosition(body.X >> 4, body.Y >> 4, body.Z >> 4);
+        return new Position(body.X >> 4, body.Y >> 4, body.Z >> 4);
     }
 
     /// <inheritdoc/>
@@ -117,7 +117,7 @@ public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
     }
 
     /// <inheritdoc/>
-    public void Unpack(ReflexPosition position, ReadOnlySpan<byte> look, Span<byte> state) =>
+    public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state) =>
         new MoveState(
             position.X << 4,
             position.Y << 4,
@@ -134,13 +134,13 @@ public abstract class Voxel<TVoxels> : IMotion, ICrowdStates
     /// <inheritdoc/>
     public virtual bool TryStart(PeerId peer, Database world, Span<byte> state)
     {
-        KeptPlaces.Begin(this, peer, world, state);
+        StoredPositions.Begin(this, peer, world, state);
         return true;
     }
 
     /// <inheritdoc/>
     public virtual void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
-        KeptPlaces.Keep(this, truth, peer, state, nowMs);
+        StoredPositions.Keep(this, truth, peer, state, nowMs);
 
     // In a look, in this order behind the flags.
     private const MoveButtons Going = MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;

@@ -27,7 +27,7 @@ public abstract class Game
     /// The maximum number of players whose last position a world stores for their return, 1 to 1,000,000. The least
     /// recently seen are evicted first. Default 10,000.
     /// </summary>
-    public virtual int KeptPlacesMax => 10_000;
+    public virtual int StoredPositionsMax => 10_000;
 
     /// <summary>
     /// The side length of a zone, in cells of 16 by 16 units. Zones partition a large world and its rows into squares,
@@ -79,8 +79,8 @@ public abstract class Game
     {
         Options = world.Options;
         Register(world);
-        KeptPlaces.Register(world, KeptPlacesMax);
-        KeptNames.Register(world);
+        StoredPositions.Register(world, StoredPositionsMax);
+        StoredNames.Register(world);
         Matchmaking.Register(world);
         world.Zones(ZoneCells);
         foreach (var module in ActiveModules)
@@ -97,7 +97,7 @@ public abstract class Game
             foreach (var module in ActiveModules)
                 module.Left(ctx);
         });
-        world.Reflex(_motion ??= Motion);
+        world.Motion(_motion ??= Motion);
     }
 
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>

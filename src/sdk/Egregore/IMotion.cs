@@ -1,6 +1,6 @@
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore;
 
@@ -8,7 +8,7 @@ namespace Egregore;
 /// A game's movement rules. The player's client runs them for client-side prediction; nearby peers and the server run
 /// them again for validation. Derive from <see cref="Motion{TState, TInput}"/> instead of implementing this.
 /// </summary>
-public interface IMotion : IReflexRules, IReflexKeeper
+public interface IMotion : IMotionRules, IMotionStore
 {
     /// <summary>
     /// The constant size of one tick's input, in bytes. A state ends with the input that produced it.
@@ -23,7 +23,7 @@ public interface IMotion : IReflexRules, IReflexKeeper
 
     /// <summary>Writes the spawn state of a new player.</summary>
     /// <param name="peer">The player.</param>
-    /// <param name="state">Receives <see cref="IReflexRules.StateSizeBytes"/> bytes.</param>
+    /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
     void Start(PeerId peer, Span<byte> state);
 
     /// <summary>Simulates one tick.</summary>

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore;
 
@@ -43,7 +43,7 @@ public abstract class Motion<TState, TInput> : IMotion
     public virtual bool IsFlat => true;
 
     /// <summary>
-    /// See <see cref="IReflexRules.Fingerprint"/>. The default is the hash of 512 simulated ticks. Override it to
+    /// See <see cref="IMotionRules.Fingerprint"/>. The default is the hash of 512 simulated ticks. Override it to
     /// include anything that this simulation may not reach, such as a level's distant walls.
     /// </summary>
     public virtual ushort Fingerprint => (ushort)(_fingerprint < 0 ? _fingerprint = HashTrialWalk() : _fingerprint);
@@ -58,7 +58,7 @@ public abstract class Motion<TState, TInput> : IMotion
     protected abstract TState Step(TState state, TInput input);
 
     /// <summary>Returns a state's position, in 1/256 unit.</summary>
-    protected abstract ReflexPosition Position(in TState state);
+    protected abstract Position Position(in TState state);
 
     /// <inheritdoc/>
     void IMotion.Start(PeerId peer, Span<byte> state)
@@ -75,7 +75,7 @@ public abstract class Motion<TState, TInput> : IMotion
     }
 
     /// <inheritdoc/>
-    ReflexPosition IReflexRules.Position(ReadOnlySpan<byte> state) => Position(MemoryMarshal.Read<TState>(state));
+    Position IMotionRules.Position(ReadOnlySpan<byte> state) => Position(MemoryMarshal.Read<TState>(state));
 
     /// <summary>
     /// Validates a move. After one tick, the new state must equal the result of <see cref="Step"/>. After more ticks,
@@ -103,15 +103,15 @@ public abstract class Motion<TState, TInput> : IMotion
     }
 
     /// <inheritdoc/>
-    bool IReflexKeeper.TryStart(PeerId peer, Database world, Span<byte> state)
+    bool IMotionStore.TryStart(PeerId peer, Database world, Span<byte> state)
     {
-        KeptPlaces.Begin(this, peer, world, state);
+        StoredPositions.Begin(this, peer, world, state);
         return true;
     }
 
     /// <inheritdoc/>
-    void IReflexKeeper.Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
-        KeptPlaces.Keep(this, truth, peer, state, nowMs);
+    void IMotionStore.Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
+        StoredPositions.Keep(this, truth, peer, state, nowMs);
 
     /// <summary>FNV-1a of all states of a walk whose inputs are drawn from that same hash.</summary>
     private ushort HashTrialWalk()

@@ -80,7 +80,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     }
 
     /// <inheritdoc/>
-    protected override ReflexPosition Position(in PlatformerState state) => new(state.X, state.Y, 0);
+    protected override Position Position(in PlatformerState state) => new(state.X, state.Y, 0);
 
     /// <summary>The Y of the first platform or ground at or below a position.</summary>
     private int Ground(int x, int y)

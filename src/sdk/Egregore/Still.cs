@@ -16,5 +16,5 @@ public sealed class Still : Motion<byte, byte>
     protected override byte Step(byte state, byte input) => 0;
 
     /// <inheritdoc/>
-    protected override ReflexPosition Position(in byte state) => default;
+    protected override Position Position(in byte state) => default;
 }

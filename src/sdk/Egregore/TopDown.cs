@@ -38,7 +38,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
     }
 
     /// <inheritdoc/>
-    protected override ReflexPosition Position(in TopDownState state) => new(state.X, state.Y, 0);
+    protected override Position Position(in TopDownState state) => new(state.X, state.Y, 0);
 
     private static int Middle(int size, uint random) =>
         (size * Unit / 3) + (int)(random % (uint)Math.Max(1, size * Unit / 3));

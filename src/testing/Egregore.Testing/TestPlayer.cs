@@ -13,7 +13,7 @@ public sealed class TestPlayer
     private readonly string _room;
     private readonly IMotion _motion;
     private readonly OwnMotion _own;
-    private readonly RowsInSight _rows;
+    private readonly RelevantRows _rows;
     private readonly SortedDictionary<uint, TestCall> _calls = [];
     private readonly byte[] _input;
     private readonly Action _frame;
@@ -22,11 +22,11 @@ public sealed class TestPlayer
     {
         (_world, Client, _room) = (world, client, room);
         var definition = WorldDefinition.Of(game, new WorldOptions { Seed = world.Options.Server.Seed });
-        _motion = (IMotion)definition.Reflex!;
+        _motion = (IMotion)definition.Motion!;
         FrameMs = 1_000.0 / _motion.TickRateHz;
         _input = new byte[_motion.InputSizeBytes];
-        var options = new ParticipantOptions { Schemas = SchemaDigest.Of(definition) };
-        Participant = client.Participant = new Participant(
+        var options = new ClientCoreOptions { Schemas = SchemaDigest.Of(definition) };
+        ClientCore = client.ClientCore = new ClientCore(
             client.Key.PublicKey,
             PlayerName.Clean(name),
             definition,
@@ -35,34 +35,33 @@ public sealed class TestPlayer
             client,
             client.NowMs
         );
-        Participant.Modules.Start(game);
+        ClientCore.Modules.Start(game);
 
-        _own = new OwnMotion(_motion, Participant);
-        Participant.Welcomed += OnWelcome;
-        Participant.Corrected += state => _own.Begin(state.Span);
-        Participant.Cache.Settled = OnSettled;
-        _rows = new RowsInSight(Participant, definition.Tables.Where(table => !table.IsHidden));
+        _own = new OwnMotion(_motion, ClientCore);
+        ClientCore.Welcomed += OnWelcome;
+        ClientCore.Corrected += state => _own.Begin(state.Span);
+        ClientCore.Cache.Settled = OnSettled;
+        _rows = new RelevantRows(ClientCore, definition.Tables.Where(table => !table.IsHidden));
         world.Clock.After(0, _frame = Frame);
     }
 
     /// <summary>The player's id, as <c>ctx.Sender</c> has it.</summary>
-    public PeerId Id => Participant.Self;
+    public PeerId Id => ClientCore.Self;
 
     /// <summary>The name that others see.</summary>
-    public string Name => Participant.Name;
+    public string Name => ClientCore.Name;
 
     /// <summary>Whether the player has a session with the server now.</summary>
-    public bool IsConnected => !Client.HasEnded && Participant.TruthLive;
+    public bool IsConnected => !Client.HasEnded && ClientCore.TruthLive;
 
     /// <summary>Why the server has refused or removed the player for good; null if it has not.</summary>
-    public string? Refusal =>
-        Participant.TruthState == TruthState.Refused ? Participant.TruthRefusal?.Text ?? "" : null;
+    public string? Refusal => ClientCore.TruthState == TruthState.Refused ? ClientCore.TruthRefusal?.Text ?? "" : null;
 
     /// <summary>Where the player sees itself.</summary>
-    public ReflexPosition Position => _motion.Position(_own.Now);
+    public Position Position => _motion.Position(_own.Now);
 
     /// <summary>How often the server has corrected the player's position.</summary>
-    public long Corrections => Participant.Stats.Corrections;
+    public long Corrections => ClientCore.Stats.Corrections;
 
     /// <summary>The player's network. It can change at any time.</summary>
     public TestNetwork Network
@@ -81,7 +80,7 @@ public sealed class TestPlayer
         set => Client.IsOffline = value;
     }
 
-    internal Participant Participant { get; }
+    internal ClientCore ClientCore { get; }
 
     internal VirtualClient Client { get; }
 
@@ -98,7 +97,7 @@ public sealed class TestPlayer
     {
         if (Client.HasEnded)
             throw new InvalidOperationException($"{Name} has left.");
-        var request = Participant.Act(call, Client.NowMs);
+        var request = ClientCore.Act(call, Client.NowMs);
         if (request == 0)
             throw new InvalidOperationException($"Too many calls of {Name} wait for the server's answer.");
         Client.Flush();
@@ -132,16 +131,16 @@ public sealed class TestPlayer
     /// </summary>
     /// <exception cref="ArgumentException">The game has no table of such rows.</exception>
     public IReadOnlyList<TRow> Rows<TRow>()
-        where TRow : class, IFlatTable<TRow> => Participant.Cache.Db.Rows<TRow>();
+        where TRow : class, IFlatTable<TRow> => ClientCore.Cache.Db.Rows<TRow>();
 
     /// <summary>The row with this key as the player has it; null if it has none.</summary>
     /// <exception cref="ArgumentException">The game has no such table, or its key has another type.</exception>
     public TRow? Sees<TRow>(object key)
         where TRow : class, IFlatTable<TRow>
     {
-        var definition = Participant.World.Tables.FirstOrDefault(table =>
+        var definition = ClientCore.World.Tables.FirstOrDefault(table =>
             table.GetType().GenericTypeArguments[0] == typeof(TRow)
-        ) ?? throw new ArgumentException($"{Participant.World.Name} has no table of {typeof(TRow).Name}.");
+        ) ?? throw new ArgumentException($"{ClientCore.World.Name} has no table of {typeof(TRow).Name}.");
         var keyType = definition.GetType().GenericTypeArguments[1];
         if (key.GetType() != keyType)
         {
@@ -151,13 +150,13 @@ public sealed class TestPlayer
             );
         }
 
-        var table = Participant.Cache.Db.Find(definition.Name)!;
+        var table = ClientCore.Cache.Db.Find(definition.Name)!;
         return (TRow?)table.GetType().GetMethod(nameof(Table<,>.Find))!.Invoke(table, [key]);
     }
 
     /// <summary>The newest position that this player has accepted of another one; null if it sees none.</summary>
-    public ReflexPosition? PositionOf(TestPlayer other) =>
-        Participant.FindNeighbour(other.Id) is { Track.IsEmpty: false } neighbour
+    public Position? PositionOf(TestPlayer other) =>
+        ClientCore.FindNeighbour(other.Id) is { Track.IsEmpty: false } neighbour
             ? _motion.Position(neighbour.Track.Newest)
             : null;
 
@@ -178,19 +177,19 @@ public sealed class TestPlayer
         _world.AdvanceUntil(() => IsRefused() || (IsConnected && _own.HasBegun && _rows.AreHere));
         if (!IsRefused())
             return this;
-        var refusal = Participant.TruthRefusal!;
+        var refusal = ClientCore.TruthRefusal!;
         Client.End();
         var cause = refusal.Code == RefusalCode.Internal ? _world.Logger.LastException : null;
         throw new InvalidOperationException($"The server refused {Name} ({refusal.Code}): {refusal.Text}", cause);
 
-        bool IsRefused() => Participant is { TruthMoved: null, TruthRefusal: not null };
+        bool IsRefused() => ClientCore is { TruthMoved: null, TruthRefusal: not null };
     }
 
     private void End(bool mayReturn)
     {
         if (Client.HasEnded)
             return;
-        Participant.Leave(Client.NowMs, mayReturn);
+        ClientCore.Leave(Client.NowMs, mayReturn);
         Client.End();
         FailCalls(RefusalCode.Stopping, $"{Name} has left");
     }
@@ -201,13 +200,13 @@ public sealed class TestPlayer
             return;
         _world.Clock.After(FrameMs, _frame);
         Client.Poll();
-        Participant.Tick(Client.NowMs);
+        ClientCore.Tick(Client.NowMs);
         _own.Advance(Client.NowMs, _input);
         if (_own.HasBegun)
             _rows.Follow(Position);
         Client.Flush();
         if (Refusal is { } refusal)
-            FailCalls(Participant.TruthRefusal?.Code ?? RefusalCode.Forbidden, refusal);
+            FailCalls(ClientCore.TruthRefusal?.Code ?? RefusalCode.Forbidden, refusal);
     }
 
     private void FailCalls(RefusalCode code, string text)

@@ -15,7 +15,7 @@ internal delegate void SendFilter(PeerId to, byte[] message, Action<byte[]> send
 /// it connects and reconnects, batches messages, opens direct links, and signs.
 /// </summary>
 internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, string address)
-    : IParticipantHost,
+    : IClientCoreHost,
         IVirtualClient
 {
     private const int RetryFirstMs = 250;
@@ -32,7 +32,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     private int _retryMs = RetryFirstMs;
     private long _connectAtMs;
 
-    public Participant Participant { get; set; } = null!;
+    public ClientCore ClientCore { get; set; } = null!;
 
     public TestNetwork Network { get; set; } = test.Options.Network;
 
@@ -64,24 +64,24 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     /// <summary>Connects when it is time to. Call it in each frame.</summary>
     public void Poll()
     {
-        if (Connection is not null && (IsOffline || Participant.IsTruthSilent))
+        if (Connection is not null && (IsOffline || ClientCore.IsTruthSilent))
         {
             Connection.CloseFromClient();
             Closed(Connection);
         }
 
-        if (Connection is not null || IsOffline || NowMs < _connectAtMs || Participant.TruthState == TruthState.Refused)
+        if (Connection is not null || IsOffline || NowMs < _connectAtMs || ClientCore.TruthState == TruthState.Refused)
             return;
         if (test.Server is not { } server)
         {
-            Participant.TruthMissed(null);
+            ClientCore.TruthMissed(null);
             _retryMs = Math.Min(2 * _retryMs, RetryMaxMs);
             _connectAtMs = NowMs + _retryMs;
             return;
         }
 
         Connection = new VirtualConnection(server.World(_world).Router, this, address, test.Clock, test.Random);
-        Participant.TruthOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
+        ClientCore.TruthOpened(_ticket ?? server.Services.Tickets.IssueFor(key.Peer), NowMs);
         _ticket = null;
         Flush();
     }
@@ -115,7 +115,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         if (connection != Connection || Drops?.Invoke(message) == true)
             return;
         Arriving?.Invoke(default, message);
-        Participant.ReceiveTruth(message, NowMs);
+        ClientCore.ReceiveTruth(message, NowMs);
         Flush();
     }
 
@@ -124,10 +124,10 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         if (connection != Connection)
             return;
         Connection = null;
-        _retryMs = Participant.TruthLive ? RetryFirstMs : RetryMaxMs;
-        Participant.TruthClosed(NowMs);
+        _retryMs = ClientCore.TruthLive ? RetryFirstMs : RetryMaxMs;
+        ClientCore.TruthClosed(NowMs);
         _connectAtMs = NowMs + _retryMs;
-        if (Participant.TruthMoved is not { } next)
+        if (ClientCore.TruthMoved is not { } next)
             return;
         _world = next.Path["/ws".Length..].TrimStart('/');
         (_ticket, _connectAtMs) = (next.Ticket.Length > 0 ? next.Ticket : null, NowMs);
@@ -177,7 +177,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
             if (!other.HasLink(key.Peer, link.Attempt))
                 return;
             other.Arriving?.Invoke(key.Peer, bytes);
-            other.Participant.ReceiveLink(key.Peer, bytes, other.NowMs);
+            other.ClientCore.ReceiveLink(key.Peer, bytes, other.NowMs);
             other.Flush();
         }
     }
@@ -213,13 +213,13 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     {
         var attempt = _links[peer].Attempt;
         HangUp(peer);
-        Later(() => Participant.LinkClosed(peer, attempt, NowMs));
+        Later(() => ClientCore.LinkClosed(peer, attempt, NowMs));
     }
 
     public void Sign(uint request, ReadOnlySpan<byte> bytes)
     {
         var signature = test.Signatures.Sign(key, bytes);
-        Later(() => Participant.Signed(request, signature, NowMs));
+        Later(() => ClientCore.Signed(request, signature, NowMs));
     }
 
     public void Verify(
@@ -230,7 +230,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     )
     {
         var isValid = test.Signatures.Verify(publicKey, signature, bytes);
-        Later(() => Participant.Verified(request, isValid, NowMs));
+        Later(() => ClientCore.Verified(request, isValid, NowMs));
     }
 
     private bool HasLink(PeerId peer, uint attempt) => _links.GetValueOrDefault(peer)?.Attempt == attempt;
@@ -239,12 +239,12 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     {
         HangUp(peer);
         _links[peer] = new Link(attempt, new VirtualChannel(test.Clock, test.Random));
-        Later(() => Participant.LocalSignal(peer, attempt, type, type.ToString(), "", NowMs));
+        Later(() => ClientCore.LocalSignal(peer, attempt, type, type.ToString(), "", NowMs));
     }
 
     private void Open(VirtualClient other, uint attempt)
     {
-        var (self, peer) = (key.Peer, other.Participant.Self);
+        var (self, peer) = (key.Peer, other.ClientCore.Self);
         if (
             !Network.DirectLinks
             || !other.Network.DirectLinks
@@ -259,15 +259,15 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         else if (_links[peer].Other is null)
         {
             (_links[peer].Other, other._links[self].Other) = (other, this);
-            Later(() => Participant.LinkOpened(peer, attempt, NowMs));
-            other.Later(() => other.Participant.LinkOpened(self, attempt, other.NowMs));
+            Later(() => ClientCore.LinkOpened(peer, attempt, NowMs));
+            other.Later(() => other.ClientCore.LinkOpened(self, attempt, other.NowMs));
         }
     }
 
     private void Lose(PeerId peer, uint attempt)
     {
         if (HasLink(peer, attempt) && _links.Remove(peer))
-            Later(() => Participant.LinkClosed(peer, attempt, NowMs));
+            Later(() => ClientCore.LinkClosed(peer, attempt, NowMs));
     }
 
     // A host must not call the client core from within one of its calls.

@@ -8,7 +8,7 @@ internal sealed class FastMotion(Game honest) : Motion<TopDownState, TopDownInpu
 {
     private const int Side = 40 * 256;
 
-    public override ushort Fingerprint { get; } = WorldDefinition.Of(honest).Reflex!.Fingerprint;
+    public override ushort Fingerprint { get; } = WorldDefinition.Of(honest).Motion!.Fingerprint;
 
     protected override int ReachPerTick => 24 * 256 / TickRateHz;
 
@@ -20,5 +20,5 @@ internal sealed class FastMotion(Game honest) : Motion<TopDownState, TopDownInpu
             X = Math.Clamp(state.X + (Math.Sign(input.X) * ReachPerTick), 0, Side),
         };
 
-    protected override ReflexPosition Position(in TopDownState state) => new(state.X, state.Y, 0);
+    protected override Position Position(in TopDownState state) => new(state.X, state.Y, 0);
 }

@@ -18,7 +18,7 @@ internal sealed class Helper : IAsyncDisposable
         FakeCoordinator coordinator,
         int cores = 1,
         double share = Barely,
-        PauseSenses? senses = null,
+        IdleDetection? senses = null,
         Func<ProcessStartInfo>? worker = null
     )
         : this(coordinator.Url, cores, share, senses, worker) { }
@@ -27,7 +27,7 @@ internal sealed class Helper : IAsyncDisposable
         Uri url,
         int cores = 1,
         double share = Barely,
-        PauseSenses? senses = null,
+        IdleDetection? senses = null,
         Func<ProcessStartInfo>? worker = null
     )
     {
@@ -38,9 +38,15 @@ internal sealed class Helper : IAsyncDisposable
             Name = "test",
             Cores = cores,
             Share = share,
-            Worker = worker ?? (() => Confinement.Worker(null, 256 << 20, 1_024)),
+            Worker = worker ?? (() => Isolation.Worker(null, 256 << 20, 1_024)),
         };
-        Lender = new Lender(options, _http, Key, senses ?? new PauseSenses("/none", "/none", 1, onBattery: true), View);
+        Lender = new Lender(
+            options,
+            _http,
+            Key,
+            senses ?? new IdleDetection("/none", "/none", 1, onBattery: true),
+            View
+        );
         _running = Lender.RunAsync(_stop.Token);
     }
 

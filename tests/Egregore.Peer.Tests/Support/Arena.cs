@@ -79,14 +79,14 @@ internal sealed class Arena
         puppet.Client.End();
         _puppets.Remove(puppet);
         Run(100);
-        return Add(puppet.Participant.Name, key: puppet.Key);
+        return Add(puppet.ClientCore.Name, key: puppet.Key);
     }
 
     /// <summary>Alters the pitch in each motion state that one player sends, which no rule can notice.</summary>
     public void TamperSteps(Puppet of) =>
         Tamper = (from, _, message) =>
         {
-            if (from == of.Id && Puppet.KindOf(message) == Kind.Reflex)
+            if (from == of.Id && Puppet.KindOf(message) == Kind.Motion)
                 message[^4] ^= 1;
             return message;
         };
@@ -100,7 +100,7 @@ internal sealed class Arena
             foreach (var puppet in _puppets)
             {
                 puppet.Client.Poll();
-                puppet.Participant.Tick(puppet.NowMs);
+                puppet.ClientCore.Tick(puppet.NowMs);
             }
 
             eachFrame?.Invoke();

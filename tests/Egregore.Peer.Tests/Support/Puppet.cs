@@ -9,7 +9,7 @@ namespace Egregore.Peer.Tests.Support;
 /// A client core that moves only when the test moves it. This host records what the core does, and passes it on to the
 /// virtual network.
 /// </summary>
-internal sealed class Puppet : IParticipantHost
+internal sealed class Puppet : IClientCoreHost
 {
     private const ushort Blocks = 1;
 
@@ -20,22 +20,22 @@ internal sealed class Puppet : IParticipantHost
         (_arena, Client, Game) = (arena, client, new ZonedArena(arena.ZoneCells));
         var options = new WorldOptions { Seed = arena.World.Options.Server.Seed };
         var world = WorldDefinition.Of(Game, options);
-        client.Participant = new Participant(
+        client.ClientCore = new ClientCore(
             Key.PublicKey,
             name,
-            isLawless ? world.With(new Lawless(world.Reflex!)) : world,
-            new ParticipantOptions { CheckpointStates = 10 },
+            isLawless ? world.With(new Lawless(world.Motion!)) : world,
+            new ClientCoreOptions { CheckpointStates = 10 },
             Id.Low,
             this,
             NowMs
         );
         // Movement is judged only once the blocks are known.
-        Participant.Subscribe(new Subscribe { Id = Blocks, TableName = "blocks" });
+        ClientCore.Subscribe(new Subscribe { Id = Blocks, TableName = "blocks" });
     }
 
     public VirtualClient Client { get; }
 
-    public Participant Participant => Client.Participant;
+    public ClientCore ClientCore => Client.ClientCore;
 
     public EcdsaP256 Key => Client.Key;
 
@@ -44,7 +44,7 @@ internal sealed class Puppet : IParticipantHost
     /// <summary>The time on its own clock.</summary>
     public long NowMs => Client.NowMs;
 
-    public bool HasJoined => Participant.TruthLive && Participant.Cache.IsComplete(Blocks);
+    public bool HasJoined => ClientCore.TruthLive && ClientCore.Cache.IsComplete(Blocks);
 
     public VoxelArenaGame Game { get; }
 
@@ -67,7 +67,8 @@ internal sealed class Puppet : IParticipantHost
     public List<(uint Tick, byte[] States)> StatesTold { get; } = [];
 
     /// <summary>The handles of the players whose positions it has requested from the server.</summary>
-    public List<ushort[]> AskedFor => [.. Sent<Unseen>(Kind.Unseen).Select(unseen => unseen.Handles.ToArray())];
+    public List<ushort[]> AskedFor =>
+        [.. Sent<MissingPlayers>(Kind.MissingPlayers).Select(missingPlayers => missingPlayers.Handles.ToArray())];
 
     public List<byte[]> Accusations =>
         [.. Told.Where(told => told.Kind == Kind.Accusation).Select(told => told.Payload)];
@@ -85,16 +86,16 @@ internal sealed class Puppet : IParticipantHost
     public void Ignore(params Kind[] kinds) => Client.Drops = message => kinds.Contains(KindOf(message)!.Value);
 
     /// <summary>Hands the core a message as if the server had sent it.</summary>
-    public void Tell(Kind kind, byte[] payload) => Participant.ReceiveTruth(Envelopes.Write(kind, 1, payload), NowMs);
+    public void Tell(Kind kind, byte[] payload) => ClientCore.ReceiveTruth(Envelopes.Write(kind, 1, payload), NowMs);
 
     /// <summary>The handle by which the server has introduced another player; 0 if it has not.</summary>
-    public ushort HandleOf(Puppet other) => Participant.FindNeighbour(other.Id)?.Handle ?? 0;
+    public ushort HandleOf(Puppet other) => ClientCore.FindNeighbour(other.Id)?.Handle ?? 0;
 
     public void SendTruth(ReadOnlySpan<byte> message)
     {
         Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(message, out var view));
         (view.HasTarget ? Relayed : Told).Add((view.Header.Kind, view.Payload.ToArray()));
-        if (view is { Header.Kind: Kind.Reflex, HasTarget: false })
+        if (view is { Header.Kind: Kind.Motion, HasTarget: false })
             StatesTold.Add((view.Header.Sequence, view.Payload.ToArray()));
         if (!view.HasTarget || !_arena.RelaysSignalsOnly || view.Header.Kind == Kind.Signal)
             Client.SendTruth(message);
@@ -145,13 +146,13 @@ internal sealed class Puppet : IParticipantHost
 }
 
 /// <summary>The game's rules as a changed client has them: nothing looks wrong to it.</summary>
-internal sealed class Lawless(IReflexRules rules) : IReflexRules
+internal sealed class Lawless(IMotionRules rules) : IMotionRules
 {
     public int StateSizeBytes => rules.StateSizeBytes;
 
     public int TickRateHz => rules.TickRateHz;
 
-    public ReflexPosition Position(ReadOnlySpan<byte> state) => rules.Position(state);
+    public Position Position(ReadOnlySpan<byte> state) => rules.Position(state);
 
     public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
         Verdict.Ignore;

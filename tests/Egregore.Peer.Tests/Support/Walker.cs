@@ -9,7 +9,7 @@ internal sealed class Walker(Puppet host)
 {
     private readonly byte[] _bytes = new byte[MoveState.SizeBytes];
 
-    public MoveState State { get; set; } = Spawn(host.Participant.Self);
+    public MoveState State { get; set; } = Spawn(host.ClientCore.Self);
 
     public void Step()
     {
@@ -24,7 +24,7 @@ internal sealed class Walker(Puppet host)
         State = VoxelMovement.Step(
             State,
             input,
-            new VoxelWorld(host.Game.Terrain, host.Participant.Cache.Db.Table<Block, ulong>()),
+            new VoxelWorld(host.Game.Terrain, host.ClientCore.Cache.Db.Table<Block, ulong>()),
             MovementLimits.Default
         );
     }
@@ -32,6 +32,6 @@ internal sealed class Walker(Puppet host)
     public void Send()
     {
         State.Write(_bytes);
-        host.Participant.SendReflex(_bytes, host.NowMs);
+        host.ClientCore.SendMotion(_bytes, host.NowMs);
     }
 }

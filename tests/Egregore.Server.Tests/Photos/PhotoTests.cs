@@ -295,7 +295,7 @@ public sealed class PhotoTests
         var state = LineGame.State(0, 0);
         System.Buffers.Binary.BinaryPrimitives.WriteInt32LittleEndian(state.AsSpan(4), PhotoGame.FloorY << 8);
         var before = server.Report.Stats.Bodies;
-        await client.SendAsync(Kind.Reflex, state, sequence: 1);
+        await client.SendAsync(Kind.Motion, state, sequence: 1);
         await server.WaitAsync(report => report.Stats.Bodies > before);
         return client;
     }

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore.Server.Tests.Support;
 
@@ -58,7 +58,7 @@ internal sealed class LineGame : Game
     }
 
     /// <summary>Tests send states of their own: there is no input, and the server believes the first state.</summary>
-    public sealed class Rules : IMotion, ICrowdStates
+    public sealed class Rules : IMotion, IStateCompression
     {
         public int StateSizeBytes => StateBytes;
 
@@ -81,7 +81,7 @@ internal sealed class LineGame : Game
 
         public void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) { }
 
-        public ReflexPosition Position(ReadOnlySpan<byte> state) =>
+        public Position Position(ReadOnlySpan<byte> state) =>
             new(
                 BinaryPrimitives.ReadInt32LittleEndian(state),
                 BinaryPrimitives.ReadInt32LittleEndian(state[4..]),
@@ -105,7 +105,7 @@ internal sealed class LineGame : Game
 
         public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => state.Slice(12, 6).CopyTo(look);
 
-        public void Unpack(ReflexPosition position, ReadOnlySpan<byte> look, Span<byte> state)
+        public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state)
         {
             BinaryPrimitives.WriteInt32LittleEndian(state, position.X);
             BinaryPrimitives.WriteInt32LittleEndian(state[4..], position.Y);

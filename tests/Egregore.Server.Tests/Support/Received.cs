@@ -1,5 +1,5 @@
 using Egregore.Wire;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore.Server.Tests.Support;
 
@@ -37,10 +37,10 @@ internal sealed record Received(Kind Kind, uint Sequence, byte[] Payload, PeerId
         return value!;
     }
 
-    /// <summary>The one record of a crowd frame.</summary>
-    public (ushort Handle, int X, int Z, byte Look) OnlyRecord(CrowdReader reader)
+    /// <summary>The one record of a motion snapshot.</summary>
+    public (ushort Handle, int X, int Z, byte Look) OnlyRecord(MotionSnapshotReader reader)
     {
-        var crowd = As<CrowdFrame>();
+        var crowd = As<MotionSnapshot>();
         reader.Begin(crowd.CellX, crowd.CellZ);
         Assert.True(reader.TryNext(crowd.States.Span, out var record));
         var seen = (record.Handle, record.X, record.Z, record.Look[0]);

@@ -44,7 +44,7 @@ public sealed class SigningTests
             new byte[64]
         );
         var buffer = new byte[EnvelopeCodec.SizeMax(checkpoint)];
-        var state = EnvelopeCodec.Write(buffer, Kind.Reflex, 1000, new byte[24]);
+        var state = EnvelopeCodec.Write(buffer, Kind.Motion, 1000, new byte[24]);
         var signed = EnvelopeCodec.Write(buffer, Kind.Checkpoint, 1000, table.AsSpan(0, checkpoint));
         Assert.Equal(60.6, state + (signed / 40.0));
     }

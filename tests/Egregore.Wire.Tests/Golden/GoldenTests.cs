@@ -14,12 +14,12 @@ public sealed class GoldenTests
     private static readonly PeerId Alice = new(0x0123456789abcdef, 0xfedcba9876543210);
 
     [Fact]
-    public void A_reflex()
+    public void A_motion()
     {
         var buffer = new byte[64];
         var length = EnvelopeCodec.Write(
             buffer,
-            Kind.Reflex,
+            Kind.Motion,
             0x01020304,
             Enumerable.Range(1, 24).Select(i => (byte)i).ToArray()
         );

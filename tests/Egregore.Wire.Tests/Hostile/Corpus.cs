@@ -24,10 +24,10 @@ internal static class Corpus
     public static Specimen? Of(Kind kind) =>
         kind switch
         {
-            Kind.None or Kind.Reflex or Kind.Batch => null,
+            Kind.None or Kind.Motion or Kind.Batch => null,
             Kind.Reserved14 or Kind.Reserved15 or Kind.Reserved16 => null,
             Kind.Action => Of(typeof(ActionRequest)),
-            Kind.Crowd or Kind.Digest => Of(typeof(CrowdFrame)),
+            Kind.Snapshot or Kind.Digest => Of(typeof(MotionSnapshot)),
             Kind.Account => Of(typeof(Accusation)),
             Kind.Module => Of(typeof(ModuleMessage)),
             Kind.Trust => Of(typeof(TrustSnapshot)),

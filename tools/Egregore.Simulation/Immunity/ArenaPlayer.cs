@@ -38,7 +38,7 @@ internal sealed class ArenaPlayer
         Test = swarm.Join(key, _motion is null ? null : new Arena { Rules = _motion });
         Test.Client.Filter = IsHonest ? null : Send;
         if (settings.Server == 0)
-            Test.Participant.Modules.Add("judges", Judge = new JudgePart());
+            Test.ClientCore.Modules.Add("judges", Judge = new JudgePart());
         _joinedMs = swarm.NowMs;
         _plays = swarm.Next(100);
     }
@@ -87,7 +87,7 @@ internal sealed class ArenaPlayer
         // The game's judgement of a shot is right four times out of five.
         var isQuick = _swarm.Chance(Doing == Cheat.Aim ? 0.8 : 0.2);
         var isGuess = _swarm.Chance(Doing == Cheat.Clairvoyance ? 0.8 : 0.2);
-        Test.Participant.Act(Arena.Calls.Shoot(isQuick ? 90 : 240, !isGuess), Test.Client.NowMs);
+        Test.ClientCore.Act(Arena.Calls.Shoot(isQuick ? 90 : 240, !isGuess), Test.Client.NowMs);
     }
 
     /// <summary>Accuses a player of what it has not done, as a machine would and as a person would.</summary>
@@ -101,7 +101,7 @@ internal sealed class ArenaPlayer
         }
 
         Test.Client.Batch(Envelopes.Write(Kind.Vote, 0, vote));
-        Test.Participant.Report(victim, "cheats");
+        Test.ClientCore.Report(victim, "cheats");
     }
 
     /// <summary>Turns about once a second, and towards the middle when it is outside the arena.</summary>
@@ -140,7 +140,7 @@ internal sealed class ArenaPlayer
             for (var copy = 0; copy < 10; copy++)
                 send(message);
         }
-        else if (Doing == Cheat.None || !isOwn || kind is not (Kind.Reflex or Kind.Checkpoint or Kind.Account))
+        else if (Doing == Cheat.None || !isOwn || kind is not (Kind.Motion or Kind.Checkpoint or Kind.Account))
         {
             send(message);
         }
@@ -148,7 +148,7 @@ internal sealed class ArenaPlayer
         {
             return;
         }
-        else if (Doing == Cheat.Delay && isLink && kind == Kind.Reflex)
+        else if (Doing == Cheat.Delay && isLink && kind == Kind.Motion)
         {
             _swarm.World.Clock.After(Math.Max(0, 800 - (_swarm.NowMs % 1_000)), () => send(message));
         }
@@ -163,7 +163,7 @@ internal sealed class ArenaPlayer
     }
 
     private bool IsWithheld(Kind kind, PeerId receiver, bool isRouted) =>
-        (Doing == Cheat.Withhold && kind != Kind.Reflex)
+        (Doing == Cheat.Withhold && kind != Kind.Motion)
         || (
             kind == Kind.Account && isRouted
                 ? _settings.Witnesses == 0
@@ -182,7 +182,7 @@ internal sealed class ArenaPlayer
     /// <summary>The same message about the other story, signed anew.</summary>
     private byte[] Retell(in EnvelopeView envelope)
     {
-        if (envelope.Header.Kind == Kind.Reflex)
+        if (envelope.Header.Kind == Kind.Motion)
         {
             var count = envelope.Payload.Length / MoveState.SizeBytes;
             var ticks = Enumerable.Range((int)envelope.Header.Sequence + 1 - count, count);

@@ -168,7 +168,7 @@ public sealed class ImmunityRun
         var removals = honest.Count(player => player.Judge!.Removed.Contains(id));
         return cheater.Cheat < Cheat.Equivocate
             ? removals == honest.Count
-            : removals > 0 && removals >= honest.Count(player => player.Test.Participant.IsDirect(id));
+            : removals > 0 && removals >= honest.Count(player => player.Test.ClientCore.IsDirect(id));
     }
 
     /// <summary>All colluders accuse the same honest player.</summary>

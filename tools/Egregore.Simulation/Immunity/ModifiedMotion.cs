@@ -24,10 +24,10 @@ internal sealed class ModifiedMotion(int tickRateHz) : ArenaMotion(tickRateHz), 
     /// <summary>The state that an equivocating client shows to half of its neighbours.</summary>
     public byte[] OtherStory(uint tick) => _otherStory[(int)tick - 1];
 
-    Verdict IReflexRules.Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
+    Verdict IMotionRules.Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
         Verdict.Accept;
 
-    Verdict IReflexRules.CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks) =>
+    Verdict IMotionRules.CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks) =>
         Verdict.Accept;
 
     void IMotion.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next)

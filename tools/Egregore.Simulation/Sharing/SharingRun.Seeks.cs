@@ -31,7 +31,7 @@ public sealed partial class SharingRun
         var things = Enumerable.Range(0, _settings.Old).Select(i => Certify(i, electors)).ToImmutableArray();
         var shelf = new Shelf { Things = things }.ToArray();
         foreach (var player in _honest)
-            player.Test.Participant.Modules.Restore(ModuleName, shelf, player.Test.Client.NowMs);
+            player.Test.ClientCore.Modules.Restore(ModuleName, shelf, player.Test.Client.NowMs);
     }
 
     private KeptThing Certify(int number, EcdsaP256[] electors)
@@ -100,7 +100,7 @@ public sealed partial class SharingRun
         }
 
         _result.RoutedMessages++;
-        _result.RoutedLinks += player.Participant.Mesh.Options.FarRouteTtl - envelope.Header.Ttl + 1;
+        _result.RoutedLinks += player.ClientCore.Mesh.Options.FarRouteTtl - envelope.Header.Ttl + 1;
     }
 
     private void Replace()

@@ -106,14 +106,14 @@ public sealed partial class SharingRun
                 ? new MaliciousPlayer(this, test.Client.Key)
                 : new ContentClient(new ContentOptions { ThingsMax = _settings.Room })
         );
-        test.Participant.Modules.Add(ModuleName, player.Part);
+        test.ClientCore.Modules.Add(ModuleName, player.Part);
         (isMalicious ? _malicious : _honest).Add(player);
         if (_settings.Seeks > 0)
             test.Client.Arriving = (_, message) => CountHops(test, message);
         if (isMalicious)
             return;
         player.Content.Accepted += creation => OnAccepted(player, ContentId.Of(creation.ToArray()));
-        test.Participant.SharedChanged += key => _writes[key].Reach(test.Id, Swarm.NowMs);
+        test.ClientCore.SharedChanged += key => _writes[key].Reach(test.Id, Swarm.NowMs);
     }
 
     private void OnAccepted(Player player, ContentId creation)
@@ -139,10 +139,7 @@ public sealed partial class SharingRun
         var writer = Swarm.Pick(_honest).Test;
         var key = number.ToString(CultureInfo.InvariantCulture);
         _writes.Add(key, new Spread(Swarm.NowMs));
-        Swarm.Require(
-            writer.Participant.Share(key, writer.Name, writer.Client.NowMs),
-            $"{writer.Name} could not write"
-        );
+        Swarm.Require(writer.ClientCore.Share(key, writer.Name, writer.Client.NowMs), $"{writer.Name} could not write");
     }
 
     private void Attack()

@@ -26,7 +26,7 @@ internal sealed class CheatingBot(Cheat cheat) : IBotHooks
         return bots;
     }
 
-    public (IMotion Motion, IParticipantHost Host) Wrap(IMotion motion, IParticipantHost host, long nowMs)
+    public (IMotion Motion, IClientCoreHost Host) Wrap(IMotion motion, IClientCoreHost host, long nowMs)
     {
         if (!CheatingMotion.Knows(motion, cheat))
             throw new EgregoreEnvironmentException("this game has nothing to fly over or walk through");

@@ -4,7 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Tools;
 
 /// <summary>A changed client's way to the others: steps come late, or differ from one neighbour to the next.</summary>
-internal sealed class CheatingHost(IParticipantHost host, Cheat cheat, IMotion rules) : IParticipantHost
+internal sealed class CheatingHost(IClientCoreHost host, Cheat cheat, IMotion rules) : IClientCoreHost
 {
     private const int HoldMs = 800;
     private const int HeldMax = 1_000;
@@ -18,7 +18,7 @@ internal sealed class CheatingHost(IParticipantHost host, Cheat cheat, IMotion r
         if (nowMs % 1_000 < HoldMs)
             return;
         while (_held.TryDequeue(out var held))
-            host.SendLink(held.Peer, LinkChannel.Reflex, held.Message);
+            host.SendLink(held.Peer, LinkChannel.Motion, held.Message);
     }
 
     public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message)
@@ -26,7 +26,7 @@ internal sealed class CheatingHost(IParticipantHost host, Cheat cheat, IMotion r
         if (
             cheat is Cheat.Delay or Cheat.Equivocate
             && EnvelopeCodec.TryRead(message, out var view) == VerifyError.None
-            && view.Header.Kind == Kind.Reflex
+            && view.Header.Kind == Kind.Motion
         )
         {
             if (cheat == Cheat.Delay && _held.Count < HeldMax)
@@ -42,7 +42,7 @@ internal sealed class CheatingHost(IParticipantHost host, Cheat cheat, IMotion r
                 for (var at = 1; at < states.Length; at += rules.StateSizeBytes)
                     states[at] ^= 0x20;
                 var other = new byte[EnvelopeCodec.SizeMax(states.Length)];
-                var length = EnvelopeCodec.Write(other, Kind.Reflex, view.Header.Sequence, states);
+                var length = EnvelopeCodec.Write(other, Kind.Motion, view.Header.Sequence, states);
                 host.SendLink(peer, channel, other.AsSpan(0, length));
                 return;
             }

@@ -1,20 +1,20 @@
 using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore.Tools;
 
 /// <summary>
 /// A game's movement as a changed client has it: it does what the rules forbid, and signs it like any other step.
 /// </summary>
-internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ICrowdStates
+internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, IStateCompression
 {
     private const int JumpEvery = 40;
     private const int RiseUnits = MoveState.BlockUnits / 8;
     private const int RiseMaxUnits = 8 * MoveState.BlockUnits;
 
-    private readonly ICrowdStates _crowd = WholeCrowdStates.Of(rules);
+    private readonly IStateCompression _crowd = UncompressedStates.Of(rules);
     private readonly byte[] _between = new byte[rules.StateSizeBytes];
     private int _steps;
     private int? _ground;
@@ -41,7 +41,7 @@ internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ICro
 
     public void BeginTick(long worldTimeMs) => rules.BeginTick(worldTimeMs);
 
-    public ReflexPosition Position(ReadOnlySpan<byte> state) => rules.Position(state);
+    public Position Position(ReadOnlySpan<byte> state) => rules.Position(state);
 
     public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
         rules.Check(previous, next, ticks, world);
@@ -98,7 +98,7 @@ internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ICro
 
     public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => _crowd.Pack(state, look);
 
-    public void Unpack(ReflexPosition position, ReadOnlySpan<byte> look, Span<byte> state) =>
+    public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state) =>
         _crowd.Unpack(position, look, state);
 
     public bool TryStart(PeerId peer, Database world, Span<byte> state) => rules.TryStart(peer, world, state);

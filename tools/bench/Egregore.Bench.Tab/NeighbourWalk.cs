@@ -11,7 +11,7 @@ public sealed class NeighbourWalk
     /// <summary>States a second.</summary>
     public const int RateHz = 20;
 
-    private const int ActionsPerSecond = 30;
+    private const int CallsPerSecond = 30;
 
     private static readonly PeerId Neighbour = new(1, 2);
 
@@ -39,7 +39,7 @@ public sealed class NeighbourWalk
     /// <returns>Whether the neighbour is found honest, which it is.</returns>
     public bool Watch()
     {
-        var watch = new Watch(RateHz, ActionsPerSecond, 0);
+        var watch = new Watch(RateHz, CallsPerSecond, 0);
         var chain = new ChainVerifier(Neighbour);
         Span<byte> state = stackalloc byte[MoveState.SizeBytes];
         for (var i = 1; i < _states.Length; i++)

@@ -154,7 +154,7 @@ public sealed class ContentArea : IBenchArea
                 }
             );
         }
-        var (book, taste, times) = (memories.Export(), new TasteModel(), new double[Agents]);
+        var (book, taste, times) = (memories.Export(), new PreferenceModel(), new double[Agents]);
         for (var i = 0; i < times.Length; i++)
         {
             var started = Stopwatch.GetTimestamp();

@@ -49,7 +49,9 @@ public sealed class PreferencesArea : IBenchArea
 
     private static (double Rmse, double LearnMs) Run(Line[] known, Line[] asked)
     {
-        var taste = new TasteModel(new TasteOptions { PlayersMax = int.MaxValue, CreationsMax = int.MaxValue });
+        var taste = new PreferenceModel(
+            new PreferenceOptions { PlayersMax = int.MaxValue, CreationsMax = int.MaxValue }
+        );
         foreach (var line in known)
             taste.Rate(line.Player, 1, line.Creation, [], line.Stars);
         var started = Stopwatch.GetTimestamp();

@@ -6,7 +6,7 @@ using Egregore.Wire;
 namespace Egregore.Bench;
 
 /// <summary>
-/// <c>wire.*</c>: one reflex state, as a peer sends it 20 to 60 times a second: its bytes with its part of the signed
+/// <c>wire.*</c>: one motion state, as a peer sends it 20 to 60 times a second: its bytes with its part of the signed
 /// checkpoints, what decoding allocates, and encoding and decoding against Google.FlatBuffers and MemoryPack, each with
 /// the layout and the calls that suit it best.
 /// </summary>
@@ -97,7 +97,7 @@ public sealed class WireArea : IBenchArea
         {
             var state = new byte[PlayerState.SizeBytes];
             StateAt(tick).Write(state);
-            bytes += EnvelopeCodec.Write(buffer, Kind.Reflex, tick, state);
+            bytes += EnvelopeCodec.Write(buffer, Kind.Motion, tick, state);
             if (!chain.TryAppend(tick, state))
                 throw new BenchException("The chain refused a state.");
             if (tick % StatesPerCheckpoint == 0 && chain.TryCheckpoint(out var checkpoint))

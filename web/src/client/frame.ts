@@ -23,7 +23,7 @@ export interface TabExports {
   ask(query: string, args: Uint8Array): Uint8Array;
   /** How far rows are watched, in cells around the player's own. */
   view(cells: number): void;
-  /** JSON of {@link LinkFigures}. */
+  /** JSON of {@link LinkMetrics}. */
   figures(): string;
   /** JSON of {@link StateTrace}. */
   trace(): string;
@@ -48,7 +48,7 @@ export interface TabExports {
 }
 
 /** How other players are reached. */
-export interface LinkFigures {
+export interface LinkMetrics {
   /** Movement ticks since the player came. */
   tick: number;
   /** Who decides movement. */

@@ -8,7 +8,7 @@ import { socketClose, socketCounters } from '../edge/socket';
 import { storeOnDegraded } from '../edge/store';
 import { showBanner } from './banner';
 import { camelCase, type GameDescription } from './description';
-import type { LinkFigures, StateTrace, TabExports } from './frame';
+import type { LinkMetrics, StateTrace, TabExports } from './frame';
 import * as format from './frame_generated';
 import { RecordType, TruthState } from './frame_generated';
 import { Module } from './module';
@@ -24,7 +24,7 @@ const FAILED_STEPS_MAX = 5;
 const REFUSALS_MAX = 3;
 /** Notices that wait for somebody to listen. */
 const NOTICES_MAX = 8;
-/** Cells around the player's own whose rows are watched: `RowsInSight.RadiusDefault`. */
+/** Cells around the player's own whose rows are watched: `RelevantRows.RadiusDefault`. */
 const VIEW_DEFAULT = 6;
 
 export type Status = 'live' | 'connecting' | 'refused';
@@ -67,7 +67,7 @@ export type Query = (...args: unknown[]) => unknown;
 export type Wish = Record<string, unknown> | (() => Record<string, unknown>);
 
 /** Figures for a panel that shows how the game is connected. */
-export interface Figures extends LinkFigures {
+export interface Figures extends LinkMetrics {
   /** Round trip to the server. */
   serverMs: number | null;
   /** Counters since the page opened. */
@@ -380,7 +380,7 @@ export class World {
 
   figures(): Figures {
     return {
-      ...(JSON.parse(this.#tab.figures()) as LinkFigures),
+      ...(JSON.parse(this.#tab.figures()) as LinkMetrics),
       serverMs: this.#rttMs,
       socket: { ...socketCounters() },
       rtc: { ...rtcLinks().counters },

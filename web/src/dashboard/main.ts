@@ -112,7 +112,7 @@ function show(report: WorldReport): void {
     [
       `${formatCount(stats.messagesInPerSecond)} in`,
       `${formatCount(stats.messagesOutPerSecond)} out`,
-      `${formatCount(stats.actionsPerSecond)} actions`,
+      `${formatCount(stats.callsPerSecond)} actions`,
     ].join(' · '),
   );
   text('bytes', formatBytes(stats.bytesInPerSecond + stats.bytesOutPerSecond));

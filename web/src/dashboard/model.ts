@@ -96,7 +96,7 @@ const SHAPE: WorldReport = {
     messagesOutPerSecond: 0,
     bytesInPerSecond: 0,
     bytesOutPerSecond: 0,
-    actionsPerSecond: 0,
+    callsPerSecond: 0,
     statesAccepted: 0,
     statesRejected: 0,
     commandsWaiting: 0,

@@ -71,7 +71,7 @@ export interface WorldStats {
   messagesOutPerSecond: number;
   bytesInPerSecond: number;
   bytesOutPerSecond: number;
-  actionsPerSecond: number;
+  callsPerSecond: number;
   statesAccepted: number;
   statesRejected: number;
   commandsWaiting: number;

@@ -4,13 +4,13 @@ import type { ZoneInfo } from './types';
 
 const UNITS_PER_CELL = 16;
 
-/** By `LoadStep` in src/core/Egregore.World/Zones/LoadLadder.cs. */
+/** By `LoadStep` in src/core/Egregore.World/Zones/LoadShedder.cs. */
 const STEPS: Record<string, string> = {
   Normal: 'no',
   NoExtras: '1 of 4: no pictures',
   FewerUpdates: '2 of 4: half as many updates',
   Split: '3 of 4: splits where it can',
-  SlowTime: '4 of 4: slower time',
+  TimeDilation: '4 of 4: slower time',
 };
 
 /** The dashboard's part on zones. A world that is whole has none. */

@@ -16,14 +16,14 @@ export enum Kind {
   Ping = 8,
   Pong = 9,
   Signal = 10,
-  Crowd = 11,
+  Snapshot = 11,
   Neighbours = 12,
   MeshReport = 13,
   Reserved14 = 14,
   Reserved15 = 15,
   Reserved16 = 16,
   Accusation = 17,
-  Unseen = 18,
+  MissingPlayers = 18,
   Attend = 19,
   PeerJoin = 20,
   PeerLeave = 21,
@@ -31,7 +31,7 @@ export enum Kind {
   StateSync = 23,
   Gossip = 24,
   Heartbeat = 25,
-  Reflex = 26,
+  Motion = 26,
   Checkpoint = 27,
   GossipHave = 28,
   GossipWant = 29,
@@ -2175,22 +2175,22 @@ static createRow(builder:flatbuffers.Builder, bytesOffset:flatbuffers.Offset):fl
 }
 }
 
-export class CrowdFrame {
+export class MotionSnapshot {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):CrowdFrame {
+  __init(i:number, bb:flatbuffers.ByteBuffer):MotionSnapshot {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsCrowdFrame(bb:flatbuffers.ByteBuffer, obj?:CrowdFrame):CrowdFrame {
-  return (obj || new CrowdFrame()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsMotionSnapshot(bb:flatbuffers.ByteBuffer, obj?:MotionSnapshot):MotionSnapshot {
+  return (obj || new MotionSnapshot()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsCrowdFrame(bb:flatbuffers.ByteBuffer, obj?:CrowdFrame):CrowdFrame {
+static getSizePrefixedRootAsMotionSnapshot(bb:flatbuffers.ByteBuffer, obj?:MotionSnapshot):MotionSnapshot {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new CrowdFrame()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new MotionSnapshot()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 tick():number {
@@ -2223,7 +2223,7 @@ statesArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-static startCrowdFrame(builder:flatbuffers.Builder) {
+static startMotionSnapshot(builder:flatbuffers.Builder) {
   builder.startObject(4);
 }
 
@@ -2255,37 +2255,37 @@ static startStatesVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static endCrowdFrame(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endMotionSnapshot(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createCrowdFrame(builder:flatbuffers.Builder, tick:number, cellX:number, cellZ:number, statesOffset:flatbuffers.Offset):flatbuffers.Offset {
-  CrowdFrame.startCrowdFrame(builder);
-  CrowdFrame.addTick(builder, tick);
-  CrowdFrame.addCellX(builder, cellX);
-  CrowdFrame.addCellZ(builder, cellZ);
-  CrowdFrame.addStates(builder, statesOffset);
-  return CrowdFrame.endCrowdFrame(builder);
+static createMotionSnapshot(builder:flatbuffers.Builder, tick:number, cellX:number, cellZ:number, statesOffset:flatbuffers.Offset):flatbuffers.Offset {
+  MotionSnapshot.startMotionSnapshot(builder);
+  MotionSnapshot.addTick(builder, tick);
+  MotionSnapshot.addCellX(builder, cellX);
+  MotionSnapshot.addCellZ(builder, cellZ);
+  MotionSnapshot.addStates(builder, statesOffset);
+  return MotionSnapshot.endMotionSnapshot(builder);
 }
 }
 
-export class Unseen {
+export class MissingPlayers {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Unseen {
+  __init(i:number, bb:flatbuffers.ByteBuffer):MissingPlayers {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsUnseen(bb:flatbuffers.ByteBuffer, obj?:Unseen):Unseen {
-  return (obj || new Unseen()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsMissingPlayers(bb:flatbuffers.ByteBuffer, obj?:MissingPlayers):MissingPlayers {
+  return (obj || new MissingPlayers()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsUnseen(bb:flatbuffers.ByteBuffer, obj?:Unseen):Unseen {
+static getSizePrefixedRootAsMissingPlayers(bb:flatbuffers.ByteBuffer, obj?:MissingPlayers):MissingPlayers {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Unseen()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new MissingPlayers()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 handles(index: number):number|null {
@@ -2303,7 +2303,7 @@ handlesArray():Uint16Array|null {
   return offset ? new Uint16Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-static startUnseen(builder:flatbuffers.Builder) {
+static startMissingPlayers(builder:flatbuffers.Builder) {
   builder.startObject(1);
 }
 
@@ -2328,15 +2328,15 @@ static startHandlesVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(2, numElems, 2);
 }
 
-static endUnseen(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endMissingPlayers(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createUnseen(builder:flatbuffers.Builder, handlesOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Unseen.startUnseen(builder);
-  Unseen.addHandles(builder, handlesOffset);
-  return Unseen.endUnseen(builder);
+static createMissingPlayers(builder:flatbuffers.Builder, handlesOffset:flatbuffers.Offset):flatbuffers.Offset {
+  MissingPlayers.startMissingPlayers(builder);
+  MissingPlayers.addHandles(builder, handlesOffset);
+  return MissingPlayers.endMissingPlayers(builder);
 }
 }
 

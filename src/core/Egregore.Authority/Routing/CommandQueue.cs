@@ -8,7 +8,7 @@ internal sealed class CommandQueue(int capacity)
 {
     private readonly Lock _lock = new();
     private readonly Queue<Command> _queue = new();
-    private readonly AddressPlaces _places = new(capacity, perAddressMax: 0);
+    private readonly AddressSlots _places = new(capacity, perAddressMax: 0);
 
     /// <summary>Wakes the loop; set by it before the first command.</summary>
     public Action? Woken { get; set; }
@@ -31,7 +31,7 @@ internal sealed class CommandQueue(int capacity)
     {
         lock (_lock)
         {
-            if (command.Type != CommandType.Closed && _places.TryTake(command.Connection.Address) != PlaceResult.Taken)
+            if (command.Type != CommandType.Closed && _places.TryTake(command.Connection.Address) != SlotResult.Taken)
             {
                 return false;
             }

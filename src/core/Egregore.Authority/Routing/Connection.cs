@@ -32,7 +32,7 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
         Math.Max(4 * limits.BytesPerSecond, limits.MessageBytesMax),
         nowMs
     );
-    public TokenBucket Actions = new(limits.ActionsPerSecond, 2 * limits.ActionsPerSecond, nowMs);
+    public TokenBucket Actions = new(limits.CallsPerSecond, 2 * limits.CallsPerSecond, nowMs);
 
     /// <summary>Votes and accusations. Neighbours provoke them, so they do not count as reducer calls.</summary>
     public TokenBucket Reports = new(ReportsPerSecond, 2 * ReportsPerSecond, nowMs);

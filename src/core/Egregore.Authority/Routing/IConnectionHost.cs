@@ -10,7 +10,7 @@ internal interface IConnectionHost
     long NowMs { get; }
 
     /// <summary>The places of its connections, which no other host's can take.</summary>
-    AddressPlaces Places { get; }
+    AddressSlots Places { get; }
 
     /// <summary>
     /// Whether its messages are decided at once, so that each is read when it comes. Otherwise they wait for the next

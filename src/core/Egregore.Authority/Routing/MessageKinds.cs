@@ -69,10 +69,10 @@ internal static class MessageKinds
 {
     private static readonly MessageKind?[] ByKind = Index(
         new(Kind.Batch, "batch") { OnConnection = MessageRouter.OnBatch },
-        new(Kind.Reflex, "motion state") { OnConnection = MessageRouter.OnStates },
+        new(Kind.Motion, "motion state") { OnConnection = MessageRouter.OnStates },
         new(Kind.Ping, "ping") { OnConnection = MessageRouter.OnPing },
         new(Kind.MeshReport, "link report") { OnConnection = MessageRouter.OnLinkReport },
-        new(Kind.Unseen, "list of missing players") { OnConnection = MessageRouter.OnMissingPlayers },
+        new(Kind.MissingPlayers, "list of missing players") { OnConnection = MessageRouter.OnMissingPlayers },
         new(Kind.Trust, "trust snapshot") { OnConnection = MessageRouter.OnTrustRequest },
         new(Kind.Checkpoint, "checkpoint") { OnConnection = MessageRouter.OnCheckpoint },
         new(Kind.Accusation, "accusation") { Budget = Budget.Reports, OnConnection = MessageRouter.OnAccusation },

@@ -42,7 +42,7 @@ internal sealed partial class MessageRouter
     )
     {
         connection.BatchHasState = connection.IsInBatch;
-        var size = router._game.Reflex?.StateSizeBytes ?? 0;
+        var size = router._game.Motion?.StateSizeBytes ?? 0;
         var count = size == 0 ? 0 : payload.Length / size;
         if (
             count is 0 or > ProtocolLimits.StatesTogetherMax
@@ -56,7 +56,7 @@ internal sealed partial class MessageRouter
         for (var i = 0; i < count; i++)
         {
             var tick = header.Sequence - (uint)(count - 1 - i);
-            if (session.Reflexes.TryAdd(tick, payload.Slice(i * size, size)))
+            if (session.MotionStates.TryAdd(tick, payload.Slice(i * size, size)))
                 continue;
             Refuse(connection, RefusalCode.RateLimited, tick, "too many states");
             break;
@@ -123,14 +123,14 @@ internal sealed partial class MessageRouter
     )
     {
         if (
-            Unseen.TryRead(payload, out var unseen) != VerifyError.None
-            || unseen!.Handles.Length > ProtocolLimits.UnseenMax
+            MissingPlayers.TryRead(payload, out var missingPlayers) != VerifyError.None
+            || missingPlayers!.Handles.Length > ProtocolLimits.MissingPlayersMax
         )
         {
             return false;
         }
 
-        session.Unseen = [.. unseen.Handles];
+        session.MissingPlayers = [.. missingPlayers.Handles];
         return true;
     }
 
@@ -188,7 +188,7 @@ internal sealed partial class MessageRouter
         ReadOnlySpan<byte> payload
     )
     {
-        if (router._game.Reflex is not { } rules || MovementProof.Verify(payload, rules) is not { } proof)
+        if (router._game.Motion is not { } rules || MovementProof.Verify(payload, rules) is not { } proof)
             return false;
         ServerMeter.Proofs.Add(1);
         var (conduct, nowMs) = (router._services.Conduct, connection.LastReceivedMs);

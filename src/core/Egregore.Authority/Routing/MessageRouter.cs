@@ -9,7 +9,7 @@ namespace Egregore.Authority.Routing;
 
 /// <summary>
 /// Where a client's message goes. Runs on the connection's reading thread: pings are answered and other peers' messages
-/// forwarded at once, what truth has to decide is queued for the world's loop, reflex states wait for its next tick.
+/// forwarded at once, what truth has to decide is queued for the world's loop, motion states wait for its next tick.
 /// </summary>
 internal sealed partial class MessageRouter(
     AuthorityOptions options,
@@ -17,7 +17,7 @@ internal sealed partial class MessageRouter(
     SessionTable sessions,
     CommandQueue commands,
     AuthorityServices services,
-    ZoneGuests? guests
+    ZoneGhosts? ghosts
 ) : IConnectionHost
 {
     /// <summary>Version of the protocol that Hello.protocol names; 0 there says nothing.</summary>
@@ -38,7 +38,7 @@ internal sealed partial class MessageRouter(
 
     public AuthorityOptions Limits => options;
 
-    public AddressPlaces Places => _services.Slots;
+    public AddressSlots Places => _services.Slots;
 
     public bool IsPrompt => false;
 
@@ -198,7 +198,7 @@ internal sealed partial class MessageRouter(
         }
 
         // Its steps would be taken for cheating.
-        if (hello.Motion != 0 && hello.Motion != _game.Reflex?.Fingerprint)
+        if (hello.Motion != 0 && hello.Motion != _game.Motion?.Fingerprint)
         {
             Turn(connection, RefusalCode.VersionMismatch, $"players of {_gameId} move by other rules now: update it");
             return;
@@ -246,7 +246,7 @@ internal sealed partial class MessageRouter(
         }
 
         var other = _sessions.Find(target);
-        if (other?.Connection is null && guests?.TryRelay(session.Peer, target, envelope) == true)
+        if (other?.Connection is null && ghosts?.TryRelay(session.Peer, target, envelope) == true)
             return;
         var result = (other == session ? null : other?.Connection?.Relay(envelope, session.Peer)) ?? RelayResult.Gone;
         switch (result)

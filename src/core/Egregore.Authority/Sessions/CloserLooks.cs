@@ -25,14 +25,14 @@ internal sealed class CloserLooks(
     // Whom nobody accuses may send half a second at once.
     private readonly int _together = Math.Min(motionRateHz / 2, ProtocolLimits.StatesTogetherMax);
 
-    private readonly int _every = Math.Max(1, motionRateHz / options.HybridCrowdRateHz);
+    private readonly int _every = Math.Max(1, motionRateHz / options.HybridSnapshotRateHz);
     private long _drawnMs;
     private long _watchingUntilMs;
 
     /// <summary>Whether somebody sends each step as it is made.</summary>
     public bool IsWatching(long nowMs) => nowMs < _watchingUntilMs;
 
-    /// <summary>Asks for what a crowd frame needs, unless that comes already.</summary>
+    /// <summary>Asks for what a motion snapshot needs, unless that comes already.</summary>
     public void Look(Session session, long nowMs) => Look(session, _every, 1, GlanceMs, nowMs);
 
     /// <summary>Asks for each step as it is made.</summary>

@@ -106,7 +106,7 @@ internal sealed class Overseer(AuthorityOptions options, int motionRateHz, Condu
         Session session,
         AccountVerdict verdict,
         ReadOnlySpan<byte> account,
-        IReflexRules rules,
+        IMotionRules rules,
         long nowMs
     )
     {
@@ -165,7 +165,7 @@ internal sealed class Overseer(AuthorityOptions options, int motionRateHz, Condu
             return;
         }
 
-        session.Watch ??= new Watch(motionRateHz, options.ActionsPerSecond, nowMs);
+        session.Watch ??= new Watch(motionRateHz, options.CallsPerSecond, nowMs);
         // Until the player knows that it was put back, what follows is the same mistake.
         var isNews = verdict.Kind != VerdictKind.Reject || nowMs - session.DoubtedMs >= CorrectionMs;
         if (isNews && verdict.Kind == VerdictKind.Reject)
@@ -186,7 +186,7 @@ internal sealed class Overseer(AuthorityOptions options, int motionRateHz, Condu
     /// <summary>The game's reducer tells how quickly a player hit, or whether it could know what it acted on.</summary>
     public void Noted(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
     {
-        var watch = session.ActionWatch ??= new Watch(motionRateHz, options.ActionsPerSecond, nowMs);
+        var watch = session.ActionWatch ??= new Watch(motionRateHz, options.CallsPerSecond, nowMs);
         if (hitAfterMs is { } visibleMs && watch.Hit(visibleMs, nowMs) is { } suspected)
             conduct.Suspect(session, suspected, nowMs);
         if (watch.Act(couldKnow, nowMs) is { } offence)

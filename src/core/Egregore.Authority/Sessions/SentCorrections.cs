@@ -20,7 +20,7 @@ internal sealed class SentCorrections
     }
 
     /// <summary>Whether a state is the first step from one of them. Each counts once.</summary>
-    public bool TryFollow(ReadOnlySpan<byte> state, IReflexRules rules, Database db, long nowMs)
+    public bool TryFollow(ReadOnlySpan<byte> state, IMotionRules rules, Database db, long nowMs)
     {
         Forget(nowMs);
         for (var i = 0; i < _sent.Count; i++)

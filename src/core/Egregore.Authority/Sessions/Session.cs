@@ -12,7 +12,7 @@ namespace Egregore.Authority.Sessions;
 internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes, long openedMs, int motionRateHz = 20)
 {
     private volatile Connection? _connection;
-    private volatile ushort[]? _unseen;
+    private volatile ushort[]? _missingPlayers;
     private WaitingPing? _ping;
     private uint _sequence;
 
@@ -33,7 +33,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
     }
 
     /// <summary>Holds 1.6 s of movement, and at least 32 states.</summary>
-    public ReflexQueue Reflexes { get; } = new(stateBytes, Math.Max(32, motionRateHz * 8 / 5));
+    public MotionQueue MotionStates { get; } = new(stateBytes, Math.Max(32, motionRateHz * 8 / 5));
 
     /// <summary>Links as the peer reported them last; shown on the dashboard.</summary>
     public MeshLink[] Links { get; set; } = [];
@@ -42,10 +42,10 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
     public int RttMs { get; set; }
 
     /// <summary>Players in sight whom only truth can show, as the peer said; null: the loop has taken it.</summary>
-    public ushort[]? Unseen
+    public ushort[]? MissingPlayers
     {
-        get => _unseen;
-        set => _unseen = value;
+        get => _missingPlayers;
+        set => _missingPlayers = value;
     }
 
     /// <summary>A ping that is answered with truth's next words.</summary>
@@ -78,7 +78,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
     public bool IsOpen { get; set; }
 
     /// <summary>When its client was last told of a zone ahead, and where the player stood then.</summary>
-    public (long AtMs, ReflexPosition Position) Announced { get; set; }
+    public (long AtMs, Position Position) Announced { get; set; }
 
     /// <summary>Whether the player goes to another zone: what it asks for is done there.</summary>
     public bool IsMoving { get; set; }
@@ -86,7 +86,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
     /// <summary>Short id in the crowd; 0: none.</summary>
     public ushort Handle { get; set; }
 
-    /// <summary>The last accepted reflex state; empty: none yet.</summary>
+    /// <summary>The last accepted motion state; empty: none yet.</summary>
     public byte[] LastState { get; set; } = [];
 
     public uint LastTick { get; set; }
@@ -103,7 +103,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
     public bool MovedSinceKept { get; set; }
 
     /// <summary>Until when the loop must be told again whom the peer cannot see.</summary>
-    public long UnseenUntilMs { get; set; }
+    public long MissingPlayersUntilMs { get; set; }
 
     /// <summary>Until when the peer was asked for more of its movement.</summary>
     public long LookedAtUntilMs { get; set; }

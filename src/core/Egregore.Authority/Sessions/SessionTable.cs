@@ -14,7 +14,7 @@ internal sealed class SessionTable(AuthorityOptions options)
     private readonly ConcurrentDictionary<long, Connection> _connections = new();
     private long _lastConnection;
     private volatile Session[] _all = [];
-    private readonly AddressPlaces _places = new(options.SessionsMax, options.ConnectionsPerAddressMax);
+    private readonly AddressSlots _places = new(options.SessionsMax, options.ConnectionsPerAddressMax);
 
     public int Count => _byId.Count;
 
@@ -37,7 +37,7 @@ internal sealed class SessionTable(AuthorityOptions options)
     public Session? Find(ulong id) => _byId.GetValueOrDefault(id);
 
     /// <summary>Whether an address may have another session.</summary>
-    public PlaceResult Look(string address) => _places.Look(address);
+    public SlotResult Look(string address) => _places.Look(address);
 
     public void Add(Session session)
     {

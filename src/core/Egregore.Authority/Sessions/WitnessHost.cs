@@ -22,7 +22,7 @@ namespace Egregore.Authority.Sessions;
 /// <param name="overseer">Is told what truth finds.</param>
 /// <param name="drawInSight">Draws one of those whom a player sees; null: the lot fell on nobody.</param>
 internal sealed class WitnessHost(
-    IReflexRules rules,
+    IMotionRules rules,
     AuthorityOptions options,
     RandomSource random,
     SessionTable sessions,
@@ -142,7 +142,7 @@ internal sealed class WitnessHost(
     private void BeginAfterCorrection(Session player, Witnessed witnessed, long nowMs)
     {
         var rejected = player.RejectedStates - witnessed.RejectedStates;
-        witnessed.Unchecked += Math.Max(0, witnessed.Path.CountUnseen() - rejected);
+        witnessed.Unchecked += Math.Max(0, witnessed.Path.CountMissingPlayers() - rejected);
         witnessed.Path.Begin(player.LastTick);
         if (witnessed.Unchecked <= _uncheckedMax)
             return;

@@ -39,7 +39,7 @@ internal static class ServerMeter
     public static readonly Counter<long> RejectedStates = Meter.CreateCounter<long>(
         "egregore.reflex.rejected",
         "{state}",
-        "Reflex states that broke the movement rules"
+        "Motion states that broke the movement rules"
     );
     public static readonly Counter<long> Examinations = Meter.CreateCounter<long>(
         "egregore.examinations",

@@ -54,9 +54,9 @@ public sealed record WorldInfo(
 /// <param name="MessagesOutPerSecond">Messages to clients.</param>
 /// <param name="BytesInPerSecond">Bytes from clients, framing included.</param>
 /// <param name="BytesOutPerSecond">Bytes to clients, framing included.</param>
-/// <param name="ActionsPerSecond">Actions for truth.</param>
-/// <param name="StatesAccepted">Reflex states accepted since start.</param>
-/// <param name="StatesRejected">Reflex states refused since start.</param>
+/// <param name="CallsPerSecond">Actions for truth.</param>
+/// <param name="StatesAccepted">Motion states accepted since start.</param>
+/// <param name="StatesRejected">Motion states refused since start.</param>
 /// <param name="CommandsWaiting">Commands that wait for the loop.</param>
 /// <param name="Transaction">The last transaction executed.</param>
 /// <param name="DurableTransaction">The last transaction in the journal.</param>
@@ -84,7 +84,7 @@ public sealed record WorldStats(
     double MessagesOutPerSecond,
     double BytesInPerSecond,
     double BytesOutPerSecond,
-    double ActionsPerSecond,
+    double CallsPerSecond,
     long StatesAccepted,
     long StatesRejected,
     int CommandsWaiting,

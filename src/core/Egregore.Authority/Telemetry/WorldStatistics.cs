@@ -97,7 +97,7 @@ internal sealed class WorldStatistics
     public void Refresh(
         Truth truth,
         SessionTable sessions,
-        CrowdHost? crowd,
+        MotionHost? crowd,
         IReadOnlyList<ZoneInfo> zones,
         int commands,
         long nowMs
@@ -196,7 +196,7 @@ internal sealed class WorldStatistics
             _before.Remove(gone);
     }
 
-    public static SessionInfo Describe(Session session, CrowdHost? crowd)
+    public static SessionInfo Describe(Session session, MotionHost? crowd)
     {
         int x = 0,
             y = 0,

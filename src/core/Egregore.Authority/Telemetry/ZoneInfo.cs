@@ -4,7 +4,7 @@ namespace Egregore.Authority.Telemetry;
 /// <param name="Name">Such as <c>z-1-0</c>; the main world is <c>z-0-0</c>.</param>
 /// <param name="Parent">The zone from which it was split; empty: from none.</param>
 /// <param name="SideCells">Cells along one side.</param>
-/// <param name="SplitOff">Its quarters that are zones of their own, 0 to 4.</param>
+/// <param name="SplitOff">Its quadrants that are zones of their own, 0 to 4.</param>
 /// <param name="Players">Connected to it.</param>
 /// <param name="LoadPercent">Its load.</param>
 /// <param name="Step">What it has given up: a name of <see cref="Zones.LoadStep"/>.</param>

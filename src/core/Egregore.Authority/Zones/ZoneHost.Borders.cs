@@ -10,8 +10,8 @@ internal sealed partial class ZoneHost
 {
     private void TellNeighbours(long nowMs)
     {
-        var relays = Guests.TakeRelays();
-        var wanted = Guests.TakeWanted();
+        var relays = Ghosts.TakeRelays();
+        var wanted = Ghosts.TakeWanted();
         foreach (var (next, neighbour) in _neighbours)
         {
             if (neighbour.Watch is not null && nowMs - neighbour.WatchedMs > WatchedForMs)
@@ -37,14 +37,14 @@ internal sealed partial class ZoneHost
             neighbour.Watch ??= _truth.Watch(from, _sight);
         }
 
-        if (message.Approaches || message.Parcel is not null || message.Land is not null)
+        if (message.Approaches || message.Handoff is not null || message.Land is not null)
             Ask(from, nowMs);
         if (message.News is { } news)
             _truth.Mirror(Read(news), from, nowMs);
         if (message.Crowd is { } crowd)
-            Guests.Take(from, crowd.Bodies, _crowd, _sessions, nowMs);
+            Ghosts.Take(from, crowd.Bodies, _crowd, _sessions, nowMs);
         foreach (var peer in message.Gone)
-            Guests.Forget(from, Read(peer), _crowd);
+            Ghosts.Forget(from, Read(peer), _crowd);
         foreach (var relay in message.Relays)
             Relay(relay.Envelope.Span);
         foreach (var peer in message.Wanted)

@@ -10,7 +10,7 @@ namespace Egregore.Authority.Zones;
 /// One zone among others: players who cross a border go to the next one with all that is theirs, and both sides see
 /// each other.
 /// </summary>
-/// <remarks>Belongs to the world's loop, except for <see cref="Receive"/> and <see cref="Guests"/>.</remarks>
+/// <remarks>Belongs to the world's loop, except for <see cref="Receive"/> and <see cref="Ghosts"/>.</remarks>
 internal sealed partial class ZoneHost
 {
     // A player has to be a whole cell beyond the border, or it would change zones with each step along it.
@@ -35,16 +35,16 @@ internal sealed partial class ZoneHost
     private const int JoinsSentOnMax = 4;
     private const int JoinsCountedMs = 10_000;
     private const int SideCellsLeast = 4;
-    private const int MessageBytesMax = ZoneLand.BytesMax + 1024;
+    private const int MessageBytesMax = ZoneRegions.BytesMax + 1024;
 
     private readonly Truth _truth;
     private readonly ZoneMap _map;
     private readonly ZoneId _zone;
-    private readonly CrowdHost _crowd;
+    private readonly MotionHost _crowd;
     private readonly SessionTable _sessions;
     private readonly AuthorityServices _services;
-    private readonly ZoneMail _mail;
-    private readonly ZoneLand _land;
+    private readonly ZoneMessenger _mail;
+    private readonly ZoneRegions _land;
     private readonly Action<Session, Handoff> _moved;
     private readonly Action _wake;
     private readonly int _sight;
@@ -68,7 +68,7 @@ internal sealed partial class ZoneHost
     public ZoneHost(
         Truth truth,
         ZoneId zone,
-        CrowdHost crowd,
+        MotionHost crowd,
         SessionTable sessions,
         AuthorityServices services,
         int sideCellsMin,
@@ -95,24 +95,24 @@ internal sealed partial class ZoneHost
         _wake = wake;
         _moved = moved;
         _log = log;
-        Guests = new ZoneGuests(truth.Definition.Reflex!.StateSizeBytes) { Woken = wake };
-        crowd.GuestWanted = Guests.Want;
-        _mail = new ZoneMail(truth, services.Zones, wake);
-        _land = new ZoneLand(truth, _mail, sessions, options, sideCellsMin, log);
-        Load = new ZoneLoad(new LoadLadder(options.ZoneLoad, _land), _map, _mail, log);
+        Ghosts = new ZoneGhosts(truth.Definition.Motion!.StateSizeBytes) { Woken = wake };
+        crowd.GhostWanted = Ghosts.Want;
+        _mail = new ZoneMessenger(truth, services.Zones, wake);
+        _land = new ZoneRegions(truth, _mail, sessions, options, sideCellsMin, log);
+        Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _land), _map, _mail, log);
         truth.Drawn = (session, other) =>
             _sessions.Find(session) is { } found && !Stays(found.Peer) && Begin(found, other);
         Resume();
     }
 
     /// <summary>Players of other zones who can be seen here.</summary>
-    public ZoneGuests Guests { get; }
+    public ZoneGhosts Ghosts { get; }
 
     /// <summary>How busy the zone is, and what it has given up.</summary>
     public ZoneLoad Load { get; }
 
     /// <summary>Whether the next tick has something to do.</summary>
-    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || Guests.HasRelays || _truth.IsLandOnTheWay;
+    public bool IsBusy => _departures.Count > 0 || _arrivals.Count > 0 || Ghosts.HasRelays || _truth.IsRegionInTransit;
 
     /// <summary>
     /// Where a player who wants to come in has to go, as a WebSocket's path; null: here. False: it is on its way,
@@ -128,7 +128,7 @@ internal sealed partial class ZoneHost
             { Zone: "" } => null,
             { Zone: var zone } => PathOf(zone),
         };
-        if (place is { Parcel.Length: > 0 } || _sessions.Find(peer) is { IsMoving: true })
+        if (place is { Handoff.Length: > 0 } || _sessions.Find(peer) is { IsMoving: true })
             return false;
         // A player who was away when this zone was merged follows it now.
         return path is not null || _map.IsZone(_zone) || Stays(peer) || !Depart(peer, _zone.Parent, _nowMs);
@@ -205,10 +205,10 @@ internal sealed partial class ZoneHost
         {
             if (departure.Sending || nowMs < departure.RetryAtMs || _truth.DurableTransaction < departure.Transaction)
                 continue;
-            if (_truth.WhereIs(peer) is { Parcel.Length: > 0 } place && place.Number == departure.Number)
+            if (_truth.WhereIs(peer) is { Handoff.Length: > 0 } place && place.Number == departure.Number)
             {
                 // Players who came before their land would be sent back.
-                if (!_truth.IsLandOnTheWay || !_truth.LandTakers.Any(zone => zone.ToString() == place.Zone))
+                if (!_truth.IsRegionInTransit || !_truth.RegionReceivers.Any(zone => zone.ToString() == place.Zone))
                     Send(peer, departure, place);
                 continue;
             }
@@ -223,8 +223,8 @@ internal sealed partial class ZoneHost
     /// <summary>Sends players on, and tells neighbours what they can see.</summary>
     public void Tick(long nowMs)
     {
-        Load.Ladder.Pass(nowMs - _tickedMs);
-        (_truth.LagMs, _tickedMs) = (Load.Ladder.LagMs, nowMs);
+        Load.Shedder.Pass(nowMs - _tickedMs);
+        (_truth.LagMs, _tickedMs) = (Load.Shedder.LagMs, nowMs);
         foreach (var session in _sessions.All)
         {
             if (!Leaves(session))
@@ -240,7 +240,7 @@ internal sealed partial class ZoneHost
         _sweptMs = nowMs;
         foreach (var (peer, _) in _stays.Where(stay => stay.Value <= nowMs))
             _stays.Remove(peer);
-        Guests.Sweep(_crowd, nowMs);
+        Ghosts.Sweep(_crowd, nowMs);
         _land.Tidy(nowMs);
         Look(nowMs);
     }
@@ -275,7 +275,7 @@ internal sealed partial class ZoneHost
     private static string? SplitProblem(Truth truth, int sideCellsMin) =>
         sideCellsMin < SideCellsLeast ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLeast}"
         // Each zone keeps the names of the players who come to it.
-        : truth.TablesThatStay.FirstOrDefault(table => table is not (KeptNames.TableName or Matchmaking.TableName))
+        : truth.TablesThatStay.FirstOrDefault(table => table is not (StoredNames.TableName or Matchmaking.TableName))
             is { } table
             ? $"the rows of {table} have neither a cell nor a player, so a merge would leave them behind"
         : null;
@@ -300,7 +300,7 @@ internal sealed partial class ZoneHost
             return;
         }
 
-        var (next, position) = (_map.Of(cell), _truth.Definition.Reflex!.Position(session.LastState));
+        var (next, position) = (_map.Of(cell), _truth.Definition.Motion!.Position(session.LastState));
         if (position == session.Announced.Position)
             return;
         session.Announced = (nowMs, position);
@@ -373,15 +373,15 @@ internal sealed partial class ZoneHost
     {
         var next = ZoneId.TryParse(place.Zone, out var zone) ? zone : default;
         departure.Sending = true;
-        var parcel = new ZoneParcel
+        var handoff = new ZoneHandoff
         {
             Peer = Write(peer),
             Number = place.Number,
-            Bytes = place.Parcel,
+            Bytes = place.Handoff,
         };
         _mail.Post(
             next,
-            new ZoneMessage { Parcel = parcel },
+            new ZoneMessage { Handoff = handoff },
             (reply, now) => Arrived(peer, departure, next, reply, now),
             (why, now) => SendLater(peer, departure, next, why, now)
         );
@@ -391,7 +391,7 @@ internal sealed partial class ZoneHost
     {
         LogWaits(_log, peer, next, why);
         departure.Sending = false;
-        departure.RetryAtMs = nowMs + ZoneMail.RetryMs;
+        departure.RetryAtMs = nowMs + ZoneMessenger.RetryMs;
     }
 
     private void Arrived(PeerId peer, Departure departure, ZoneId next, ZoneReply reply, long nowMs)
@@ -402,7 +402,7 @@ internal sealed partial class ZoneHost
         }
         else
         {
-            var back = _truth.Arrive(_truth.WhereIs(peer)!.Value.Parcel, departure.Number + 1, nowMs);
+            var back = _truth.Arrive(_truth.WhereIs(peer)!.Value.Handoff, departure.Number + 1, nowMs);
             if (back.Code != RefusalCode.None)
             {
                 // It is refused there again, and may fit in here by then.
@@ -421,7 +421,7 @@ internal sealed partial class ZoneHost
         if (departure.Session is not { } session)
             return;
         if (next != _zone)
-            Guests.SeeOff(session, next, _crowd, nowMs);
+            Ghosts.SeeOff(session, next, _crowd, nowMs);
         var handoff = new Handoff { Path = PathOf(next.ToString()) };
         _moved(session, reply.Ticket.Length == 0 ? handoff : handoff with { Ticket = reply.Ticket, Node = reply.Node });
     }
@@ -437,35 +437,35 @@ internal sealed partial class ZoneHost
             return;
         }
 
-        _truth.Hear(message.Deeds.Select(ZoneMail.Read), nowMs);
+        _truth.Hear(message.Ownerships.Select(ZoneMessenger.Read), nowMs);
         HearNeighbour(from, message, nowMs);
         if (message.Land is { } land)
             _land.Take(land, done, nowMs);
-        else if (message.Parcel is { } parcel)
-            Take(parcel, from, done, nowMs);
+        else if (message.Handoff is { } handoff)
+            Take(handoff, from, done, nowMs);
         else
             done.Send(Reply() with { Merges = Merges(message.RoomPercent) });
     }
 
-    private ZoneReply Reply() => new() { Node = _services.Zones.Node, Deeds = _mail.Deeds };
+    private ZoneReply Reply() => new() { Node = _services.Zones.Node, Ownerships = _mail.Ownerships };
 
     /// <summary>A zone without players may have woken up for this question, and knows no calm period yet.</summary>
     private bool Merges(int roomPercent) =>
         roomPercent > 0
-        && (Load.Ladder.FitsInto(roomPercent) || (_truth.SessionCount == 0 && Load.Ladder.LoadPercent < roomPercent))
+        && (Load.Shedder.FitsInto(roomPercent) || (_truth.SessionCount == 0 && Load.Shedder.LoadPercent < roomPercent))
         && _land.TryReturn();
 
-    private void Take(ZoneParcel parcel, ZoneId from, PendingReply done, long nowMs)
+    private void Take(ZoneHandoff handoff, ZoneId from, PendingReply done, long nowMs)
     {
-        var peer = new PeerId(parcel.Peer.High, parcel.Peer.Low);
-        // A parcel that was taken before is never refused: its player would be in both zones.
+        var peer = new PeerId(handoff.Peer.High, handoff.Peer.Low);
+        // A handoff that was taken before is never refused: its player would be in both zones.
         var outcome =
-            _sessions.Count < _sessionsMax || _truth.WhereIs(peer)?.Number >= parcel.Number
-                ? _truth.Arrive(parcel.Bytes, parcel.Number, nowMs)
-                : new ActionOutcome(RefusalCode.Overloaded, "that part of the world is full", 0);
+            _sessions.Count < _sessionsMax || _truth.WhereIs(peer)?.Number >= handoff.Number
+                ? _truth.Arrive(handoff.Bytes, handoff.Number, nowMs)
+                : new CallOutcome(RefusalCode.Overloaded, "that part of the world is full", 0);
         var isTaken = outcome.Code == RefusalCode.None;
-        var transaction = isTaken ? outcome.Transaction : _truth.TurnAway(peer, parcel.Number, from, nowMs);
-        _arrivals.Add(new Arrival(peer, parcel.Number, transaction, isTaken ? null : outcome.Text, done));
+        var transaction = isTaken ? outcome.Transaction : _truth.TurnAway(peer, handoff.Number, from, nowMs);
+        _arrivals.Add(new Arrival(peer, handoff.Number, transaction, isTaken ? null : outcome.Text, done));
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "player {Peer} stays in its zone: {Why}")]
@@ -478,7 +478,7 @@ internal sealed partial class ZoneHost
 
     /// <param name="session">Null: the player has none here, or an earlier run sent it on.</param>
     /// <param name="number">Of the border that it crosses.</param>
-    /// <param name="transaction">When this is durable, the parcel may leave.</param>
+    /// <param name="transaction">When this is durable, the handoff may leave.</param>
     private sealed class Departure(Session? session, uint number, ulong transaction)
     {
         public Session? Session { get; } = session;

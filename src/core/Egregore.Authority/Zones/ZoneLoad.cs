@@ -4,11 +4,11 @@ using Egregore.World.Zones;
 namespace Egregore.Authority.Zones;
 
 /// <summary>
-/// Feeds a zone's <see cref="LoadLadder"/> and makes its steps visible: in the log, in a meter, and to the main world,
+/// Feeds a zone's <see cref="LoadShedder"/> and makes its steps visible: in the log, in a meter, and to the main world,
 /// which collects all zones for the dashboard.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed partial class ZoneLoad(LoadLadder ladder, ZoneMap map, ZoneMail mail, ILogger log)
+internal sealed partial class ZoneLoad(LoadShedder shedder, ZoneMap map, ZoneMessenger mail, ILogger log)
 {
     private const int TellEveryMs = 5_000;
     private const int ForgottenMs = 3 * TellEveryMs;
@@ -18,7 +18,7 @@ internal sealed partial class ZoneLoad(LoadLadder ladder, ZoneMap map, ZoneMail 
     private (LoadStep Step, long MapVersion, int Players) _told;
     private long _toldMs;
 
-    public LoadLadder Ladder => ladder;
+    public LoadShedder Shedder => shedder;
 
     /// <summary>In the main world: the zones that are awake, by name; the busiest where there are too many.</summary>
     public IReadOnlyList<ZoneInfo> Zones =>
@@ -31,13 +31,13 @@ internal sealed partial class ZoneLoad(LoadLadder ladder, ZoneMap map, ZoneMail 
     /// <summary>Once a second.</summary>
     public void Measure(int threadPercent, int players, long nowMs)
     {
-        var before = ladder.Step;
-        ladder.Measure(threadPercent, players);
-        if (ladder.Step != before)
+        var before = shedder.Step;
+        shedder.Measure(threadPercent, players);
+        if (shedder.Step != before)
         {
-            ServerMeter.ZoneSteps.Add(1, new KeyValuePair<string, object?>("step", ladder.Step.ToString()));
-            var level = ladder.Step > before ? LogLevel.Warning : LogLevel.Information;
-            LogStep(log, level, map.Here, ladder.LoadPercent, before, ladder.Step);
+            ServerMeter.ZoneSteps.Add(1, new KeyValuePair<string, object?>("step", shedder.Step.ToString()));
+            var level = shedder.Step > before ? LogLevel.Warning : LogLevel.Information;
+            LogStep(log, level, map.Here, shedder.LoadPercent, before, shedder.Step);
         }
 
         var status = new ZoneStatus
@@ -45,9 +45,9 @@ internal sealed partial class ZoneLoad(LoadLadder ladder, ZoneMap map, ZoneMail 
             IsMerged = !map.IsZone(map.Here),
             SplitOff = map.SplitOff.Count(),
             Players = players,
-            LoadPercent = ladder.LoadPercent,
-            Step = (byte)ladder.Step,
-            LagMs = ladder.LagMs,
+            LoadPercent = shedder.LoadPercent,
+            Step = (byte)shedder.Step,
+            LagMs = shedder.LagMs,
         };
         if (map.Here == default)
         {
@@ -55,9 +55,9 @@ internal sealed partial class ZoneLoad(LoadLadder ladder, ZoneMap map, ZoneMail 
                 _zones.Remove(asleep);
             Note(map.Here, status, nowMs);
         }
-        else if (_told != (ladder.Step, map.Version, players) || nowMs - _toldMs >= TellEveryMs)
+        else if (_told != (shedder.Step, map.Version, players) || nowMs - _toldMs >= TellEveryMs)
         {
-            (_told, _toldMs) = ((ladder.Step, map.Version, players), nowMs);
+            (_told, _toldMs) = ((shedder.Step, map.Version, players), nowMs);
             mail.Post(default, new ZoneMessage { Status = status }, (_, _) => { }, (_, _) => { });
         }
     }

@@ -8,9 +8,9 @@ namespace Egregore.Immunity.Detectors;
 /// </summary>
 /// <remarks>About 500 bytes. One thread.</remarks>
 /// <param name="tickRateHz">Of the game's movement.</param>
-/// <param name="actionsPerSecond">That the game allows.</param>
+/// <param name="callsPerSecond">That the game allows.</param>
 /// <param name="nowMs">The host's clock.</param>
-public sealed class Watch(int tickRateHz, int actionsPerSecond, long nowMs)
+public sealed class Watch(int tickRateHz, int callsPerSecond, long nowMs)
 {
     private const int AgainMs = 5_000;
     private const int Offences = (int)Offence.Aim + 1;
@@ -19,7 +19,7 @@ public sealed class Watch(int tickRateHz, int actionsPerSecond, long nowMs)
     private readonly long[] _accusedMs = new long[Offences];
     private readonly StreamClock _clock = new(1_000.0 / tickRateHz);
     private readonly SigningDetector _signing = new();
-    private readonly FloodDetector _flood = new(actionsPerSecond, nowMs);
+    private readonly FloodDetector _flood = new(callsPerSecond, nowMs);
     private uint _newest;
 
     /// <summary>What the link excuses.</summary>
@@ -33,7 +33,7 @@ public sealed class Watch(int tickRateHz, int actionsPerSecond, long nowMs)
 
     /// <summary>A state came from the neighbour itself. The rules do not judge one that comes late.</summary>
     /// <param name="tick">The state's.</param>
-    /// <param name="verdict">What <see cref="IReflexRules.Check"/> says of it.</param>
+    /// <param name="verdict">What <see cref="IMotionRules.Check"/> says of it.</param>
     /// <param name="nowMs">The host's clock.</param>
     public Offence? State(uint tick, in Verdict verdict, long nowMs)
     {

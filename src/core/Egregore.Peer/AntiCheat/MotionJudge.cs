@@ -8,14 +8,14 @@ using Egregore.World;
 namespace Egregore.Peer;
 
 /// <summary>Checks the neighbours' motion states against the game's rules, and reports cheaters.</summary>
-internal sealed class MotionJudge(Participant client)
+internal sealed class MotionJudge(ClientCore client)
 {
     /// <summary>Truth's rows are here after so long: what is against the rules for longer is held against the
     /// neighbour.</summary>
     private const int RowsLateMs = 1_000;
 
     /// <summary>Actions go to truth, which counts them.</summary>
-    private const int ActionsPerSecond = 1_000;
+    private const int CallsPerSecond = 1_000;
 
     /// <summary>Gaps are judged as if they were at most an hour: rules need not reckon with more.</summary>
     private const int ReachMsMax = 3_600_000;
@@ -25,29 +25,29 @@ internal sealed class MotionJudge(Participant client)
 
     /// <summary>
     /// Steps that waited for each other count as if each had come by itself; so no more may have waited than
-    /// <see cref="MeshOptions.ReflexTogether"/>.
+    /// <see cref="MeshOptions.MotionTogether"/>.
     /// </summary>
-    public void ReceiveReflexes(PeerId from, uint tick, ReadOnlySpan<byte> states, long nowMs)
+    public void ReceiveMotionStates(PeerId from, uint tick, ReadOnlySpan<byte> states, long nowMs)
     {
         var size = client.Rules.StateSizeBytes;
         var count = (uint)(states.Length / size);
         if (
             count == 0
-            || count > client.Mesh.Options.ReflexTogether
+            || count > client.Mesh.Options.MotionTogether
             || tick < count
             || states.Length % size != 0
             || client.Nearby.Meet(from, nowMs) is not { } neighbour
         )
         {
-            client.Stats.ReflexRefused++;
+            client.Stats.MotionRefused++;
             return;
         }
 
         for (var waited = count; waited-- > 0; states = states[size..])
-            ReceiveReflex(neighbour, tick - waited, states[..size], nowMs - (waited * 1_000 / client.Rules.TickRateHz));
+            ReceiveMotion(neighbour, tick - waited, states[..size], nowMs - (waited * 1_000 / client.Rules.TickRateHz));
     }
 
-    private void ReceiveReflex(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs)
+    private void ReceiveMotion(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs)
     {
         var from = neighbour.Peer;
         neighbour.Chain.Add(tick, state);
@@ -68,7 +68,7 @@ internal sealed class MotionJudge(Participant client)
             }
 
             // Others who hear it count its ticks as it does, but what they say is no state to judge the next one by.
-            if (neighbour.Path != NeighbourPath.Hearsay || tick <= neighbour.Track.NewestTick)
+            if (neighbour.Path != NeighbourPath.RelayedPosition || tick <= neighbour.Track.NewestTick)
                 neighbour.Track.Clear();
         }
         else
@@ -159,7 +159,7 @@ internal sealed class MotionJudge(Participant client)
             return;
         }
 
-        neighbour.Watch ??= new Watch(client.Rules.TickRateHz, ActionsPerSecond, nowMs);
+        neighbour.Watch ??= new Watch(client.Rules.TickRateHz, CallsPerSecond, nowMs);
         Accuse(neighbour, neighbour.Watch.State(tick, verdict, nowMs));
     }
 
@@ -177,14 +177,14 @@ internal sealed class MotionJudge(Participant client)
     /// </summary>
     private bool Follows(Neighbour neighbour, uint tick) =>
         !neighbour.Track.IsEmpty
-        && neighbour.Path is not (NeighbourPath.Truth or NeighbourPath.Hearsay)
+        && neighbour.Path is not (NeighbourPath.Truth or NeighbourPath.RelayedPosition)
         && tick > neighbour.Track.NewestTick - Math.Min(neighbour.Track.NewestTick, RestartTicks);
 
     /// <summary>
     /// A state that no state of the same count came before is judged by what else is known: where truth, or the peer
     /// itself, last had it, and how far the rules let a body come since. What is farther is not shown, but held against
     /// nobody, since truth may have moved the body and what it says comes late. Of whom nothing was known for
-    /// <see cref="ParticipantOptions.NeighbourForgetMs"/> nothing is evidence.
+    /// <see cref="ClientCoreOptions.NeighbourForgetMs"/> nothing is evidence.
     /// </summary>
     private bool IsOutOfReach(Neighbour neighbour, ReadOnlySpan<byte> state, long nowMs) =>
         nowMs - neighbour.KnownAtMs < client.Options.NeighbourForgetMs

@@ -8,7 +8,7 @@ namespace Egregore.Peer;
 /// Signed movement: this player's periodic checkpoints, its signed history for a neighbour who asks, and the same from
 /// neighbours.
 /// </summary>
-internal sealed class SignedAccounts(Participant client)
+internal sealed class SignedAccounts(ClientCore client)
 {
     public const int AskAgainMs = 500;
     private const int SignAgainMs = 250;

@@ -7,7 +7,7 @@ namespace Egregore.Peer;
 /// The server draws witnesses for each player. The player sends them its signed steps through the mesh. They check each
 /// step, and report to the server with their next ping.
 /// </summary>
-internal sealed class WitnessDuty(Participant client)
+internal sealed class WitnessDuty(ClientCore client)
 {
     private readonly List<byte> _stretches = [];
     private ulong _salt;

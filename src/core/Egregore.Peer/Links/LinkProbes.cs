@@ -4,7 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>Measures the round trip to linked peers, directly and through the server, and reports the links.</summary>
-internal sealed class LinkProbes(Participant client)
+internal sealed class LinkProbes(ClientCore client)
 {
     private const int FirstProbes = 10;
     private const int FirstProbesMs = 2_000;
@@ -76,14 +76,14 @@ internal sealed class LinkProbes(Participant client)
     private void SendToPeer(PeerId peer, Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {
         var length = EnvelopeCodec.Write(client.Scratch, kind, sequence, payload);
-        client.Host.SendLink(peer, LinkChannel.Reflex, client.Scratch.AsSpan(0, length));
+        client.Host.SendLink(peer, LinkChannel.Motion, client.Scratch.AsSpan(0, length));
     }
 
     private static bool IsSilent(in LinkStats link, Neighbour? neighbour, long nowMs) =>
         nowMs - Math.Max(link.OpenedMs, neighbour?.HeardItselfMs ?? 0) > SilentMs;
 
     /// <summary>
-    /// Tells truth which links are open, how they do, and who sends no movement by them: this participant is a witness.
+    /// Tells truth which links are open, how they do, and who sends no movement by them: this client core is a witness.
     /// </summary>
     public void ReportLinks(long nowMs)
     {

@@ -4,7 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>Carries out the mesh's decisions, and dispatches the messages of peers.</summary>
-internal sealed class MeshOutput(Participant client) : IMeshOutput
+internal sealed class MeshOutput(ClientCore client) : IMeshOutput
 {
     // From the host's request numbers to the mesh's. The mesh bounds how many are open.
     private readonly Dictionary<uint, uint> _gossipToSign = [];
@@ -14,7 +14,7 @@ internal sealed class MeshOutput(Participant client) : IMeshOutput
 
     public void Send(PeerId peer, ReadOnlySpan<byte> envelope, Reliability reliability)
     {
-        var channel = reliability == Reliability.Reliable ? LinkChannel.Reliable : LinkChannel.Reflex;
+        var channel = reliability == Reliability.Reliable ? LinkChannel.Reliable : LinkChannel.Motion;
         if (client.Signalling.IsDirect(peer))
             client.Host.SendLink(peer, channel, envelope);
         else
@@ -72,7 +72,7 @@ internal sealed class MeshOutput(Participant client) : IMeshOutput
         var isAccepted = message.Topic switch
         {
             _ when client.Nearby.IsRemoved(message.Origin) => false,
-            Participant.SayTopic => client.Chat.AdmitsSaid(message),
+            ClientCore.SayTopic => client.Chat.AdmitsSaid(message),
             ClientModules.Topic => client.Modules.ReceiveGossip(message),
             Chat.BroadcastTopic => client.Chat.AdmitsBroadcast(message),
             _ => true,
@@ -87,8 +87,8 @@ internal sealed class MeshOutput(Participant client) : IMeshOutput
         client.Chat.Deliver(message);
     }
 
-    public void DeliverReflex(PeerId from, uint sequence, ReadOnlySpan<byte> states) =>
-        client.Judge.ReceiveReflexes(from, sequence, states, client.NowMs);
+    public void DeliverMotion(PeerId from, uint sequence, ReadOnlySpan<byte> states) =>
+        client.Judge.ReceiveMotionStates(from, sequence, states, client.NowMs);
 
     public void DeliverDirect(PeerId from, Kind kind, uint sequence, ReadOnlySpan<byte> payload)
     {

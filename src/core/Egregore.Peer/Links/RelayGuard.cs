@@ -6,7 +6,7 @@ namespace Egregore.Peer;
 /// What peers may have truth relay to us: truth bounds each sender, not what several together send to one. Without this
 /// bound they could make a receiver slow enough for truth to cut it.
 /// </summary>
-internal sealed class RelayGuard(ParticipantOptions options, int motionRateHz)
+internal sealed class RelayGuard(ClientCoreOptions options, int motionRateHz)
 {
     // A server takes 200 messages a second. The player's own movement and reducer calls must still fit: with the
     // default rate, this makes 144 messages a second at 20 Hz, and 104 at 60 Hz.
@@ -51,7 +51,7 @@ internal sealed class RelayGuard(ParticipantOptions options, int motionRateHz)
     // Bursts of two seconds pass.
     private static TokenBucket Bucket(int perSecond, long nowMs) => new(perSecond, 2 * perSecond, nowMs);
 
-    private sealed class Sender(ParticipantOptions options, long nowMs)
+    private sealed class Sender(ClientCoreOptions options, long nowMs)
     {
         public TokenBucket Messages = Bucket(options.RelayedMessagesPerSecond, nowMs);
         public TokenBucket Bytes = Bucket(options.RelayedBytesPerSecond, nowMs);

@@ -4,7 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>Links that lead through the server, for peers without a direct link.</summary>
-internal sealed class ServerRelay(Participant client)
+internal sealed class ServerRelay(ClientCore client)
 {
     private readonly List<PeerId> _relaysToOpen = [];
 
@@ -92,7 +92,7 @@ internal sealed class ServerRelay(Participant client)
 
         // Most of what comes ends here, and the mesh takes it as it is: its sender is the other end of the link, its
         // target this peer.
-        if (view.Header.Kind is Kind.Reflex or Kind.Heartbeat)
+        if (view.Header.Kind is Kind.Motion or Kind.Heartbeat)
         {
             client.Mesh.Receive(from, raw, nowMs);
             return;

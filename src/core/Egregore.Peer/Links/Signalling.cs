@@ -10,7 +10,7 @@ namespace Egregore.Peer;
 /// </summary>
 /// <param name="client">The client core.</param>
 /// <param name="firstConnection">Random, so that a restarted client does not repeat its connection numbers.</param>
-internal sealed class Signalling(Participant client, uint firstConnection)
+internal sealed class Signalling(ClientCore client, uint firstConnection)
 {
     /// <summary>
     /// In a bye: no link of any kind is wanted. Without it only the direct one failed, and the relay stays.

@@ -15,11 +15,11 @@ public sealed class ClientModules
     /// <summary>The gossip topic of modules. The body is a <see cref="ContentShare"/>.</summary>
     internal const byte Topic = 2;
 
-    private readonly Participant _client;
+    private readonly ClientCore _client;
     private readonly List<ModuleHost> _hosts = [];
     private TrustSnapshot? _trust;
 
-    internal ClientModules(Participant client, ulong seed)
+    internal ClientModules(ClientCore client, ulong seed)
     {
         _client = client;
         var options = client.Options;

@@ -7,7 +7,7 @@ using Egregore.World;
 namespace Egregore.Peer;
 
 /// <summary>The client core, as one <see cref="ClientModule"/> sees it.</summary>
-internal sealed class ModuleHost(Participant client, string name, ClientModule module) : IJudgeHost
+internal sealed class ModuleHost(ClientCore client, string name, ClientModule module) : IJudgeHost
 {
     private const int PlayersMax = 1_024;
     private const int EnvelopeBytes = 256;
@@ -49,7 +49,7 @@ internal sealed class ModuleHost(Participant client, string name, ClientModule m
 
     public TrustSnapshot? Trust => client.Modules.Trust;
 
-    public IReflexRules Rules => client.Rules;
+    public IMotionRules Rules => client.Rules;
 
     public bool HasServer => client.Server.IsLive;
 

@@ -1,7 +1,7 @@
 using Egregore.Mesh;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore.Peer;
 
@@ -9,18 +9,18 @@ namespace Egregore.Peer;
 /// The client's side of interest management: which players the server has declared relevant, their snapshots, and
 /// requests for the players that the mesh does not deliver.
 /// </summary>
-internal sealed class Interest(Participant client, ICrowdStates crowd)
+internal sealed class Interest(ClientCore client, IStateCompression crowd)
 {
-    private const int UnseenAfterMs = 4_000;
-    private const int UnseenAgainMs = 5_000;
-    private const int UnseenFew = 3;
+    private const int MissingPlayersAfterMs = 4_000;
+    private const int MissingPlayersAgainMs = 5_000;
+    private const int MissingPlayersFew = 3;
 
     private readonly Dictionary<ushort, PeerId> _handles = [];
-    private readonly CrowdReader _crowdReader = new(crowd.LookBytes);
+    private readonly MotionSnapshotReader _snapshotReader = new(crowd.LookBytes);
     private readonly byte[] _crowdState = new byte[client.Rules.StateSizeBytes];
-    private readonly List<ushort> _unseen = [];
-    private long _unseenAtMs;
-    private int _unseenTold;
+    private readonly List<ushort> _missingPlayers = [];
+    private long _missingPlayersAtMs;
+    private int _missingPlayersTold;
 
     /// <summary>The neighbour that has this handle on the current connection, or null.</summary>
     public Neighbour? FindByHandle(ushort handle) =>
@@ -49,7 +49,7 @@ internal sealed class Interest(Participant client, ICrowdStates crowd)
                     client.Nearby.Forget(neighbour);
             }
 
-            _crowdReader.Forget(handle);
+            _snapshotReader.Forget(handle);
         }
 
         foreach (var one in near.Peers)
@@ -78,7 +78,7 @@ internal sealed class Interest(Participant client, ICrowdStates crowd)
     /// </summary>
     private void Introduced(Neighbour neighbour, in Wire.Neighbour introduction, long nowMs)
     {
-        if (client.Rules is not ICrowdStates || introduction is { X: 0, Y: 0, Z: 0 })
+        if (client.Rules is not IStateCompression || introduction is { X: 0, Y: 0, Z: 0 })
         {
             neighbour.KnowNothing();
             return;
@@ -86,19 +86,19 @@ internal sealed class Interest(Participant client, ICrowdStates crowd)
 
         Span<byte> look = stackalloc byte[crowd.LookBytes];
         look.Clear();
-        crowd.Unpack(new ReflexPosition(introduction.X, introduction.Y, introduction.Z), look, _crowdState);
+        crowd.Unpack(new Position(introduction.X, introduction.Y, introduction.Z), look, _crowdState);
         neighbour.Know(_crowdState, nowMs);
     }
 
     /// <summary>
     /// Truth's view of those near: judged by truth already, and only used where the mesh brings nothing.
     /// </summary>
-    public VerifyError ReceiveCrowd(ReadOnlySpan<byte> payload, long nowMs)
+    public VerifyError ReceiveSnapshot(ReadOnlySpan<byte> payload, long nowMs)
     {
-        if (CrowdFrameView.TryRead(payload, out var frame) is var error && error != VerifyError.None)
+        if (MotionSnapshotView.TryRead(payload, out var frame) is var error && error != VerifyError.None)
             return error;
-        _crowdReader.Begin(frame.CellX, frame.CellZ);
-        while (_crowdReader.TryNext(frame.States, out var record))
+        _snapshotReader.Begin(frame.CellX, frame.CellZ);
+        while (_snapshotReader.TryNext(frame.States, out var record))
         {
             if (
                 !_handles.TryGetValue(record.Handle, out var peer)
@@ -108,14 +108,14 @@ internal sealed class Interest(Participant client, ICrowdStates crowd)
                 continue;
             }
 
-            crowd.Unpack(new ReflexPosition(record.X, record.Y, record.Z), record.Look, _crowdState);
+            crowd.Unpack(new Position(record.X, record.Y, record.Z), record.Look, _crowdState);
             neighbour.Know(_crowdState, nowMs);
             neighbour.CrowdTick = frame.Tick;
             neighbour.CrowdWaits = true;
             ShowCrowdState(neighbour, nowMs);
         }
 
-        return _crowdReader.IsWhole ? VerifyError.None : VerifyError.VectorOutOfBounds;
+        return _snapshotReader.IsWhole ? VerifyError.None : VerifyError.VectorOutOfBounds;
     }
 
     /// <summary>
@@ -155,7 +155,7 @@ internal sealed class Interest(Participant client, ICrowdStates crowd)
     /// <summary>Truth no longer says who is in sight: from now on silence counts.</summary>
     public void LoseSight(long nowMs)
     {
-        _crowdReader.Clear();
+        _snapshotReader.Clear();
         foreach (var neighbour in client.Nearby.All)
         {
             if (!neighbour.IsInSight)
@@ -165,35 +165,36 @@ internal sealed class Interest(Participant client, ICrowdStates crowd)
         }
     }
 
-    /// <summary>Lets the next <see cref="AskForUnseen"/> send without waiting for its interval.</summary>
-    public void AskSoon() => _unseenAtMs = 0;
+    /// <summary>Lets the next <see cref="AskForMissingPlayers"/> send without waiting for its interval.</summary>
+    public void AskSoon() => _missingPlayersAtMs = 0;
 
     /// <summary>Truth shows those in sight of whom the mesh brings nothing, as long as it is asked to.</summary>
-    public void AskForUnseen(long nowMs)
+    public void AskForMissingPlayers(long nowMs)
     {
         if (!client.Server.IsLive || client.Server.Authority == AuthorityMode.Server)
             return;
-        _unseen.Clear();
+        _missingPlayers.Clear();
         foreach (var neighbour in client.Nearby.All)
         {
             if (
                 neighbour.IsInSight
-                && nowMs - Math.Max(neighbour.MeshAtMs, neighbour.SightedMs) > UnseenAfterMs
-                && _unseen.Count < ProtocolLimits.UnseenMax
+                && nowMs - Math.Max(neighbour.MeshAtMs, neighbour.SightedMs) > MissingPlayersAfterMs
+                && _missingPlayers.Count < ProtocolLimits.MissingPlayersMax
             )
             {
-                _unseen.Add(neighbour.Handle);
+                _missingPlayers.Add(neighbour.Handle);
             }
         }
 
-        if (_unseen.Count == 0 && _unseenTold == 0)
+        if (_missingPlayers.Count == 0 && _missingPlayersTold == 0)
             return;
         // A few more or less can wait; a whole crowd cannot, and truth need not go on for nobody.
-        var isUrgent = _unseen.Count == 0 || _unseen.Count > UnseenFew + (2 * _unseenTold);
-        if (!isUrgent && nowMs - _unseenAtMs < UnseenAgainMs)
+        var isUrgent =
+            _missingPlayers.Count == 0 || _missingPlayers.Count > MissingPlayersFew + (2 * _missingPlayersTold);
+        if (!isUrgent && nowMs - _missingPlayersAtMs < MissingPlayersAgainMs)
             return;
-        _unseenTold = _unseen.Count;
-        _unseenAtMs = nowMs;
-        client.Server.Send(Kind.Unseen, new Unseen { Handles = [.. _unseen] }.ToArray());
+        _missingPlayersTold = _missingPlayers.Count;
+        _missingPlayersAtMs = nowMs;
+        client.Server.Send(Kind.MissingPlayers, new MissingPlayers { Handles = [.. _missingPlayers] }.ToArray());
     }
 }

@@ -12,15 +12,15 @@ public enum NeighbourPath : byte
     /// <summary>Relayed by truth, peer to peer in content.</summary>
     Relay = 1,
 
-    /// <summary>In one of truth's crowd frames.</summary>
+    /// <summary>In one of truth's motion snapshots.</summary>
     Truth = 2,
 
     /// <summary>Passed on by others who hear it.</summary>
-    Hearsay = 3,
+    RelayedPosition = 3,
 }
 
-/// <summary>One other participant that this one sees.</summary>
-/// <remarks>Owned by its <see cref="Participant"/>; read it between calls.</remarks>
+/// <summary>One other client core that this one sees.</summary>
+/// <remarks>Owned by its <see cref="ClientCore"/>; read it between calls.</remarks>
 public sealed class Neighbour
 {
     private const int ClearAgainMs = 10_000;
@@ -28,7 +28,7 @@ public sealed class Neighbour
     internal Neighbour(PeerId peer, int stateBytes, double tickMs)
     {
         Peer = peer;
-        Track = new ReflexTrack(stateBytes, tickMs);
+        Track = new MotionTrack(stateBytes, tickMs);
         Chain = new ChainVerifier(peer, stateBytesMax: stateBytes);
         _known = new byte[stateBytes];
     }
@@ -39,11 +39,11 @@ public sealed class Neighbour
     /// <summary>As truth or the mesh says; empty until known.</summary>
     public string Name { get; internal set; } = "";
 
-    /// <summary>Short id in truth's crowd frames; 0 while unknown.</summary>
+    /// <summary>Short id in truth's motion snapshots; 0 while unknown.</summary>
     public ushort Handle { get; internal set; }
 
     /// <summary>Its recent states, to be played back.</summary>
-    public ReflexTrack Track { get; }
+    public MotionTrack Track { get; }
 
     /// <summary>How the newest state came.</summary>
     public NeighbourPath Path { get; internal set; }

@@ -4,7 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>The players near this client, and the players who were removed for cheating.</summary>
-internal sealed class NeighbourTable(Participant client)
+internal sealed class NeighbourTable(ClientCore client)
 {
     /// <summary>After this long without a position from the mesh, other sources are used, in milliseconds.</summary>
     public const int PeersYieldMs = 1_500;

@@ -3,14 +3,14 @@ using Egregore.Immunity;
 using Egregore.Mesh;
 using Egregore.Wire;
 using Egregore.World;
-using Egregore.World.Crowds;
+using Egregore.World.Interest;
 
 namespace Egregore.Peer;
 
 /// <summary>
 /// Positions of players without a link to this client. Peers relay them to each other, so the server need not.
 /// </summary>
-internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
+internal sealed class PositionDigests(ClientCore client, IStateCompression crowd)
 {
     private const int TickBytes = sizeof(uint);
     private const int FreshMs = 1_000;
@@ -19,7 +19,7 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
     /// <summary>Digests round places by less than this, in 1/256 block.</summary>
     private const int Rounding = 64;
 
-    private readonly CrowdReader _digestReader = new(crowd.LookBytes + TickBytes);
+    private readonly MotionSnapshotReader _digestReader = new(crowd.LookBytes + TickBytes);
     private readonly byte[] _digestLook = new byte[crowd.LookBytes + TickBytes];
     private readonly byte[] _crowdState = new byte[client.Rules.StateSizeBytes];
     private readonly List<Neighbour> _passing = [];
@@ -29,7 +29,7 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
 
     public void OnWelcome(Welcome welcome) => _crowdId = welcome.Crowd;
 
-    /// <summary>Tells all direct links where those are whom this participant has heard since.</summary>
+    /// <summary>Tells all direct links where those are whom this client core has heard since.</summary>
     public void PassOn(long nowMs)
     {
         if (nowMs - _digestAtMs < client.Options.DigestMs)
@@ -64,8 +64,8 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
     private void SendDigest(long nowMs)
     {
         Span<byte> records = stackalloc byte[client.Options.DigestBytesMax];
-        Span<byte> frame = stackalloc byte[client.Options.DigestBytesMax + CrowdFrameCodec.OverheadBytes];
-        var writer = new CrowdWriter(records);
+        Span<byte> frame = stackalloc byte[client.Options.DigestBytesMax + MotionSnapshotCodec.OverheadBytes];
+        var writer = new MotionSnapshotWriter(records);
         foreach (var neighbour in _passing)
         {
             BinaryPrimitives.WriteUInt32LittleEndian(_digestLook, neighbour.Track.NewestTick);
@@ -75,20 +75,20 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
             (neighbour.PassedTick, neighbour.PassedMs) = (neighbour.Track.NewestTick, nowMs);
         }
 
-        var here = Lying(new ReflexPosition(client.Mesh.Position.X, client.Mesh.Position.Y, client.Mesh.Position.Z));
-        var length = CrowdFrameCodec.Write(
+        var here = Lying(new Position(client.Mesh.Position.X, client.Mesh.Position.Y, client.Mesh.Position.Z));
+        var length = MotionSnapshotCodec.Write(
             frame,
             _crowdId,
-            CrowdRecord.CellOf(here.X),
-            CrowdRecord.CellOf(here.Z),
+            MotionRecord.CellOf(here.X),
+            MotionRecord.CellOf(here.Z),
             records[..writer.Length]
         );
         client.Mesh.SendToAll(Kind.Digest, 0, frame[..length], Reliability.Unreliable);
     }
 
-    /// <summary>Crowd frames have the plane in x and z; a flat game has it in x and y.</summary>
-    private ReflexPosition Lying(ReflexPosition position) =>
-        client.Rules.IsFlat ? new ReflexPosition(position.X, position.Z, position.Y) : position;
+    /// <summary>Motion snapshots have the plane in x and z; a flat game has it in x and y.</summary>
+    private Position Lying(Position position) =>
+        client.Rules.IsFlat ? new Position(position.X, position.Z, position.Y) : position;
 
     /// <summary>
     /// Where others are, as a neighbour says. It may be mistaken or lie: whoever is heard itself is not taken from
@@ -96,9 +96,9 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
     /// </summary>
     public void ReceiveDigest(PeerId from, ReadOnlySpan<byte> payload, long nowMs)
     {
-        if (CrowdFrameView.TryRead(payload, out var frame) != VerifyError.None)
+        if (MotionSnapshotView.TryRead(payload, out var frame) != VerifyError.None)
         {
-            client.Stats.ReflexRefused++;
+            client.Stats.MotionRefused++;
             return;
         }
 
@@ -110,7 +110,7 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
         {
             if (client.Interest.FindByHandle(record.Handle) is not { } neighbour)
                 continue;
-            var place = Lying(new ReflexPosition(record.X, record.Y, record.Z));
+            var place = Lying(new Position(record.X, record.Y, record.Z));
             var tick = BinaryPrimitives.ReadUInt32LittleEndian(record.Look);
             if (nowMs - neighbour.HeardItselfMs < NeighbourTable.PeersYieldMs)
             {
@@ -119,7 +119,7 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
             }
 
             crowd.Unpack(place, record.Look[TickBytes..], _crowdState);
-            if (!IsDisputed(neighbour, tick, nowMs) && TryTakeHearsay(neighbour, tick, nowMs))
+            if (!IsDisputed(neighbour, tick, nowMs) && TryTakeRelayedPosition(neighbour, tick, nowMs))
                 client.Mesh.HeardOf(neighbour.Peer, from, new MeshPosition(place.X, place.Y, place.Z));
         }
     }
@@ -128,7 +128,7 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
     /// If a digest has another place than the player sent here, the relay lies, or the player tells two stories. The
     /// player is asked to sign this one.
     /// </summary>
-    private void Compare(Neighbour neighbour, uint tick, ReflexPosition place, long nowMs)
+    private void Compare(Neighbour neighbour, uint tick, Position place, long nowMs)
     {
         if (
             nowMs - _comparedMs < SignedAccounts.AskAgainMs
@@ -157,7 +157,7 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
         if (nowMs < neighbour.DisputedUntilMs)
             return true;
         var track = neighbour.Track;
-        if (neighbour.Path != NeighbourPath.Hearsay || track.IsEmpty || nowMs - track.NewestAtMs > FreshMs)
+        if (neighbour.Path != NeighbourPath.RelayedPosition || track.IsEmpty || nowMs - track.NewestAtMs > FreshMs)
             return false;
         // A liar chooses the tick as well, so a gap counts for two seconds at most.
         var isNewer = tick > track.NewestTick;
@@ -176,7 +176,7 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
         return true;
     }
 
-    private bool TryTakeHearsay(Neighbour neighbour, uint tick, long nowMs)
+    private bool TryTakeRelayedPosition(Neighbour neighbour, uint tick, long nowMs)
     {
         var track = neighbour.Track;
         if (
@@ -203,7 +203,7 @@ internal sealed class PositionDigests(Participant client, ICrowdStates crowd)
         neighbour.Know(_crowdState, nowMs);
         neighbour.HeardAtMs = neighbour.MeshAtMs = nowMs;
         neighbour.CrowdWaits = false;
-        neighbour.Path = NeighbourPath.Hearsay;
+        neighbour.Path = NeighbourPath.RelayedPosition;
         track.Add(tick, _crowdState, nowMs);
         client.Cache.States.Set(neighbour.Peer, _crowdState);
         return true;

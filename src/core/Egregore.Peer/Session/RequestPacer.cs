@@ -3,7 +3,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>Keeps subscriptions, reducer calls and module messages within the limits of the server's welcome.</summary>
-internal sealed class RequestPacer(Participant client)
+internal sealed class RequestPacer(ClientCore client)
 {
     // Waiting subscriptions, in order. Those of a reconnect have the id 0.
     private readonly List<(uint Id, byte[] Payload)> _subscribes = [];

@@ -3,7 +3,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>Verifies the server's messages, and dispatches each to the part of the client that handles it.</summary>
-internal sealed class ServerMessages(Participant client)
+internal sealed class ServerMessages(ClientCore client)
 {
     public void Receive(ReadOnlySpan<byte> message, long nowMs)
     {
@@ -48,8 +48,8 @@ internal sealed class ServerMessages(Participant client)
         {
             case Kind.ActionResult or Kind.Delta:
                 return ReceiveRows(kind, payload) == RefusalCode.None;
-            case Kind.Crowd:
-                return client.Interest.ReceiveCrowd(payload, nowMs) == Ok;
+            case Kind.Snapshot:
+                return client.Interest.ReceiveSnapshot(payload, nowMs) == Ok;
             case Kind.Welcome when Welcome.TryRead(payload, out var welcome) == Ok:
                 client.OnWelcome(welcome!);
                 return true;
@@ -68,7 +68,7 @@ internal sealed class ServerMessages(Participant client)
             case Kind.IceServers when IceServers.TryRead(payload, out var ice) == Ok:
                 client.RaiseIceServers(ice!);
                 return true;
-            case Kind.Reflex when payload.Length == client.Rules.StateSizeBytes:
+            case Kind.Motion when payload.Length == client.Rules.StateSizeBytes:
                 client.OnCorrection(payload);
                 return true;
             case Kind.Module when ModuleMessageView.TryRead(payload, out var message) == Ok:

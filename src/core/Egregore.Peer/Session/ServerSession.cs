@@ -4,7 +4,7 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>The session with the server: hello, welcome, resumption, refusals, pings and the clock offset.</summary>
-internal sealed class ServerSession(Participant client)
+internal sealed class ServerSession(ClientCore client)
 {
     private const int PingsKept = 8;
 
@@ -187,7 +187,7 @@ internal sealed class ServerSession(Participant client)
     }
 
     /// <summary>
-    /// Only time in which this participant ran counts: after a machine's sleep, what truth said is still on its way.
+    /// Only time in which this client core ran counts: after a machine's sleep, what truth said is still on its way.
     /// </summary>
     public void Listen(long nowMs)
     {

@@ -1,6 +1,6 @@
 namespace Egregore.Peer;
 
-/// <summary>Where a participant stands with truth.</summary>
+/// <summary>Where a client core stands with truth.</summary>
 public enum TruthState : byte
 {
     /// <summary>No socket: what truth decides waits.</summary>
@@ -13,7 +13,7 @@ public enum TruthState : byte
     Live = 2,
 
     /// <summary>
-    /// Truth refused, or the session goes on elsewhere; <see cref="Participant.TruthRefusal"/> says why. Trying again
+    /// Truth refused, or the session goes on elsewhere; <see cref="ClientCore.TruthRefusal"/> says why. Trying again
     /// is for a person to decide.
     /// </summary>
     Refused = 3,

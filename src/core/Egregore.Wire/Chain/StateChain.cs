@@ -3,7 +3,7 @@ using System.ComponentModel;
 namespace Egregore.Wire;
 
 /// <summary>
-/// A sender's chain over its own reflex states: each state it sends is hashed into a running value, and now and then
+/// A sender's chain over its own motion states: each state it sends is hashed into a running value, and now and then
 /// the value is signed. Whoever holds the states can prove what the sender said, and the sender cannot say two things
 /// of one tick.
 /// </summary>

@@ -47,8 +47,8 @@ public sealed class ClientCache
         _self = self;
         Db = new Database(definition);
         _context = new ReducerContext(Db);
-        States = new PeerStates(definition.Reflex);
-        _statesThen = new PeerStates(definition.Reflex);
+        States = new PeerStates(definition.Motion);
+        _statesThen = new PeerStates(definition.Motion);
         foreach (var table in Db.Tables)
         {
             table.Known = [];

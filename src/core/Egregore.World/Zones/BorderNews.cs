@@ -25,6 +25,6 @@ public readonly record struct BorderPlayer(PeerId Peer, uint Number, bool IsTher
 /// <summary>Where a player is.</summary>
 /// <param name="Zone">Name of the zone; empty: here.</param>
 /// <param name="Number">How many borders the player had crossed then.</param>
-/// <param name="Parcel">What is on its way there; empty: it has arrived.</param>
+/// <param name="Handoff">What is on its way there; empty: it has arrived.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Whereabouts(string Zone, uint Number, ReadOnlyMemory<byte> Parcel);
+public readonly record struct Whereabouts(string Zone, uint Number, ReadOnlyMemory<byte> Handoff);

@@ -10,20 +10,20 @@ namespace Egregore.World.Zones;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ZoneId(int X, int Z, int Depth = 0)
 {
-    /// <summary>How often a square can be quartered.</summary>
+    /// <summary>How often a square can be quadranted.</summary>
     public const int DepthMax = 8;
 
     /// <summary>Parts of a square.</summary>
-    public const int Quarters = 4;
+    public const int Quadrants = 4;
 
     private const string Prefix = "z-";
     private const char Minus = 'n';
 
-    /// <summary>The square of which this one is a quarter; only where <see cref="Depth"/> is 1 or more.</summary>
+    /// <summary>The square of which this one is a quadrant; only where <see cref="Depth"/> is 1 or more.</summary>
     public ZoneId Parent => new(X >> 1, Z >> 1, Depth - 1);
 
-    /// <summary>One of its quarters, 0 to 3.</summary>
-    public ZoneId Quarter(int index) => new((2 * X) + (index & 1), (2 * Z) + (index >> 1), Depth + 1);
+    /// <summary>One of its quadrants, 0 to 3.</summary>
+    public ZoneId Quadrant(int index) => new((2 * X) + (index & 1), (2 * Z) + (index >> 1), Depth + 1);
 
     /// <summary>Its name among worlds: <c>z-1-n2</c> for (1, -2), and <c>z-2-n4-1</c> for a quarter of that.</summary>
     public override string ToString() => $"{Prefix}{Part(X)}-{Part(Z)}{(Depth == 0 ? "" : "-" + Part(Depth))}";
@@ -58,20 +58,20 @@ public readonly record struct ZoneId(int X, int Z, int Depth = 0)
         int.TryParse(text.Replace(Minus, '-'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number);
 }
 
-/// <summary>Says which zone has a quarter.</summary>
-/// <param name="Quarter">The land.</param>
+/// <summary>Says which zone has a quadrant.</summary>
+/// <param name="Quadrant">The land.</param>
 /// <param name="Number">
 /// How often it has changed hands. Odd: it is a zone of its own. Even: its parent has it. The higher number is newer.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Deed(ZoneId Quarter, uint Number)
+public readonly record struct Ownership(ZoneId Quadrant, uint Number)
 {
     /// <summary>The zone that has the land, or is to take it.</summary>
-    public ZoneId Holder => Number % 2 == 1 ? Quarter : Quarter.Parent;
+    public ZoneId Holder => Number % 2 == 1 ? Quadrant : Quadrant.Parent;
 }
 
-/// <summary>A quarter on its way between its own zone and its parent.</summary>
-/// <param name="Deed">The land, and the number of this move.</param>
+/// <summary>A quadrant on its way between its own zone and its parent.</summary>
+/// <param name="Ownership">The land, and the number of this move.</param>
 /// <param name="Rows">Its rows and scheduled calls, and copies of the rows in sight of it.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LandParcel(Deed Deed, ReadOnlyMemory<byte> Rows);
+public readonly record struct RegionHandoff(Ownership Ownership, ReadOnlyMemory<byte> Rows);

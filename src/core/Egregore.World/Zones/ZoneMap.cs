@@ -3,12 +3,12 @@ using System.ComponentModel;
 namespace Egregore.World.Zones;
 
 /// <summary>
-/// The world as one zone knows it: a grid of squares, some of whose quarters are zones of their own. The middle of
+/// The world as one zone knows it: a grid of squares, some of whose quadrants are zones of their own. The middle of
 /// square (0, 0) is the world's.
 /// </summary>
 /// <remarks>
-/// Exact for the zone's own land, whose deeds are in its journal. The rest is hearsay and may be old, but it always
-/// names a zone that knows better. Truth's thread only.
+/// Exact for the zone's own land, whose ownership records are in its journal. The rest is hearsay and may be old, but
+/// it always names a zone that knows better. Truth's thread only.
 /// </remarks>
 /// <param name="sideCells">Cells along one side of a square of the grid, at least 1.</param>
 /// <param name="here">The zone whose map this is.</param>
@@ -26,8 +26,8 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
     /// <summary>Rises whenever a border moves.</summary>
     public long Version { get; private set; }
 
-    /// <summary>This zone's quarters that are zones of their own.</summary>
-    public IEnumerable<ZoneId> SplitOff => QuartersOf(here).Where(IsZone);
+    /// <summary>This zone's quadrants that are zones of their own.</summary>
+    public IEnumerable<ZoneId> SplitOff => QuadrantsOf(here).Where(IsZone);
 
     /// <summary>Whether a square is a zone of its own now. Those of the grid always are.</summary>
     public bool IsZone(ZoneId square)
@@ -42,7 +42,7 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
         }
         var isHeard = _heard.TryGetValue(square, out var number);
         var up = here.Depth - square.Depth;
-        // A zone is not merged while one of its quarters is split off.
+        // A zone is not merged while one of its quadrants is split off.
         var isAbove = up > 0 && here.X >> up == square.X && here.Z >> up == square.Z;
         return number % 2 == 1 || (isAbove && (!isHeard || IsZone(here)));
     }
@@ -51,9 +51,9 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
     public ZoneId Of(Cell cell)
     {
         var zone = SquareOf(cell, 0);
-        while (HasQuarters(zone) && SquareOf(cell, zone.Depth + 1) is var quarter && IsZone(quarter))
+        while (HasQuadrants(zone) && SquareOf(cell, zone.Depth + 1) is var quadrant && IsZone(quadrant))
         {
-            zone = quarter;
+            zone = quadrant;
         }
         return zone;
     }
@@ -68,15 +68,15 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
         {
             return cells;
         }
-        if (Version == 0 || !HasQuarters(zone))
+        if (Version == 0 || !HasQuadrants(zone))
         {
             return OutsideSquare(zone, cell);
         }
-        for (var i = 0; i < ZoneId.Quarters; i++)
+        for (var i = 0; i < ZoneId.Quadrants; i++)
         {
-            if (!IsZone(zone.Quarter(i)))
+            if (!IsZone(zone.Quadrant(i)))
             {
-                cells = Math.Min(cells, OutsideSquare(zone.Quarter(i), cell));
+                cells = Math.Min(cells, OutsideSquare(zone.Quadrant(i), cell));
             }
         }
         return cells;
@@ -97,22 +97,22 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
 
         IEnumerable<ZoneId> Within(ZoneId square) =>
             IsZone(square) && OutsideSquare(square, cell) <= cells
-                ? QuartersOf(square).SelectMany(Within).Prepend(square)
+                ? QuadrantsOf(square).SelectMany(Within).Prepend(square)
                 : [];
     }
 
     /// <summary>
-    /// This zone's quarters that are worth splitting off; first the one that comes closest to half of the players. None
-    /// where all players stand in one smallest square, since no border would part them.
+    /// This zone's quadrants that are worth splitting off; first the one that comes closest to half of the players.
+    /// None where all players stand in one smallest square, since no border would part them.
     /// </summary>
     /// <param name="players">Where each player stands.</param>
     /// <param name="sideCellsMin">No zone gets a shorter side, in cells.</param>
-    public IReadOnlyList<ZoneId> QuartersToSplit(IEnumerable<Cell> players, int sideCellsMin)
+    public IReadOnlyList<ZoneId> QuadrantsToSplit(IEnumerable<Cell> players, int sideCellsMin)
     {
         var smallest = here;
-        while (HasQuarters(smallest) && SideOf(smallest) / 2 >= sideCellsMin)
+        while (HasQuadrants(smallest) && SideOf(smallest) / 2 >= sideCellsMin)
         {
-            smallest = smallest.Quarter(0);
+            smallest = smallest.Quadrant(0);
         }
         var own = players.Where(cell => Of(cell) == here).ToArray();
         if (own.DistinctBy(cell => SquareOf(cell, smallest.Depth)).Count() < 2)
@@ -122,52 +122,57 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
         return
         [
             .. own.GroupBy(cell => SquareOf(cell, here.Depth + 1))
-                .OrderBy(quarter => (Math.Abs(own.Length - (2 * quarter.Count())), quarter.Key.X, quarter.Key.Z))
-                .Select(quarter => quarter.Key),
+                .OrderBy(quadrant => (Math.Abs(own.Length - (2 * quadrant.Count())), quadrant.Key.X, quadrant.Key.Z))
+                .Select(quadrant => quadrant.Key),
         ];
     }
 
     /// <summary>Cells along one side of a square.</summary>
     public int SideOf(ZoneId square) => sideCells >> square.Depth;
 
-    /// <summary>Whether this zone's journal has the deed of a square: its own, and those of its quarters.</summary>
+    /// <summary>
+    /// Whether this zone's journal has the ownership record of a square: its own, and those of its quadrants.
+    /// </summary>
     internal bool IsOwn(ZoneId square) =>
-        square.Depth > 0 && HasQuarters(square.Parent) && (square == here || square.Parent == here);
+        square.Depth > 0 && HasQuadrants(square.Parent) && (square == here || square.Parent == here);
 
     internal uint NumberOf(ZoneId square) => _own.GetValueOrDefault(square);
 
-    /// <summary>Takes the deeds of this zone's journal.</summary>
-    internal void Own(IReadOnlyCollection<Deed> deeds)
+    /// <summary>Takes the ownership records of this zone's journal.</summary>
+    internal void Own(IReadOnlyCollection<Ownership> ownerships)
     {
-        if (deeds.Count == _own.Count && deeds.All(deed => NumberOf(deed.Quarter) == deed.Number))
+        if (
+            ownerships.Count == _own.Count
+            && ownerships.All(ownership => NumberOf(ownership.Quadrant) == ownership.Number)
+        )
         {
             return;
         }
         _own.Clear();
-        foreach (var deed in deeds)
+        foreach (var ownership in ownerships)
         {
-            _own.Add(deed.Quarter, deed.Number);
+            _own.Add(ownership.Quadrant, ownership.Number);
         }
         Version++;
     }
 
-    /// <summary>Takes a deed of other zones' land, if it is newer than the known one.</summary>
-    internal void Hear(Deed deed)
+    /// <summary>Takes an ownership record of other zones' land, if it is newer than the known one.</summary>
+    internal void Hear(Ownership ownership)
     {
-        if (deed.Number <= _heard.GetValueOrDefault(deed.Quarter))
+        if (ownership.Number <= _heard.GetValueOrDefault(ownership.Quadrant))
         {
             return;
         }
         if (_heard.Count >= HeardMax)
         {
-            // Neighbours repeat their deeds with each message.
+            // Neighbours repeat their ownership records with each message.
             _heard.Clear();
         }
-        _heard[deed.Quarter] = deed.Number;
+        _heard[ownership.Quadrant] = ownership.Number;
         Version++;
     }
 
-    /// <summary>How far a cell lies outside of a square, whichever zones have its quarters.</summary>
+    /// <summary>How far a cell lies outside of a square, whichever zones have its quadrants.</summary>
     internal long OutsideSquare(ZoneId square, Cell cell)
     {
         var side = SideOf(square);
@@ -175,14 +180,14 @@ public sealed class ZoneMap(int sideCells, ZoneId here)
         return Math.Max(0, Math.Max(-Math.Min(x, z), Math.Max(x, z) - side + 1));
     }
 
-    private bool HasQuarters(ZoneId square) => square.Depth < ZoneId.DepthMax && sideCells % (2 << square.Depth) == 0;
+    private bool HasQuadrants(ZoneId square) => square.Depth < ZoneId.DepthMax && sideCells % (2 << square.Depth) == 0;
 
-    private IEnumerable<ZoneId> QuartersOf(ZoneId square) =>
-        HasQuarters(square) ? Enumerable.Range(0, ZoneId.Quarters).Select(square.Quarter) : [];
+    private IEnumerable<ZoneId> QuadrantsOf(ZoneId square) =>
+        HasQuadrants(square) ? Enumerable.Range(0, ZoneId.Quadrants).Select(square.Quadrant) : [];
 
     private IEnumerable<ZoneId> LandOf(ZoneId zone) =>
         !IsZone(zone) ? []
-        : QuartersOf(zone).Any(IsZone) ? QuartersOf(zone).Where(quarter => !IsZone(quarter))
+        : QuadrantsOf(zone).Any(IsZone) ? QuadrantsOf(zone).Where(quadrant => !IsZone(quadrant))
         : [zone];
 
     private ZoneId SquareOf(Cell cell, int depth) => new(Of(cell.X, depth), Of(cell.Z, depth), depth);

@@ -6,7 +6,7 @@ namespace Egregore.Browser.Interop;
 public static partial class Rtc
 {
     public const byte Reliable = 0;
-    public const byte Reflex = 1;
+    public const byte Motion = 1;
     public const byte Signalled = 16;
     public const byte StateChanged = 17;
 

@@ -6,7 +6,7 @@ using Egregore.World.Journal;
 
 namespace Egregore.Cli.Bots;
 
-/// <summary>One of a <see cref="BotSwarm"/>: the game's own bot, as a participant like any other.</summary>
+/// <summary>One of a <see cref="BotSwarm"/>: the game's own bot, as a client core like any other.</summary>
 internal sealed class BotPlayer : IAsyncDisposable
 {
     private readonly IMotion _motion;
@@ -15,7 +15,7 @@ internal sealed class BotPlayer : IAsyncDisposable
     private readonly IBotHooks? _hooks;
     private readonly EcdsaP256 _key;
     private readonly OwnMotion _own;
-    private readonly RowsInSight _rows;
+    private readonly RelevantRows _rows;
     private readonly byte[] _input;
     private ReducerCall? _last;
 
@@ -41,8 +41,8 @@ internal sealed class BotPlayer : IAsyncDisposable
     )
     {
         (_bot, _asks, _hooks, _key, Host) = (bot, asks, hooks, key, host);
-        _motion = (IMotion)world.Reflex!;
-        IParticipantHost transport = host;
+        _motion = (IMotion)world.Motion!;
+        IClientCoreHost transport = host;
         if (hooks is not null)
         {
             (_motion, transport) = hooks.Wrap(_motion, host, nowMs);
@@ -50,50 +50,50 @@ internal sealed class BotPlayer : IAsyncDisposable
         }
 
         _input = new byte[_motion.InputSizeBytes];
-        Participant = new Participant(
+        ClientCore = new ClientCore(
             key.PublicKey,
             name,
             world,
-            new ParticipantOptions { Schemas = SchemaDigest.Of(world) },
+            new ClientCoreOptions { Schemas = SchemaDigest.Of(world) },
             seed,
             transport,
             nowMs
         );
-        host.Participant = Participant;
-        _own = new OwnMotion(_motion, Participant);
-        _rows = new RowsInSight(Participant, world.Tables.Where(table => !table.IsHidden));
-        Participant.IceServersTold += host.UseIce;
-        Participant.Welcomed += welcome =>
+        host.ClientCore = ClientCore;
+        _own = new OwnMotion(_motion, ClientCore);
+        _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
+        ClientCore.IceServersTold += host.UseIce;
+        ClientCore.Welcomed += welcome =>
         {
             if (!_own.HasBegun)
                 _own.Begin(welcome.State.Span);
         };
-        Participant.Corrected += state => _own.Begin(state.Span);
+        ClientCore.Corrected += state => _own.Begin(state.Span);
     }
 
     public NativeHost Host { get; }
 
-    public Participant Participant { get; }
+    public ClientCore ClientCore { get; }
 
     /// <summary>Shows it another player, as a page would.</summary>
-    public Playback Show(Peer.Neighbour neighbour) => new(_motion, neighbour.Track, Participant.Cache.Db);
+    public Interpolation Show(Peer.Neighbour neighbour) => new(_motion, neighbour.Track, ClientCore.Cache.Db);
 
     /// <summary>One movement tick.</summary>
     public void Step(long nowMs)
     {
         Host.Pump(nowMs);
-        Participant.Tick(nowMs);
+        ClientCore.Tick(nowMs);
         if (_own.HasBegun)
         {
             _rows.Follow(_motion.Position(_own.Now));
-            if (_rows.AreHere && _bot.Step(Participant.Cache.Db, _own.Now, _input) is { } call && _asks)
+            if (_rows.AreHere && _bot.Step(ClientCore.Cache.Db, _own.Now, _input) is { } call && _asks)
             {
-                Participant.Act(call, nowMs);
+                ClientCore.Act(call, nowMs);
                 _last = call;
             }
 
             if (_hooks is { RepeatsCalls: true } && _last is { } again)
-                Participant.Act(again, nowMs);
+                ClientCore.Act(again, nowMs);
             _own.Advance(_hooks?.MotionTimeMs(nowMs) ?? nowMs, _input);
         }
 
@@ -102,7 +102,7 @@ internal sealed class BotPlayer : IAsyncDisposable
     }
 
     /// <summary>Where it sees itself.</summary>
-    public ShownPlace Place(long nowMs) => _own.Place(nowMs);
+    public ShownPosition Place(long nowMs) => _own.Place(nowMs);
 
     public async ValueTask DisposeAsync()
     {

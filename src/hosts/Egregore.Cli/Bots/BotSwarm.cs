@@ -24,7 +24,7 @@ internal sealed record SwarmOptions(
 );
 
 /// <summary>Figures of the last second, all bots together.</summary>
-internal sealed record SwarmFigures(
+internal sealed record SwarmMetrics(
     int Bots,
     int Live,
     double Neighbours,
@@ -90,7 +90,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
 
     /// <summary>Runs until cancelled.</summary>
     /// <exception cref="HttpRequestException">The server is not there, or refuses.</exception>
-    public async Task RunAsync(Action<SwarmFigures> report, CancellationToken cancel)
+    public async Task RunAsync(Action<SwarmMetrics> report, CancellationToken cancel)
     {
         var seed = await new TruthLogin(_http).SeedAsync(cancel);
         var game = GameLibrary.Load(_library);
@@ -110,7 +110,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
             }
         }
 
-        await StepAsync(1000.0 / definition.Reflex!.TickRateHz, report, cancel);
+        await StepAsync(1000.0 / definition.Motion!.TickRateHz, report, cancel);
     }
 
     public async ValueTask DisposeAsync()
@@ -170,7 +170,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         }
     }
 
-    private async Task StepAsync(double tickMs, Action<SwarmFigures> report, CancellationToken cancel)
+    private async Task StepAsync(double tickMs, Action<SwarmMetrics> report, CancellationToken cancel)
     {
         var clock = Stopwatch.StartNew();
         var next = 0.0;
@@ -204,7 +204,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         {
             _onlookers.AddRange(_bots.Where((_, i) => i % OnlookerEvery == 0).Select(bot => new Onlooker(bot)));
             foreach (var bot in _bots)
-                _all.Add(bot.Participant.Self, bot);
+                _all.Add(bot.ClientCore.Self, bot);
         }
 
         foreach (var onlooker in _onlookers)
@@ -217,7 +217,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         return values.Count == 0 ? 0 : values[values.Count / 2];
     }
 
-    private SwarmFigures Figures(double seconds)
+    private SwarmMetrics Figures(double seconds)
     {
         long bytesIn = 0,
             bytesOut = 0,
@@ -232,32 +232,32 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         var live = 0;
         foreach (var bot in _bots)
         {
-            var (botIn, botOut, botMessages) = bot.Host.TakeFigures();
+            var (botIn, botOut, botMessages) = bot.Host.TakeMetrics();
             bytesIn += botIn;
             bytesOut += botOut;
             messages += botMessages;
-            corrections += bot.Participant.Stats.Corrections;
-            foreach (var neighbour in bot.Participant.Neighbours)
+            corrections += bot.ClientCore.Stats.Corrections;
+            foreach (var neighbour in bot.ClientCore.Neighbours)
                 rejected += neighbour.Rejected;
-            if (!bot.Participant.TruthLive)
+            if (!bot.ClientCore.TruthLive)
                 continue;
             live++;
             if (bot.Host.Links is { } direct)
             {
-                var (linkIn, linkInBytes) = direct.TakeFigures();
+                var (linkIn, linkInBytes) = direct.TakeMetrics();
                 linkMessages += linkIn;
                 linkBytes += linkInBytes;
                 links += direct.OpenCount;
             }
 
-            neighbours += bot.Participant.Neighbours.Count;
-            rtt += Math.Max(0, bot.Participant.TruthRttMs);
+            neighbours += bot.ClientCore.Neighbours.Count;
+            rtt += Math.Max(0, bot.ClientCore.TruthRttMs);
         }
 
         (var near, var far) = (Middle(_near), Middle(_far));
         _near.Clear();
         _far.Clear();
-        return new SwarmFigures(
+        return new SwarmMetrics(
             _bots.Count,
             live,
             neighbours / Math.Max(1, live),

@@ -9,7 +9,7 @@ internal interface IBotHooks
     bool RepeatsCalls { get; }
 
     /// <summary>Replaces the bot's motion and transport. Called once, before the other members.</summary>
-    (IMotion Motion, IParticipantHost Host) Wrap(IMotion motion, IParticipantHost host, long nowMs);
+    (IMotion Motion, IClientCoreHost Host) Wrap(IMotion motion, IClientCoreHost host, long nowMs);
 
     /// <summary>The time up to which the bot's motion advances.</summary>
     long MotionTimeMs(long nowMs);

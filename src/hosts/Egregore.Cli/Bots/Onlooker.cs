@@ -10,7 +10,7 @@ internal sealed class Onlooker(BotPlayer bot)
     private const int Nearest = 10;
     private const double Unit = 256;
 
-    private readonly Dictionary<Neighbour, Playback> _shown = [];
+    private readonly Dictionary<Neighbour, Interpolation> _shown = [];
     private readonly List<(double Distance, double Off)> _offs = [];
 
     /// <summary>Draws everybody once.</summary>
@@ -21,13 +21,13 @@ internal sealed class Onlooker(BotPlayer bot)
     public void Look(IReadOnlyDictionary<PeerId, BotPlayer> others, long nowMs, List<double> near, List<double> far)
     {
         _offs.Clear();
-        foreach (var neighbour in bot.Participant.Neighbours)
+        foreach (var neighbour in bot.ClientCore.Neighbours)
         {
             if (!others.TryGetValue(neighbour.Peer, out var other))
                 continue;
             if (!_shown.TryGetValue(neighbour, out var playback))
                 _shown[neighbour] = playback = bot.Show(neighbour);
-            if (playback.TryShow(nowMs, bot.Participant.LagMs(neighbour), out var place, out _))
+            if (playback.TryShow(nowMs, bot.ClientCore.LagMs(neighbour), out var place, out _))
             {
                 var there = other.Place(nowMs);
                 _offs.Add(((there - bot.Place(nowMs)).Length, (place - there).Length / Unit));

@@ -122,10 +122,10 @@ internal sealed class BotsCommand : Command
         }
     }
 
-    private static void Report(SwarmFigures figures, bool json)
+    private static void Report(SwarmMetrics figures, bool json)
     {
         if (json)
-            Console.WriteLine(System.Text.Json.JsonSerializer.Serialize(figures, CliJson.Default.SwarmFigures));
+            Console.WriteLine(System.Text.Json.JsonSerializer.Serialize(figures, CliJson.Default.SwarmMetrics));
         else if (Console.IsOutputRedirected)
             Console.WriteLine(figures);
         else

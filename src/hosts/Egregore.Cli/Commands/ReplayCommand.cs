@@ -71,7 +71,7 @@ internal sealed class ReplayCommand : Command
     /// <summary>The same check as truth's: the rules, and the player's own signature.</summary>
     private static int Judge(string path, Game game)
     {
-        if (WorldDefinition.Of(game).Reflex is not { } rules)
+        if (WorldDefinition.Of(game).Motion is not { } rules)
             throw new EgregoreEnvironmentException($"{game.Name} has no movement to judge");
         byte[] evidence;
         try

@@ -1,4 +1,4 @@
-using Egregore.Authority.Crowds;
+using Egregore.Authority.Interest;
 using Egregore.Server;
 
 namespace Egregore.Cli.Commands;
@@ -56,7 +56,7 @@ internal static class ServeFlags
             "65536"
         )
         {
-            Convert = bytes => [$"{new CrowdOptions().AttendedMax}", bytes, bytes],
+            Convert = bytes => [$"{new InterestOptions().AttendedMax}", bytes, bytes],
         },
         new("--api-keys", "ApiKeysFile", "A file with API keys, one NAME:ROLE=SECRET on each line"),
         new("--quiet", "Log", "Print nothing but the address", "false"),

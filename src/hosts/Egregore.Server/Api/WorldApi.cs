@@ -14,7 +14,7 @@ internal static class WorldApi
 {
     private const int StreamsMax = 64;
 
-    private static readonly AddressPlaces _s_streams = new(StreamsMax, perAddressMax: 0);
+    private static readonly AddressSlots _s_streams = new(StreamsMax, perAddressMax: 0);
 
     public static void Map(RouteGroupBuilder api)
     {
@@ -75,7 +75,7 @@ internal static class WorldApi
     )
     {
         var address = RateLimits.AddressOf(context);
-        if (_s_streams.TryTake(address) != PlaceResult.Taken)
+        if (_s_streams.TryTake(address) != SlotResult.Taken)
         {
             await TypedResults
                 .Problem("too many streams are open already", statusCode: StatusCodes.Status503ServiceUnavailable)

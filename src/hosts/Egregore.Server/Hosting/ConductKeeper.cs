@@ -5,13 +5,13 @@ namespace Egregore.Server.Hosting;
 /// <summary>Keeps players' <see cref="Conduct"/> over a restart: whoever was removed stays out.</summary>
 internal sealed class ConductKeeper : IHostedService, IDisposable
 {
-    private readonly StandingKeeper _keeper;
+    private readonly ReputationStore _keeper;
     private readonly Conduct _conduct;
 
     public ConductKeeper(ServerOptions options, Conduct conduct, ILogger<ConductKeeper> log)
     {
         _conduct = conduct;
-        _keeper = new StandingKeeper(
+        _keeper = new ReputationStore(
             options.DataFolder,
             "players.db",
             "players' trust and penalties",

@@ -53,7 +53,7 @@ internal sealed record GameDescription(
         string hash
     )
     {
-        var motion = (IMotion)world.Reflex!;
+        var motion = (IMotion)world.Motion!;
         return new GameDescription(
             world.Name,
             world.Version,

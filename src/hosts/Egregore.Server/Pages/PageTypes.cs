@@ -20,7 +20,7 @@ public static class PageTypes
     {
         ArgumentNullException.ThrowIfNull(game);
         var world = WorldDefinition.Of(game);
-        var motion = (IMotion)world.Reflex!;
+        var motion = (IMotion)world.Motion!;
         var types = new GameTypes();
         // Names and places that the engine keeps reach a page as players.
         var tables = world.Tables.Where(table => !table.IsHidden && RowOf(table).Assembly != typeof(Game).Assembly);

@@ -72,10 +72,10 @@ internal sealed partial class GameRooms(
     private TaskCompletionSource _swept = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SortedDictionary<string, GameRoom> _rooms = new(StringComparer.Ordinal);
     private readonly Queue<GameRoom> _interrupted = [];
-    private readonly AddressPlaces _places = new(options.RoomsMax, perAddressMax: 0);
+    private readonly AddressSlots _places = new(options.RoomsMax, perAddressMax: 0);
 
     // Matches end by themselves, and do not count here.
-    private readonly AddressPlaces _stored = new(int.MaxValue, options.RoomsPerAddressMax);
+    private readonly AddressSlots _stored = new(int.MaxValue, options.RoomsPerAddressMax);
 
     /// <summary>Players of one room at once.</summary>
     public int PlayersMax => waker.PlayersMax;
@@ -295,8 +295,8 @@ internal sealed partial class GameRooms(
 
     private RoomRefusal Add(string name, string address, out GameRoom? room)
     {
-        var isWithinShare = IsForMatch(name) || _stored.Look(address) == PlaceResult.Taken;
-        room = isWithinShare && _places.Look(address) == PlaceResult.Taken ? Keep(name, address, usedMs: null) : null;
+        var isWithinShare = IsForMatch(name) || _stored.Look(address) == SlotResult.Taken;
+        room = isWithinShare && _places.Look(address) == SlotResult.Taken ? Keep(name, address, usedMs: null) : null;
         return room is null ? RoomRefusal.TooMany : RoomRefusal.None;
     }
 

@@ -11,8 +11,8 @@ internal sealed class RoomThreads : IDisposable
     private const int JournalsMax = 16;
 
     private readonly Lock _gate = new();
-    private readonly TurnThread?[] _truths = new TurnThread?[Environment.ProcessorCount];
-    private readonly TurnThread?[] _journals = new TurnThread?[JournalsMax];
+    private readonly LoopThread?[] _truths = new LoopThread?[Environment.ProcessorCount];
+    private readonly LoopThread?[] _journals = new LoopThread?[JournalsMax];
 
     /// <summary>Those with the fewest rooms.</summary>
     public HostThreads Next()
@@ -28,7 +28,7 @@ internal sealed class RoomThreads : IDisposable
             thread?.Dispose();
     }
 
-    private static TurnThread Next(TurnThread?[] threads, string name)
+    private static LoopThread Next(LoopThread?[] threads, string name)
     {
         var free = 0;
         for (var i = 1; i < threads.Length; i++)
@@ -37,6 +37,6 @@ internal sealed class RoomThreads : IDisposable
                 free = i;
         }
 
-        return threads[free] ??= new TurnThread(name);
+        return threads[free] ??= new LoopThread(name);
     }
 }

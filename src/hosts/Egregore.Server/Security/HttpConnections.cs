@@ -15,7 +15,7 @@ namespace Egregore.Server.Security;
 internal sealed class HttpConnections(int max)
 {
     private readonly Lock _lock = new();
-    private readonly AddressPlaces _places = new(max, perAddressMax: 0);
+    private readonly AddressSlots _places = new(max, perAddressMax: 0);
     private readonly Dictionary<string, LinkedList<Place>> _byAddress = new(StringComparer.Ordinal);
 
     /// <summary>Kestrel's connection middleware.</summary>
@@ -56,7 +56,7 @@ internal sealed class HttpConnections(int max)
                     return true;
                 Leave();
                 var own = owner._byAddress.GetValueOrDefault(address);
-                if (owner._places.TryTake(address) != PlaceResult.Taken)
+                if (owner._places.TryTake(address) != SlotResult.Taken)
                 {
                     oldest = own?.First!.Value ?? this;
                     own?.RemoveFirst();

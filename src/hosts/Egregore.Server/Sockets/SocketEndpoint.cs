@@ -37,9 +37,9 @@ internal sealed class SocketEndpoint(
     public Task HandleAsync(HttpContext context, IConnectionHost host) => HandleAsync(context, host.Places, host);
 
     /// <summary>Answers a request that is no handshake with the reason why a handshake would be refused.</summary>
-    public Task ExplainAsync(HttpContext context, AddressPlaces slots) => HandleAsync(context, slots, host: null);
+    public Task ExplainAsync(HttpContext context, AddressSlots slots) => HandleAsync(context, slots, host: null);
 
-    private async Task HandleAsync(HttpContext context, AddressPlaces slots, IConnectionHost? host)
+    private async Task HandleAsync(HttpContext context, AddressSlots slots, IConnectionHost? host)
     {
         if (origins.Refusal(context.Request) is { } refusal)
         {
@@ -50,8 +50,8 @@ internal sealed class SocketEndpoint(
         // What is in the way of a socket comes before the question whether one was asked for: a page whose handshake
         // failed is not told why, and asks once more with a plain GET.
         var address = RateLimits.AddressOf(context);
-        var place = application.ApplicationStopping.IsCancellationRequested ? PlaceResult.Full : slots.TryTake(address);
-        if (place == PlaceResult.Full)
+        var place = application.ApplicationStopping.IsCancellationRequested ? SlotResult.Full : slots.TryTake(address);
+        if (place == SlotResult.Full)
         {
             await RefuseAsync(
                 context,
@@ -62,7 +62,7 @@ internal sealed class SocketEndpoint(
             return;
         }
 
-        if (place == PlaceResult.AddressFull)
+        if (place == SlotResult.AddressFull)
         {
             await RefuseAsync(
                 context,

@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace Egregore.Cluster.Storage;
 
-/// <summary>Makes rooms in the database. Addresses share them by the rule of <see cref="AddressPlaces"/>.</summary>
+/// <summary>Makes rooms in the database. Addresses share them by the rule of <see cref="AddressSlots"/>.</summary>
 /// <remarks>Any thread. Requests at the same moment can each take the last place, one for each connection.</remarks>
 internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
 {
@@ -62,7 +62,7 @@ internal sealed class NewRooms(NpgsqlDataSource data, TimeProvider time)
                 room,
                 address,
                 roomsMax,
-                AddressPlaces.AlwaysGranted,
+                AddressSlots.AlwaysGranted,
                 perAddressMax
             );
             // Another node may have been faster.

@@ -34,7 +34,7 @@ public sealed class ContentAgent
 
     private readonly AgentTask _task;
     private readonly Memories _memories;
-    private readonly TasteModel _taste;
+    private readonly PreferenceModel _taste;
     private ImmutableArray<string> _madeTags = [];
     private double _expected;
 
@@ -43,7 +43,7 @@ public sealed class ContentAgent
     /// <param name="memories">What earlier agents learned.</param>
     /// <param name="taste">What players like.</param>
     /// <param name="nowMs">The time.</param>
-    public ContentAgent(AgentTask task, Memories memories, TasteModel taste, long nowMs)
+    public ContentAgent(AgentTask task, Memories memories, PreferenceModel taste, long nowMs)
     {
         ArgumentNullException.ThrowIfNull(task);
         ArgumentNullException.ThrowIfNull(memories);

@@ -106,8 +106,8 @@ public sealed class Memories(int capacity = Memories.DefaultCapacity)
     private static bool IsWellFormed(Memory memory) =>
         memory.Stars is >= 1 and <= 5
         && memory.Importance is >= 1 and <= ImportanceMax
-        && memory.Tags.Length <= TasteModel.TagsMax
-        && memory.Tags.All(tag => tag.Length <= TasteModel.TagLengthMax);
+        && memory.Tags.Length <= PreferenceModel.TagsMax
+        && memory.Tags.All(tag => tag.Length <= PreferenceModel.TagLengthMax);
 
     // Recency and importance. A time that is ahead counts as now.
     private static int Strength(Memory memory, long nowMs)

@@ -20,7 +20,7 @@ internal static class CharacterGenerator
     ];
 
     /// <summary>The first draws of <see cref="Make"/>.</summary>
-    public static Character Outline(Teller teller, Wishes wishes) =>
+    public static Character Outline(TextTemplates teller, Wishes wishes) =>
         new()
         {
             Class = (CharacterClass)wishes.FirstOrAny("class", Names.Classes, teller),
@@ -28,7 +28,7 @@ internal static class CharacterGenerator
             Attributes = default,
         };
 
-    public static Character Make(Teller teller, Wishes wishes, int level)
+    public static Character Make(TextTemplates teller, Wishes wishes, int level)
     {
         var outline = Outline(teller, wishes);
         var kind = (int)outline.Class;
@@ -50,7 +50,7 @@ internal static class CharacterGenerator
         };
     }
 
-    private static string Introduce(Teller teller)
+    private static string Introduce(TextTemplates teller)
     {
         var isShe = teller.Random.Chance(1, 2);
         teller["name"] = teller[isShe ? "she" : "he"];
@@ -60,7 +60,7 @@ internal static class CharacterGenerator
         return $"{teller["name"]} {teller["surname"]}";
     }
 
-    private static ImmutableArray<Trait> Traits(Teller teller, Wishes wishes)
+    private static ImmutableArray<Trait> Traits(TextTemplates teller, Wishes wishes)
     {
         var traits = new List<Trait>();
         foreach (var wanted in wishes.All("trait", Names.Traits))
@@ -80,7 +80,7 @@ internal static class CharacterGenerator
     }
 
     /// <summary>Spends the whole budget, half of it on what the class lives by.</summary>
-    private static Attributes Spend(Teller teller, int level, (int First, int Second) strengths)
+    private static Attributes Spend(TextTemplates teller, int level, (int First, int Second) strengths)
     {
         Span<byte> values = stackalloc byte[Attributes.SizeBytes];
         values.Fill(CharacterRules.AttributeMin);

@@ -13,10 +13,10 @@ internal static class DialogGenerator
     private const string Agreed = "$agreed";
 
     /// <summary>The first draw of <see cref="Make"/>.</summary>
-    public static Dialog Outline(Teller teller, Wishes wishes) =>
+    public static Dialog Outline(TextTemplates teller, Wishes wishes) =>
         new() { Topic = (DialogTopic)wishes.FirstOrAny("topic", Names.Topics, teller) };
 
-    public static Dialog Make(Teller teller, Wishes wishes)
+    public static Dialog Make(TextTemplates teller, Wishes wishes)
     {
         var topic = (int)Outline(teller, wishes).Topic;
         teller["speaker"] = teller["first"];
@@ -76,7 +76,7 @@ internal static class DialogGenerator
     }
 
     /// <summary>What the dialog is about: the player agrees, declines, or asks again.</summary>
-    private static ImmutableArray<YarnStatement> Topic(Teller teller, string subject, YarnLine answer)
+    private static ImmutableArray<YarnStatement> Topic(TextTemplates teller, string subject, YarnLine answer)
     {
         var (yes, no, why) = (
             Ask(teller, subject + " yes"),
@@ -100,7 +100,7 @@ internal static class DialogGenerator
         ];
     }
 
-    private static YarnOption[] Shuffle(Teller teller, params YarnOption[] options)
+    private static YarnOption[] Shuffle(TextTemplates teller, params YarnOption[] options)
     {
         for (var left = options.Length; left > 1; left--)
         {
@@ -110,15 +110,15 @@ internal static class DialogGenerator
         return options;
     }
 
-    private static YarnLine Say(Teller teller, string list) => Line(teller, teller.Tell(list));
+    private static YarnLine Say(TextTemplates teller, string list) => Line(teller, teller.Tell(list));
 
-    private static (string Question, YarnLine Answer) Ask(Teller teller, string list)
+    private static (string Question, YarnLine Answer) Ask(TextTemplates teller, string list)
     {
         var parts = teller.Tell(list).Split(" | ");
         return (parts[0], Line(teller, parts[1]));
     }
 
-    private static YarnLine Line(Teller teller, string text) => new($"{teller["speaker"]}: {text}");
+    private static YarnLine Line(TextTemplates teller, string text) => new($"{teller["speaker"]}: {text}");
 
     private static YarnCondition When(string variable, bool value) =>
         new(variable, YarnComparison.Is, YarnValue.Of(value));

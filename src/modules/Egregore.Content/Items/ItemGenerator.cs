@@ -9,7 +9,7 @@ internal static class ItemGenerator
     // Of 100 items, so many are of each rarity.
     private static readonly int[] _s_shares = [45, 28, 16, 8, 3];
 
-    public static Item Make(Teller teller, Wishes wishes, int level)
+    public static Item Make(TextTemplates teller, Wishes wishes, int level)
     {
         var affixWishes = wishes.All("affix", Names.Affixes);
         var kind = wishes.First("item", Names.Items) ?? teller.Random.Next(Names.Items.Length);
@@ -34,7 +34,7 @@ internal static class ItemGenerator
         };
     }
 
-    private static int DrawRarity(Teller teller)
+    private static int DrawRarity(TextTemplates teller)
     {
         var (rarity, draw) = (0, teller.Random.Next(100));
         while (draw >= _s_shares[rarity])
@@ -43,7 +43,7 @@ internal static class ItemGenerator
     }
 
     /// <summary>An item has as many affixes as its rarity allows.</summary>
-    private static ImmutableArray<Affix> Affixes(Teller teller, List<int> kinds, int rarity)
+    private static ImmutableArray<Affix> Affixes(TextTemplates teller, List<int> kinds, int rarity)
     {
         while (kinds.Count < ItemRules.AffixesMax(rarity))
         {
@@ -61,7 +61,7 @@ internal static class ItemGenerator
     }
 
     /// <summary>Spends nine to ten tenths of the budget, most of it on what the kind is for.</summary>
-    private static ItemStats Stats(Teller teller, int kind, int budget)
+    private static ItemStats Stats(TextTemplates teller, int kind, int budget)
     {
         var all = budget - teller.Random.Next((budget / 10) + 1);
         var second = teller.Random.Next((all / 3) + 1);
@@ -71,7 +71,7 @@ internal static class ItemGenerator
         return new ItemStats(stats[0], stats[1], stats[2], stats[3]);
     }
 
-    private static string Lore(Teller teller, int kind, int rarity, ImmutableArray<Affix> affixes)
+    private static string Lore(TextTemplates teller, int kind, int rarity, ImmutableArray<Affix> affixes)
     {
         var lore = teller.Tell(Names.Items[kind] + " lore");
         foreach (var affix in affixes.AsSpan()[..Math.Min(2, affixes.Length)])

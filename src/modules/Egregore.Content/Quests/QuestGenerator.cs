@@ -17,7 +17,7 @@ internal static class QuestGenerator
     private const byte OnTheWay = 1;
 
     /// <summary>The first draws of <see cref="Make"/>.</summary>
-    public static Quest Outline(Teller teller, Wishes wishes) =>
+    public static Quest Outline(TextTemplates teller, Wishes wishes) =>
         new()
         {
             Goal = (QuestGoal)wishes.FirstOrAny("goal", Names.Goals, teller),
@@ -25,7 +25,7 @@ internal static class QuestGenerator
             Reward = default,
         };
 
-    public static Quest Make(Teller teller, Wishes wishes, int level)
+    public static Quest Make(TextTemplates teller, Wishes wishes, int level)
     {
         var outline = Outline(teller, wishes);
         var (goal, difficulty) = ((int)outline.Goal, (int)outline.Difficulty);
@@ -70,7 +70,7 @@ internal static class QuestGenerator
         };
     }
 
-    private static List<string> Cast(Teller teller)
+    private static List<string> Cast(TextTemplates teller)
     {
         (teller["giver"], teller["witness"]) = (teller["first"], teller["first2"]);
         (teller["helper"], teller["lost"]) = (teller["first3"], teller["first4"]);
@@ -80,7 +80,7 @@ internal static class QuestGenerator
 
     /// <summary>The harder the quest, the more stands in the way.</summary>
     /// <returns>Whether the second place is part of it.</returns>
-    private static bool Trials(Teller teller, QuestDraft draft, int count)
+    private static bool Trials(TextTemplates teller, QuestDraft draft, int count)
     {
         var isOnTheWay = false;
         for (var i = 0; i < count; i++)
@@ -94,7 +94,7 @@ internal static class QuestGenerator
     }
 
     /// <summary>Somebody needs help on the way, and has something to give for it.</summary>
-    private static void Detour(Teller teller, QuestDraft draft, string gift, byte giftItem)
+    private static void Detour(TextTemplates teller, QuestDraft draft, string gift, byte giftItem)
     {
         teller["gift"] = gift;
         var decision = draft.Add(StepKind.Decide, teller.Tell("chore"), Helper);
@@ -105,7 +105,7 @@ internal static class QuestGenerator
         draft.Join();
     }
 
-    private static void Fork(Teller teller, QuestDraft draft, string name, string[]? gift, byte giftItem)
+    private static void Fork(TextTemplates teller, QuestDraft draft, string name, string[]? gift, byte giftItem)
     {
         draft.Add(StepKind.Travel, teller.Tell("travel"), place: There);
         var decision = draft.Add(StepKind.Decide, teller.Tell("fork"), place: There);
@@ -124,7 +124,7 @@ internal static class QuestGenerator
     }
 
     /// <summary>What it was all about, and the way home.</summary>
-    private static void Finish(Teller teller, QuestDraft draft, QuestGoal goal, string name)
+    private static void Finish(TextTemplates teller, QuestDraft draft, QuestGoal goal, string name)
     {
         var (climax, end) = (teller.Tell(name + " climax"), teller.Tell(name + " end"));
         switch (goal)
@@ -145,5 +145,5 @@ internal static class QuestGenerator
     }
 
     /// <summary>Eight to ten tenths of what is allowed.</summary>
-    private static int Share(Teller teller, int most) => most - teller.Random.Next((most / 5) + 1);
+    private static int Share(TextTemplates teller, int most) => most - teller.Random.Next((most / 5) + 1);
 }

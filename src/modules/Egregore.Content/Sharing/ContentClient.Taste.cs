@@ -12,7 +12,7 @@ public sealed partial class ContentClient
     private const double StrangersTrust = 0.02;
     private const int TrustAgainMs = 60_000;
 
-    private readonly TasteModel _taste = new();
+    private readonly PreferenceModel _taste = new();
     private readonly Memories _memories = new();
     private readonly Latest<ContentId, ContentAgent> _agents = new(AgentsMax);
     private readonly Dictionary<PeerId, long> _knownSinceMs = [];
@@ -79,7 +79,7 @@ public sealed partial class ContentClient
     }
 
     /// <summary>Whether enough is known of the player's own taste to say what they will like.</summary>
-    private bool IsKnown => _ownReviews >= TasteModel.PersonalMin;
+    private bool IsKnown => _ownReviews >= PreferenceModel.PersonalMin;
 
     private double Expect(Entry entry) => _taste.Predict(Host.Self, entry.Id, entry.Tags);
 
@@ -121,7 +121,8 @@ public sealed partial class ContentClient
     }
 
     private static Profile ReadProfile(ReadOnlySpan<byte> bytes) =>
-        Profile.TryRead(bytes, VerifyLimits.OfSize(TasteModel.ProfileBytesMax), out var profile) == VerifyError.None
+        Profile.TryRead(bytes, VerifyLimits.OfSize(PreferenceModel.ProfileBytesMax), out var profile)
+        == VerifyError.None
             ? profile!
             : new Profile();
 }

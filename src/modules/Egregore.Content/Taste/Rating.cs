@@ -33,7 +33,7 @@ internal abstract class Party
 
     public double[] Factors { get; } = new double[FactorSolver.Length];
 
-    /// <summary>How much it is like the one that <see cref="Kindred"/> compares it with.</summary>
+    /// <summary>How much it is like the one that <see cref="PreferenceNeighbours"/> compares it with.</summary>
     public Likeness Likeness { get; set; }
 }
 

@@ -42,6 +42,6 @@ internal readonly struct Wishes(ImmutableArray<string> tags)
         tag.Length > group.Length && tag[group.Length] == ':' && tag.StartsWith(group, StringComparison.Ordinal);
 
     /// <summary>The most wanted of these names, or one by chance.</summary>
-    public int FirstOrAny(string group, string[] names, Teller teller) =>
+    public int FirstOrAny(string group, string[] names, TextTemplates teller) =>
         First(group, names) ?? teller.Random.Next(names.Length);
 }

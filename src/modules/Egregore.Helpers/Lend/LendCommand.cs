@@ -162,9 +162,9 @@ internal sealed class LendCommand : Command
             Cores = cores,
             MemoryBytes = (long)memory << 20,
             Share = result.GetValue(_share) / 100.0,
-            Worker = () => Confinement.Worker(walls, workerBytes, pages),
+            Worker = () => Isolation.Worker(walls, workerBytes, pages),
         };
-        var senses = new PauseSenses(
+        var senses = new IdleDetection(
             "/proc",
             "/sys/class/power_supply",
             result.GetValue(_busy) / 100.0,
@@ -181,7 +181,7 @@ internal sealed class LendCommand : Command
         LendOptions options,
         HttpClient http,
         EcdsaP256 key,
-        PauseSenses senses,
+        IdleDetection senses,
         bool json,
         CancellationToken cancel
     )
@@ -213,14 +213,14 @@ internal sealed class LendCommand : Command
     /// <summary>Bubblewrap, if a worker starts under it; otherwise null, and a warning.</summary>
     private static async Task<string?> WallsAsync(bool refused, long workerBytes, int pages, CancellationToken cancel)
     {
-        var found = refused ? null : Confinement.FindBubblewrap();
+        var found = refused ? null : Isolation.FindBubblewrap();
         var why = refused ? "as asked" : "bubblewrap is not installed";
         if (found is not null)
         {
             try
             {
                 using var worker = await WorkerProcess.StartAsync(
-                    Confinement.Worker(found, workerBytes, pages),
+                    Isolation.Worker(found, workerBytes, pages),
                     TimeSpan.FromSeconds(20),
                     cancel
                 );

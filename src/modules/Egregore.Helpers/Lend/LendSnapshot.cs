@@ -21,7 +21,7 @@ namespace Egregore.Helpers.Lend;
 internal sealed record LendSnapshot(
     string State,
     string Why,
-    SlotFigures Slots,
+    SlotMetrics Slots,
     double TasksPerSecond,
     long Done,
     long Failed,
@@ -44,4 +44,4 @@ internal sealed record LendSnapshot(
 }
 
 /// <summary>Workers by what they are at.</summary>
-internal sealed record SlotFigures(int All, int Busy, int Resting, int Free, int Starting);
+internal sealed record SlotMetrics(int All, int Busy, int Resting, int Free, int Starting);

@@ -1,7 +1,12 @@
 namespace Egregore.Helpers.Lend;
 
 /// <summary>What the helper is doing, in words, and when its view is shown it.</summary>
-internal sealed class LendStatus(ILendView view, LendLedger ledger, LendDesk desk, IReadOnlyList<WorkerSlot> slots)
+internal sealed class LendStatus(
+    ILendView view,
+    LendLedger ledger,
+    LendDispatcher desk,
+    IReadOnlyList<WorkerSlot> slots
+)
 {
     private string _state = "connecting";
     private string _why = "";
@@ -38,7 +43,7 @@ internal sealed class LendStatus(ILendView view, LendLedger ledger, LendDesk des
             new LendSnapshot(
                 _state,
                 _why.Length > 0 || Problem is null ? _why : Problem,
-                new SlotFigures(
+                new SlotMetrics(
                     slots.Count,
                     Count(SlotState.Busy),
                     Count(SlotState.Resting),

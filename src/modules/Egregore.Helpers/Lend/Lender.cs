@@ -33,22 +33,22 @@ internal sealed class Lender : IAsyncDisposable
     private readonly LendOptions _options;
     private readonly HttpClient _http;
     private readonly EcdsaP256 _key;
-    private readonly PauseSenses _senses;
+    private readonly IdleDetection _senses;
     private readonly ILendView _view;
     private readonly KernelStore _kernels;
     private readonly EventLoop _loop = new();
     private readonly ServerLine _line = new();
     private readonly LendLedger _ledger = new();
     private readonly List<WorkerSlot> _slots = [];
-    private readonly Parking _parking;
-    private readonly LendDesk _desk;
+    private readonly FreeSlots _parking;
+    private readonly LendDispatcher _desk;
     private readonly LendStatus _status;
     private int _failures;
     private uint _pings;
     private long _pingAtMs;
     private long _lookAtMs;
 
-    public Lender(LendOptions options, HttpClient http, EcdsaP256 key, PauseSenses senses, ILendView view)
+    public Lender(LendOptions options, HttpClient http, EcdsaP256 key, IdleDetection senses, ILendView view)
     {
         _options = options;
         _http = http;
@@ -57,8 +57,8 @@ internal sealed class Lender : IAsyncDisposable
         _view = view;
         _kernels = new KernelStore(http);
         var blocks = new BlockCache(SharedMax, SharedBytesMax);
-        _parking = new Parking(_line, _kernels, blocks);
-        _desk = new LendDesk(_slots, options.Share < 1, blocks, _parking, _line, _ledger, view);
+        _parking = new FreeSlots(_line, _kernels, blocks);
+        _desk = new LendDispatcher(_slots, options.Share < 1, blocks, _parking, _line, _ledger, view);
         _status = new LendStatus(view, _ledger, _desk, _slots);
         for (var i = 0; i < options.Cores; i++)
         {

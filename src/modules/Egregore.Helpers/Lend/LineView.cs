@@ -38,7 +38,7 @@ internal sealed class JsonView(TextWriter output) : ILendView
 
     public void Show(LendSnapshot snapshot, LendLedger ledger) =>
         output.WriteLine(
-            JsonSerializer.Serialize(new LendFiguresLine("figures", snapshot), LendJson.Default.LendFiguresLine)
+            JsonSerializer.Serialize(new LendMetricsLine("figures", snapshot), LendJson.Default.LendMetricsLine)
         );
 
     public void Task(TaskRecord record, bool isReceipt) =>
@@ -60,7 +60,7 @@ internal sealed class JsonView(TextWriter output) : ILendView
         );
 }
 
-internal sealed record LendFiguresLine(string Type, LendSnapshot Figures);
+internal sealed record LendMetricsLine(string Type, LendSnapshot Figures);
 
 internal sealed record LendTaskLine(
     string Type,

@@ -4,7 +4,7 @@ namespace Egregore.Kernels.Meshes;
 public enum MeshLook
 {
     /// <summary>Air: no faces.</summary>
-    Unseen = 0,
+    MissingPlayers = 0,
 
     /// <summary>Hides what is behind it.</summary>
     Opaque = 1,

@@ -110,7 +110,11 @@ internal readonly ref struct MeshLayer
         var kind = _cells[cell];
         var look = _looks[kind];
         var front = cell + _ahead;
-        if (look == (byte)MeshLook.Unseen || _cells[front] == kind || _looks[_cells[front]] == (byte)MeshLook.Opaque)
+        if (
+            look == (byte)MeshLook.MissingPlayers
+            || _cells[front] == kind
+            || _looks[_cells[front]] == (byte)MeshLook.Opaque
+        )
             return 0;
         var occlusion = 0xFF;
         if (look == (byte)MeshLook.Opaque)

@@ -9,7 +9,7 @@ namespace Egregore.Modules;
 public interface IJudgeHost : IClientHost
 {
     /// <summary>How players may move.</summary>
-    IReflexRules Rules { get; }
+    IMotionRules Rules { get; }
 
     /// <summary>Whether a server is there, which judges by itself.</summary>
     bool HasServer { get; }

@@ -26,7 +26,7 @@ public interface IWorldHost
     /// Runs a reducer as the server, so <c>ctx.Sender</c> is no player. Its rows are visible at once, and durable soon.
     /// </summary>
     /// <returns>The transaction, or why the call was refused.</returns>
-    ActionOutcome Call(ReducerCall call);
+    CallOutcome Call(ReducerCall call);
 
     /// <summary>Sends a message to this module on a player's client, reliably and in order.</summary>
     /// <param name="player">The receiver.</param>

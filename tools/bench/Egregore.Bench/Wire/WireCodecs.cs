@@ -25,7 +25,7 @@ internal struct EnvelopeCodecOfOurs() : IWireCodec
     {
         Span<byte> state = stackalloc byte[PlayerState.SizeBytes];
         WireArea.StateAt(tick).Write(state);
-        return _length = EnvelopeCodec.Write(_buffer, Kind.Reflex, tick, state);
+        return _length = EnvelopeCodec.Write(_buffer, Kind.Motion, tick, state);
     }
 
     public readonly long Decode()
@@ -68,7 +68,7 @@ internal readonly struct GoogleFlatBuffersCodec() : IWireCodec
         _builder.PutInt(at.X);
         _builder.AddStruct(2, _builder.Offset, 0);
         _builder.AddUint(1, tick, 0);
-        _builder.AddByte(0, (byte)Kind.Reflex, 0);
+        _builder.AddByte(0, (byte)Kind.Motion, 0);
         _builder.Finish(_builder.EndTable());
         return _builder.Offset;
     }
@@ -114,7 +114,7 @@ internal readonly struct MemoryPackCodec() : IWireCodec
     public int Encode(uint tick)
     {
         _buffer.ResetWrittenCount();
-        var message = new Message(Kind.Reflex, tick, WireArea.StateAt(tick));
+        var message = new Message(Kind.Motion, tick, WireArea.StateAt(tick));
         MemoryPackSerializer.Serialize(_buffer, message);
         return _buffer.WrittenCount;
     }

@@ -1,0 +1,31 @@
+namespace Egregore.Authority.Interest;
+
+/// <summary>
+/// What one viewer attends to. Arrays are as long as the crowd was, kept with the handle's slot and used again by the
+/// next viewer in it.
+/// </summary>
+internal sealed class InterestViewer
+{
+    /// <summary>Credit at which an attended body is due; weights are parts of it a tick.</summary>
+    public const int Due = 1 << 12;
+
+    public Attended[] List = [];
+    public Attended[] Old = [];
+    public int Count;
+
+    /// <summary>Bytes the viewer may still be sent, times ticks a second, so that a tick adds whole numbers.</summary>
+    public long Tokens;
+
+    public bool Active;
+
+    /// <summary>One body that the viewer attends to, nearest first.</summary>
+    public struct Attended
+    {
+        public ushort Handle;
+        public ushort Life;
+        public bool IsWanted;
+        public int Weight;
+        public int Credit;
+        public uint SentVersion;
+    }
+}

@@ -1,0 +1,83 @@
+namespace Egregore.Authority.Routing;
+
+/// <summary>What became of asking for a place.</summary>
+internal enum SlotResult : byte
+{
+    Taken,
+
+    /// <summary>Nobody gets one now.</summary>
+    Full,
+
+    /// <summary>This address has its share.</summary>
+    AddressFull,
+}
+
+/// <summary>
+/// Places that addresses share. An address gets another one as long as more are free than it has, so alone it takes
+/// half of them at most, and whoever comes from elsewhere finds one. The first four are always granted, so that a
+/// household gets into a small world. Thread-safe.
+/// </summary>
+/// <remarks>
+/// These are the dynamic thresholds of shared buffers (Choudhury and Hahne, 1998): a crowd behind one address gets in
+/// while there is room, which a fixed bound low enough to keep a flood out would not allow.
+/// </remarks>
+/// <param name="max">All places.</param>
+/// <param name="perAddressMax">A fixed bound for each address instead; 0: none.</param>
+internal sealed class AddressSlots(int max, int perAddressMax)
+{
+    public const int AlwaysGranted = 4;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, int> _byAddress = new(StringComparer.Ordinal);
+    private int _taken;
+
+    /// <summary>Whether <see cref="TryTake"/> would give a place.</summary>
+    public SlotResult Look(string address)
+    {
+        lock (_lock)
+        {
+            var own = _byAddress.GetValueOrDefault(address);
+            var free = max - _taken;
+            var share = perAddressMax > 0 ? perAddressMax : Math.Max(free, AlwaysGranted);
+            return free <= 0 ? SlotResult.Full
+                : own < share ? SlotResult.Taken
+                : SlotResult.AddressFull;
+        }
+    }
+
+    public SlotResult TryTake(string address)
+    {
+        lock (_lock)
+        {
+            var result = Look(address);
+            if (result == SlotResult.Taken)
+                Take(address);
+            return result;
+        }
+    }
+
+    /// <summary>Takes a place that was found free before, or that another one of the address makes room for.</summary>
+    public void Take(string address)
+    {
+        lock (_lock)
+        {
+            _byAddress[address] = _byAddress.GetValueOrDefault(address) + 1;
+            _taken++;
+        }
+    }
+
+    /// <summary>Gives a place back.</summary>
+    public void Return(string address)
+    {
+        lock (_lock)
+        {
+            if (!_byAddress.TryGetValue(address, out var own))
+                return;
+            _taken--;
+            if (own > 1)
+                _byAddress[address] = own - 1;
+            else
+                _byAddress.Remove(address);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+using System.ComponentModel.DataAnnotations;
+
+namespace Egregore.Authority.Zones;
+
+/// <summary>What a zone has given up to carry its load. Each step includes the ones before it.</summary>
+public enum LoadStep : byte
+{
+    /// <summary>Nothing.</summary>
+    Normal = 0,
+
+    /// <summary>Helpers get no work that the game can do without: new pictures are refused.</summary>
+    NoExtras = 1,
+
+    /// <summary>Changed rows and motion snapshots are sent half as often.</summary>
+    FewerUpdates = 2,
+
+    /// <summary>Quarters become zones of their own.</summary>
+    Split = 3,
+
+    /// <summary>The time of reducers and scheduled calls runs at half speed.</summary>
+    TimeDilation = 4,
+}
+
+/// <summary>Load shedding: when a zone counts as overloaded, and when it recovers.</summary>
+public sealed record LoadOptions : IValidatableObject
+{
+    /// <summary>The load from which a zone is busy, in percent of its thread's time.</summary>
+    [Range(2, 100)]
+    public int BusyPercent { get; init; } = 80;
+
+    /// <summary>
+    /// The load below which a zone is calm, in percent. At most half of <see cref="BusyPercent"/>, because undoing a
+    /// step can double the load.
+    /// </summary>
+    [Range(1, 50)]
+    public int CalmPercent { get; init; } = 35;
+
+    /// <summary>
+    /// The number of players that makes a zone busy, whatever its load. With 0, only the load counts.
+    /// </summary>
+    [Range(0, ushort.MaxValue)]
+    public int BusyPlayers { get; init; }
+
+    /// <summary>How long a zone stays busy before it takes the next step of load shedding, in seconds.</summary>
+    [Range(1, 3_600)]
+    public int BusySeconds { get; init; } = 3;
+
+    /// <summary>How long a zone stays calm before it undoes a step, in seconds.</summary>
+    [Range(1, 3_600)]
+    public int CalmSeconds { get; init; } = 10;
+
+    /// <summary>The limit of time dilation: how far a zone's time may fall behind the clock, in seconds.</summary>
+    [Range(0, 3_600)]
+    public int LagSecondsMax { get; init; } = 60;
+
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        if (CalmPercent > BusyPercent / 2)
+            yield return OptionBounds.Invalid(CalmPercent, $"1 to {BusyPercent / 2} (half of BusyPercent)");
+    }
+}
+
+/// <summary>The splits and merges that a <see cref="LoadShedder"/> asks for.</summary>
+public interface IZoneRegions
+{
+    /// <summary>Splits a quarter off; false: that is not possible, or would not help.</summary>
+    bool TrySplit();
+
+    /// <summary>Takes a quadrant back, if there is one with less than this load in percent.</summary>
+    void Merge(int roomPercent);
+}
+
+/// <summary>
+/// Decides how a zone sheds load: one <see cref="LoadStep"/> up for each period in which it was busy throughout, and
+/// one down for each in which it was calm. Between the two bounds nothing changes.
+/// </summary>
+/// <param name="options">The bounds.</param>
+/// <param name="land">Splits and merges.</param>
+public sealed class LoadShedder(LoadOptions options, IZoneRegions land)
+{
+    // Time catches up by a tenth, so that timers do not bring the load back at once.
+    private const int CatchUpParts = 10;
+
+    private int _busySeconds;
+    private long _calmSeconds;
+    private int _peakPercent;
+    private int _peakBeforePercent;
+    private long _lagParts;
+
+    /// <summary>What the zone has given up.</summary>
+    public LoadStep Step { get; private set; }
+
+    /// <summary>The load of the last second, percent.</summary>
+    public int LoadPercent { get; private set; }
+
+    /// <summary>How far the zone's time is behind the clock, milliseconds.</summary>
+    public long LagMs => _lagParts / CatchUpParts;
+
+    /// <summary>Whether the zone has recovered, and has had less than this load in percent for a calm period.</summary>
+    public bool FitsInto(int roomPercent) =>
+        Step == LoadStep.Normal
+        && _calmSeconds >= options.CalmSeconds
+        && Math.Max(_peakPercent, _peakBeforePercent) < roomPercent;
+
+    /// <summary>So many milliseconds have passed on the clock.</summary>
+    public void Pass(long elapsedMs)
+    {
+        var parts = Math.Max(0, elapsedMs) * (Step == LoadStep.TimeDilation ? CatchUpParts / 2 : -1);
+        _lagParts = Math.Clamp(_lagParts + parts, 0, options.LagSecondsMax * 1_000L * CatchUpParts);
+    }
+
+    /// <summary>Takes the figures of one second.</summary>
+    /// <param name="threadPercent">The part of it in which the zone's thread worked.</param>
+    /// <param name="players">Connected to the zone.</param>
+    public void Measure(int threadPercent, int players)
+    {
+        var playersPercent = options.BusyPlayers == 0 ? 0 : players * options.BusyPercent / options.BusyPlayers;
+        LoadPercent = Math.Max(threadPercent, playersPercent);
+        var isCalm = LoadPercent < options.CalmPercent;
+        _busySeconds = LoadPercent >= options.BusyPercent ? _busySeconds + 1 : 0;
+        _calmSeconds = isCalm ? _calmSeconds + 1 : 0;
+        _peakPercent = isCalm ? Math.Max(_peakPercent, LoadPercent) : 0;
+        if (_busySeconds >= options.BusySeconds)
+        {
+            Shed();
+        }
+        else if (isCalm && _calmSeconds % options.CalmSeconds == 0)
+        {
+            Recover();
+        }
+    }
+
+    private void Shed()
+    {
+        _busySeconds = 0;
+        if (Step < LoadStep.FewerUpdates)
+        {
+            Step++;
+        }
+        else
+        {
+            Step = land.TrySplit() && Step != LoadStep.TimeDilation ? LoadStep.Split : LoadStep.TimeDilation;
+        }
+    }
+
+    private void Recover()
+    {
+        (_peakBeforePercent, _peakPercent) = (_peakPercent, 0);
+        // A quadrant that is too busy to come back does not keep this zone's updates slow; it is asked again later.
+        if (Step != LoadStep.TimeDilation)
+        {
+            land.Merge(options.CalmPercent - _peakBeforePercent);
+        }
+        if (Step != LoadStep.Normal)
+        {
+            Step--;
+        }
+    }
+}

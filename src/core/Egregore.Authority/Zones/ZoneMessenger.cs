@@ -1,0 +1,62 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Zones;
+
+namespace Egregore.Authority.Zones;
+
+/// <summary>
+/// One zone's messages to others. Each message and each reply carries its sender's ownership records, so zones that
+/// speak with each other learn of splits and merges.
+/// </summary>
+/// <remarks>Belongs to the world's loop, where replies are handled as well.</remarks>
+internal sealed class ZoneMessenger(Truth truth, IZoneTransport transport, Action wake)
+{
+    /// <summary>A handoff that was not confirmed is sent again after so long.</summary>
+    public const int RetryMs = 500;
+
+    private readonly ConcurrentQueue<Action<long>> _waiting = new();
+
+    public ImmutableArray<ZoneOwnership> Ownerships => [.. truth.Ownerships.Select(Write)];
+
+    public static ZoneOwnership Write(Ownership ownership) =>
+        new(ownership.Quadrant.X, ownership.Quadrant.Z, ownership.Quadrant.Depth, ownership.Number);
+
+    public static Ownership Read(ZoneOwnership ownership) =>
+        new(new ZoneId(ownership.X, ownership.Z, ownership.Depth), ownership.Number);
+
+    /// <summary>Runs something in the loop's next turn. Any thread.</summary>
+    public void Later(Action<long> action)
+    {
+        _waiting.Enqueue(action);
+        wake();
+    }
+
+    /// <summary>Handles the replies that have come.</summary>
+    public void Run(long nowMs)
+    {
+        while (_waiting.TryDequeue(out var action))
+            action(nowMs);
+    }
+
+    /// <summary>Sends a message; one of the two actions follows, with the time.</summary>
+    public void Post(ZoneId zone, ZoneMessage message, Action<ZoneReply, long> done, Action<string, long> missed)
+    {
+        var here = truth.Map.Here;
+        var own = message with { FromX = here.X, FromZ = here.Z, FromDepth = here.Depth, Ownerships = Ownerships };
+        transport.Send(zone, own.ToArray(), (bytes, failure) => Later(nowMs => End(bytes, failure, nowMs)));
+
+        void End(byte[]? bytes, string? failure, long nowMs)
+        {
+            if (failure is not null || ZoneReply.TryRead(bytes, out var reply) != VerifyError.None)
+            {
+                missed(failure ?? "not a zone's reply", nowMs);
+                return;
+            }
+
+            truth.Hear(reply!.Ownerships.Select(Read), nowMs);
+            done(reply, nowMs);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.World;
+using Egregore.World.Zones;
+
+namespace Egregore.Authority.Zones;
+
+/// <summary>
+/// Carries out a zone's splits and merges: sends handoffs of land until they are confirmed, and takes those that come.
+/// Players follow by themselves, since they then stand beyond a border.
+/// </summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed partial class ZoneRegions(
+    Truth truth,
+    ZoneMessenger mail,
+    SessionTable sessions,
+    AuthorityOptions options,
+    int sideCellsMin,
+    ILogger log
+) : IZoneRegions
+{
+    /// <summary>The upper bound of <see cref="AuthorityOptions.RegionBytesMax"/>.</summary>
+    public const int BytesMax = 8 * 1024 * 1024;
+
+    /// <summary>Land that was too large, or that came back at once, is not packed again for so long.</summary>
+    private const int StayMs = 60_000;
+
+    private readonly List<(ulong Transaction, PendingReply Done)> _receipts = [];
+    private readonly Dictionary<ZoneId, long> _staysUntilMs = [];
+    private bool _isSending;
+    private bool _isRecalling;
+    private bool _hasFarRows = truth.Ownerships.Count > 0;
+    private long _retryAtMs;
+    private long _nowMs;
+
+    public bool TrySplit() =>
+        sideCellsMin > 0 && !truth.IsRegionInTransit && truth.Map.QuadrantsToSplit(Players, sideCellsMin).Any(TryGive);
+
+    public void Merge(int roomPercent)
+    {
+        if (!_isRecalling && !truth.IsRegionInTransit)
+            Recall(new Queue<ZoneId>(truth.Map.SplitOff), roomPercent);
+    }
+
+    /// <summary>Gives this zone's land back to its parent, unless a quarter of it is still split off.</summary>
+    public bool TryReturn() => truth.Map.IsZone(truth.Map.Here) && !truth.Map.SplitOff.Any() && TryGive(truth.Map.Here);
+
+    /// <summary>Takes land; the reply waits until the journal has it.</summary>
+    public void Take(ZoneRegionHandoff handoff, PendingReply done, long nowMs)
+    {
+        var (ownership, version) = (ZoneMessenger.Read(handoff.Ownership), truth.Map.Version);
+        if (!truth.AcceptRegion(new RegionHandoff(ownership, handoff.Rows), nowMs))
+        {
+            done.Send(new ZoneReply { Refusal = "its journal or its version of the game does not fit" });
+            return;
+        }
+
+        _receipts.Add((truth.Transaction, done));
+        if (
+            version != truth.Map.Version
+            && ownership.Quadrant != truth.Map.Here
+            && truth.Map.IsZone(ownership.Quadrant)
+        )
+        {
+            _staysUntilMs[ownership.Quadrant] = nowMs + StayMs;
+            LogStays(log, ownership.Quadrant, "one of its rows has the key of a row in its parent");
+        }
+    }
+
+    /// <summary>After each turn: sends what has become durable.</summary>
+    public void Settle(long nowMs)
+    {
+        _nowMs = nowMs;
+        // Where the journal could not keep the land, the reply lacks its ownership record, and the giver sends it
+        // again.
+        while (_receipts.Count > 0 && truth.DurableTransaction >= Math.Min(_receipts[0].Transaction, truth.Transaction))
+        {
+            _receipts[0].Done.Send(new ZoneReply { Ownerships = mail.Ownerships });
+            _receipts.RemoveAt(0);
+        }
+
+        if (truth.IsRegionInTransit && !_isSending && nowMs >= _retryAtMs)
+        {
+            foreach (var handoff in truth.RegionHandoffs.Take(1).ToArray())
+                Send(handoff);
+        }
+    }
+
+    /// <summary>Deletes the copies of land that was given away, once its players have followed it.</summary>
+    public void Tidy(long nowMs)
+    {
+        if (!_hasFarRows || truth.IsRegionInTransit || Players.Any(cell => truth.Map.Outside(truth.Map.Here, cell) > 2))
+            return;
+        _hasFarRows = false;
+        truth.ForgetFarRows(options.BorderCells, nowMs);
+    }
+
+    public void Stop() => _receipts.ForEach(receipt => receipt.Done.Cancel());
+
+    private IEnumerable<Cell> Players =>
+        sessions.All.Where(one => one.Connection is not null).Select(one => truth.CellOf(one.LastState)).OfType<Cell>();
+
+    private bool Stays(ZoneId quadrant) => _nowMs < _staysUntilMs.GetValueOrDefault(quadrant);
+
+    private bool TryGive(ZoneId quadrant)
+    {
+        if (Stays(quadrant))
+            return false;
+        if (!truth.GiveLand(quadrant, options.BorderCells, options.RegionBytesMax, _nowMs))
+        {
+            _staysUntilMs[quadrant] = _nowMs + StayMs;
+            LogStays(log, quadrant, "its rows take more than RegionBytesMax");
+            return false;
+        }
+
+        _hasFarRows = true;
+        var isMerge = quadrant == truth.Map.Here;
+        (isMerge ? ServerMeter.ZoneMerges : ServerMeter.ZoneSplits).Add(1);
+        LogMoves(log, quadrant, isMerge ? "merges into" : "splits from", quadrant.Parent);
+        return true;
+    }
+
+    private void Send(RegionHandoff handoff)
+    {
+        _isSending = true;
+        var land = new ZoneRegionHandoff { Ownership = ZoneMessenger.Write(handoff.Ownership), Rows = handoff.Rows };
+        mail.Post(
+            handoff.Ownership.Holder,
+            new ZoneMessage { Land = land },
+            (reply, now) => Sent(reply.Refusal, now),
+            Sent
+        );
+
+        void Sent(string trouble, long nowMs)
+        {
+            (_isSending, _retryAtMs) = (false, nowMs + ZoneMessenger.RetryMs);
+            if (trouble.Length > 0)
+                LogWaits(log, handoff.Ownership.Quadrant, handoff.Ownership.Holder, trouble);
+        }
+    }
+
+    /// <summary>Asks one quadrant after the other, until one comes back: there may be no room for two.</summary>
+    private void Recall(Queue<ZoneId> quadrants, int roomPercent)
+    {
+        _isRecalling = quadrants.TryDequeue(out var quadrant);
+        if (!_isRecalling)
+            return;
+        if (Stays(quadrant))
+        {
+            Recall(quadrants, roomPercent);
+            return;
+        }
+
+        mail.Post(
+            quadrant,
+            new ZoneMessage { RoomPercent = roomPercent },
+            (reply, _) => Recall(reply.Merges ? [] : quadrants, roomPercent),
+            (_, _) => Recall(quadrants, roomPercent)
+        );
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "zone {Quadrant} {Move} {Parent}")]
+    private static partial void LogMoves(ILogger log, ZoneId quadrant, string move, ZoneId parent);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the land of {Quadrant} stays where it is: {Why}")]
+    private static partial void LogStays(ILogger log, ZoneId quadrant, string why);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the land of {Quadrant} waits for zone {Zone}: {Why}")]
+    private static partial void LogWaits(ILogger log, ZoneId quadrant, ZoneId zone, string why);
+}

@@ -1,0 +1,473 @@
+using System.Text;
+using Egregore.Mesh;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Client;
+using Egregore.World.Interest;
+
+namespace Egregore.Peer;
+
+/// <summary>
+/// The client core: a session with the server, a cache with predicted calls, a node of the mesh, and the checks of
+/// neighbours. It does no I/O. Its host (a browser, a bot, the simulator) supplies sockets, peer connections, keys and
+/// time, and implements <see cref="IClientCoreHost"/>.
+/// </summary>
+/// <remarks>
+/// Use it on one thread. Times are the host's clock in milliseconds since the Unix epoch, and never decrease. This
+/// class only connects its parts, each of which owns its state. See docs/internals/peer.md.
+/// </remarks>
+public sealed class ClientCore
+{
+    /// <summary>The gossip topic of chat. The body is the text in UTF-8.</summary>
+    public const byte SayTopic = 1;
+
+    private readonly MeshOutput _meshOutput;
+    private readonly ServerMessages _serverMessages;
+    private uint _request;
+
+    /// <param name="publicKey">The raw P-256 point, 65 bytes; its hash is the player's id.</param>
+    /// <param name="name">The player's name, at most 64 bytes of UTF-8.</param>
+    /// <param name="world">The game's definition.</param>
+    /// <param name="options">Parameters and bounds.</param>
+    /// <param name="seed">Seeds every random choice; take it from a cryptographic source.</param>
+    /// <param name="host">Performs the I/O.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <exception cref="ArgumentException">The game has no motion rules, or the key is malformed.</exception>
+    public ClientCore(
+        ReadOnlyMemory<byte> publicKey,
+        string name,
+        WorldDefinition world,
+        ClientCoreOptions options,
+        ulong seed,
+        IClientCoreHost host,
+        long nowMs
+    )
+    {
+        Rules = world.Motion
+            ?? throw new ArgumentException($"the game {world.Name} has no reflex rules", nameof(world));
+        Host = host;
+        Options = options;
+        NowMs = nowMs;
+        PublicKey = publicKey.ToArray();
+        Self = PeerId.FromPublicKey(publicKey.Span);
+        Name = name;
+        World = world;
+        Cache = new ClientCache(world, Self, options.Cache);
+        var crowd = UncompressedStates.Of(Rules);
+        Server = new ServerSession(this);
+        Pacer = new RequestPacer(this);
+        Signalling = new Signalling(this, (uint)(seed >> 32) | 1);
+        Relay = new ServerRelay(this);
+        Probes = new LinkProbes(this);
+        Nearby = new NeighbourTable(this);
+        Interest = new Interest(this, crowd);
+        Digests = new PositionDigests(this, crowd);
+        Motion = new MotionSender(this);
+        Judge = new MotionJudge(this);
+        Accounts = new SignedAccounts(this);
+        Witness = new WitnessDuty(this);
+        Chat = new Chat(this, options);
+        Modules = new ClientModules(this, seed);
+        _serverMessages = new ServerMessages(this);
+        _meshOutput = new MeshOutput(this);
+        Mesh = new MeshNode(Self, name, options.Mesh, seed, _meshOutput, nowMs);
+    }
+
+    /// <summary>Raised when a session is live, new or resumed. Subscribe to rows here.</summary>
+    public event Action<Welcome>? Welcomed;
+
+    /// <summary>Raised with the STUN and TURN servers: before <see cref="Welcomed"/>, and with new logins.</summary>
+    public event Action<IceServers>? IceServersTold;
+
+    /// <summary>Raised when the server corrects the player's motion, with the state from which to continue.</summary>
+    public event Action<ReadOnlyMemory<byte>>? Corrected;
+
+    /// <summary>Raised when the server refuses a message that is not a reducer call.</summary>
+    public event Action<Refusal>? RefusedByTruth;
+
+    /// <summary>
+    /// Raised with each chat message, including this player's: the sender, and the text without control characters.
+    /// The text is untrusted, so never show it as markup.
+    /// </summary>
+    public event Action<PeerId, string>? Heard;
+
+    /// <summary>Raised with another player's broadcast. The text is untrusted.</summary>
+    public event Action<PeerId, string>? BroadcastHeard;
+
+    /// <summary>Raised when any player has changed a key of the shared map. <see cref="Shared"/> reads it.</summary>
+    public event Action<string>? SharedChanged;
+
+    /// <summary>The player's id.</summary>
+    public PeerId Self { get; }
+
+    /// <summary>The raw public key that <see cref="Self"/> is the hash of.</summary>
+    public ReadOnlyMemory<byte> PublicKey { get; }
+
+    /// <summary>The name that other players see.</summary>
+    public string Name { get; }
+
+    /// <summary>The game.</summary>
+    public WorldDefinition World { get; }
+
+    /// <summary>The subscribed rows, with the player's predicted calls applied.</summary>
+    public ClientCache Cache { get; }
+
+    /// <summary>The mesh, for its metrics, its shared state and its gossip.</summary>
+    public MeshNode Mesh { get; }
+
+    /// <summary>The client parts of the game's modules, and messages to and from their server parts.</summary>
+    public ClientModules Modules { get; }
+
+    /// <summary>Counters.</summary>
+    public ClientCoreStats Stats { get; } = new();
+
+    /// <summary>The state of the session.</summary>
+    public TruthState TruthState => Server.State;
+
+    /// <summary>Whether the session is live.</summary>
+    public bool TruthLive => Server.IsLive;
+
+    /// <summary>The server's reason why there is no session. Null if there is one, or if it did not answer.</summary>
+    public Refusal? TruthRefusal => Server.Refusal;
+
+    /// <summary>The zone that has taken over the session, or null. The host connects there at once.</summary>
+    public Handoff? TruthMoved => Server.Moved;
+
+    /// <summary>
+    /// Whether the server has not answered for <see cref="ClientCoreOptions.TruthSilenceMs"/> although the socket is
+    /// open. The host then closes it and reconnects.
+    /// </summary>
+    public bool IsTruthSilent => Server.IsSilent;
+
+    /// <summary>The server's clock minus the host's, in milliseconds.</summary>
+    public long TruthOffsetMs => Mesh.TimeOffsetMs;
+
+    /// <summary>The smoothed round trip to the server, in milliseconds; -1 before the first answer.</summary>
+    public double TruthRttMs => Server.RttMs;
+
+    /// <summary>The session's number; 0 before the first welcome.</summary>
+    public ulong Session => Server.Id;
+
+    /// <summary>Which nodes validate movement in this world.</summary>
+    public AuthorityMode Authority => Server.Authority;
+
+    /// <summary>The world's seed, from the server's welcome.</summary>
+    public ulong Seed => Server.Seed;
+
+    /// <summary>The players nearby, in the order in which they were met.</summary>
+    public IReadOnlyList<Neighbour> Neighbours => Nearby.All;
+
+    /// <summary>The tick of the player's newest motion state.</summary>
+    public uint MotionTick => Motion.Tick;
+
+    internal IClientCoreHost Host { get; }
+
+    internal ClientCoreOptions Options { get; }
+
+    internal IMotionRules Rules { get; }
+
+    /// <summary>The host's clock at its latest call, for callbacks that get no time.</summary>
+    internal long NowMs { get; set; }
+
+    /// <summary>Room for one envelope, valid until the next call of another part.</summary>
+    internal byte[] Scratch { get; } = new byte[ProtocolLimits.MessageBytesMax + 512];
+
+    internal ServerSession Server { get; }
+
+    internal RequestPacer Pacer { get; }
+
+    internal Signalling Signalling { get; }
+
+    internal ServerRelay Relay { get; }
+
+    internal LinkProbes Probes { get; }
+
+    internal NeighbourTable Nearby { get; }
+
+    internal Interest Interest { get; }
+
+    internal PositionDigests Digests { get; }
+
+    internal MotionSender Motion { get; }
+
+    internal MotionJudge Judge { get; }
+
+    internal SignedAccounts Accounts { get; }
+
+    internal WitnessDuty Witness { get; }
+
+    internal Chat Chat { get; }
+
+    /// <summary>Runs the timers: heartbeats, pings and timeouts. Call it at least once for each motion tick.</summary>
+    public void Tick(long nowMs)
+    {
+        NowMs = nowMs;
+        Rules.BeginTick(nowMs + TruthOffsetMs);
+        var isNewSecond = Motion.AwaitTurn(nowMs);
+        Mesh.Tick(nowMs);
+        Relay.OpenRelays(nowMs);
+        Signalling.FailDials(nowMs);
+        Server.Listen(nowMs);
+        // Not in Act: the caller must know the request's number before it is settled.
+        Cache.RejectTooLarge();
+        Pacer.SendPaced(nowMs);
+        Server.PingIfIdle(nowMs);
+        Modules.Tick();
+        if (Authority != AuthorityMode.Server)
+        {
+            Probes.Probe(nowMs);
+            Digests.PassOn(nowMs);
+        }
+
+        if (!isNewSecond)
+            return;
+        Interest.ForgetNeighbours(nowMs);
+        Signalling.Sweep(nowMs);
+        Interest.AskForMissingPlayers(nowMs);
+    }
+
+    /// <summary>The socket to the server is open. Sends the hello, with the ticket.</summary>
+    public void TruthOpened(string ticket, long nowMs)
+    {
+        NowMs = nowMs;
+        Witness.SaltWith(ticket);
+        Server.OnOpened(ticket, nowMs);
+    }
+
+    /// <summary>The host could not connect. The refusal is null if the server did not answer.</summary>
+    public void TruthMissed(Refusal? refusal) => Server.OnMissed(refusal);
+
+    /// <summary>The socket to the server has closed. Direct links stay open, and calls wait.</summary>
+    public void TruthClosed(long nowMs)
+    {
+        NowMs = nowMs;
+        Motion.OnServerClosed();
+        Server.OnClosed();
+        Interest.LoseSight(nowMs);
+        Relay.CloseAll(nowMs);
+    }
+
+    /// <summary>Handles one message from the server's socket.</summary>
+    public void ReceiveTruth(ReadOnlySpan<byte> message, long nowMs)
+    {
+        NowMs = nowMs;
+        _serverMessages.Receive(message, nowMs);
+    }
+
+    /// <summary>
+    /// Returns the zone that may take over the session soon, once for each announcement; otherwise null. The host may
+    /// open a socket there, and use it after <see cref="TruthMoved"/>.
+    /// </summary>
+    public Handoff? TakeTruthAhead() => Server.TakeAhead();
+
+    /// <summary>
+    /// Closes all links and ends the session at once, so it cannot be resumed. The host closes the socket when its
+    /// queue is empty.
+    /// </summary>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="mayReturn">Whether a room holds the player's seat, because the page may be reloading.</param>
+    public void Leave(long nowMs, bool mayReturn = false)
+    {
+        NowMs = nowMs;
+        Mesh.Leave(nowMs);
+        Server.Leave(mayReturn);
+    }
+
+    /// <summary>
+    /// Calls a reducer. A predicted one shows in <see cref="Cache"/> at once. Without a session, the call waits.
+    /// </summary>
+    /// <returns>False if too many calls wait already.</returns>
+    public bool Act<TArgs>(string reducer, TArgs arguments, long nowMs)
+        where TArgs : class, IFlatTable<TArgs> =>
+        Send(Cache.Act(reducer, arguments, nowMs + TruthOffsetMs, Motion.Tick)) != 0;
+
+    /// <summary>The same for a generated call, or one whose arguments are bytes already.</summary>
+    /// <returns>The request's number, which <see cref="ClientCache.Settled"/> names; 0 if too many wait.</returns>
+    /// <exception cref="ArgumentException">The game has no such reducer with such arguments.</exception>
+    public uint Act(ReducerCall call, long nowMs) => Send(Cache.Act(call, nowMs + TruthOffsetMs, Motion.Tick));
+
+    /// <summary>Subscribes to rows, also across reconnects. It replaces a subscription with the same id.</summary>
+    public void Subscribe(Subscribe subscription) => Pacer.Send(Cache.Subscribed(subscription));
+
+    /// <summary>
+    /// Sends the player's next motion state. Depending on <see cref="Authority"/>, the server gets every state, or
+    /// peers get every state and the server a sample.
+    /// </summary>
+    /// <param name="state">One state, of the size that the game's rules give.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <param name="mayWait">Whether peers extrapolate this state well, so it may travel with the next ones.</param>
+    /// <exception cref="ArgumentException">The state has another size.</exception>
+    public void SendMotion(ReadOnlySpan<byte> state, long nowMs, bool mayWait = false) =>
+        Motion.Send(state, nowMs, mayWait);
+
+    /// <summary>The neighbour with that id, or null.</summary>
+    public Neighbour? FindNeighbour(PeerId peer) => Nearby.Find(peer);
+
+    /// <summary>
+    /// The one-way delay of a neighbour's states, in milliseconds; 0 if unknown. For a route through the server, it
+    /// assumes that both legs take equally long.
+    /// </summary>
+    public double LagMs(Neighbour neighbour) =>
+        neighbour.Path switch
+        {
+            NeighbourPath.Direct => Math.Max(0, neighbour.DirectRttMs / 2),
+            NeighbourPath.Relay or NeighbourPath.Truth => Math.Max(0, TruthRttMs),
+            _ => 0,
+        };
+
+    /// <summary>Reports a cheater. The server then asks other players who see it.</summary>
+    /// <param name="peer">The player.</param>
+    /// <param name="reason">1 to 200 bytes of UTF-8.</param>
+    /// <returns>False if there is no session, the player is not near, or the reason is empty or too long.</returns>
+    public bool Report(PeerId peer, string reason) => Judge.Report(peer, reason);
+
+    /// <summary>Whether a direct link to that peer is open.</summary>
+    public bool IsDirect(PeerId peer) => Signalling.IsDirect(peer);
+
+    /// <summary>Copies the metrics of the open links, at most 32, and returns their number.</summary>
+    public int CopyLinks(Span<LinkStats> destination) => Mesh.CopyLinks(destination);
+
+    /// <summary>Sends a description or a candidate of the host's peer connection to the other side.</summary>
+    /// <param name="peer">The other side.</param>
+    /// <param name="connection">The attempt that it belongs to. Signals of an abandoned attempt are dropped.</param>
+    /// <param name="type">Offer, answer, candidate or bye.</param>
+    /// <param name="data">SDP or a candidate line, at most 16 KiB.</param>
+    /// <param name="mid">The media id of a candidate.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    public void LocalSignal(PeerId peer, uint connection, SignalType type, string data, string mid, long nowMs) =>
+        Signalling.LocalSignal(peer, connection, type, data, mid, nowMs);
+
+    /// <summary>Both channels of a direct link are open.</summary>
+    public void LinkOpened(PeerId peer, uint connection, long nowMs) => Signalling.LinkOpened(peer, connection, nowMs);
+
+    /// <summary>A direct link has closed, or an attempt to open it has failed.</summary>
+    public void LinkClosed(PeerId peer, uint connection, long nowMs) => Signalling.LinkClosed(peer, connection, nowMs);
+
+    /// <summary>Handles one message from a direct link.</summary>
+    public void ReceiveLink(PeerId from, ReadOnlySpan<byte> message, long nowMs)
+    {
+        NowMs = nowMs;
+        if (IsDirect(from))
+            Mesh.Receive(from, message, nowMs);
+    }
+
+    /// <summary>
+    /// The code that another player passes to <see cref="Meet"/>: this player's id, and its signals for the player
+    /// whose code it entered last. The code grows for a moment after that, up to 8 KiB.
+    /// </summary>
+    public byte[] MeetingCode() => Signalling.MeetingCode();
+
+    /// <summary>
+    /// Enters another player's <see cref="MeetingCode"/>. Three codes within five minutes open a link without a
+    /// server: one player's id, the other's offer, and the answer.
+    /// </summary>
+    /// <returns>False if the code is malformed, is this player's own, or its player is linked already.</returns>
+    public bool Meet(ReadOnlySpan<byte> code, long nowMs)
+    {
+        NowMs = nowMs;
+        return Signalling.Meet(code);
+    }
+
+    /// <summary>Completes <see cref="IClientCoreHost.Sign"/>. An empty signature means that it failed.</summary>
+    public void Signed(uint request, ReadOnlySpan<byte> signature, long nowMs)
+    {
+        NowMs = nowMs;
+        _meshOutput.OnSigned(request, signature);
+        Signalling.Crypto.OnSigned(request, signature);
+        Accounts.Crypto.OnSigned(request, signature);
+        Modules.Crypto.OnSigned(request, signature);
+    }
+
+    /// <summary>Completes <see cref="IClientCoreHost.Verify"/>.</summary>
+    public void Verified(uint request, bool valid, long nowMs)
+    {
+        NowMs = nowMs;
+        _meshOutput.OnVerified(request, valid);
+        Signalling.Crypto.OnVerified(request, valid);
+        Accounts.Crypto.OnVerified(request, valid);
+        Modules.Crypto.OnVerified(request, valid);
+    }
+
+    /// <summary>Sends a chat message to all players. It is not stored, so later players do not get it.</summary>
+    /// <returns>
+    /// False if it is empty, longer than <see cref="ClientCoreOptions.SayBytesMax"/>, or over the rate limit.
+    /// </returns>
+    public bool Say(string text, long nowMs)
+    {
+        NowMs = nowMs;
+        return Chat.Say(text);
+    }
+
+    /// <summary>Sends a text to all other players. It is not stored.</summary>
+    /// <returns>
+    /// False if it is empty, longer than <see cref="ClientCoreOptions.SayBytesMax"/>, or over the rate limit.
+    /// </returns>
+    public bool Broadcast(string text, long nowMs)
+    {
+        NowMs = nowMs;
+        return Chat.Broadcast(text);
+    }
+
+    /// <summary>A value of the shared map, or null.</summary>
+    public string? Shared(string key) => Mesh.TryGetState(key, out var value) ? Encoding.UTF8.GetString(value) : null;
+
+    /// <summary>
+    /// Sets a value of the map that all players share, or removes it with null. The last write wins. Any player may
+    /// write any key, also while the server is down. The map ends when the last player leaves.
+    /// </summary>
+    /// <returns>
+    /// False if the key is empty or longer than 256 bytes, the value is longer than
+    /// <see cref="MeshOptions.StateValueBytesMax"/>, the map is full, or the rate limit is reached.
+    /// </returns>
+    public bool Share(string key, string? value, long nowMs)
+    {
+        NowMs = nowMs;
+        return Chat.Share(key, value);
+    }
+
+    /// <summary>Numbers a request to the host for a signature or a verification.</summary>
+    internal uint NextRequest() => ++_request;
+
+    internal void OnWelcome(Welcome welcome)
+    {
+        var isSameSession = Server.OnWelcome(welcome, NowMs);
+        Motion.OnWelcome();
+        Interest.OnWelcome(NowMs);
+        Digests.OnWelcome(welcome);
+        Witness.SetWitnesses(null);
+        Pacer.OnWelcome(welcome, isSameSession, NowMs);
+        Modules.AskForTrust();
+        RaiseIceServers(
+            new IceServers
+            {
+                Urls = welcome.IceServers,
+                TurnUsername = welcome.TurnUsername,
+                TurnPassword = welcome.TurnPassword,
+            }
+        );
+        Welcomed?.Invoke(welcome);
+    }
+
+    internal void OnCorrection(ReadOnlySpan<byte> state)
+    {
+        Stats.Corrections++;
+        Cache.States.Set(Self, state);
+        Corrected?.Invoke(state.ToArray());
+    }
+
+    internal void RaiseIceServers(IceServers servers) => IceServersTold?.Invoke(servers);
+
+    internal void RaiseRefused(Refusal refusal) => RefusedByTruth?.Invoke(refusal);
+
+    internal void RaiseHeard(PeerId player, string text) => Heard?.Invoke(player, text);
+
+    internal void RaiseBroadcastHeard(PeerId player, string text) => BroadcastHeard?.Invoke(player, text);
+
+    internal void RaiseSharedChanged(string key) => SharedChanged?.Invoke(key);
+
+    private uint Send(ActionRequest? action)
+    {
+        Pacer.SendPaced(NowMs);
+        return action?.Request ?? 0;
+    }
+}

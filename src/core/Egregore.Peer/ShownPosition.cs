@@ -1,0 +1,30 @@
+using Egregore.World;
+
+namespace Egregore.Peer;
+
+/// <summary>Where a player is drawn, in the units of <see cref="Position"/> and parts of them.</summary>
+public readonly record struct ShownPosition(double X, double Y, double Z)
+{
+    /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
+    public override string ToString() => nameof(ShownPosition);
+
+    /// <summary>On the way from one place to another, 0 to 1.</summary>
+    public static ShownPosition Between(Position from, Position to, double fraction) =>
+        new(
+            from.X + (((double)to.X - from.X) * fraction),
+            from.Y + (((double)to.Y - from.Y) * fraction),
+            from.Z + (((double)to.Z - from.Z) * fraction)
+        );
+
+    /// <summary>Both, axis by axis.</summary>
+    public static ShownPosition operator +(ShownPosition a, ShownPosition b) => new(a.X + b.X, a.Y + b.Y, a.Z + b.Z);
+
+    /// <summary>The way from <paramref name="b"/> to <paramref name="a"/>.</summary>
+    public static ShownPosition operator -(ShownPosition a, ShownPosition b) => new(a.X - b.X, a.Y - b.Y, a.Z - b.Z);
+
+    /// <summary>A part of it.</summary>
+    public static ShownPosition operator *(ShownPosition a, double part) => new(a.X * part, a.Y * part, a.Z * part);
+
+    /// <summary>How far it is from the origin.</summary>
+    public double Length => Math.Sqrt((X * X) + (Y * Y) + (Z * Z));
+}

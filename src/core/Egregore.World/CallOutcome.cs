@@ -1,0 +1,13 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore;
+
+/// <summary>The result of a reducer call.</summary>
+/// <param name="Code">None on success; otherwise why the call was refused. A refused call changes nothing.</param>
+/// <param name="Text">The reason for a refusal.</param>
+/// <param name="Transaction">
+/// The transaction's number, or 0 if the call was refused. The transaction is durable once
+/// <see cref="Truth.DurableTransaction"/> has reached this number.
+/// </param>
+public readonly record struct CallOutcome(RefusalCode Code, string Text, ulong Transaction);

@@ -1,0 +1,47 @@
+using System.ComponentModel;
+
+namespace Egregore.World.Interest;
+
+/// <summary>
+/// How a game's motion state is packed for motion snapshots beyond its position: velocity, heading, flags, as small as
+/// the eye allows. The game's <see cref="IMotionRules"/> implements it too; where they do not, whole states travel
+/// (<see cref="UncompressedStates"/>).
+/// </summary>
+/// <remarks>
+/// Pure, allocates nothing, the same on every host. What is unpacked is for drawing: nobody is judged by it.
+/// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public interface IStateCompression
+{
+    /// <summary>Bytes of the packed part, behind handle and position; 0 to 64, constant.</summary>
+    int LookBytes { get; }
+
+    /// <summary>Packs what is not the position.</summary>
+    /// <param name="state">A state that the rules accepted, <see cref="IMotionRules.StateSizeBytes"/> long.</param>
+    /// <param name="look">Receives <see cref="LookBytes"/> bytes.</param>
+    void Pack(ReadOnlySpan<byte> state, Span<byte> look);
+
+    /// <summary>Makes a state of a record. The bytes are a stranger's: any content gives some state.</summary>
+    /// <param name="position">Where the body is.</param>
+    /// <param name="look">The packed part, <see cref="LookBytes"/> long.</param>
+    /// <param name="state">Receives <see cref="IMotionRules.StateSizeBytes"/> bytes.</param>
+    void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state);
+}
+
+/// <summary>For games that do not pack: a record carries the whole state behind its handle and position.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class UncompressedStates(int stateSizeBytes) : IStateCompression
+{
+    /// <inheritdoc/>
+    public int LookBytes { get; } = stateSizeBytes;
+
+    /// <summary>The packing of a game: its rules' own, or whole states.</summary>
+    public static IStateCompression Of(IMotionRules rules) =>
+        rules as IStateCompression ?? new UncompressedStates(rules.StateSizeBytes);
+
+    /// <inheritdoc/>
+    public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => state.CopyTo(look);
+
+    /// <inheritdoc/>
+    public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state) => look.CopyTo(state);
+}

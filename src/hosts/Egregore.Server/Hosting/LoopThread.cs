@@ -1,0 +1,160 @@
+using System.Diagnostics;
+using Egregore.Authority.Loop;
+
+namespace Egregore.Server.Hosting;
+
+/// <summary>
+/// One thread for many: each seat gets a turn when it was woken, and when its time has come. A turn that takes long
+/// holds up the others.
+/// </summary>
+internal sealed class LoopThread : IScheduler, IDisposable
+{
+    private readonly object _gate = new();
+    private readonly Thread _thread;
+    private volatile Seat[] _seats = [];
+    private bool _woken;
+    private bool _stop;
+    private TimeSpan _worked;
+
+    /// <param name="name">Names the thread.</param>
+    public LoopThread(string name)
+    {
+        _thread = new Thread(Run) { Name = name, IsBackground = true };
+        _thread.Start();
+    }
+
+    /// <summary>Seats taken.</summary>
+    public int Count => _seats.Length;
+
+    public IScheduledLoop Add(Action iteration, Func<int> waitMs) => new Seat(this, iteration, waitMs);
+
+    /// <summary>Ends the thread after the turn under way.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _stop = true;
+            Monitor.Pulse(_gate);
+        }
+        _thread.Join();
+    }
+
+    private void Run()
+    {
+        while (true)
+        {
+            var waitMs = Timeout.Infinite;
+            foreach (var seat in _seats)
+            {
+                if (seat.WaitMs() is >= 0 and var due && (waitMs < 0 || due < waitMs))
+                    waitMs = due;
+            }
+            lock (_gate)
+            {
+                if (!_woken && !_stop && waitMs != 0)
+                    Monitor.Wait(_gate, waitMs);
+                _woken = false;
+                if (_stop)
+                    return;
+            }
+            foreach (var seat in _seats)
+                seat.TakeTurn();
+        }
+    }
+
+    private void Wake()
+    {
+        lock (_gate)
+        {
+            _woken = true;
+            Monitor.Pulse(_gate);
+        }
+    }
+
+    private void Add(Seat seat)
+    {
+        lock (_gate)
+            _seats = [.. _seats, seat];
+    }
+
+    private void Remove(Seat seat)
+    {
+        lock (_gate)
+            _seats = [.. _seats.Where(other => other != seat)];
+    }
+
+    /// <summary>A place on a thread.</summary>
+    /// <param name="thread">The thread.</param>
+    /// <param name="turn">One turn. It must not throw; while it runs, the others wait.</param>
+    /// <param name="waitMs">Milliseconds until a turn is due that nobody asked for; 0: now, -1: none is.</param>
+    private sealed class Seat(LoopThread thread, Action turn, Func<int> waitMs) : IScheduledLoop
+    {
+        private readonly Lock _turn = new();
+        private readonly TaskCompletionSource _hasLeft = new();
+        private volatile bool _woken;
+        private bool _left;
+        private TimeSpan _worked;
+        private TimeSpan _threadWorkedBefore = thread._worked;
+        private long _measuredAt = Stopwatch.GetTimestamp();
+
+        /// <summary>Takes the seat; the first turn comes soon.</summary>
+        public void Join()
+        {
+            thread.Add(this);
+            Wake();
+        }
+
+        /// <summary>Asks for a turn. From any thread; does nothing once left.</summary>
+        public void Wake()
+        {
+            _woken = true;
+            thread.Wake();
+        }
+
+        /// <summary>No turn of it runs or begins any more. From any thread, also in a turn.</summary>
+        public void Leave()
+        {
+            lock (_turn)
+                _left = true;
+            thread.Remove(this);
+            _hasLeft.TrySetResult();
+        }
+
+        public void WaitUntilLeft()
+        {
+            if (Thread.CurrentThread != thread._thread)
+                _hasLeft.Task.Wait();
+        }
+
+        /// <summary>
+        /// The part of the time since the last call in which the thread worked, percent; less for a seat that took less
+        /// than an even share, since it is not the cause. In a turn only.
+        /// </summary>
+        public int TakeLoadPercent()
+        {
+            var worked = Math.Min((thread._worked - _threadWorkedBefore).Ticks, _worked.Ticks * thread.Count);
+            var elapsed = Math.Max(1, Stopwatch.GetElapsedTime(_measuredAt).Ticks);
+            (_worked, _threadWorkedBefore, _measuredAt) = (default, thread._worked, Stopwatch.GetTimestamp());
+            return (int)Math.Min(100, 100 * worked / elapsed);
+        }
+
+        internal int WaitMs() => _woken ? 0 : waitMs();
+
+        internal void TakeTurn()
+        {
+            if (WaitMs() != 0)
+                return;
+            // Before the turn: what is handed over from now on asks for another one.
+            _woken = false;
+            var started = Stopwatch.GetTimestamp();
+            lock (_turn)
+            {
+                if (!_left)
+                    turn();
+            }
+            var worked = Stopwatch.GetElapsedTime(started);
+            _worked += worked;
+            thread._worked += worked;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore;
+
+/// <summary>
+/// Keeps the names of players, so that pages can show them beside scores when the players have left. Everybody is sent
+/// them.
+/// </summary>
+internal static class StoredNames
+{
+    /// <summary>Whoever came longest ago makes room.</summary>
+    public const int NamesMax = 1_000;
+
+    public const string TableName = "kept_names";
+    private const string ReducerName = "keep_name";
+
+    public static void Register(WorldBuilder world)
+    {
+        var names = world.Table<KeptName, string>(TableName, name => name.Player);
+        world.Reducer<KeptName>(ReducerName, (ctx, name) => Put(ctx.Table(names), name)).Internal();
+    }
+
+    /// <summary>Call it before the player's session opens: then the name comes no later than other rows.</summary>
+    public static void Keep(Truth truth, PeerId player, string name, long nowMs)
+    {
+        if (truth.Db.Definition.FindReducer(ReducerName) is null)
+            return;
+        truth.Run(
+            ReducerName,
+            new KeptName
+            {
+                Player = player.ToString(),
+                Name = name,
+                Came = nowMs,
+            },
+            player,
+            nowMs
+        );
+    }
+
+    private static void Put(Table<KeptName, string> names, KeptName name)
+    {
+        if (names.Count >= NamesMax && names.Find(name.Player) is null)
+            names.Delete(names.Rows.MinBy(known => known.Came)!.Player);
+        names.Put(name);
+    }
+}

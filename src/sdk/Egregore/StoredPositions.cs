@@ -1,0 +1,75 @@
+using System.ComponentModel;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore;
+
+/// <summary>Keeps where each player was seen last, so that whoever comes back does so there.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class StoredPositions
+{
+    // Finding who was seen longest ago takes a look at all rows, so a part of them goes at once.
+    private const int ForgottenParts = 16;
+    private const int ForgottenAtOnceMax = 1_000;
+
+    private const string TableName = "kept_places";
+    private const string ReducerName = "keep_place";
+
+    /// <param name="world">The game's world.</param>
+    /// <param name="placesMax">Players whose place is kept; those seen longest ago make room.</param>
+    internal static void Register(WorldBuilder world, int placesMax)
+    {
+        var places = world.Table<KeptPlace, PeerId>(TableName, PlayerOf).Hidden();
+        world.Reducer<KeptPlace>(ReducerName, (ctx, place) => Put(ctx.Table(places), place, placesMax)).Internal();
+    }
+
+    /// <summary>Writes where a player was seen last, or else where the game lets players begin.</summary>
+    public static void Begin(IMotion motion, PeerId player, Database world, Span<byte> state)
+    {
+        var kept = world.Table<KeptPlace, PeerId>().Find(player);
+        if (kept?.State.Length == motion.StateSizeBytes && (kept.Layout == 0 || kept.Layout == LayoutOf(motion)))
+            kept.State.Span.CopyTo(state);
+        else
+            motion.Start(player, state);
+    }
+
+    /// <summary>Stores a player's motion state, in a transaction of its own.</summary>
+    public static void Keep(IMotion motion, Truth truth, PeerId player, ReadOnlySpan<byte> state, long nowMs) =>
+        truth.Run(
+            ReducerName,
+            new KeptPlace
+            {
+                Player = new PlayerRef(player.High, player.Low),
+                State = state.ToArray(),
+                Seen = nowMs,
+                Layout = LayoutOf(motion),
+            },
+            player,
+            nowMs
+        );
+
+    /// <summary>A state is stored as bytes, which mean something else after its fields have changed.</summary>
+    private static uint LayoutOf(IMotion motion)
+    {
+        var hash = 2166136261;
+        foreach (var field in motion.StateFields)
+        {
+            foreach (var letter in field.Name + field.Type)
+                hash = (hash ^ letter) * 16777619;
+        }
+        return hash;
+    }
+
+    private static PeerId PlayerOf(KeptPlace place) => new(place.Player.High, place.Player.Low);
+
+    private static void Put(Table<KeptPlace, PeerId> places, KeptPlace place, int placesMax)
+    {
+        if (places.Count >= placesMax && !places.Contains(PlayerOf(place)))
+        {
+            var forgotten = Math.Min(places.Count - placesMax + 1 + (placesMax / ForgottenParts), ForgottenAtOnceMax);
+            foreach (var old in places.Rows.OrderBy(known => known.Seen).Take(forgotten).ToArray())
+                places.Delete(PlayerOf(old));
+        }
+        places.Put(place);
+    }
+}

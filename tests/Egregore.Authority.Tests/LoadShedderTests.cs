@@ -1,0 +1,92 @@
+using Egregore.Authority.Zones;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>With the default bounds: busy from 80 % for 3 s, calm below 35 % for 10 s.</summary>
+public sealed class LoadShedderTests : IZoneRegions
+{
+    private readonly List<string> _events = [];
+    private readonly LoadShedder _ladder;
+    private int _second;
+    private int _quadrantsMax = 2;
+    private int _quadrants;
+
+    public LoadShedderTests() => _ladder = new LoadShedder(new LoadOptions(), this);
+
+    [Fact]
+    public void Load_is_shed_in_order_and_taken_back_in_reverse()
+    {
+        _quadrantsMax = 1;
+
+        Assert.Equal("3 NoExtras, 6 FewerUpdates, 9 split, 9 Split, 12 TimeDilation", Run(20, 80));
+        Assert.Equal("30 Split, 40 merge below 25, 40 FewerUpdates, 50 NoExtras, 60 Normal", Run(100, 10));
+    }
+
+    [Fact]
+    public void Time_slows_down_only_when_nothing_is_left_to_split() =>
+        Assert.EndsWith("9 Split, 12 split, 15 TimeDilation", Run(20, 100));
+
+    [Fact]
+    public void A_load_that_wavers_around_a_bound_changes_nothing()
+    {
+        Run(6, 100);
+
+        for (var i = 0; i < 20; i++)
+            Assert.Equal("", Run(2, 100) + Run(1, 79) + Run(9, 0) + Run(1, 35));
+    }
+
+    [Fact]
+    public void Time_falls_behind_by_half_up_to_its_bound_and_catches_up_by_a_tenth()
+    {
+        Run(15 + 10, 100);
+        Assert.Equal(5_000, _ladder.LagMs);
+        Run(1_000, 100);
+        Assert.Equal(60_000, _ladder.LagMs);
+        Run(10 + 100, 0);
+        Assert.Equal(50_000, _ladder.LagMs);
+        Run(1_000, 0);
+        Assert.Equal(0, _ladder.LagMs);
+    }
+
+    [Fact]
+    public void A_quarter_merges_after_a_calm_period_whose_peak_fits()
+    {
+        Run(9, 20);
+        Assert.False(_ladder.FitsInto(35));
+        Run(2, 5);
+        Assert.False(_ladder.FitsInto(20));
+        Assert.True(_ladder.FitsInto(21));
+    }
+
+    bool IZoneRegions.TrySplit()
+    {
+        if (_quadrants == _quadrantsMax)
+            return false;
+        _quadrants++;
+        _events.Add($"{_second} split");
+        return true;
+    }
+
+    void IZoneRegions.Merge(int roomPercent)
+    {
+        if (_quadrants == 0)
+            return;
+        _quadrants--;
+        _events.Add($"{_second} merge below {roomPercent}");
+    }
+
+    private string Run(int seconds, int percent)
+    {
+        _events.Clear();
+        for (var i = 0; i < seconds; i++)
+        {
+            var before = _ladder.Step;
+            _second++;
+            _ladder.Pass(1_000);
+            _ladder.Measure(percent, players: 0);
+            if (_ladder.Step != before)
+                _events.Add($"{_second} {_ladder.Step}");
+        }
+        return string.Join(", ", _events);
+    }
+}

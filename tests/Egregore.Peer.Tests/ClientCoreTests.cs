@@ -1,0 +1,613 @@
+using System.Buffers.Binary;
+using Egregore.Mesh;
+using Egregore.Peer.Tests.Support;
+using Egregore.Voxels;
+using Egregore.Wire;
+using VoxelArena;
+using static VoxelArena.VoxelArenaGame;
+
+namespace Egregore.Peer.Tests;
+
+public sealed class ClientCoreTests
+{
+    [Fact]
+    public void Two_who_are_introduced_link_directly_and_find_each_others_steps_right()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(5_000, walker.Step);
+
+        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
+        Assert.Equal(NeighbourPath.Direct, seen.Path);
+        Assert.True(seen.Accepted > 90, $"{seen.Accepted} accepted");
+        Assert.Equal(0, seen.Rejected);
+        Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
+        Assert.Equal(walker.State, newest);
+        Assert.True(seen.CheckpointsVerified >= 5, $"{seen.CheckpointsVerified} checkpoints verified");
+        Assert.Equal(0, seen.CheckpointsWrong);
+    }
+
+    [Fact]
+    public void A_leap_is_rejected_and_not_shown()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(2_000, walker.Step);
+        var before = walker.State;
+        walker.State = before with { X = before.X + (20 * MoveState.BlockUnits) };
+        arena.Run(50, walker.Send);
+
+        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
+        Assert.Equal(1, seen.Rejected);
+        Assert.NotEmpty(seen.LastRejection);
+        Assert.True(MoveState.TryRead(seen.Track.Newest, out var shown));
+        Assert.Equal(before, shown);
+    }
+
+    [Fact]
+    public void States_that_were_changed_on_the_way_do_not_fit_the_signed_checkpoint()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(2_000, walker.Step);
+        arena.TamperSteps(ada);
+        arena.Run(3_000, walker.Step);
+        Assert.True(bob.ClientCore.FindNeighbour(ada.Id)!.CheckpointsWrong > 0);
+    }
+
+    [Fact]
+    public void When_truth_is_gone_a_common_neighbour_carries_signed_signals()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var eve = arena.Add("Eve");
+        // The server introduces Eve to Bob only.
+        ada.Ignore(Kind.Neighbours);
+        eve.Ignore(Kind.Neighbours);
+        arena.Join(eve);
+        Place(eve, bob, Spawn(bob.Id));
+        arena.Run(3_000);
+        arena.StopServer();
+        Assert.Equal((true, false), (eve.ClientCore.IsDirect(bob.Id), eve.ClientCore.IsDirect(ada.Id)));
+        arena.Run(60_000);
+
+        Assert.True(ada.ClientCore.IsDirect(eve.Id) && eve.ClientCore.IsDirect(ada.Id));
+        Assert.Contains(ada.Signals.Concat(eve.Signals), s => s.Type == SignalType.Answer);
+    }
+
+    [Fact]
+    public void A_first_state_far_from_where_truth_introduced_the_neighbour_is_not_shown()
+    {
+        var arena = new Arena();
+        var (ada, bob) = (arena.Add("Ada"), arena.Add("Bob"));
+        bob.Ignore(Kind.Snapshot);
+        arena.Join(ada, bob);
+        arena.Run(5_000);
+        var walker = new Walker(ada);
+        var start = walker.State;
+        Place(bob, ada, start with { X = start.X + (200 * MoveState.BlockUnits) });
+        arena.Run(500, walker.Step);
+        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
+        Assert.True(seen.Doubted > 5, $"{seen.Doubted} doubted");
+        Assert.Equal(0, seen.Rejected);
+        Assert.True(seen.Track.IsEmpty);
+
+        // Truth says where it is: from there on the neighbour is seen.
+        Place(bob, ada, walker.State);
+        arena.Run(500, walker.Step);
+        Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
+        Assert.Equal(walker.State, newest);
+    }
+
+    [Fact]
+    public void Whoever_went_quiet_comes_back_within_reach_whatever_its_ticks_say()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(1_000, walker.Step);
+        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
+        arena.Run(3_000);
+
+        // Three seconds of silence, and a tick that claims an hour: the time that passed is what counts.
+        var far = new byte[MoveState.SizeBytes];
+        (walker.State with { X = walker.State.X + (300 * MoveState.BlockUnits) }).Write(far);
+        var envelope = new byte[EnvelopeCodec.SizeMax(far.Length)];
+        var length = EnvelopeCodec.Write(envelope, Kind.Motion, seen.Track.NewestTick + 72_000, far);
+        bob.ClientCore.ReceiveLink(ada.Id, envelope.AsSpan(0, length), arena.NowMs);
+        Assert.Equal(1, seen.Rejected);
+        Assert.True(MoveState.TryRead(seen.Track.Newest, out var shown));
+        Assert.Equal(walker.State, shown);
+    }
+
+    [Fact]
+    public void Whoever_was_too_fast_is_seen_again_once_they_keep_time()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(3_000, walker.Step);
+        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
+        Assert.Equal(0, seen.Rejected);
+        for (var i = 0; i < 3; i++)
+        {
+            arena.Run(2_000, () =>
+            {
+                walker.Step();
+                walker.Step();
+            });
+        }
+
+        Assert.True(seen.Rejected > 0, "nobody minds");
+        arena.Run(3_000, walker.Step);
+
+        // The next step comes a millisecond before its time, as every other one does.
+        var accepted = seen.Accepted;
+        walker.Move();
+        var state = new byte[MoveState.SizeBytes];
+        walker.State.Write(state);
+        var envelope = new byte[EnvelopeCodec.SizeMax(state.Length)];
+        var length = EnvelopeCodec.Write(envelope, Kind.Motion, seen.Track.NewestTick + 1, state);
+        bob.ClientCore.ReceiveLink(ada.Id, envelope.AsSpan(0, length), seen.Track.NewestAtMs + 49);
+        Assert.Equal(accepted + 1, seen.Accepted);
+    }
+
+    [Fact]
+    public void Steps_that_travel_together_are_judged_one_by_one_and_only_a_few_may()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(1_000, walker.Step);
+        var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
+        var accepted = seen.Accepted;
+        Tell(3);
+        Assert.Equal(accepted + 3, seen.Accepted);
+        Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
+        Assert.Equal(walker.State, newest);
+
+        // More would hide how late the first ones are.
+        Tell(4);
+        Assert.Equal(accepted + 3, seen.Accepted);
+        Assert.Equal(1, bob.ClientCore.Stats.MotionRefused);
+
+        void Tell(int steps)
+        {
+            var states = new byte[steps * MoveState.SizeBytes];
+            for (var i = 0; i < steps; i++)
+            {
+                walker.Move();
+                walker.State.Write(states.AsSpan(i * MoveState.SizeBytes));
+            }
+
+            var envelope = new byte[EnvelopeCodec.SizeMax(states.Length)];
+            var length = EnvelopeCodec.Write(envelope, Kind.Motion, seen.Track.NewestTick + (uint)steps, states);
+            bob.ClientCore.ReceiveLink(ada.Id, envelope.AsSpan(0, length), seen.Track.NewestAtMs + (50 * steps));
+        }
+    }
+
+    [Fact]
+    public void What_peers_have_relayed_is_bounded_for_each_and_for_all()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var payload = new Heartbeat { Id = 1, Sent = 1 }.ToArray();
+        for (var i = 0; i < 1_000; i++)
+            Relay(ada, bob.Id, payload);
+        Assert.Equal(800, ada.ClientCore.Stats.RelayedRefused);
+        var eve = new PeerId(7, 7);
+        Relay(ada, eve, payload);
+        Assert.Equal(800, ada.ClientCore.Stats.RelayedRefused);
+
+        // Many together meet the bound of all, and are forgotten in turn.
+        for (ulong peer = 1; peer <= 2_000; peer++)
+            Relay(ada, new PeerId(peer, 9), payload);
+        Assert.InRange(ada.ClientCore.Stats.RelayedRefused, 800 + 2_000 - 1_000, 3_000);
+
+        void Relay(Puppet to, PeerId from, byte[] bytes)
+        {
+            var envelope = new byte[EnvelopeCodec.SizeMax(bytes.Length)];
+            var length = EnvelopeCodec.Write(envelope, Kind.Heartbeat, 1, bytes, sender: from);
+            to.ClientCore.ReceiveTruth(envelope.AsSpan(0, length), arena.NowMs);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Peers_cannot_have_a_player_answer_more_than_truth_takes(bool areStrangers)
+    {
+        var arena = new Arena();
+        var (ada, eve) = (arena.Add("Ada"), arena.Add("Eve"));
+        arena.KeepApart(ada, eve);
+        arena.Join(ada, eve);
+        arena.Run(2_000);
+        ada.ClientCore.Say("Hello", arena.NowMs);
+        arena.Run(1_000);
+        Gossip.TryRead(ada.Relayed.FindLast(sent => sent.Kind == Kind.Gossip).Payload, out var said);
+        var id = new GossipId(said!.Origin, said.Id);
+        // Eve asks for it again and again; each stranger is told that there is no room.
+        var want = new GossipIds { Ids = [.. Enumerable.Repeat(id, areStrangers ? 0 : 64)] }.ToArray();
+        var envelope = new byte[EnvelopeCodec.SizeMax(want.Length)];
+        ada.Relayed.Clear();
+        for (var i = 1u; i <= 1_000; i++)
+        {
+            var from = areStrangers ? new PeerId(i, 9) : eve.Id;
+            var length = EnvelopeCodec.Write(envelope, Kind.GossipWant, i, want, sender: from);
+            ada.ClientCore.ReceiveTruth(envelope.AsSpan(0, length), arena.NowMs);
+        }
+
+        // A server takes 400 at once, and forgives 100 for a peer that does not read them.
+        Assert.InRange(ada.Relayed.Count, areStrangers ? 200 : 80, areStrangers ? 300 : 100);
+    }
+
+    [Fact]
+    public void Patches_that_do_not_fit_make_it_ask_once_for_whole_rows()
+    {
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        arena.Join(ada);
+        ada.ClientCore.Subscribe(
+            new Subscribe
+            {
+                Id = 3,
+                TableName = "bodies",
+                Area = true,
+                Radius = 2,
+            }
+        );
+        Assert.Equal([Body.Schema.Hash], ada.Subscribes.Select(subscribe => subscribe.RowSchema));
+
+        // Of a body that nobody told it of.
+        var delta = new Delta
+        {
+            Transaction = 1,
+            Tables = [new TableDelta { Name = "bodies", Patches = new byte[] { 0, 8, 0, 0, 0, 0, 0, 0, 0, 9, 0 } }],
+        };
+        ada.Tell(Kind.Delta, delta.ToArray());
+        ada.Tell(Kind.Delta, delta.ToArray());
+        Assert.Equal([Body.Schema.Hash, 0], ada.Subscribes.Select(subscribe => subscribe.RowSchema));
+        Assert.Equal((3u, "bodies", 2), (ada.Subscribes[1].Id, ada.Subscribes[1].TableName, ada.Subscribes[1].Radius));
+        Assert.Equal(1, ada.ClientCore.Cache.UnreadTables);
+    }
+
+    [Fact]
+    public void Attempts_at_links_are_bounded_and_end_by_themselves()
+    {
+        var arena = new Arena();
+        var (ada, _) = Linked(arena);
+        for (ulong peer = 1; peer <= 20; peer++)
+            Offer(new PeerId(peer, 9), 1);
+        var begun = ada.Signals.Count(signal => signal.To.Low == 9);
+        Assert.Equal(8, begun);
+        Assert.Equal(12, ada.ClientCore.Stats.AttemptsRefused);
+
+        // Offered again at once: not heard. After the time, the places are free.
+        Offer(new PeerId(1, 9), 2);
+        Assert.Equal(8, ada.Signals.Count(signal => signal.To.Low == 9));
+        arena.Run(21_000);
+        Assert.Equal(20, ada.ClientCore.Stats.AttemptsRefused);
+        Offer(new PeerId(30, 9), 1);
+        Assert.Equal(9, ada.Signals.Count(signal => signal.To.Low == 9));
+
+        void Offer(PeerId from, uint connection)
+        {
+            var payload = new Signal
+            {
+                Type = SignalType.Offer,
+                Connection = connection,
+                Data = "offer",
+            }.ToArray();
+            var envelope = new byte[EnvelopeCodec.SizeMax(payload.Length)];
+            var length = EnvelopeCodec.Write(envelope, Kind.Signal, 1, payload, sender: from, target: ada.Id);
+            ada.ClientCore.ReceiveTruth(envelope.AsSpan(0, length), arena.NowMs);
+        }
+    }
+
+    [Fact]
+    public void Gossip_is_signed_at_its_origin_and_taken_by_those_who_verified_it()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        ada.ClientCore.Mesh.Publish(1, [1, 2, 3], arena.NowMs);
+        arena.Run(1_000);
+        Assert.Equal(1, bob.ClientCore.Stats.GossipDelivered);
+
+        // In Ada's name by another: a body that Ada did not sign.
+        using var key = EcdsaP256.Create();
+        arena.Tamper = (_, _, message) =>
+        {
+            if (EnvelopeCodec.TryRead(message, out var view) != VerifyError.None || view.Header.Kind != Kind.Gossip)
+                return message;
+            var forged = new byte[EnvelopeCodec.SizeMax(view.Payload.Length)];
+            var length = EnvelopeCodec.Write(
+                forged,
+                Kind.Gossip,
+                1,
+                view.Payload,
+                view.Header.Ttl,
+                time: view.Time,
+                signature: key.Sign(view.Payload)
+            );
+            return forged[..length];
+        };
+        ada.ClientCore.Mesh.Publish(1, [4, 5, 6], arena.NowMs);
+        arena.Run(1_000);
+        Assert.Equal(1, bob.ClientCore.Stats.GossipDelivered);
+        Assert.True(bob.ClientCore.Mesh.Stats.Received(ReceiveResult.Forged) > 0);
+    }
+
+    [Fact]
+    public void Whoever_stands_still_is_seen_until_truth_says_that_they_left()
+    {
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        arena.Join(ada);
+        // The server would say that there is no such player.
+        ada.Ignore(Kind.Refusal);
+        var stander = new PeerId(5, 5);
+        var near = new Wire.Neighbour
+        {
+            Peer = stander,
+            Name = "x",
+            Handle = 9,
+        };
+        ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        var state = MoveState.AtBlock(3, 21, 4);
+        TellRoom(ada, 9, state);
+        arena.Run(60_000);
+        Assert.True(MoveState.TryRead(ada.ClientCore.FindNeighbour(stander)!.Track.Newest, out var seen));
+        Assert.Equal((state.X, state.Y, state.Z), (seen.X, seen.Y, seen.Z));
+        Assert.False(ada.ClientCore.Cache.States.Find(stander).IsEmpty);
+
+        ada.Tell(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
+        arena.Run(2_000);
+        Assert.Empty(ada.ClientCore.Neighbours);
+        Assert.True(ada.ClientCore.Cache.States.Find(stander).IsEmpty);
+
+        // Without truth nobody says it: silence counts again.
+        ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        TellRoom(ada, 9, state);
+        arena.Run(20_000);
+        Assert.Single(ada.ClientCore.Neighbours);
+        arena.StopServer();
+        arena.Run(8_000);
+        Assert.Single(ada.ClientCore.Neighbours);
+        arena.Run(4_000);
+        Assert.Empty(ada.ClientCore.Neighbours);
+    }
+
+    [Fact]
+    public void Truth_is_asked_for_those_in_sight_whom_nobody_brings()
+    {
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        arena.Join(ada);
+        // The server would say that there is no such player.
+        ada.Ignore(Kind.Refusal);
+        var near = new Wire.Neighbour
+        {
+            Peer = new PeerId(5, 5),
+            Name = "x",
+            Handle = 9,
+        };
+        ada.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+        arena.Run(3_000);
+        Assert.Empty(ada.AskedFor);
+        arena.Run(3_000);
+        Assert.Equal([9], Assert.Single(ada.AskedFor));
+        ada.Tell(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
+        arena.Run(2_000);
+        Assert.Empty(ada.AskedFor[^1]);
+    }
+
+    [Fact]
+    public void What_truth_said_last_is_shown_when_the_neighbour_itself_is_heard_no_more()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(bob);
+        arena.Run(1_000, walker.Step);
+        // Truth says it once, while states still come over the link.
+        var last = walker.State with { X = walker.State.X + 1600 };
+        TellRoom(ada, ada.HandleOf(bob), last);
+        arena.Run(5_000);
+        var seen = ada.ClientCore.FindNeighbour(bob.Id)!;
+        Assert.Equal(NeighbourPath.Truth, seen.Path);
+        Assert.True(MoveState.TryRead(seen.Track.Newest, out var newest));
+        Assert.Equal(last.X >> 4, newest.X >> 4);
+    }
+
+    /// <summary>Truth's motion snapshot with one body in it, whole (docs/reference/server-protocol.md).</summary>
+    private static void TellRoom(Puppet to, ushort handle, MoveState state)
+    {
+        var record = new byte[13];
+        record[0] = (byte)((handle << 1) | 1);
+        BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(1), (ushort)(state.X >> 4));
+        BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(3), (ushort)(state.Y >> 4));
+        BinaryPrimitives.WriteUInt16LittleEndian(record.AsSpan(5), (ushort)(state.Z >> 4));
+        to.Tell(Kind.Snapshot, new MotionSnapshot { Tick = (uint)(to.NowMs / 50), States = record }.ToArray());
+    }
+
+    [Theory]
+    [InlineData(300_000)]
+    [InlineData(-7_200_000)] // a machine that slept
+    public void A_clock_that_is_wrong_is_corrected_by_truths_and_gossip_goes_both_ways(long aheadMs)
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena, aheadMs);
+        ada.ClientCore.Mesh.Publish(1, [1, 2, 3], ada.NowMs);
+        bob.ClientCore.Mesh.Publish(1, [4, 5, 6], bob.NowMs);
+        ada.ClientCore.Mesh.SetState("who", [1], ada.NowMs);
+        arena.Run(1_000);
+        Assert.Equal((1L, 1L), (ada.ClientCore.Stats.GossipDelivered, bob.ClientCore.Stats.GossipDelivered));
+        Assert.True(bob.ClientCore.Mesh.TryGetState("who", out _));
+        Assert.Equal(0, bob.ClientCore.Mesh.Stats.Received(ReceiveResult.BadTime));
+    }
+
+    [Fact]
+    public void Whoever_says_goodbye_is_gone_at_once_and_may_come_back()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var walker = new Walker(ada);
+        arena.Run(500, walker.Step);
+        ada.ClientCore.Leave(arena.NowMs);
+        Assert.Equal(ada.ClientCore.MotionTick, ada.StatesTold[^1].Tick);
+        ada.Client.IsOffline = true;
+        arena.Run(50);
+        Assert.Empty(bob.ClientCore.Neighbours);
+
+        arena.Join(ada);
+        arena.Run(5_000, walker.Step);
+        Assert.Equal(NeighbourPath.Direct, Assert.Single(bob.ClientCore.Neighbours).Path);
+    }
+
+    [Fact]
+    public void A_subscription_that_may_have_been_dropped_is_sent_again()
+    {
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        arena.Join(ada);
+        ada.Ignore(Kind.Delta);
+        ada.ClientCore.Subscribe(new Subscribe { Id = 2, TableName = "blocks" });
+        ada.Tell(Kind.Refusal, new Refusal { Code = RefusalCode.RateLimited }.ToArray());
+        arena.Run(11_000);
+        Assert.Equal([2u, 2u], ada.Subscribes.Select(subscribe => subscribe.Id));
+    }
+
+    [Fact]
+    public void Whoever_left_truths_sight_and_has_no_link_is_gone()
+    {
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        var bob = arena.Add("Bob");
+        arena.Join(ada);
+        Place(ada, bob, Spawn(bob.Id));
+        Assert.Single(ada.ClientCore.Neighbours);
+        ada.Tell(Kind.Neighbours, new Neighbours { Left = [9] }.ToArray());
+        Assert.Empty(ada.ClientCore.Neighbours);
+    }
+
+    [Theory]
+    [InlineData(RefusalCode.Replaced, true, TruthState.Refused)]
+    [InlineData(RefusalCode.Stopping, true, TruthState.Down)]
+    [InlineData(RefusalCode.Overloaded, true, TruthState.Down)]
+    [InlineData(RefusalCode.RateLimited, true, TruthState.Down)]
+    [InlineData(RefusalCode.VersionMismatch, false, TruthState.Refused)]
+    [InlineData(RefusalCode.Forbidden, false, TruthState.Refused)]
+    [InlineData(RefusalCode.Rejected, false, TruthState.Refused)] // by the game
+    [InlineData(RefusalCode.Overloaded, false, TruthState.Down)]
+    [InlineData(RefusalCode.Unauthenticated, false, TruthState.Down)] // a ticket that ran out on the way
+    public void What_truth_said_last_tells_whether_to_try_again(RefusalCode code, bool live, TruthState state)
+    {
+        var arena = new Arena();
+        var ada = arena.Add("Ada");
+        if (live)
+            arena.Join(ada);
+        else
+            ada.ClientCore.TruthOpened("ticket", arena.NowMs);
+        ada.Tell(Kind.Refusal, new Refusal { Code = code, Text = "why" }.ToArray());
+        ada.ClientCore.TruthClosed(arena.NowMs);
+        Assert.Equal((state, code, "why"), Why(ada));
+
+        // No answer after that: a server that stops is not expected to give one.
+        ada.ClientCore.TruthMissed(null);
+        if (state == TruthState.Down)
+            Assert.Equal(code == RefusalCode.Stopping, ada.ClientCore.TruthRefusal is not null);
+
+        static (TruthState, RefusalCode?, string?) Why(Puppet host) =>
+            (host.ClientCore.TruthState, host.ClientCore.TruthRefusal?.Code, host.ClientCore.TruthRefusal?.Text);
+    }
+
+    /// <summary>Truth tells of a neighbour and where it is.</summary>
+    private static void Place(Puppet to, Puppet who, MoveState state)
+    {
+        var near = new Wire.Neighbour
+        {
+            Peer = who.Id,
+            Name = "x",
+            Handle = 9,
+            X = state.X >> 4,
+            Y = state.Y >> 4,
+            Z = state.Z >> 4,
+        };
+        to.Tell(Kind.Neighbours, new Neighbours { Peers = [near] }.ToArray());
+    }
+
+    [Fact]
+    public void A_routed_signal_with_a_wrong_signature_is_refused()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        using var key = EcdsaP256.Create();
+        var payload = new Signal
+        {
+            Type = SignalType.Offer,
+            Connection = 7,
+            Data = "offer",
+            PublicKey = key.PublicKey,
+        }.ToArray();
+        var envelope = new byte[EnvelopeCodec.SizeMax(payload.Length)];
+        var length = EnvelopeCodec.Write(
+            envelope,
+            Kind.Signal,
+            1,
+            payload,
+            2,
+            key.Peer,
+            ada.Id,
+            signature: key.Sign(payload)
+        );
+        ada.ClientCore.ReceiveLink(bob.Id, envelope.AsSpan(0, length), arena.NowMs);
+        arena.Run(100);
+        Assert.DoesNotContain(ada.Signals, s => s.To == key.Peer);
+        Assert.True(ada.ClientCore.Stats.SignalsRefused > 0);
+    }
+
+    [Fact]
+    public void Whatever_bytes_come_nothing_breaks()
+    {
+        var arena = new Arena();
+        var (ada, bob) = Linked(arena);
+        var random = new Random(20261121);
+        var sample = new Hello { Ticket = "t" }.ToArray();
+        for (var i = 0; i < 5_000; i++)
+        {
+            var payload = random.Next(2) == 0 ? sample.ToArray() : new byte[random.Next(200)];
+            random.NextBytes(payload.AsSpan(0, Math.Min(payload.Length, random.Next(40))));
+            var envelope = new byte[EnvelopeCodec.SizeMax(payload.Length)];
+            var length = EnvelopeCodec.Write(
+                envelope,
+                (Kind)random.Next(64),
+                (uint)random.Next(),
+                payload,
+                3,
+                random.Next(2) == 0 ? default : bob.Id
+            );
+            for (var flips = random.Next(4); flips > 0; flips--)
+                envelope[random.Next(length)] ^= (byte)(1 << random.Next(8));
+            if (random.Next(2) == 0)
+                ada.ClientCore.ReceiveTruth(envelope.AsSpan(0, random.Next(length)), arena.NowMs);
+            else
+                ada.ClientCore.ReceiveLink(bob.Id, envelope.AsSpan(0, length), arena.NowMs);
+        }
+
+        arena.Run(1_000);
+        Assert.True(ada.ClientCore.Stats.TruthRefused > 0);
+    }
+
+    private static (Puppet Ada, Puppet Bob) Linked(Arena arena, long adaAheadMs = 0)
+    {
+        var ada = arena.Add("Ada", adaAheadMs);
+        var bob = arena.Add("Bob");
+        arena.Join(ada, bob);
+        arena.Run(5_000);
+        Assert.True(ada.ClientCore.Mesh.IsLinked(bob.Id, LinkKind.Direct), "no direct link");
+        Assert.True(bob.ClientCore.Mesh.IsLinked(ada.Id, LinkKind.Direct), "no direct link");
+        return (ada, bob);
+    }
+}

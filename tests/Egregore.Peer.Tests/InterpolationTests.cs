@@ -1,0 +1,113 @@
+using Egregore.Voxels;
+using Egregore.Wire;
+using Egregore.World;
+using VoxelArena;
+
+namespace Egregore.Peer.Tests;
+
+/// <summary>A bot runs about, and is seen over a link that delays each of its states by something else.</summary>
+public sealed class InterpolationTests
+{
+    private const int TickMs = 50;
+    private const int FrameMs = 10;
+    private const double BlockUnits = 256;
+
+    private readonly Database _world = new(WorldDefinition.Of(new VoxelArenaGame()));
+    private readonly IMotion _motion;
+    private readonly MotionTrack _track;
+    private readonly Interpolation _playback;
+    private byte[] _before;
+    private byte[] _now;
+
+    public InterpolationTests()
+    {
+        _motion = (IMotion)_world.Definition.Motion!;
+        _track = new MotionTrack(_motion.StateSizeBytes, TickMs);
+        _playback = new Interpolation(_motion, _track, _world);
+        (_before, _now) = (new byte[_motion.StateSizeBytes], new byte[_motion.StateSizeBytes]);
+        _motion.Start(new PeerId(1, 2), _now);
+    }
+
+    [Theory]
+    [InlineData(0, 0, 0.001)]
+    [InlineData(20, 10, 0.02)]
+    [InlineData(40, 20, 0.03)]
+    [InlineData(80, 30, 0.06)]
+    [InlineData(200, 30, 0.6)]
+    public void Others_are_shown_where_they_see_themselves(int latencyMs, int jitterMs, double offBlocks)
+    {
+        var bot = new VoxelArenaGame().NewBot(new BotOptions("Ada", 7, 40));
+        var random = new DeterministicRandom(3);
+        var input = new byte[_motion.InputSizeBytes];
+        var onTheWay = new Queue<(long At, uint Tick, byte[] State)>();
+        List<double> off = [],
+            steps = [];
+        ShownPosition last = default;
+        for (var ms = 0; ms < 60_000; ms += FrameMs)
+        {
+            if (ms % TickMs == 0)
+            {
+                bot.Step(_world, _now, input);
+                (_before, _now) = (_now, _before);
+                _motion.Step(_before, input, _world, _now);
+                onTheWay.Enqueue((ms + latencyMs + random.Next(jitterMs + 1), (uint)(ms / TickMs) + 1, [.. _now]));
+            }
+
+            while (onTheWay.TryPeek(out var next) && next.At <= ms)
+                _track.Add(onTheWay.Dequeue().Tick, next.State, ms);
+            if (!_playback.TryShow(ms, latencyMs, out var place, out _))
+                continue;
+            var there = ShownPosition.Between(
+                _motion.Position(_before),
+                _motion.Position(_now),
+                (double)(ms % TickMs) / TickMs
+            );
+            off.Add((place - there).Length / BlockUnits);
+            steps.Add((place - last).Length);
+            last = place;
+        }
+
+        off.Sort();
+        steps.Sort();
+        Assert.InRange(off[off.Count / 2], 0, offBlocks);
+        // Nobody jumps about: not even the fastest moments are much faster than the others.
+        Assert.InRange(steps[steps.Count * 99 / 100], 0, 2.5 * steps[steps.Count / 2]);
+    }
+
+    [Fact]
+    public void Who_is_put_somewhere_else_is_there_at_once()
+    {
+        _track.Add(1, _now, 0);
+        // The next states are late: where the player will be is foretold.
+        Assert.True(_playback.TryShow(150, 0, out var here, out _));
+        _now.CopyTo(_before, 0);
+        MoveBlocks(_before, 20);
+        _track.Add(4, _before, 160);
+        Assert.True(_playback.TryShow(260, 0, out var there, out _));
+        Assert.InRange((there - here).Length / BlockUnits, 15, 25);
+        Assert.InRange((there - ShownPosition.Between(_motion.Position(_before), default, 0)).Length, 0, BlockUnits);
+    }
+
+    [Fact]
+    public void Showing_does_not_allocate()
+    {
+        _track.Add(1, _now, 0);
+        // The ground that it comes to is made when it is needed first.
+        ShowFor(700, new Interpolation(_motion, _track, _world));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        ShowFor(700, _playback);
+        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+    }
+
+    private static void ShowFor(int milliseconds, Interpolation playback)
+    {
+        for (var ms = 0; ms < milliseconds; ms += FrameMs)
+            playback.TryShow(ms, 40, out _, out _);
+    }
+
+    private static void MoveBlocks(Span<byte> state, int blocks)
+    {
+        Assert.True(MoveState.TryRead(state, out var body));
+        (body with { X = body.X + (blocks * MoveState.BlockUnits) }).Write(state);
+    }
+}
