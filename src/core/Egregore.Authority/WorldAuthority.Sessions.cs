@@ -26,7 +26,7 @@ internal sealed partial class WorldAuthority
         if (_seats is null && old is null && !HasPlace(connection, now))
             return;
 
-        // A peer has one session: whoever speaks with its key now is it.
+        // A peer has one session: the latest connection with its key takes it over.
         if (old?.Connection is { } other)
         {
             Detach(old, now);
@@ -34,7 +34,7 @@ internal sealed partial class WorldAuthority
         }
 
         var name = PlayerName.Clean(hello.Name);
-        // Whoever comes from another zone is known there only.
+        // A player who arrives from another zone has its name stored only there.
         if (hello.Session == 0 || (Zone is not null && old is null))
             StoredNames.Keep(_truth, greeting.Peer, name, now);
         var opening = _truth.Open(greeting.Peer, hello.Session, hello.LastTransaction, now);
@@ -78,7 +78,7 @@ internal sealed partial class WorldAuthority
         connection.Session = session;
         session.Connection = connection;
         _seats?.Joined(session, now);
-        // Whoever goes on after truth was down may have walked all that time.
+        // A player who resumes after a server outage may have moved all that time.
         _crowd?.Attach(session, _truth.Db, opening.CameMs ?? (opening.SameSession ? _awayFromMs : now));
         Welcome(session, opening.Resumed);
         _crowd?.Join(session, Zone?.Ghosts.Release(session.Peer));
@@ -135,8 +135,8 @@ internal sealed partial class WorldAuthority
     }
 
     /// <summary>
-    /// Whether a new session has a place. An address without one gives up its session that was lost longest ago:
-    /// whoever comes now is there, and the other may be gone for good.
+    /// Whether there is a slot for a new session. An address without a free slot gives up its session that disconnected
+    /// longest ago: the new client is present, and the old one may be gone for good.
     /// </summary>
     private bool HasPlace(Connection connection, long nowMs)
     {

@@ -174,8 +174,8 @@ internal sealed class DeltaHeader
             return MergeResult.OwnWritesUnknown;
         if (table.IsStale(_ids[replica], counter, time))
             return MergeResult.SenderBehindCompaction;
-        // A store that is being filled cannot tell an old write that stands from one whose removal was forgotten: only
-        // those who forgot can.
+        // A store that is being filled cannot tell a live old write from one whose removal was compacted away: only the
+        // replicas that compacted it can.
         var forgotten =
             table.Joining && _cutTime < table.CutTime && _local[replica] >= 0 && counter <= table.Cut[_local[replica]];
         return forgotten ? MergeResult.SenderBehindCompaction : MergeResult.Merged;

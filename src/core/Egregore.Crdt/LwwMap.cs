@@ -255,8 +255,8 @@ public sealed partial class LwwMap : IDeltaItems
         {
             if (_entries[slot].Length >= 0 || _entries[slot].Time > _table.GuardTime)
                 continue;
-            // A removal that went out by anti-entropy alone leaves a gap for those who only take deltas, and they will
-            // ask.
+            // A removal sent by anti-entropy alone leaves a gap for replicas that only receive deltas, and they will
+            // request it.
             if (_entries[slot].Replica == 0)
                 _taken = Math.Max(_taken, _entries[slot].Counter);
             _slots.Remove(_entries[slot].Key);

@@ -3,7 +3,7 @@ using Egregore.World;
 
 namespace Egregore.Immunity;
 
-/// <summary>What a player's signed states say to whoever asked for them.</summary>
+/// <summary>The verdict on a player's signed states, for the peer that requested them.</summary>
 public enum AccountVerdict : byte
 {
     /// <summary>No rule is broken, as the world is now.</summary>

@@ -23,8 +23,8 @@ public enum AccusationError : byte
 }
 
 /// <summary>
-/// A player moved as the rules forbid, and signed it. Whoever has the states runs the rules again and finds the same,
-/// so it does not matter who accuses.
+/// A player moved as the rules forbid, and signed it. Any peer with the states can run the rules again and get the same
+/// result, so the accuser's identity does not matter.
 /// </summary>
 /// <param name="Checkpoint">What the player signed.</param>
 /// <param name="Tick">The first state that may not follow the one before it.</param>

@@ -4,8 +4,8 @@ using Egregore.World;
 namespace Egregore.Immunity;
 
 /// <summary>
-/// What a player sent lately, and its signatures over it. Whoever has doubts asks for it and is answered with an
-/// <see cref="Accusation"/>: the same bytes clear an honest player and convict a cheat.
+/// A player's recently sent states, and its signatures over them. A suspicious peer requests them and is answered with
+/// an <see cref="Accusation"/>: the same bytes clear an honest player and convict a cheater.
 /// </summary>
 /// <remarks>Keeps the last 64 checkpoints with their states, as far as <see cref="StatesMax"/> allows.
 /// One thread.</remarks>

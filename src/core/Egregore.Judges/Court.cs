@@ -25,8 +25,8 @@ public enum CourtStep : byte
 
 /// <summary>
 /// Decides what cannot be proved. An accusation is the first vote of a round. When a third of the weight that could see
-/// the player agrees, others are drawn to watch and vote as well; two thirds of all of them convict. Whoever was wrong
-/// pays with trust.
+/// the player agrees, others are drawn to watch and vote as well; two thirds of all of them convict. The side that was
+/// wrong loses reputation.
 /// </summary>
 /// <remarks>Truth has one; in a world without a server, every peer counts the votes for itself. One thread.</remarks>
 public sealed class Court(TrustBook trust, PenaltyBook penalties, CourtOptions options)
@@ -43,11 +43,11 @@ public sealed class Court(TrustBook trust, PenaltyBook penalties, CourtOptions o
     /// <summary>How a round stands; null: there is none.</summary>
     public VoteRound? Find(PeerId accused, Offence offence) => _rounds.GetValueOrDefault((accused, offence))?.Votes;
 
-    /// <summary>A player is sure that another one did wrong.</summary>
-    /// <param name="accuser">Who says so.</param>
-    /// <param name="accused">Of whom.</param>
-    /// <param name="offence">What.</param>
-    /// <param name="couldSee">All who could see it, as the host knows; read when a round begins.</param>
+    /// <summary>Records a player's accusation of another player.</summary>
+    /// <param name="accuser">The accusing player.</param>
+    /// <param name="accused">The accused player.</param>
+    /// <param name="offence">The alleged offence.</param>
+    /// <param name="couldSee">All players who could see it, as the host knows; read when a round begins.</param>
     /// <param name="nowMs">The host's clock.</param>
     public CourtStep Accuse(PeerId accuser, PeerId accused, Offence offence, IEnumerable<PeerId> couldSee, long nowMs)
     {
@@ -108,7 +108,7 @@ public sealed class Court(TrustBook trust, PenaltyBook penalties, CourtOptions o
     /// <summary>Something was proved, by the player's signature or by truth's own eyes: no vote is needed.</summary>
     public Penalty Convict(PeerId peer, Offence offence, string reason, long nowMs)
     {
-        // Whoever accused the player was right to do so, whatever they took it for.
+        // The player's accusers were right, whichever offence they named.
         foreach (var accused in Enum.GetValues<Offence>())
         {
             if (_rounds.Remove((peer, accused), out var round))

@@ -3,8 +3,8 @@ using Egregore.Wire;
 
 namespace Egregore.Judges;
 
-// What nobody can prove. Those who watch a player vote, and nobody is convicted here on hearsay alone: this machine has
-// to have seen it, too. So friends who surround somebody convince nobody but themselves.
+// Offences that cannot be proved. The peers that monitor a player vote, but votes alone convict no player here: this
+// machine must have observed the offence, too. So colluders who surround a player convince only themselves.
 public sealed partial class JudgePart
 {
     private const int EarlyMax = 256;
@@ -54,7 +54,7 @@ public sealed partial class JudgePart
         var nowMs = Host.NowMs;
         if (_removed.TryGetValue(accused, out var votedMs))
         {
-            // Others still see the player, and need the vote of those who no longer do.
+            // Other peers still see the player, and need the votes of the peers that have removed it.
             if (nowMs - votedMs >= VoteAgainMs)
             {
                 _removed[accused] = nowMs;
@@ -76,7 +76,7 @@ public sealed partial class JudgePart
     private void Count(PeerId voter, PeerId accused, Offence offence)
     {
         var nowMs = Host.NowMs;
-        // Whoever could see it is there already: nobody else is asked.
+        // Every peer that could see the offence is already a voter: no others are summoned.
         if (_court.Accuse(voter, accused, offence, WatchersOf(accused, nowMs), nowMs) == CourtStep.Seconded)
             _court.Summon(accused, offence, [], nowMs);
     }
@@ -89,7 +89,7 @@ public sealed partial class JudgePart
             .Select(watcher => watcher.Key)
             .Append(Host.Self);
 
-    /// <summary>Tells those near whom this player watches, and who of them breaks no rule.</summary>
+    /// <summary>Tells nearby peers which players this client monitors, and which of them break no rule.</summary>
     private void Attest(long nowMs)
     {
         if (nowMs - _attestedMs < 1_000L * _options.AttestSeconds)

@@ -5,9 +5,9 @@ using Egregore.Wire;
 namespace Egregore.Judges;
 
 /// <summary>
-/// Players judge each other while no server does. What is proved spreads to all, and each machine runs the rules again.
-/// What is not is put to those who watch the player, and weighed by what this machine knows of them. Whoever is
-/// convicted four times gets no link and is not shown for an hour.
+/// Players judge each other while no server does. Proofs spread to all peers, and each machine runs the rules again.
+/// Unproved offences go to a vote of the peers that monitor the player, weighted by what this machine knows of them. A
+/// player convicted four times gets no link and is hidden for an hour.
 /// </summary>
 /// <remarks>
 /// As soon as a server is there, it decides again: it is shown what this machine has proved, and removals end here.

@@ -270,7 +270,9 @@ internal sealed partial class GossipEngine
         _announceDueMs = long.MaxValue;
     }
 
-    /// <summary>Recent ids once more to one link: whoever lost push and announcements hears of them here.</summary>
+    /// <summary>
+    /// Announces recent ids again on one link, for a peer that lost both the push and the announcements.
+    /// </summary>
     private void Reannounce(long nowMs)
     {
         var links = _context.Links.All;

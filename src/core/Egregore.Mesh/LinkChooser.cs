@@ -3,9 +3,9 @@ using Egregore.Wire;
 namespace Egregore.Mesh;
 
 /// <summary>
-/// Whom to link to: all while they fit, else the nearest, with hysteresis, and a few long links. Dials are started
-/// here; who has the lower id dials at once, the other waits a moment for it, so that both sides do not dial at the
-/// same time.
+/// Chooses the peers to link to: all while they fit, else the nearest, with hysteresis, and a few long links. Dials
+/// start here. The peer with the lower id dials at once and the other waits a moment, so that both sides do not dial at
+/// the same time.
 /// </summary>
 internal sealed class LinkChooser(MeshContext context)
 {
@@ -18,7 +18,7 @@ internal sealed class LinkChooser(MeshContext context)
 
     public int DialCount => _dials.Count;
 
-    /// <summary>Whether a member is one of the nearest, to whom a link is wanted anyway.</summary>
+    /// <summary>Whether a member is one of the nearest, which get a link anyway.</summary>
     public bool IsNear(Member member) => Array.IndexOf(_nearest, member, 0, _nearestCount) >= 0;
 
     /// <inheritdoc cref="MeshNode.IsTrial"/>

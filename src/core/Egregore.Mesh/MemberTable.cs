@@ -44,7 +44,7 @@ internal sealed class MemberTable(MeshContext context)
         context.Output.MemberLeft(member.Id);
     }
 
-    /// <summary>Forgets members of whom nothing was heard for too long.</summary>
+    /// <summary>Forgets members that have been silent for too long.</summary>
     public void ForgetSilent(long nowMs)
     {
         for (var i = _list.Count - 1; i >= 0; i--)

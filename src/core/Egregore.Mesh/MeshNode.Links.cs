@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.Mesh;
 
-/// <summary>Links: opening, closing, heartbeats, who pushes to whom.</summary>
+/// <summary>Links: opening, closing, heartbeats, and the direction of pushes.</summary>
 public sealed partial class MeshNode
 {
     /// <summary>When both dial at once, the offer of the lower id stands and the other side drops its own.</summary>

@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.Mesh;
 
-/// <summary>The hot path: movement states to those who attend, and messages of the host to linked peers.</summary>
+/// <summary>The hot path: motion states to interested peers, and the host's messages to linked peers.</summary>
 public sealed partial class MeshNode
 {
     private readonly byte[] _motion;
@@ -15,14 +15,14 @@ public sealed partial class MeshNode
     public bool IsMotionWaiting => _gatheredStates > 0;
 
     /// <summary>
-    /// A movement state to those who attend: the nearest <see cref="MeshOptions.MotionFocus"/> get every one, the rest
-    /// 5 to 1 a second by rank. Encoded once; does not allocate.
+    /// Sends a motion state to interested peers: the nearest <see cref="MeshOptions.MotionFocus"/> get every one, the
+    /// rest 5 to 1 a second by rank. Encoded once; does not allocate.
     /// </summary>
     /// <param name="sequence">Rising; the movement tick.</param>
     /// <param name="state">The game's bytes, at most <see cref="MeshOptions.MotionBytesMax"/>.</param>
     /// <param name="nowMs">The host's clock.</param>
     /// <param name="mayWait">
-    /// The state is where others foresee it: it may go out together with the next ones, up to
+    /// The state matches the others' extrapolation: it may go out together with the next ones, up to
     /// <see cref="MeshOptions.MotionTogether"/> in one message.
     /// </param>
     /// <returns>Links it went to.</returns>

@@ -3,9 +3,9 @@ using Egregore.Wire;
 namespace Egregore.Mesh;
 
 /// <summary>
-/// One peer's part of the mesh: who is there, whom it links to, what it hears and passes on. Sans-I/O: the host brings
-/// links, bytes and time, and carries out what the node decides (<see cref="IMeshOutput"/>). Times are the host's clock
-/// in milliseconds since the Unix epoch and never go back.
+/// One peer's part of the mesh: its members, its links, and the messages it receives and forwards. Sans-I/O: the host
+/// brings links, bytes and time, and carries out what the node decides (<see cref="IMeshOutput"/>). Times are the
+/// host's clock in milliseconds since the Unix epoch and never go back.
 /// </summary>
 /// <remarks>
 /// Not thread-safe: one host thread. Everything from a link is checked and bounded; nothing a peer sends throws. See
@@ -138,7 +138,9 @@ public sealed partial class MeshNode
         }
     }
 
-    /// <summary>Truth, or whoever the host trusts, says that a peer is there. Repeat to refresh its position.</summary>
+    /// <summary>
+    /// Adds a peer reported by the server or another source that the host trusts. Repeat to refresh its position.
+    /// </summary>
     public void AddKnownPeer(PeerId peer, string name, MeshPosition position, long nowMs)
     {
         if (peer == Self || peer.IsNone)
@@ -193,7 +195,7 @@ public sealed partial class MeshNode
     /// A message (a Signal, as a rule) to a peer without a link, through neighbours, up to
     /// <see cref="MeshOptions.RouteTtl"/> hops. Best effort.
     /// </summary>
-    /// <param name="target">Whom it is for.</param>
+    /// <param name="target">The recipient.</param>
     /// <param name="payload">A Signal table.</param>
     /// <param name="signature">Over the envelope's signing bytes, when the host signs; relays pass it on.</param>
     public SendResult SendRouted(PeerId target, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> signature = default) =>

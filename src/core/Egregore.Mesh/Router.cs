@@ -100,7 +100,7 @@ internal sealed class Router(MeshContext context)
 
     private int TtlOf(Kind kind) => kind == Kind.Signal ? context.Options.RouteTtl : context.Options.FarRouteTtl;
 
-    /// <param name="target">Whom it is for.</param>
+    /// <param name="target">The recipient.</param>
     /// <param name="envelope">As it is sent.</param>
     /// <param name="from">Where it came from.</param>
     /// <param name="mayGuess">Whether it goes on where no way is known: only near its sender, or it spreads.</param>

@@ -20,7 +20,7 @@ public interface IClientCoreHost
     /// Make an offer for a direct link. Local descriptions and candidates come back through
     /// <see cref="ClientCore.LocalSignal"/>.
     /// </summary>
-    /// <param name="peer">Whom to dial.</param>
+    /// <param name="peer">The peer to dial.</param>
     /// <param name="connection">Tells this attempt from earlier ones; returned with every local signal.</param>
     void Dial(PeerId peer, uint connection);
 

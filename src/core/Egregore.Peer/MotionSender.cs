@@ -128,7 +128,7 @@ internal sealed class MotionSender(ClientCore client)
             )
         );
 
-    /// <summary>Those of whom truth wants some steps only send them at the same moments, too.</summary>
+    /// <summary>Clients that send the server only some of their steps also send them at the same moments.</summary>
     private bool IsAttended(long nowMs)
     {
         if (_attendEvery == 1)

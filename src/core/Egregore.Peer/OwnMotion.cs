@@ -7,7 +7,7 @@ public sealed class OwnMotion(IMotion motion, ClientCore core)
     private const int CatchUpMsMax = 500;
 
     /// <summary>
-    /// Whom others show no farther off than this has nothing urgent to say: a tenth of a block, of 256 parts.
+    /// An update may be delayed while the others' extrapolation error is at most this: a tenth of a unit, in 1/256.
     /// </summary>
     private const long ExtrapolationErrorMax = 26;
 

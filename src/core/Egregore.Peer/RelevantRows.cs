@@ -76,7 +76,7 @@ public sealed class RelevantRows
         }
     }
 
-    /// <summary>Whoever walks waits for the moment at which truth is told what can wait.</summary>
+    /// <summary>A moving player waits for the next interval at which non-urgent messages go to the server.</summary>
     private bool IsFar(long cells) => cells > SlackCells || (cells == SlackCells && _core.Motion.IsTurn);
 
     /// <summary>Without one of its tables the game cannot run, and joining would never end.</summary>

@@ -3,7 +3,8 @@ using Egregore.Wire;
 namespace Egregore.Peer;
 
 /// <summary>
-/// How much a player may say, and all together. Whoever says more is muted for a while: neither heard nor passed on.
+/// Message rate limits, per player and in total. A player over the limit is muted for a while: its messages are neither
+/// delivered nor forwarded.
 /// </summary>
 /// <param name="options">The other bounds.</param>
 /// <param name="perSecond">Messages of one player, averaged.</param>

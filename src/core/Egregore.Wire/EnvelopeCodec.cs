@@ -36,8 +36,8 @@ public static class EnvelopeCodec
     /// <param name="sequence">Per sender and kind of stream, from 1.</param>
     /// <param name="payload">The message itself; may be empty.</param>
     /// <param name="ttl">Hops left.</param>
-    /// <param name="sender">Nobody: the peer at the other end of the link.</param>
-    /// <param name="target">Nobody: whoever receives it.</param>
+    /// <param name="sender">None: the peer at the other end of the link.</param>
+    /// <param name="target">None: the receiving peer.</param>
     /// <param name="time">Hybrid logical clock; 0: none.</param>
     /// <param name="signature">64 bytes over <c>WriteSigningBytes</c>; empty: unsigned.</param>
     /// <returns>Bytes written.</returns>
@@ -144,8 +144,8 @@ public static class EnvelopeCodec
     }
 
     /// <summary>
-    /// Verifies an envelope within <see cref="VerifyLimits.Default"/>. The payload is bytes still: whoever reads it
-    /// verifies it.
+    /// Verifies an envelope within <see cref="VerifyLimits.Default"/>. The payload stays raw bytes: its reader has to
+    /// verify it.
     /// </summary>
     public static VerifyError TryRead(ReadOnlySpan<byte> bytes, out EnvelopeView view) =>
         TryRead(bytes, VerifyLimits.Default, out view);

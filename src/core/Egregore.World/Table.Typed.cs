@@ -234,7 +234,7 @@ public sealed class Table<TRow, TKey> : Table
         return Owners!.Rows(owner);
     }
 
-    /// <summary>The player with whom a row goes from zone to zone; null: rows stay.</summary>
+    /// <summary>Selects the player that a row follows from zone to zone; null: rows stay.</summary>
     private Func<TRow, PeerId>? Owner =>
         _cells is not null || Typed.IsSystem ? null : _key as Func<TRow, PeerId> ?? Owners?.Selector;
 

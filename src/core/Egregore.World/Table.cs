@@ -102,7 +102,7 @@ public abstract class Table
     internal abstract IEnumerable<object> RowsIn(Cell cell);
 
     /// <summary>
-    /// The player with whom a row goes from zone to zone: the one that is its key, or in its first index of players.
+    /// The player that a row follows from zone to zone: its key, or its value in the table's first index of players.
     /// Null: rows of this table stay where they are.
     /// </summary>
     internal abstract PeerId? OwnerOf(object row);

@@ -58,7 +58,7 @@ public sealed partial class Truth
         ReadOwnerships();
         _executed = splits ? PlaceCalls : null;
         Db.Guard = Guard;
-        // Whoever was seen beyond a border may have gone meanwhile; their zones tell of them again.
+        // Ghosts from beyond a border may have left meanwhile; their zones will report them again.
         var ghosts = Moved.Rows.Where(moved => moved is { Zone.Length: > 0, Parcel.Length: 0 });
         Mirror(
             new BorderNews(
@@ -85,7 +85,7 @@ public sealed partial class Truth
     public bool AwaitsAction(ulong session) =>
         _sessions.TryGetValue(session, out var state) && state.BroughtBy > state.Request;
 
-    /// <summary>Players who have left, but whom the next zone may not have yet.</summary>
+    /// <summary>Players who have left, but whose handoff the next zone may not have received yet.</summary>
     public IEnumerable<PeerId> OnTheWay => Moved.Rows.Where(moved => moved.Parcel.Length > 0).Select(PeerOf);
 
     /// <summary>
@@ -321,7 +321,8 @@ public sealed partial class Truth
         var known = Moved.Find(player.Peer);
         if (!player.IsThere)
         {
-            // Whoever has crossed a border is looked for here, when the main world sends it after the others.
+            // Keep the record of a player who has crossed a border: it is looked up here when the main world sends the
+            // player on through the zones.
             if (known is { Number: 0 })
             {
                 ((Table)Moved).Drop(known);

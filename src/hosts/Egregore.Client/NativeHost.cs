@@ -231,7 +231,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         _opened = true;
         _outgoing.SetLength(0);
         ClientCore.TruthOpened(opened.Ticket, nowMs);
-        // Its hello must not wait for those who join with it: truth gives it five seconds.
+        // The hello must not wait for other clients that join at the same time: the server allows it five seconds.
         Flush();
         _receiving = ReceiveAsync(opened.Socket);
     }

@@ -69,7 +69,7 @@ internal sealed class PlayerFeed(
         };
     }
 
-    /// <summary>Whoever has a place is shown, once truth or the mesh has said the name.</summary>
+    /// <summary>Shows a player that has a position, once the server or the mesh has supplied its name.</summary>
     private void Introduce(Neighbour neighbour)
     {
         if (neighbour.Track.IsEmpty || (neighbour.Name.Length == 0 && !neighbour.IsInSight))

@@ -58,7 +58,8 @@ public static class EgregoreCluster
     }
 
     /// <summary>
-    /// Orleans shares a port with whoever listens there, and then takes the other node for an earlier life of this one.
+    /// Checks that the port is free. Orleans would share it with another listener, and then mistake that node for an
+    /// earlier incarnation of this one.
     /// </summary>
     private static void Check(IPEndPoint endpoint)
     {
@@ -101,7 +102,7 @@ public static class EgregoreCluster
     private static void Configure(ISiloBuilder silo, ClusterOptions options, NpgsqlDataSource data)
     {
         var endpoint = IPEndPoint.Parse(options.Endpoint);
-        // No gateway: whoever asks is a node itself.
+        // No gateway: every caller is a node itself.
         silo.ConfigureEndpoints(endpoint.Address, endpoint.Port, gatewayPort: 0);
         silo.Configure<Orleans.Configuration.ClusterOptions>(cluster => cluster.ClusterId = cluster.ServiceId = Id);
         silo.Configure<SiloOptions>(named => named.SiloName = options.NodeUrl);

@@ -75,7 +75,7 @@ public static class PlainContent
         new QuestWalk(step, items).Take(ReadQuest(quest), path) is { } next ? (next.Step, next.Items) : null;
 
     /// <summary>
-    /// The quest's name, the text of a step, with whom or where it is, and the answers where there is something to
+    /// The quest's name, the text of a step, its person or location, and the answers where there is something to
     /// decide, each behind <see cref="Answer"/>.
     /// </summary>
     /// <param name="bytes">The quest.</param>
@@ -99,7 +99,7 @@ public static class PlainContent
     }
 
     /// <summary>
-    /// A character for the person whom a step is about; empty: nobody, or the one who gives the quest.
+    /// A character for the person that a step is about; empty: there is none, or it is the quest giver.
     /// </summary>
     public static ReadOnlyMemory<byte> Person(ReadOnlyMemory<byte> quest, byte step, ulong seed) =>
         Target(quest, step) is > 0 and < Places and var person

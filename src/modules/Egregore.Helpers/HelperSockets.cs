@@ -148,7 +148,7 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
         else
         {
             var status = _work.Receive(session, kind, envelope.Payload);
-            // A helper sees one task: whoever asks for anything of a world is told no, and it counts.
+            // A helper sees only its task: a request for world data is refused, and the refusal is counted.
             if (status == ReceiveStatus.NotForHelpers)
                 Refuse(connection, RefusalCode.Forbidden, $"a helper does not send {kind}");
             else if (status == ReceiveStatus.Malformed)
@@ -227,7 +227,7 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
 
     private void Sweep()
     {
-        // Before the look: whoever comes from now on asks for the next one.
+        // Cleared before the scan, so that a connection that arrives from now on schedules the next sweep.
         Volatile.Write(ref _willSweep, 0);
         var nowMs = NowMs;
         foreach (var connection in _connections.Keys)

@@ -84,7 +84,8 @@ internal sealed partial class KernelLibrary(KernelSandbox sandbox, ILogger log)
     public bool Holds(KernelHash hash) => _kernels.ContainsKey(hash);
 
     /// <summary>
-    /// A module as it is sent: compressed once, and kept as long as the kernel. Whoever asks meanwhile waits for it.
+    /// A module as it is sent: compressed once, and cached as long as the kernel. Concurrent callers wait for the
+    /// compression.
     /// </summary>
     /// <param name="hash">Its name.</param>
     /// <param name="encoding">One of <see cref="Encodings"/>, or empty.</param>

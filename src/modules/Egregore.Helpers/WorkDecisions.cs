@@ -6,8 +6,8 @@ using Egregore.Work.Credits;
 namespace Egregore.Helpers;
 
 /// <summary>
-/// Carries out what the coordinator decides, under its lock: leases and receipts go to helpers, runs to truth's own
-/// threads, results to those who wait for them.
+/// Carries out the coordinator's decisions, under its lock: leases and receipts go to helpers, local runs to the
+/// server's own threads, results to the waiting callers.
 /// </summary>
 internal sealed class WorkDecisions(
     HelperConnections helpers,

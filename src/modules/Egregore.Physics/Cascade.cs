@@ -179,8 +179,8 @@ public sealed class Cascade
         return false;
     }
 
-    // The frame whose time is next stays, so that whoever touches things all the time stops nothing: what was touched
-    // comes in behind it.
+    // The frame that is due next is kept, so that a player who touches bodies constantly cannot stall the cascade:
+    // touched bodies join after that frame.
     private void TakeUp(long nowMs)
     {
         if (_frames.Count == 0)

@@ -4,8 +4,8 @@ using Egregore.World;
 namespace Egregore.Physics;
 
 /// <summary>
-/// Who may meet whom in one frame: bodies that cannot meet before it ends are computed apart. Sleepers are computed
-/// where a blow would move them or what they lay on has gone; others within reach lie still.
+/// Groups the bodies that may collide in one frame: bodies that cannot meet before it ends are computed separately.
+/// Sleeping bodies are computed if an impact would move them or their support has gone; others within reach stay fixed.
 /// </summary>
 internal sealed class Islands(IBodies bodies, CascadeOptions options)
 {

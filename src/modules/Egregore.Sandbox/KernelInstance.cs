@@ -77,7 +77,7 @@ public sealed class KernelInstance : IDisposable
         _gauge.Fuel = given;
         using var late = _sandbox.Limit();
         (_cancel, _late) = (cancel, late.Token);
-        // Each wakes the callback, which finds out whom it is for.
+        // Each token triggers the interrupt callback, which works out which run it applies to.
         using var onCancel = cancel.UnsafeRegister(_sandbox.Interrupt, null);
         using var onLate = late.Token.UnsafeRegister(_sandbox.Interrupt, null);
         IsBroken = true;

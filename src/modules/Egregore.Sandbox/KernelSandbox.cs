@@ -87,7 +87,7 @@ public sealed class KernelSandbox : IDisposable
 
         try
         {
-            // Whoever asks for the same kernel meanwhile waits here, and others do not.
+            // Concurrent callers for the same kernel wait here; callers for other kernels do not.
             _ = loaded.Module.Value;
         }
         catch (WasmtimeException e)

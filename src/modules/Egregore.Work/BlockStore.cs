@@ -12,7 +12,7 @@ internal sealed class BlockEntry
     /// <summary>Tasks that refer to it.</summary>
     public int Users;
 
-    /// <summary>Those who hold it, the latest few: asked first.</summary>
+    /// <summary>The latest few helpers that hold the block: they are asked first.</summary>
     public readonly HelperEntry?[] Holders = new HelperEntry?[8];
     public int HolderNext;
     public LinkedListNode<BlockEntry>? Idle;

@@ -42,7 +42,7 @@ internal sealed class OwnerEntry(PeerId id, int account)
     /// <summary>Leases in a row that ran out of the helper that left last.</summary>
     public int Stalls;
 
-    /// <summary>Among those who left, by when.</summary>
+    /// <summary>Links in the list of departed owners, ordered by time of departure.</summary>
     public OwnerEntry? OlderGone,
         NewerGone;
 

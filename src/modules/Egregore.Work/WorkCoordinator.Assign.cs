@@ -134,12 +134,11 @@ public sealed partial class WorkCoordinator
     private bool MayAsk(TaskEntry task, HelperEntry helper, long timeUs, bool wary, long nowUs, out double predictedUs)
     {
         predictedUs = Predict(task, helper, nowUs, out var jitterUs);
-        // Where an answer may be late, it may so be by chance, but not by what is expected.
+        // Where an answer may be late, the allowance covers jitter only: the predicted time has to fit.
         if (predictedUs > timeUs || predictedUs + (2 * jitterUs) > timeUs + task.LateUs)
             return false;
         var record = helper.Owner.RecordOrNull(task.Kernel);
-        // What must be right, and what checks others, goes to those who have shown that they can, as long as there are
-        // some.
+        // Critical tasks, and tasks that check other answers, go to proven helpers as long as there are any.
         if (wary && (task.Class == VerificationClass.Critical || task.HasAnswer) && !IsKnown(record))
             return false;
         ref readonly var profile = ref helper.Profile;

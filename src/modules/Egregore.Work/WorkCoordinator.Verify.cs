@@ -4,7 +4,7 @@ namespace Egregore.Work;
 
 public sealed partial class WorkCoordinator
 {
-    /// <summary>Answers that claim so many times the fuel that was expected are looked at, whoever sent them.</summary>
+    /// <summary>Answers that claim this many times the expected fuel are checked, whichever helper sent them.</summary>
     private const double OddFuel = 4;
 
     /// <summary>Adds an answer that holds its invariants to its task.</summary>

@@ -9,7 +9,7 @@ namespace Egregore;
 /// </summary>
 internal static class StoredNames
 {
-    /// <summary>Whoever came longest ago makes room.</summary>
+    /// <summary>Beyond this many names, the player who joined longest ago is evicted.</summary>
     public const int NamesMax = 1_000;
 
     public const string TableName = "kept_names";

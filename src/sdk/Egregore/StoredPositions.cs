@@ -4,7 +4,7 @@ using Egregore.World;
 
 namespace Egregore;
 
-/// <summary>Keeps where each player was seen last, so that whoever comes back does so there.</summary>
+/// <summary>Persists each player's last position, so that a returning player starts there.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StoredPositions
 {

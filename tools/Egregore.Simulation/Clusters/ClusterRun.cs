@@ -143,7 +143,7 @@ public sealed class ClusterRun
         for (var rank = 0; rank < shares.Length; rank++)
             shares[rank] = Math.Pow(rank + 1, -settings.Skew);
         var sum = shares.Sum();
-        // Whoever finds a world full goes to the next ones.
+        // Players who find a world full go to the next ones.
         var most = settings.WorldPlayersMax / (double)settings.Players;
         var (rest, restSum) = (1.0, sum);
         for (var rank = 0; rank < shares.Length; rank++)

@@ -18,7 +18,7 @@ public sealed record ImmunityReport
     /// <summary>All other cheats: caught.</summary>
     public double? OtherCaught { get; init; }
 
-    /// <summary>Honest players about whom the server opened an incident.</summary>
+    /// <summary>Honest players that the server opened an incident about.</summary>
     public double HonestAccused { get; init; }
 
     /// <summary>Honest players with any penalty, for whatever reason.</summary>
@@ -39,7 +39,9 @@ public sealed record ImmunityReport
     /// <summary>Runs.</summary>
     public int Runs { get; init; }
 
-    /// <summary>Weight of those who lie but do not cheat, by that of all, at the beginning and at the end.</summary>
+    /// <summary>
+    /// Share of the total weight held by players who lie but do not cheat, at the start and at the end.
+    /// </summary>
     public IReadOnlyList<double> ColluderWeight { get; init; } = [];
 
     /// <summary>The command of the first run.</summary>

@@ -29,9 +29,7 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
         return true;
     }
 
-    /// <summary>
-    /// Whoever asks it for a thing hears nothing, or gets a proof that is none, and leads to nowhere.
-    /// </summary>
+    /// <summary>A peer that requests an asset gets no answer, or an invalid proof and useless leads.</summary>
     public override void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message)
     {
         if (

@@ -48,7 +48,7 @@ public sealed record SharingReport
     /// <summary>Honest things in all.</summary>
     public int Things { get; init; }
 
-    /// <summary>Proposals of those who work against the others, and certificates that they sent.</summary>
+    /// <summary>Proposals by malicious players, and certificates that they sent.</summary>
     public int Attacks { get; init; }
 
     /// <summary>Runs.</summary>

@@ -3,15 +3,15 @@ using Egregore.World.Interest;
 namespace Egregore.Authority.Interest;
 
 /// <summary>
-/// Who is sent which motion states, and how often. Sans-I/O: the host places accepted states, lets each viewer look
-/// around, and once a tick asks for the bytes of each viewer's frame.
+/// Interest management: decides which motion states each viewer is sent, and how often. Sans-I/O: the host sets
+/// accepted states, updates each viewer's relevant set, and once a tick asks for the bytes of each viewer's snapshot.
 /// <para>
-/// A viewer's frame says what changed since the states that it was sent last (layout:
-/// docs/reference/server-protocol.md). Attention decides the rates: the nearest <see cref="InterestOptions.Focus"/> at
+/// A snapshot holds what changed since the states that the viewer was last sent (layout:
+/// docs/reference/server-protocol.md). Priority decides the rates: the nearest <see cref="InterestOptions.Focus"/> at
 /// every tick, the others from <see cref="InterestOptions.NearRateHz"/> down to <see cref="InterestOptions.FarRateHz"/>
-/// with distance. A body that did not move is not sent again. Each viewer has a byte budget that grows with the crowd
-/// around; everything else the host sends is charged to it, so the bound holds by construction: frames yield. Those who
-/// wait gain credit, so nobody starves.
+/// with distance. A body that did not move is not sent again. Each viewer has a byte budget that grows with the number
+/// of bodies nearby. Everything else the host sends is charged to it and snapshots shrink to fit, so the bound always
+/// holds. Delayed bodies gain credit, so none starves.
 /// </para>
 /// </summary>
 /// <remarks>
@@ -67,14 +67,14 @@ public sealed class InterestManager
     public int Count { get; private set; }
 
     /// <summary>
-    /// Those whom the last <see cref="LookAround(ushort)"/> found and who were not attended to before; nearest first.
-    /// Valid until the next call.
+    /// Bodies that the last <see cref="LookAround(ushort)"/> added to the viewer's relevant set, nearest first. Valid
+    /// until the next call.
     /// </summary>
     public ReadOnlySpan<ushort> Entered => _entered.AsSpan(0, _enteredCount);
 
     /// <summary>
-    /// Those whom the last <see cref="LookAround(ushort)"/> attends to no longer. A handle in both lists is another
-    /// body now. Valid until the next call.
+    /// Bodies that the last <see cref="LookAround(ushort)"/> removed from the viewer's relevant set. A handle in both
+    /// lists now belongs to another body. Valid until the next call.
     /// </summary>
     public ReadOnlySpan<ushort> Left => _left.AsSpan(0, _leftCount);
 
@@ -149,8 +149,8 @@ public sealed class InterestManager
     }
 
     /// <summary>
-    /// Says whom <paramref name="viewer"/> is to be sent, of those in its sight; replaces what was said before. Who
-    /// comes into sight later is wanted unless <see cref="InterestOptions.OnRequest"/> says otherwise.
+    /// Sets which of the bodies in sight are sent to <paramref name="viewer"/>, replacing the previous selection.
+    /// Bodies that come into sight later are sent unless <see cref="InterestOptions.OnRequest"/> says otherwise.
     /// </summary>
     public void SetWanted(ushort viewer, ReadOnlySpan<ushort> others)
     {

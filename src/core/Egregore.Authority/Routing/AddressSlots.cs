@@ -13,15 +13,15 @@ internal enum SlotResult : byte
 }
 
 /// <summary>
-/// Places that addresses share. An address gets another one as long as more are free than it has, so alone it takes
-/// half of them at most, and whoever comes from elsewhere finds one. The first four are always granted, so that a
-/// household gets into a small world. Thread-safe.
+/// Slots shared between addresses. An address gets another slot while more are free than it holds, so alone it takes at
+/// most half, and a client from another address still finds one. The first four are always granted, so that a household
+/// gets into a small world. Thread-safe.
 /// </summary>
 /// <remarks>
 /// These are the dynamic thresholds of shared buffers (Choudhury and Hahne, 1998): a crowd behind one address gets in
 /// while there is room, which a fixed bound low enough to keep a flood out would not allow.
 /// </remarks>
-/// <param name="max">All places.</param>
+/// <param name="max">The total number of slots.</param>
 /// <param name="perAddressMax">A fixed bound for each address instead; 0: none.</param>
 internal sealed class AddressSlots(int max, int perAddressMax)
 {

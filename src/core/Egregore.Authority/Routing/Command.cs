@@ -26,9 +26,7 @@ internal enum CommandType : byte
 /// <summary>A hello whose ticket was good.</summary>
 internal sealed record Greeting(PeerId Peer, Hello Hello);
 
-/// <summary>
-/// Something for the world's loop to do. The payload is rented; whoever takes the command gives it back.
-/// </summary>
+/// <summary>A command for the world's loop. The payload is rented; the consumer of the command returns it.</summary>
 internal readonly record struct Command(
     CommandType Type,
     Connection Connection,

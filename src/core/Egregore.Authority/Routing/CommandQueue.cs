@@ -1,8 +1,8 @@
 namespace Egregore.Authority.Routing;
 
 /// <summary>
-/// The bounded queue of the world's loop: many connections add, the loop takes. Addresses share it, so that a
-/// flood of actions from one leaves room for whoever comes from another.
+/// The bounded queue of the world's loop: many connections enqueue, the loop dequeues. Addresses share its capacity, so
+/// that a flood of reducer calls from one address leaves room for the others.
 /// </summary>
 internal sealed class CommandQueue(int capacity)
 {

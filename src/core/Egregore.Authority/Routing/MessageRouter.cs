@@ -221,7 +221,8 @@ internal sealed partial class MessageRouter(
     }
 
     /// <summary>
-    /// Passes a message on without looking into it. The sender is whom truth authenticated, whatever the envelope says.
+    /// Forwards a message without inspecting it. The sender is the peer that the server authenticated, regardless of
+    /// what the envelope says.
     /// </summary>
     private void Forward(Connection connection, Session session, in EnvelopeView envelope, PeerId target)
     {
@@ -255,7 +256,7 @@ internal sealed partial class MessageRouter(
                 other!.Flush();
                 break;
             case RelayResult.Gone:
-                // Whom somebody cannot reach is no offence: peers go while messages are under way.
+                // An unreachable target is no offence: peers disconnect while messages are in flight.
                 Tell(connection, RefusalCode.UnknownTarget, header.Sequence, "that peer is not here", target);
                 break;
             case RelayResult.Full:

@@ -3,9 +3,9 @@ using Egregore.Wire;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// Where peers exchange movement, each tells truth only now and then where it is. Truth asks for more, for some
-/// seconds: of newcomers, of whom somebody cannot see otherwise, of whom neighbours hear nothing, and of somebody
-/// drawn by lot, so that nobody knows when truth looks.
+/// When peers exchange movement directly, each reports its position to the server only occasionally. The server
+/// requests more updates for a few seconds from: newcomers, players that a viewer cannot otherwise see, players whose
+/// neighbours receive nothing from them, and a player drawn at random, so that audits are unpredictable.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class CloserLooks(
@@ -18,11 +18,12 @@ internal sealed class CloserLooks(
     private const int LookMs = 10_000;
 
     /// <summary>
-    /// Whom somebody cannot see is asked for so long: a little longer than viewers wait before they ask again.
+    /// How long updates are requested from a player that a viewer cannot see: slightly longer than viewers wait before
+    /// they ask again.
     /// </summary>
     public const int GlanceMs = 6_000;
 
-    // Whom nobody accuses may send half a second at once.
+    // A player who is not accused may batch half a second of states.
     private readonly int _together = Math.Min(motionRateHz / 2, ProtocolLimits.StatesTogetherMax);
 
     private readonly int _every = Math.Max(1, motionRateHz / options.HybridSnapshotRateHz);

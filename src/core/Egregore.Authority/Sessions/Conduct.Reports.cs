@@ -5,18 +5,20 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
 
-// People report players. Whoever is reported bears nothing for it: others who see the player are asked, or truth looks.
+// Player reports. A report alone has no penalty: other players who see the accused vote, or the server audits it.
 internal sealed partial class Conduct
 {
     private const int JurorsMax = 24;
 
-    /// <summary>A person says that somebody breaks the rules.</summary>
-    /// <param name="reporter">Who says so.</param>
-    /// <param name="accused">Of whom.</param>
-    /// <param name="reason">What, in the person's words.</param>
-    /// <param name="couldSee">All who could see it.</param>
+    /// <summary>Records a player's report that another player breaks the rules.</summary>
+    /// <param name="reporter">The reporting player.</param>
+    /// <param name="accused">The reported player.</param>
+    /// <param name="reason">The reason, in the reporter's words.</param>
+    /// <param name="couldSee">All players who could see it.</param>
     /// <param name="nowMs">The host's clock.</param>
-    /// <returns>Whom to ask; nobody: too few could judge, so truth has to look. Null: it does not count.</returns>
+    /// <returns>
+    /// The jurors to ask. Empty: there is no vote, so the server has to audit. Null: the report does not count.
+    /// </returns>
     public IReadOnlyList<PeerId>? Report(
         Session reporter,
         Session accused,

@@ -53,7 +53,8 @@ internal sealed partial class Conduct
     }
 
     /// <summary>
-    /// A player's own signature proves what it did; the host has checked it. Each proof counts once, whoever brings it.
+    /// Records an offence proved by the player's own signature, which the host has verified. Each proof counts once,
+    /// regardless of which peer submits it.
     /// </summary>
     /// <param name="proof">What was signed.</param>
     /// <param name="accusation">The same, as the neighbour sent it.</param>
@@ -108,13 +109,13 @@ internal sealed partial class Conduct
             IncidentOf(player.Peer, player.Name, nowMs).Add(IncidentType.Seen, text, nowMs);
     }
 
-    /// <summary>A neighbour saw somebody break the rules.</summary>
-    /// <param name="voter">Who says so.</param>
-    /// <param name="accused">Of whom.</param>
-    /// <param name="offence">What.</param>
-    /// <param name="couldSee">All who could see it.</param>
+    /// <summary>Records a neighbour's accusation that a player broke the rules.</summary>
+    /// <param name="voter">The accuser.</param>
+    /// <param name="accused">The accused player.</param>
+    /// <param name="offence">The alleged offence.</param>
+    /// <param name="couldSee">All players who could see it.</param>
     /// <param name="nowMs">The host's clock.</param>
-    /// <returns>Whether truth should look for itself.</returns>
+    /// <returns>Whether the server should audit the player itself.</returns>
     public bool Accuse(Session voter, Session accused, Offence offence, IEnumerable<PeerId> couldSee, long nowMs)
     {
         lock (_lock)

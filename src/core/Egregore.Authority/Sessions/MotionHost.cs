@@ -10,9 +10,9 @@ using Egregore.World.Interest;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// Motion states on the server's side: what came up, alone or with an action, is checked against the game's rules; what
-/// was accepted is where reducers find the player, and goes down in motion snapshots to those who attend. Each session
-/// hears who is near.
+/// Motion states on the server. An incoming state, alone or with a reducer call, is checked against the game's rules.
+/// An accepted state is the position that reducers see, and is sent in snapshots to the viewers it is relevant to. Each
+/// session is told which players are near.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class MotionHost
@@ -107,7 +107,7 @@ internal sealed class MotionHost
     /// <summary>Ticks from one motion snapshot to the next.</summary>
     public int FramePeriod { get; }
 
-    /// <summary>Whether truth looks at each step of somebody whom others accuse, or who has a penalty.</summary>
+    /// <summary>Whether the server is auditing every step of an accused or sanctioned player.</summary>
     public bool IsWatching(long nowMs) => _looks.IsWatching(nowMs);
 
     /// <summary>States accepted and refused since start.</summary>
@@ -138,7 +138,7 @@ internal sealed class MotionHost
             Place(session);
     }
 
-    /// <summary>Told of players of other zones whom somebody here can see by truth only.</summary>
+    /// <summary>Called for players of other zones that a local viewer can see only through the server.</summary>
     public Action<PeerId>? GhostWanted { get; set; }
 
     /// <summary>Asks a player for more of its movement, since somebody in another zone sees it by truth only.</summary>
@@ -280,7 +280,7 @@ internal sealed class MotionHost
             Ask(_overseer.Report(voter, accused, vote.Reason, couldSee, nowMs), voter, accused);
     }
 
-    /// <summary>Asks those who see a player that somebody has reported.</summary>
+    /// <summary>Asks the jurors, who can see a reported player, to vote.</summary>
     private void Ask(IReadOnlyList<PeerId>? jurors, Session reporter, Session accused)
     {
         if (jurors is null)
@@ -379,9 +379,7 @@ internal sealed class MotionHost
         _keeper.Keep(truth, session.Peer, session.LastState, nowMs);
     }
 
-    /// <summary>
-    /// Sends everybody whom they see, and how those move. Outboxes are not flushed here.
-    /// </summary>
+    /// <summary>Sends each session its visible players and their motion. Outboxes are not flushed here.</summary>
     public void Broadcast(long tick, long nowMs)
     {
         _frameNumber++;
@@ -434,8 +432,8 @@ internal sealed class MotionHost
     }
 
     /// <summary>
-    /// Where truth sends no movement, whoever has told its place hears who is near, with the answer to its ping.
-    /// Whoever is new is seen sooner.
+    /// Updates the session's relevant set. If the server sends no movement, a client that has reported its position
+    /// gets its neighbours with the answer to its ping. Newcomers become visible sooner.
     /// </summary>
     private bool LookAround(Session session, long nowMs)
     {
@@ -495,7 +493,9 @@ internal sealed class MotionHost
         );
     }
 
-    /// <summary>Where peers carry movement, truth sends those whom the viewer does not see by them.</summary>
+    /// <summary>
+    /// When peers carry movement, the server sends the players that the viewer does not get from the mesh.
+    /// </summary>
     private void TakeMissingPlayers(Session session, long nowMs)
     {
         if (session.MissingPlayers is { } missingPlayers)

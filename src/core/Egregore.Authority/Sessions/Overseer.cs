@@ -7,8 +7,8 @@ using Egregore.World;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// Truth's own eyes. Whoever is accused or has a penalty sends truth each step for a while, and the same detectors look
-/// at them as at a neighbour's. What truth is sure of needs no vote.
+/// The server's own validator. An accused or sanctioned player sends the server every step for a while, and the server
+/// runs the same detectors on them as a neighbour would. A certain result needs no vote.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
 internal sealed class Overseer(AuthorityOptions options, int motionRateHz, Conduct conduct, CloserLooks looks)
@@ -60,7 +60,7 @@ internal sealed class Overseer(AuthorityOptions options, int motionRateHz, Condu
         conduct.Testify(juror, accused, isInnocent, nowMs);
 
     /// <summary>
-    /// Asks for each step of those who have a penalty. Whoever was removed from one world has to leave the others, too.
+    /// Requests every step from sanctioned players. A player removed from one world has to leave the others, too.
     /// </summary>
     public void Tick(IEnumerable<Session> sessions, long nowMs)
     {

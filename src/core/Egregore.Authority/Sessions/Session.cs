@@ -41,7 +41,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
     /// <summary>Round trip to the server as the peer measured it, milliseconds; 0: not yet. For display only.</summary>
     public int RttMs { get; set; }
 
-    /// <summary>Players in sight whom only truth can show, as the peer said; null: the loop has taken it.</summary>
+    /// <summary>
+    /// Players in sight that the peer says only the server can show; null: the loop has consumed the list.
+    /// </summary>
     public ushort[]? MissingPlayers
     {
         get => _missingPlayers;
@@ -102,7 +104,7 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
 
     public bool MovedSinceKept { get; set; }
 
-    /// <summary>Until when the loop must be told again whom the peer cannot see.</summary>
+    /// <summary>When the peer's list of missing players expires, unless the peer sends it again.</summary>
     public long MissingPlayersUntilMs { get; set; }
 
     /// <summary>Until when the peer was asked for more of its movement.</summary>

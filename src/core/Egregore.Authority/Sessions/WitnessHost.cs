@@ -8,19 +8,19 @@ using Egregore.World;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// Under <c>hybrid</c>, every step of every player is checked by somebody whom the player did not choose. Truth draws
-/// witnesses for that. If their attestations are missing, contradict or accuse, truth asks the player for the steps
-/// that it has made already, so a cheat cannot behave just while truth looks. Now and then it asks although they
-/// agree, since they may be the player's friends (docs/concepts/immunity.md).
+/// Under <c>hybrid</c>, every step of every player is checked by witnesses that the server draws, not the player. If
+/// their attestations are missing, conflict or accuse, the server asks the player for its past steps, so a cheater
+/// cannot behave only while audited. Occasionally it asks even though they agree, since they may be the player's
+/// friends (docs/concepts/immunity.md).
 /// </summary>
-/// <remarks>Belongs to the world's loop. Acts when a place comes, so its words go out with the answer.</remarks>
+/// <remarks>Belongs to the world's loop. Runs when a position arrives, so its messages go out with the reply.</remarks>
 /// <param name="rules">The game's.</param>
 /// <param name="options">The server's.</param>
 /// <param name="random">Draws the witnesses.</param>
 /// <param name="sessions">The world's.</param>
 /// <param name="conduct">Weighs witnesses.</param>
-/// <param name="overseer">Is told what truth finds.</param>
-/// <param name="drawInSight">Draws one of those whom a player sees; null: the lot fell on nobody.</param>
+/// <param name="overseer">Receives the server's findings.</param>
+/// <param name="drawInSight">Picks a random player in a player's sight; null: the draw found none.</param>
 internal sealed class WitnessHost(
     IMotionRules rules,
     AuthorityOptions options,
@@ -162,7 +162,8 @@ internal sealed class WitnessHost(
     }
 
     /// <summary>
-    /// A few by lot, and among these by weight: new keys are seldom drawn, and an old player not by everybody.
+    /// Samples a few candidates at random, then draws among them by weight: new keys are seldom drawn, and a veteran
+    /// does not become everybody's witness.
     /// </summary>
     private void Draw(Session player, Witnessed witnessed, long nowMs)
     {

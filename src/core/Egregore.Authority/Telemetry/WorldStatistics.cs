@@ -7,7 +7,7 @@ using Egregore.World;
 namespace Egregore.Authority.Telemetry;
 
 /// <summary>
-/// Makes a <see cref="WorldReport"/> once a second on the world's loop and hands it to whoever reads or waits.
+/// Builds a <see cref="WorldReport"/> once a second on the world's loop and publishes it to readers and waiters.
 /// </summary>
 internal sealed class WorldStatistics
 {

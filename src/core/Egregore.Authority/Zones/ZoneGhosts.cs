@@ -63,7 +63,7 @@ internal sealed class ZoneGhosts(int stateBytes)
             _wanted.Add((ghost.Zone, peer));
     }
 
-    /// <summary>Whom somebody wants to see, by their zone.</summary>
+    /// <summary>The ghosts that local viewers want to see, by their zone.</summary>
     public ILookup<ZoneId, PeerId> TakeWanted()
     {
         var wanted = _wanted.ToLookup(one => one.Zone, one => one.Peer);
@@ -108,7 +108,9 @@ internal sealed class ZoneGhosts(int stateBytes)
         crowd.Show(ghost.Body, state);
     }
 
-    /// <summary>A ghost has come in: whoever saw it goes on seeing that body. Null: it was none.</summary>
+    /// <summary>
+    /// A ghost has entered this zone: its viewers keep seeing the same body. Null: the player was no ghost.
+    /// </summary>
     public Session? Release(PeerId peer) => _ghosts.TryRemove(peer, out var ghost) ? ghost.Body : null;
 
     /// <summary>A zone says that one of its players has left, or walked out of sight.</summary>
@@ -125,7 +127,7 @@ internal sealed class ZoneGhosts(int stateBytes)
             crowd.Leave(ghost.Body);
     }
 
-    /// <summary>Whom no zone has named for some time is out of sight.</summary>
+    /// <summary>Forgets ghosts that no zone has reported for some time.</summary>
     public void Sweep(MotionHost crowd, long nowMs)
     {
         foreach (var (peer, _) in _ghosts.Where(ghost => nowMs - ghost.Value.SeenMs > ForgottenMs))

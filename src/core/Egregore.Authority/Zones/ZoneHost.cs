@@ -25,7 +25,7 @@ internal sealed partial class ZoneHost
     private const int HelloTimeoutMsMin = 5_000;
     private const long NeverMs = long.MinValue / 2;
 
-    /// <summary>Whom the next zone refuses stays for so long.</summary>
+    /// <summary>How long a player stays here after the next zone has refused it.</summary>
     private const int StayMs = 60_000;
 
     /// <summary>A player who was brought here for an action has so long to send it, before it is sent back.</summary>
@@ -362,7 +362,7 @@ internal sealed partial class ZoneHost
     /// <summary>The client connects again, and says again what was not answered.</summary>
     private void GoOnHere(Session session) => _moved(session, new Handoff { Path = PathOf(_zone.ToString()) });
 
-    /// <summary>Sends everybody on whom the next zone may not have yet.</summary>
+    /// <summary>Resumes the handoffs that the next zone may not have received yet.</summary>
     private void Resume()
     {
         foreach (var peer in _truth.OnTheWay.Where(peer => !_departures.ContainsKey(peer)).ToArray())

@@ -19,8 +19,8 @@ public enum RoundOutcome : byte
 }
 
 /// <summary>
-/// One question to several players: whether another one broke the rules, or whether a thing is let in. Weights are
-/// fixed when it begins, and those who say nothing count as well: less than a third of the weight decides nothing.
+/// One vote among several players: whether another player broke the rules, or whether an asset is accepted. Weights are
+/// fixed when it begins, and silent voters count as well: less than a third of the weight decides nothing.
 /// </summary>
 public sealed class VoteRound
 {
@@ -72,7 +72,7 @@ public sealed class VoteRound
     /// <summary>All who may vote, in the order of their ids.</summary>
     public IEnumerable<PeerId> Voters => _ballots.Keys.Order();
 
-    /// <summary>Those who voted so, in the order of their ids.</summary>
+    /// <summary>The voters who cast this vote, ordered by id.</summary>
     public IEnumerable<PeerId> Voted(bool yes) =>
         _ballots.Where(ballot => ballot.Value.Yes == yes).Select(ballot => ballot.Key).Order();
 

@@ -181,10 +181,10 @@ internal sealed class MotionJudge(ClientCore client)
         && tick > neighbour.Track.NewestTick - Math.Min(neighbour.Track.NewestTick, RestartTicks);
 
     /// <summary>
-    /// A state that no state of the same count came before is judged by what else is known: where truth, or the peer
-    /// itself, last had it, and how far the rules let a body come since. What is farther is not shown, but held against
-    /// nobody, since truth may have moved the body and what it says comes late. Of whom nothing was known for
-    /// <see cref="ClientCoreOptions.NeighbourForgetMs"/> nothing is evidence.
+    /// A state without a predecessor of the same count is checked against the last position known from the server or
+    /// the peer itself, and the distance that the rules allow since. A state beyond that is hidden but is no offence,
+    /// since the server may have moved the body and its message may be late. A position older than
+    /// <see cref="ClientCoreOptions.NeighbourForgetMs"/> is no evidence.
     /// </summary>
     private bool IsOutOfReach(Neighbour neighbour, ReadOnlySpan<byte> state, long nowMs) =>
         nowMs - neighbour.KnownAtMs < client.Options.NeighbourForgetMs

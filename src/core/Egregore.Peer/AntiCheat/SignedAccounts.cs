@@ -53,7 +53,7 @@ internal sealed class SignedAccounts(ClientCore client)
         client.Witness.TellWitnesses(past.Find(checkpoint.First));
     }
 
-    /// <summary>Signs what is due, and answers those who asked as soon as it is signed.</summary>
+    /// <summary>Signs what is due, and answers waiting requests as soon as their ticks are signed.</summary>
     public void GiveAccount(long nowMs)
     {
         for (var i = _askers.Count - 1; i >= 0; i--)

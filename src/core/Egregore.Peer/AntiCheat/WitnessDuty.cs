@@ -49,8 +49,8 @@ internal sealed class WitnessDuty(ClientCore client)
     }
 
     /// <summary>
-    /// Only a proof needs its signature verified. Whoever forges another account makes truth ask the player itself, and
-    /// a relay can do that by dropping it, too.
+    /// Only a proof needs its signature verified. Forging any other signed history only makes the server ask the player
+    /// itself, which a relay can also cause by dropping it.
     /// </summary>
     public void Witness(PeerId player, ReadOnlySpan<byte> payload, long nowMs)
     {

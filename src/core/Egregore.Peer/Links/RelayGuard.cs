@@ -18,7 +18,10 @@ internal sealed class RelayGuard(ClientCoreOptions options, int motionRateHz)
     private TokenBucket _sent = Bucket(options.RelaySendBytesPerSecond, 0);
     private TokenBucket _reports = new(3, 24, 0);
 
-    /// <summary>Whether one more may go out. Peers could ask for so much that truth cuts whoever answers.</summary>
+    /// <summary>
+    /// Whether one more message may be sent. Peers could request so much that the server would disconnect this client
+    /// for answering.
+    /// </summary>
     public bool MaySend(PeerId to, int bytes, long nowMs) =>
         Find(to, nowMs).Sent.TryTake(1 + (bytes / 1024), nowMs) && _sent.TryTake(Math.Max(bytes, _sentBytesMin), nowMs);
 

@@ -58,7 +58,7 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
                 continue;
             if (one.Handle != 0)
                 _handles[one.Handle] = one.Peer;
-            // Whoever truth lets in again has done their time.
+            // A player that the server admits again has served its sanction.
             client.Nearby.Admit(one.Peer);
             if (client.Nearby.Meet(one.Peer, nowMs) is not { } neighbour)
                 break;
@@ -138,8 +138,8 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
     }
 
     /// <summary>
-    /// Forgets who was silent for long. Whoever truth has in sight may be: it says nothing of those who stand still,
-    /// and tells when they leave.
+    /// Forgets neighbours that have long been silent, unless the server has them in sight: it sends nothing about
+    /// players who stand still, and reports when they leave.
     /// </summary>
     public void ForgetNeighbours(long nowMs)
     {
@@ -168,7 +168,10 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
     /// <summary>Lets the next <see cref="AskForMissingPlayers"/> send without waiting for its interval.</summary>
     public void AskSoon() => _missingPlayersAtMs = 0;
 
-    /// <summary>Truth shows those in sight of whom the mesh brings nothing, as long as it is asked to.</summary>
+    /// <summary>
+    /// Asks the server for players in sight that the mesh delivers nothing about. The server sends them as long as the
+    /// request is repeated.
+    /// </summary>
     public void AskForMissingPlayers(long nowMs)
     {
         if (!client.Server.IsLive || client.Server.Authority == AuthorityMode.Server)

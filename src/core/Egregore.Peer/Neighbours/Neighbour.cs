@@ -101,7 +101,9 @@ public sealed class Neighbour
     /// <summary>Whether somebody passed on another place than it sent here for the same tick.</summary>
     internal bool IsContradicted { get; set; }
 
-    /// <summary>Until when truth shows it, because those who pass it on contradict each other.</summary>
+    /// <summary>
+    /// Until when its position comes from the server, because the relaying peers contradict each other.
+    /// </summary>
     internal long DisputedUntilMs { get; set; }
 
     /// <summary>What its stream looks like; null while it does not come over a direct link.</summary>

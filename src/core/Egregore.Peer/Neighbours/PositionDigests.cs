@@ -29,7 +29,7 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
 
     public void OnWelcome(Welcome welcome) => _crowdId = welcome.Crowd;
 
-    /// <summary>Tells all direct links where those are whom this client core has heard since.</summary>
+    /// <summary>Sends all direct links the positions of the players updated since the last digest.</summary>
     public void PassOn(long nowMs)
     {
         if (nowMs - _digestAtMs < client.Options.DigestMs)
@@ -50,7 +50,7 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
 
         if (_passing.Count == 0)
             return;
-        // Those who wait longest, if not all fit.
+        // If not all fit, prefer the players that have waited longest.
         if (_passing.Count > client.Options.DigestPlayersMax)
         {
             _passing.Sort(static (a, b) => a.PassedMs.CompareTo(b.PassedMs));
@@ -91,8 +91,8 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
         client.Rules.IsFlat ? new Position(position.X, position.Z, position.Y) : position;
 
     /// <summary>
-    /// Where others are, as a neighbour says. It may be mistaken or lie: whoever is heard itself is not taken from
-    /// others, and nobody is judged by it.
+    /// Applies a neighbour's digest of other players' positions. It may be wrong or forged, so it is not used for a
+    /// player whose own updates arrive, and no player is judged by it.
     /// </summary>
     public void ReceiveDigest(PeerId from, ReadOnlySpan<byte> payload, long nowMs)
     {

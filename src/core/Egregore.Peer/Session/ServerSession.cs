@@ -127,7 +127,7 @@ internal sealed class ServerSession(ClientCore client)
             return;
         if (refusal is { Code: RefusalCode.UnknownTarget, Target: { } gone })
         {
-            // Whoever left truth and has no direct link to us is no longer near.
+            // A peer that left the server and has no direct link to us is no longer a neighbour.
             client.Mesh.LinkClosed(gone, LinkKind.Relay, nowMs);
             client.Mesh.ConnectFailed(gone, nowMs, refused: true);
             if (!client.IsDirect(gone) && client.Nearby.Find(gone) is { } neighbour)
@@ -235,8 +235,8 @@ internal sealed class ServerSession(ClientCore client)
     }
 
     /// <summary>
-    /// Whether another attempt would end the same way, or would take the session from whoever has it now. A ticket that
-    /// ran out on the way, a full world or a rate pass.
+    /// Whether another attempt would end the same way, or would take the session from its current connection. An
+    /// expired ticket, a full world and a rate limit are temporary.
     /// </summary>
     private static bool IsFinal(RefusalCode code) =>
         code

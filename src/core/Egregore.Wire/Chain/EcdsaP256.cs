@@ -34,7 +34,7 @@ public sealed class EcdsaP256 : IDisposable
     /// <summary>The raw public key, 65 bytes.</summary>
     public ReadOnlyMemory<byte> PublicKey => _publicKey;
 
-    /// <summary>Whom the key names.</summary>
+    /// <summary>The peer that the key identifies.</summary>
     public PeerId Peer { get; }
 
     /// <summary>A new key pair.</summary>

@@ -4,8 +4,8 @@ namespace Egregore.Wire;
 
 /// <summary>
 /// A sender's chain over its own motion states: each state it sends is hashed into a running value, and now and then
-/// the value is signed. Whoever holds the states can prove what the sender said, and the sender cannot say two things
-/// of one tick.
+/// the value is signed. Any peer that holds the states can prove what the sender sent, and the sender cannot claim two
+/// states for one tick.
 /// </summary>
 /// <remarks>
 /// Sans-I/O: <see cref="TryCheckpoint"/> gives what is to be signed (<see cref="ChainCheckpoint.WriteSigningBytes"/>);

@@ -544,7 +544,7 @@ public sealed class ClientCache
         {
             return;
         }
-        // Whoever acted and walked on has acted there: the prediction sees each time what it saw at first.
+        // The player may have moved since the call: each replay of the prediction sees the original motion states.
         if (action.States is { } then)
         {
             _statesThen.Load(then);

@@ -112,7 +112,7 @@ internal sealed class ChannelSet<TRow, TIndex>(Func<TRow, TIndex> selector) : Ch
 
     private readonly Dictionary<TIndex, Channel> _channels = [];
 
-    // Whoever walks leaves cells and enters others all the time.
+    // Pooled, because a moving player leaves and enters cells all the time.
     private readonly Stack<Channel> _free = [];
 
     public override int Count => _channels.Count;

@@ -78,7 +78,7 @@ internal sealed class Publisher
         }
     }
 
-    /// <summary>Executed transactions were undone: whoever was judged by them is judged again.</summary>
+    /// <summary>Executed transactions were rolled back: access checks that depended on them are repeated.</summary>
     public void Undone()
     {
         _judgeAgain = true;

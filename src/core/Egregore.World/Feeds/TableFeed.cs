@@ -11,7 +11,7 @@ internal sealed class FlushContext(BlockArena arena, IReadOnlyList<RowChange> in
     public IReadOnlyList<RowChange> InFlight { get; } = inFlight;
 }
 
-/// <summary>Publishes one table's durable changes to those who are subscribed.</summary>
+/// <summary>Publishes one table's durable changes to its subscribers.</summary>
 internal abstract class TableFeed
 {
     public abstract TableDefinition Definition { get; }

@@ -1,8 +1,8 @@
 namespace Egregore.World.Interest;
 
 /// <summary>
-/// A body's latest states, so that whoever was sent one of them can be sent what changed since. Versions count changes;
-/// those older than <see cref="Depth"/> are forgotten.
+/// A body's latest states, so that a viewer that was sent one of them can be sent a delta. Versions count changes;
+/// versions older than <see cref="Depth"/> are dropped.
 /// </summary>
 internal sealed class MotionHistory(int lookBytes)
 {

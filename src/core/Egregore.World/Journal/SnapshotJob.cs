@@ -5,8 +5,8 @@ using System.Security.Cryptography;
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// A snapshot on its way: the references to all rows at one group's end (copied in about 4 ns a row), encoded part by
-/// part by whoever has the time. Rows are immutable, so the parts may be made on another thread than truth's.
+/// A snapshot in progress: the references to all rows at one group's end (copied in about 4 ns a row), encoded part by
+/// part by any thread that has time. Rows are immutable, so the parts may be encoded off the world's thread.
 /// </summary>
 /// <remarks>
 /// Part: <c>u32 "EGS1" | u16 version | u16 kind | u32 length | u32 CRC-32C | payload</c>. Kinds: 1 header, 2 rows, 3

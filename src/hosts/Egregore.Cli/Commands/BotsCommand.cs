@@ -5,7 +5,7 @@ using Egregore.WebRtc;
 
 namespace Egregore.Cli.Commands;
 
-/// <summary><c>egregore bots</c>: players whom the game plays itself.</summary>
+/// <summary><c>egregore bots</c>: runs players that the game's own code controls.</summary>
 internal sealed class BotsCommand : Command
 {
     private const int CountMax = 2_000;

@@ -3,7 +3,7 @@ using Egregore.Server.Hosting;
 
 namespace Egregore.Server.Api;
 
-/// <summary>For whoever watches the process: alive, and ready to take players.</summary>
+/// <summary>Liveness and readiness endpoints for process monitors.</summary>
 internal static class HealthApi
 {
     public static void Map(IEndpointRouteBuilder app)

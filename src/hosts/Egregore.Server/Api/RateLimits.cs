@@ -100,7 +100,9 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>Whoever was silent for a burst has all requests left, as if it had never asked.</summary>
+    /// <summary>
+    /// Forgets clients that were idle for a burst period: their allowance is full again, like a new one's.
+    /// </summary>
     private void Forget(long nowMs)
     {
         _forgotMs = nowMs;

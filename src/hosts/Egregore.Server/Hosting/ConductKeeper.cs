@@ -2,7 +2,7 @@ using Egregore.Authority.Sessions;
 
 namespace Egregore.Server.Hosting;
 
-/// <summary>Keeps players' <see cref="Conduct"/> over a restart: whoever was removed stays out.</summary>
+/// <summary>Persists players' <see cref="Conduct"/> across restarts, so that removed players stay out.</summary>
 internal sealed class ConductKeeper : IHostedService, IDisposable
 {
     private readonly ReputationStore _keeper;

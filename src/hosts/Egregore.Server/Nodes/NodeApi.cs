@@ -73,7 +73,7 @@ internal static class NodeApi
         "no node for a world: {Why}"
     );
 
-    /// <summary>The answer to whoever wants to enter a world that does not run here.</summary>
+    /// <summary>The response to a client that wants to enter a world that does not run on this node.</summary>
     public static ProblemHttpResult Elsewhere() =>
         TypedResults.Problem(
             "this world runs on another node, which /where names",

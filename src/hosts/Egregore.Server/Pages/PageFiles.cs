@@ -8,9 +8,9 @@ using Microsoft.Net.Http.Headers;
 namespace Egregore.Server.Pages;
 
 /// <summary>
-/// Serves the built pages and, under <c>/_egregore/</c>, .NET for the tab. A file beside which a <c>.br</c> or
-/// <c>.gz</c> form lies is sent in that form to those who take it. Names that carry a hash of the content may be cached
-/// for ever, the others are asked for again each time.
+/// Serves the built pages and, under <c>/_egregore/</c>, .NET for the browser client. A file with a <c>.br</c> or
+/// <c>.gz</c> sibling is sent compressed to clients that accept the encoding. Names with a content hash may be cached
+/// for ever; the others are revalidated each time.
 /// </summary>
 internal sealed partial class PageFiles : IDisposable
 {

@@ -120,7 +120,7 @@ internal sealed partial class GameRooms(
 
     /// <summary>The public room of that name, made where it is missing, or a private one by its code.</summary>
     /// <param name="name">Its name, or code.</param>
-    /// <param name="address">Of whoever asks: addresses share the rooms that may be made.</param>
+    /// <param name="address">The client's address: addresses share the quota of new rooms.</param>
     /// <param name="room">The room.</param>
     public RoomRefusal Find(string name, string address, out GameRoom? room)
     {

@@ -30,7 +30,7 @@ public sealed record RoomInfo(string Room, int Players, int PlayersMax);
 /// <summary>Where a player is.</summary>
 /// <param name="Room">
 /// The public room, to be entered by that name; empty: the server's own world; null: a private room or a match, which
-/// only those who are in it can tell.
+/// only its players can reveal.
 /// </param>
 public sealed record PlayerPlace(string? Room);
 
@@ -60,7 +60,7 @@ internal static class RoomApi
             .WithMetadata(new RateLimited(RateOf.Api))
             .Produces<PlayerPlace>()
             .ProducesProblem(StatusCodes.Status404NotFound);
-        // Whoever enters may wake a room.
+        // A client that enters may wake a room.
         app.Map("/ws/{room}", EnterAsync).WithMetadata(new RateLimited(RateOf.Way)).ExcludeFromDescription();
     }
 

@@ -26,7 +26,7 @@ internal sealed class RoomWaker(
     /// <summary>Players of one room at once, as the game says; 0: the game has no rooms.</summary>
     public int PlayersMax { get; } = game.PlayersMax;
 
-    /// <summary>Whether all rooms run here, so that whoever enters one may wake it.</summary>
+    /// <summary>Whether all rooms run on this node, so that any entering client may wake one.</summary>
     public bool IsAlone => nodes is null;
 
     /// <summary>The log of a room.</summary>

@@ -8,9 +8,9 @@ using Microsoft.AspNetCore.Connections;
 namespace Egregore.Server.Security;
 
 /// <summary>
-/// Bounds connections that are no WebSocket (yet), before a byte of them is read. An address that has its share gets a
-/// new one for its oldest, so that idle connections keep nobody out, not even those behind the same address. A proxy's
-/// connection counts for the client whom its request names.
+/// Limits connections that are not (yet) WebSockets, before a byte of them is read. When an address has used its share,
+/// a new connection replaces its oldest, so that idle connections keep no client out, not even one behind the same
+/// address. A proxy's connection counts for the client that its request names.
 /// </summary>
 internal sealed class HttpConnections(int max)
 {
@@ -82,7 +82,7 @@ internal sealed class HttpConnections(int max)
         {
             lock (owner._lock)
             {
-                // Whoever was cut has given its place to another one.
+                // An evicted connection has already given its slot to another one.
                 if (_node?.List is not { } own)
                     return;
                 own.Remove(_node);

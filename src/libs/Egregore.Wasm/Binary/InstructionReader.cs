@@ -5,7 +5,7 @@ namespace Egregore.Wasm.Binary;
 /// <summary>
 /// Reads a function's body or a constant expression one instruction at a time: after <see cref="Read"/> the fields hold
 /// the instruction and those immediates that the meter looks at. The bytes of an instruction are those from
-/// <see cref="Start"/> up to <see cref="Position"/>, so whoever rewrites a body copies that slice, or writes other
+/// <see cref="Start"/> up to <see cref="Position"/>, so code that rewrites a body copies that slice, or writes other
 /// bytes in its place. Only the form is checked here, not the types.
 /// </summary>
 internal ref struct InstructionReader

@@ -15,7 +15,7 @@ internal sealed partial class PeerTransport
     private const int RedirectsMax = 3;
     private readonly List<TurnRelay> _relays = [];
 
-    /// <summary>Why servers could not be used, for whoever asks; the last eight.</summary>
+    /// <summary>The last eight reasons why servers could not be used, for diagnostics.</summary>
     public List<string> ServerErrors { get; } = [];
 
     public void OnAllocated(TurnRelay relay, in TransportAddress relayed, in TransportAddress mapped)

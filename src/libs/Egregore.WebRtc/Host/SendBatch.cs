@@ -75,7 +75,7 @@ internal sealed unsafe class SendBatch
     }
 
     /// <param name="socket">Where it leaves.</param>
-    /// <param name="to">For whom.</param>
+    /// <param name="to">The destination address.</param>
     /// <param name="length">Bytes of it.</param>
     /// <param name="isOrdered">It must not be overtaken by what the same connection sends from another thread: see
     /// <see cref="FlushOrdered"/>.</param>

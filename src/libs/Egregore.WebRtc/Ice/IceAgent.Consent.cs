@@ -146,9 +146,9 @@ internal sealed partial class IceAgent
     }
 
     /// <summary>
-    /// By chance within the bounds of RFC 7675, and then on the next stroke of the clock that all connections of a host
-    /// share: a thousand idle ones wake it ten times a second instead of two hundred times, and their checks leave
-    /// together.
+    /// A random time within the bounds of RFC 7675, rounded up to the next tick of a clock that all connections of a
+    /// host share: a thousand idle connections wake it ten times a second instead of two hundred times, and their
+    /// checks are sent together.
     /// </summary>
     private long NextConsentAt(long nowUs)
     {

@@ -11,7 +11,7 @@ internal enum IceReceiveResult
     Malformed,
 
     /// <summary>
-    /// A user name that is not ours, or a code that does not fit: whoever sent it does not know the password.
+    /// A user name that is not ours, or a wrong integrity code: the sender does not know the password.
     /// </summary>
     Unauthenticated,
 

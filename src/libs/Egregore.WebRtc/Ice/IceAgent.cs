@@ -115,7 +115,7 @@ internal sealed partial class IceAgent
         _current.SetRemote(ufrag, password);
         if (_startedUs == long.MaxValue)
             _startedUs = nowUs;
-        // Whoever checked us before its answer arrived is checked at once.
+        // Pairs on which the remote peer checked us before its answer arrived are checked at once.
         for (var i = 0; i < _pairs.Count; i++)
         {
             if (_pairs[i] is { Authenticated: true, State: IcePairState.Waiting } pair && pair.Credentials == _current)

@@ -13,7 +13,7 @@ internal enum IceState
 }
 
 /// <summary>
-/// What an agent hands to whoever drives it. Called from inside the agent's own methods, on the caller's thread.
+/// An agent's output to its host. Called from inside the agent's own methods, on the caller's thread.
 /// </summary>
 internal interface IIceOutput
 {

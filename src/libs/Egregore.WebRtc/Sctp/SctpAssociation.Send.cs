@@ -194,8 +194,8 @@ internal sealed partial class SctpAssociation
         var earned = (long)((double)rate * elapsed / 1e6);
         if (earned > 0 || _paceCreditAt == 0)
         {
-            // Whoever waited for the pace and is woken late keeps what was earned meanwhile: else the rate would fall
-            // to a burst for each time that the host wakes.
+            // A sender that waited for pacing and is woken late keeps the credit earned meanwhile: otherwise the rate
+            // would fall to one burst per wake-up of the host.
             var most = _isHeldByPace ? Math.Max(burst, Math.Min(LateBytesMax, rate / 100)) : burst;
             _paceCredit = Math.Min(most, _paceCredit + earned);
             _paceCreditAt = now;

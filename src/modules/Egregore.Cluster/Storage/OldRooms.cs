@@ -12,7 +12,7 @@ internal static class OldRooms
     private const int MoveKeepDays = 30;
     private const int RoomsAtOnce = 100;
 
-    // Whoever opens such a room meanwhile waits, and finds it new. Zones (ZoneId) are parts of the main world.
+    // A node that opens such a room meanwhile waits, and finds it empty. Zones (ZoneId) are parts of the main world.
     private const string Old = """
         WITH old AS (
           SELECT name FROM world

@@ -51,7 +51,7 @@ internal sealed class ClusterNodes(
     public Task<Uri> FindAsync(string world, CancellationToken cancel) =>
         _searches.GetOrAdd(world, name => new(() => SearchAsync(name))).Value.WaitAsync(cancel);
 
-    // Once: whoever sent it knows what to do when nobody answers.
+    // No retry: the sender handles a missing answer.
     public Task<byte[]> TellAsync(string world, byte[] message) =>
         grains.GetGrain<IWorldGrain>(world).TellAsync(message).WaitAsync(TimeSpan.FromMilliseconds(options.FindMs));
 

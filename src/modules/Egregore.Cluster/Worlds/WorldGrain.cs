@@ -85,9 +85,9 @@ internal sealed partial class WorldGrain(
     private Task LookAsync() => worlds.IsRunning(World) ? Task.CompletedTask : LeaveAsync();
 
     /// <summary>
-    /// Asleep, or another node's now: whoever asks again finds its next place. Started again here, it would be taken
-    /// from a node that may have it already. A node that stops says where it goes on: the others do not know yet that
-    /// they would be sent back.
+    /// The world is asleep, or belongs to another node now: the next request finds its new node. Restarting it here
+    /// would take it from a node that may have it already. A stopping node names the successor, because the other nodes
+    /// do not know yet that it would turn them away.
     /// </summary>
     private async Task LeaveAsync()
     {

@@ -6,8 +6,8 @@ namespace Egregore.Content.Agents;
 
 /// <summary>What an agent is asked for.</summary>
 /// <param name="Kind">What to make.</param>
-/// <param name="AskedBy">Whom it should please.</param>
-/// <param name="Seed">The only source of chance.</param>
+/// <param name="AskedBy">The player it should please.</param>
+/// <param name="Seed">The only source of randomness.</param>
 public sealed record AgentTask(ThingType Kind, PeerId AskedBy, ulong Seed)
 {
     /// <summary>As in <see cref="Recipe.Theme"/>; empty: the agent chooses.</summary>
@@ -39,7 +39,7 @@ public sealed class ContentAgent
     private double _expected;
 
     /// <summary>Starts an agent.</summary>
-    /// <param name="task">What to make, and for whom.</param>
+    /// <param name="task">What to make, and for which player.</param>
     /// <param name="memories">What earlier agents learned.</param>
     /// <param name="taste">What players like.</param>
     /// <param name="nowMs">The time.</param>

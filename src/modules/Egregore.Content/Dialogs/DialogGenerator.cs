@@ -4,7 +4,7 @@ using Egregore.Content.Words;
 namespace Egregore.Content.Dialogs;
 
 /// <summary>
-/// Makes dialogs: a greeting, then questions in any order. Whoever asks about the speaker's life is told a secret.
+/// Makes dialogs: a greeting, then questions in any order. A player who asks about the speaker's life is told a secret.
 /// </summary>
 internal static class DialogGenerator
 {

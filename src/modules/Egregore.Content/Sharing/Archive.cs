@@ -5,8 +5,9 @@ using Egregore.Wire;
 namespace Egregore.Content.Sharing;
 
 /// <summary>
-/// What a machine keeps for others: things that libraries had no room for, and which words lead to them. A key is kept
-/// by all players whose ids are near it, so whoever knows about how many play knows whom to ask.
+/// What a machine stores for others: assets that libraries had no room for, and a keyword index of them. A key is
+/// stored by all players whose ids are near it, so a client that knows the approximate player count knows which players
+/// to ask.
 /// </summary>
 /// <remarks>
 /// Near means within a distance, as in Kademlia's exclusive or, and not the nearest few: somebody who makes keys near a
@@ -31,7 +32,7 @@ internal sealed class Archive(ContentOptions options, Func<Entry, Backing> backi
 
     public Entry? Find(ContentId creation) => _things.GetValueOrDefault(creation);
 
-    /// <summary>Whether a player is one of those who keep a key.</summary>
+    /// <summary>Whether a player is among the players that store a key.</summary>
     /// <param name="key">First 8 bytes of a thing's id, or of a word's hash.</param>
     /// <param name="player">Who may keep it.</param>
     /// <param name="players">About how many there are.</param>

@@ -91,7 +91,9 @@ public sealed partial class ContentClient
             && (entry is not { IsOut: true } || entry.Maker == proposal.Author);
     }
 
-    /// <summary>Those who are to be asked: neither who asks nor who made it, and others for each question.</summary>
+    /// <summary>
+    /// Draws the electors: neither the proposer nor the asset's maker, and a different set for each question.
+    /// </summary>
     private ImmutableArray<Elector> DrawFor(Proposal proposal)
     {
         var id = ContentId.Of(proposal.Creation.Span);

@@ -220,9 +220,10 @@ public sealed partial class ContentClient
     }
 
     /// <summary>
-    /// What is let in has to pass everybody's rules, whoever voted. Whether something is taken out is for those alone
-    /// who were drawn: a certificate of strangers, who may all be one player, says nothing here. Its voters need a
-    /// third of the own draw. If they have left, two thirds of the linked players' weight have to say the same.
+    /// An accepted asset has to pass every machine's rules, regardless of the voters. Only the drawn electors may
+    /// decide a removal: a certificate from strangers, who may all be one player, means nothing here. Its voters need a
+    /// third of the weight of this client's own draw. If they have left, two thirds of the linked players' weight have
+    /// to confirm it.
     /// </summary>
     private bool IsBelievable(Proposal proposal, ImmutableArray<Ballot> ballots)
     {

@@ -25,8 +25,8 @@ public sealed partial class ContentClient
     private readonly record struct Draft(Round Round, int Draws, long AskedMs);
 
     /// <summary>
-    /// Those who are in doubt are left out, unless that leaves less than half of an electorate: on a busy evening,
-    /// everybody may be slow. Machines that cannot judge are never drawn.
+    /// Doubted players are left out, unless that leaves less than half of an electorate: on a busy evening, every
+    /// machine may be slow. Machines that cannot judge are never drawn.
     /// </summary>
     private ImmutableArray<Elector> Draw(ContentId creation, List<PeerId> players)
     {
@@ -56,7 +56,7 @@ public sealed partial class ContentClient
             Doubt(voter, LiedMs);
     }
 
-    /// <summary>Those who were asked and say nothing are probably away.</summary>
+    /// <summary>Electors that did not answer are probably away.</summary>
     private void DoubtAbsent(Round round)
     {
         foreach (var elector in round.Proposal.Electors)

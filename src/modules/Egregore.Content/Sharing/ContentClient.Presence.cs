@@ -3,9 +3,9 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-// Not every player's machine has this part: bots have none, and pages load it when they want it. Only those who are
-// heard can be asked. Everybody has to know about the same players, or they draw different electors: all greet now and
-// then, and a newcomer gets lists from a few others.
+// Not every player's machine has this module: bots have none, and pages load it on demand. Only players that have
+// announced themselves can be asked. All clients have to know roughly the same players, or they draw different
+// electors: each sends a greeting periodically, and a newcomer gets lists from a few others.
 public sealed partial class ContentClient
 {
     private const int GreetMs = 20_000;

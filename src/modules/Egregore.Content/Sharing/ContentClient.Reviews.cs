@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-// Stars are signed, so that whoever comes later can get them from anybody.
+// Ratings are signed, so that a player who joins later can get them from any peer.
 public sealed partial class ContentClient
 {
     private const int ReviewsToCheckMax = 2_048;

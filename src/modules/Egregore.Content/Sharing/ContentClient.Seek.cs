@@ -34,7 +34,7 @@ public sealed partial class ContentClient
     private uint _tendAfter;
     private long _tendDueMs;
 
-    /// <summary>One question and those who can be asked.</summary>
+    /// <summary>One search and the peers that can be asked.</summary>
     private sealed class Search(ContentId creation, ImmutableArray<ulong> words, Queue<PeerId> keepers)
     {
         public ContentId Creation => creation;
@@ -76,7 +76,7 @@ public sealed partial class ContentClient
         if (keys.IsEmpty)
             return;
         Follow(null, _archive.Leads.Where(lead => keys.All(lead.Words.Contains)));
-        // Any of the words will do: those who keep it know the others of each thing.
+        // Any of the words will do: the peers that store it know each asset's other words.
         Begin(default, keys, keys[Host.Random(keys.Length)]);
     }
 
@@ -315,7 +315,7 @@ public sealed partial class ContentClient
     }
 
     /// <summary>
-    /// Of a kind that few care for, each of them keeps more. Whoever cares for several is asked for each.
+    /// The fewer players want a kind, the more each of them stores. A player who wants several kinds is asked for each.
     /// </summary>
     private static int Fewest(int[] players, byte kinds)
     {

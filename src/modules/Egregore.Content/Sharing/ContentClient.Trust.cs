@@ -2,8 +2,8 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-// Electors weigh as much as truth has signed. A machine learns truth's key from truth alone, and keeps it. So whoever
-// comes back while the server is away can take the newer snapshot from any player.
+// Electors' weights are signed by the server. A machine learns the server's key only from the server, and stores it. So
+// a player who returns while the server is down can accept a newer snapshot from any peer.
 public sealed partial class ContentClient
 {
     private readonly HashSet<PeerId> _trustSentTo = [];

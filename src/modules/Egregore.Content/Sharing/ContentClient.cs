@@ -5,9 +5,9 @@ using Egregore.Wire;
 namespace Egregore.Content.Sharing;
 
 /// <summary>
-/// What players make, judge and share among themselves. A thing is proposed to players drawn by lot; each one's machine
-/// judges it by <see cref="ContentValidator"/>, and with two thirds of the weight it is in everybody's library. No
-/// server takes part.
+/// Content that players make, judge and share among themselves. An asset is proposed to players drawn at random; each
+/// one's machine judges it by <see cref="ContentValidator"/>, and with two thirds of the weight it enters every
+/// library. No server takes part.
 /// </summary>
 public sealed partial class ContentClient : ClientModule
 {
@@ -169,8 +169,8 @@ public sealed partial class ContentClient : ClientModule
         if ((KindsOf(proposal.Creation.Span) & _kinds) == 0)
             return true;
 
-        // Whoever names others than those who should be asked has nobody's ear. It is passed on, since not everybody
-        // knows the same players.
+        // A proposal that names the wrong electors is ignored. It is still forwarded, since not every peer knows the
+        // same players.
         var own = DrawFor(proposal);
         if (!IsFair(proposal, own) || Open(proposal) is not { } round)
             return true;
@@ -186,9 +186,9 @@ public sealed partial class ContentClient : ClientModule
         && (proposal.Appeal == 0 ? proposal.Objection.Length == 0 : IsDecent(proposal.Objection));
 
     /// <summary>
-    /// People's decisions need three quarters of the own draw: the rest, which the author may have invented, then can
-    /// neither block one nor win it for a third of the weight. What all machines check anyway needs less, so that one
-    /// weighty player whom only the author misses keeps nothing out.
+    /// Decisions by people need three quarters of this client's own draw: the rest, which the author may have invented,
+    /// can then neither block one nor win it with a third of the weight. What all machines check anyway needs less, so
+    /// that one high-weight player unknown only to the author blocks nothing.
     /// </summary>
     private bool IsFair(Proposal proposal, ImmutableArray<Elector> own) =>
         proposal.Appeal > 0
@@ -376,7 +376,7 @@ public sealed partial class ContentClient : ClientModule
     private bool IsHasty(PeerId author) =>
         !_authors.TryGetValue(author, out var bucket) || !bucket.TryTake(MinuteSeconds / 2, Host.NowMs);
 
-    /// <summary>Whoever proposes what is refused has to wait longer.</summary>
+    /// <summary>An author whose proposal is refused has to wait longer before the next one.</summary>
     private void SlowDown(PeerId author)
     {
         if (!_authors.TryGetValue(author, out var bucket))

@@ -56,8 +56,8 @@ internal static class Electorate
         >= Math.Max(claimed.Length, own.Length);
 
     /// <summary>
-    /// Whether a proposal's electors are about those whom this player would have drawn. Not everybody knows the same
-    /// players: half is enough, and as much that nobody brings a crowd of their own.
+    /// Whether a proposal's electors roughly match the ones this client would have drawn. Not every client knows the
+    /// same players, so half is enough, which still stops an author from supplying its own voters.
     /// </summary>
     public static bool IsFair(ImmutableArray<Elector> claimed, ImmutableArray<Elector> own, int percent = 50)
     {

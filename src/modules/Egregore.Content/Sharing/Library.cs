@@ -29,7 +29,8 @@ internal sealed class Entry(Verdict letIn)
     public const int AppealsMax = 2;
 
     /// <summary>
-    /// Reviews that are kept, drawn by lot: whatever comes first, all libraries keep the same ones.
+    /// The most reviews that are stored. They are a pseudo-random sample: all libraries keep the same ones, in whatever
+    /// order they arrive.
     /// </summary>
     public const int ReviewsMax = 50;
 
@@ -56,7 +57,7 @@ internal sealed class Entry(Verdict letIn)
 
     public ImmutableArray<string> Tags { get; } = ContentTags.Of(letIn.Round.Creation);
 
-    /// <summary>What libraries compare: equal for equal decisions, whoever voted.</summary>
+    /// <summary>The key that libraries compare: equal for equal decisions, regardless of the voters.</summary>
     public ulong KeyOf(int verdict) => Id.A + (ulong)verdict;
 
     /// <summary>Peers that say of themselves that they hold the decision after the last one here.</summary>
@@ -145,8 +146,8 @@ internal sealed class Entry(Verdict letIn)
 }
 
 /// <summary>
-/// The things that players have let in, and what was decided about them since. It only grows: whoever has a certificate
-/// has proof, so libraries become equal whatever comes first. Beyond its bounds, it forgets what is worth least.
+/// The assets that players have accepted, and later decisions about them. It only grows: a certificate is proof, so
+/// libraries converge in any order of arrival. Beyond its bounds, it evicts the assets that are worth least.
 /// </summary>
 /// <param name="options">Bounds.</param>
 /// <param name="worthOf">See <see cref="Entry.WorthBy"/>.</param>

@@ -91,7 +91,7 @@ public sealed partial class PreferenceModel
     }
 
     /// <summary>How many stars a player would probably give, 1 to 5.</summary>
-    /// <param name="player">Anybody, also a player of whom nothing is known.</param>
+    /// <param name="player">Any player, even an unknown one.</param>
     /// <param name="creation">Anything, also what nobody has rated.</param>
     /// <param name="tags">As <see cref="ContentTags.Of"/> gives them.</param>
     public double Predict(PeerId player, ContentId creation, ImmutableArray<string> tags)

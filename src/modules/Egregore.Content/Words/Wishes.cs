@@ -41,7 +41,7 @@ internal readonly struct Wishes(ImmutableArray<string> tags)
     private static bool IsOf(string tag, string group) =>
         tag.Length > group.Length && tag[group.Length] == ':' && tag.StartsWith(group, StringComparison.Ordinal);
 
-    /// <summary>The most wanted of these names, or one by chance.</summary>
+    /// <summary>The most wanted of these names, or a random one.</summary>
     public int FirstOrAny(string group, string[] names, TextTemplates teller) =>
         First(group, names) ?? teller.Random.Next(names.Length);
 }

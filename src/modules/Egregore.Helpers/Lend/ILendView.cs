@@ -1,6 +1,6 @@
 namespace Egregore.Helpers.Lend;
 
-/// <summary>Shows a helper to whoever started it. The helper's loop alone calls it.</summary>
+/// <summary>Shows a helper's status to the user who started it. Only the helper's loop calls it.</summary>
 internal interface ILendView
 {
     /// <summary>How often figures are wanted, in milliseconds.</summary>

@@ -2,7 +2,7 @@ using Egregore.Wire;
 
 namespace Egregore.Helpers.Lend;
 
-/// <summary>What a person lends, and to whom.</summary>
+/// <summary>What a person lends, and to which server.</summary>
 internal sealed record LendOptions
 {
     /// <summary>The server's address.</summary>

@@ -7,8 +7,8 @@ using Egregore.Work;
 namespace Egregore.Helpers.Lend;
 
 /// <summary>
-/// The helper: keeps a connection, looks whether this machine is free, and hands what the server says to those whose
-/// business it is. One loop owns all of it; sockets, workers and the clock put what happened into its queue.
+/// The helper: maintains a connection, checks whether this machine is idle, and dispatches the server's messages to
+/// their handlers. One loop owns all state; sockets, workers and the clock post events to its queue.
 /// </summary>
 internal sealed class Lender : IAsyncDisposable
 {
@@ -76,7 +76,7 @@ internal sealed class Lender : IAsyncDisposable
         }
     }
 
-    /// <summary>The workers' processes, for those who watch them.</summary>
+    /// <summary>The workers' process ids, for monitoring.</summary>
     public IEnumerable<int> ProcessIds => _slots.Select(slot => slot.ProcessId).Where(id => id != 0);
 
     /// <summary>

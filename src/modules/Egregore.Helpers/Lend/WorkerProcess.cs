@@ -217,7 +217,7 @@ internal sealed class WorkerProcess : IDisposable
         }
         catch (TimeoutException)
         {
-            // It has not ended; whoever gets the exception ends it.
+            // The process has not exited; the code that catches the exception ends it.
         }
 
         string errors;

@@ -11,9 +11,9 @@ namespace Egregore.Kernels.Physics;
 /// </summary>
 /// <remarks>
 /// Mechanics' laws raise doubt and prove nothing: the engine pushes bodies that overlap apart; how far is bounded by
-/// <see cref="CorrectionMaxMetres"/> for one body and <see cref="CorrectionMeanMetres"/> for all, so whoever makes
-/// tasks must not let bodies overlap by more. Time: bodies times boxes in simple comparisons, 8.4 million at most;
-/// memory: 24 KB on the stack at most, nothing allocated but a reason.
+/// <see cref="CorrectionMaxMetres"/> for one body and <see cref="CorrectionMeanMetres"/> for all, so the code that
+/// creates tasks must not let bodies overlap by more. Time: bodies times boxes in simple comparisons, 8.4 million at
+/// most; memory: 24 KB on the stack at most, nothing allocated but a reason.
 /// </remarks>
 public sealed class PhysicsInvariant : IInvariant
 {

@@ -134,7 +134,8 @@ public enum PhysicsBodyState
     TouchesStatic = 2,
 
     /// <summary>
-    /// After each step it was slower than 0.2 m/s and 0.3 rad/s. Whoever stays so for some seconds may be put to sleep.
+    /// After each step it was slower than 0.2 m/s and 0.3 rad/s. A body that stays this slow for some seconds may be
+    /// put to sleep.
     /// </summary>
     Slow = 4,
 }

@@ -78,8 +78,8 @@ public readonly ref struct SightInput
     /// <param name="destination">At least <see cref="SizeOf"/> bytes.</param>
     /// <param name="size">Cells along x, y and z.</param>
     /// <param name="paired">Each viewer looks only at the target of its number.</param>
-    /// <param name="viewers">Who looks, and how far.</param>
-    /// <param name="targets">At whom.</param>
+    /// <param name="viewers">The viewers and their ranges.</param>
+    /// <param name="targets">The points they look at.</param>
     /// <param name="walls">A bit for each cell.</param>
     /// <returns>The bytes written.</returns>
     /// <exception cref="ArgumentException">Something is out of bounds.</exception>
