@@ -82,6 +82,15 @@ public sealed class ModuleTests
         Assert.Equal(["stop"], part.Events);
     }
 
+    [Fact]
+    public void It_is_stopped_if_a_later_module_keeps_the_world_from_opening()
+    {
+        Assert.Throws<FormatException>(() =>
+            new TestWorld(() => new Dice { With = [new ProbeModule(_parts), new BrokenModule()] })
+        );
+        Assert.Equal(["stop"], _parts[0].Events);
+    }
+
     private static void Send(TestPlayer player, string module, string text)
     {
         var message = new ModuleMessage { Name = module, Body = Encoding.UTF8.GetBytes(text) };
@@ -89,6 +98,11 @@ public sealed class ModuleTests
     }
 
     private TestWorld Start() => new(() => new Dice { With = [new ProbeModule(_parts)] });
+
+    private sealed class BrokenModule : Module
+    {
+        public override WorldModule CreateWorld(IWorldHost world) => throw new FormatException();
+    }
 
     private sealed class ProbeModule(List<Probe> parts) : Module
     {

@@ -34,6 +34,7 @@ public sealed partial class ServerModuleTests
         Assert.Contains("Guest book", await server.Http.GetStringAsync("guest-book"), StringComparison.Ordinal);
         var reports = await server.Http.GetFromJsonAsync<JsonElement>("api/modules");
         Assert.Equal(room == "" ? 1 : 0, reports.GetProperty("guest-book").GetProperty("guests").GetInt32());
+        Assert.Equal("open", reports.GetProperty("guest-book-server").GetString());
     }
 
     [Fact]
@@ -138,6 +139,8 @@ public sealed partial class ServerModuleTests
     {
         public override void ConfigureServices(IServiceCollection services) =>
             services.AddModuleOptions<GuestBookOptions>("GuestBook");
+
+        public override object Report(IServiceProvider services, int players, long nowMs) => "open";
 
         public override void Map(IEndpointRouteBuilder routes)
         {

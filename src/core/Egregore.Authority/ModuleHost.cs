@@ -28,20 +28,14 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
 
     public bool IsOverloaded => world.Step >= LoadStep.NoExtras;
 
-    /// <summary>Creates the world parts of the modules that have one.</summary>
-    public static ModuleHost[] CreateAll(IEnumerable<Module> modules, WorldAuthority world, IServiceProvider services)
+    /// <summary>Creates a module's world part; null if it has none.</summary>
+    public static ModuleHost? Create(Module module, WorldAuthority world, IServiceProvider services)
     {
-        var hosts = new List<ModuleHost>();
-        foreach (var module in modules)
-        {
-            var host = new ModuleHost(module.Name, world, services);
-            if (module.CreateWorld(host) is not { } part)
-                continue;
-            host.Part = part;
-            hosts.Add(host);
-        }
-
-        return [.. hosts];
+        var host = new ModuleHost(module.Name, world, services);
+        if (module.CreateWorld(host) is not { } part)
+            return null;
+        host.Part = part;
+        return host;
     }
 
     public CallOutcome Call(ReducerCall call)

@@ -36,7 +36,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private readonly Conduct _conduct;
     private readonly TruthHost _host;
     private readonly MotionHost? _crowd;
-    private readonly ModuleHost[] _modules;
+    private readonly ModuleHost[] _modules = [];
     private readonly RoomSeats? _seats;
     private readonly List<Session> _unflushed = [];
 
@@ -89,35 +89,49 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             setup.Schedulers
         );
         _commands.Woken = _host.Wake;
-        if (setup.Room is null && Definition.ZoneCells > 0 && _crowd is not null)
+        try
         {
-            var zone = ZoneId.TryParse(options.World, out var named) ? named : default;
-            Zone = new ZoneHost(
-                _truth,
-                zone,
-                _crowd,
-                _sessions,
-                services,
-                setup.Game.ZoneCellsMin,
-                options,
-                _host.Wake,
-                SendOn,
-                _log,
-                NowMs
-            );
-        }
+            if (setup.Room is null && Definition.ZoneCells > 0 && _crowd is not null)
+            {
+                var zone = ZoneId.TryParse(options.World, out var named) ? named : default;
+                Zone = new ZoneHost(
+                    _truth,
+                    zone,
+                    _crowd,
+                    _sessions,
+                    services,
+                    setup.Game.ZoneCellsMin,
+                    options,
+                    _host.Wake,
+                    SendOn,
+                    _log,
+                    NowMs
+                );
+            }
 
-        Router = new MessageRouter(options, Definition, _sessions, _commands, services, Zone?.Ghosts);
-        _modules = ModuleHost.CreateAll(setup.Game.ActiveModules, this, services.ForModules);
-        if (setup.HostReports is { } hostReports)
+            Router = new MessageRouter(options, Definition, _sessions, _commands, services, Zone?.Ghosts);
+            foreach (var module in setup.Game.ActiveModules)
+            {
+                if (ModuleHost.Create(module, this, services.ForModules) is { } created)
+                    _modules = [.. _modules, created];
+            }
+
+            if (setup.HostReports is { } hostReports)
+            {
+                Statistics = new WorldStatistics(options, Definition, _host, _conduct, nowMs =>
+                    Reports(hostReports(_sessions.Count, nowMs), nowMs)
+                );
+            }
+
+            Refresh();
+        }
+        catch
         {
-            Statistics = new WorldStatistics(options, Definition, _host, _conduct, nowMs => new Dictionary<
-                string,
-                object
-            >(hostReports(_sessions.Count, nowMs).Concat(ModuleReports(nowMs))));
+            // The journal writer has joined its scheduler, which other worlds may share.
+            StopModules();
+            _host.Dispose();
+            throw;
         }
-
-        Refresh();
     }
 
     public WorldDefinition Definition { get; }
@@ -173,6 +187,15 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             if (module.Part.Report(nowMs) is { } report)
                 yield return KeyValuePair.Create(module.ModuleName, report);
         }
+    }
+
+    /// <summary>If both parts of a module report, the host's part is listed as <c>NAME-server</c>.</summary>
+    private Dictionary<string, object> Reports(IEnumerable<KeyValuePair<string, object>> ofHost, long nowMs)
+    {
+        var reports = ModuleReports(nowMs).ToDictionary();
+        foreach (var (name, report) in ofHost)
+            reports[reports.ContainsKey(name) ? name + "-server" : name] = report;
+        return reports;
     }
 
     private Truth Recover(WorldSetup setup, RandomSource random)
@@ -379,6 +402,11 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         FailRequests();
         foreach (var connection in _sessions.Connections)
             connection.Close(RefusalCode.Stopping, why, CloseStatus.GoingAway);
+        StopModules();
+    }
+
+    private void StopModules()
+    {
         foreach (var module in _modules)
         {
             try

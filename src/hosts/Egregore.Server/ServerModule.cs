@@ -14,6 +14,7 @@ public abstract class ServerModule
 {
     /// <summary>
     /// The name of its report on the dashboard. Default: the class's name in lower case, without a final <c>Server</c>.
+    /// If a world part reports under the same name, <c>-server</c> is appended to this one.
     /// </summary>
     public virtual string Name => Game.Lower(GetType().Name, suffix: "Server");
 

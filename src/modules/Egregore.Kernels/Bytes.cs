@@ -28,9 +28,11 @@ internal static class Bytes
     public static void Accepted(bool accepted, string name)
     {
         if (!accepted)
+        {
             throw new ArgumentException(
                 "A count or a value is out of the kernel's bounds (docs/guides/kernels.md)",
                 name
             );
+        }
     }
 }

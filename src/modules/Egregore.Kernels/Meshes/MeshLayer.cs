@@ -115,7 +115,10 @@ internal readonly ref struct MeshLayer
             || _cells[front] == kind
             || _looks[_cells[front]] == (byte)MeshLook.Opaque
         )
+        {
             return 0;
+        }
+
         var occlusion = 0xFF;
         if (look == (byte)MeshLook.Opaque)
         {
