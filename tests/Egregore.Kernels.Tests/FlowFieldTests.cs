@@ -1,4 +1,4 @@
-using Egregore.Kernels.Interest;
+using Egregore.Kernels.Crowds;
 
 namespace Egregore.Kernels.Tests;
 

@@ -1,7 +1,7 @@
 using System.Numerics;
+using Egregore.Kernels.Crowds;
 using Egregore.Kernels.Decisions;
 using Egregore.Kernels.Fluids;
-using Egregore.Kernels.Interest;
 using Egregore.Kernels.Lights;
 using Egregore.Kernels.Meshes;
 using Egregore.Kernels.Paths;

@@ -32,6 +32,8 @@ public sealed partial class ServerModuleTests
         Assert.Empty((await server.Http.GetFromJsonAsync<string[]>("guests?room=blue"))!);
         Assert.Equal(HttpStatusCode.Unauthorized, (await server.Http.DeleteAsync("guests")).StatusCode);
         Assert.Contains("Guest book", await server.Http.GetStringAsync("guest-book"), StringComparison.Ordinal);
+        // A report is made once a second. This one is from after the message.
+        await server.WaitAsync(_ => true);
         var reports = await server.Http.GetFromJsonAsync<JsonElement>("api/modules");
         Assert.Equal(room == "" ? 1 : 0, reports.GetProperty("guest-book").GetProperty("guests").GetInt32());
         Assert.Equal("open", reports.GetProperty("guest-book-server").GetString());

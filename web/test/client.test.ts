@@ -93,7 +93,7 @@ describe('rows', () => {
   });
 
   it('have the names of JavaScript', () => {
-    expect(['kept_places', 'StoredPositions', 'X', '_high'].map(camelCase)).toEqual([
+    expect(['kept_places', 'KeptPlaces', 'X', '_high'].map(camelCase)).toEqual([
       'keptPlaces',
       'keptPlaces',
       'x',

@@ -29,7 +29,7 @@ export const NeighbourPath = {
   Direct: 0,
   Relay: 1,
   Truth: 2,
-  Hearsay: 3,
+  RelayedPosition: 3,
 } as const;
 
 export const PERSON_HEAD_BYTES = 20;

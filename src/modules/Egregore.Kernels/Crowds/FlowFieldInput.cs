@@ -1,4 +1,4 @@
-namespace Egregore.Kernels.Interest;
+namespace Egregore.Kernels.Crowds;
 
 /// <summary>
 /// A task of <c>flow-field</c>. Layout: u16 width, u16 depth, u16 goals, u16 agents, u32 0; a u32 cell for each goal;

@@ -1,6 +1,6 @@
 using Egregore.Work;
 
-namespace Egregore.Kernels.Interest;
+namespace Egregore.Kernels.Crowds;
 
 /// <summary>
 /// Goals cost 0; each sampled cell costs what its cheapest neighbour and the step there cost, and points there; sampled

@@ -1,4 +1,4 @@
-namespace Egregore.Kernels.Interest;
+namespace Egregore.Kernels.Crowds;
 
 /// <summary>
 /// An answer of <c>flow-field</c>. Layout: a u32 cost for each cell (0xFFFFFFFF: no way), a u8 direction for each,
