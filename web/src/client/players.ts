@@ -6,7 +6,7 @@ const WAYS = {
   [NeighbourPath.Direct]: 'direct',
   [NeighbourPath.Relay]: 'relay',
   [NeighbourPath.Truth]: 'server',
-  [NeighbourPath.Hearsay]: 'others',
+  [NeighbourPath.RelayedPosition]: 'others',
 } as const satisfies Record<(typeof NeighbourPath)[keyof typeof NeighbourPath], string>;
 
 /**
