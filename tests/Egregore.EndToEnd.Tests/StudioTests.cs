@@ -380,7 +380,8 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         {
             await ada.Page.Locator("#own").EvaluateAsync("own => (own.open = true)");
             var chooser = await ada.Page.RunAndWaitForFileChooserAsync(() => ada.Page.GetByText(button).ClickAsync());
-            await chooser.SetFilesAsync(Path.Combine(ServerProcess.Root(), "games/VoxelArena/Kernels", file));
+            var folder = Path.GetExtension(file) == ".wasm" ? "games/VoxelArena/Kernels" : "kernels/examples";
+            await chooser.SetFilesAsync(Path.Combine(ServerProcess.Root(), folder, file));
         }
 
         async Task RenameAsync()

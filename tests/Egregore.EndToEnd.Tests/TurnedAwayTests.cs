@@ -29,6 +29,7 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
                 Url = server.Address,
                 DataFolder = server.DataPath,
                 PagesFolder = Path.Combine(ServerProcess.Root(), "web/dist"),
+                BrowserFolder = Path.Combine(ServerProcess.Root(), "artifacts/tab/wwwroot/_framework"),
                 GamePagesFolder = Path.Combine(ServerProcess.Root(), "games/VoxelArena/wwwroot"),
                 Log = false,
             }
