@@ -29,7 +29,7 @@ public sealed partial class FourInARow : Game
         if (Seats.Contains(ctx.Sender))
             return;
         var number = Seats.Rows.Any(seat => seat.Number == 1) ? 2 : 1;
-        // Whoever comes back goes on; with somebody else, a new match begins.
+        // A returning player continues the match; a new player starts another.
         if (Seats.Count == 0 && Sides.Find(2)?.Player == ctx.Sender)
             number = 2;
         if (Sides.Find(number)?.Player != ctx.Sender)

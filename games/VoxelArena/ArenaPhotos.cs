@@ -61,7 +61,7 @@ public sealed class ArenaPhotos : IPhotoSource
             }
         }
 
-        // Below the world is rock, as for whoever walks on it.
+        // Below the world is rock, as in the rules of movement.
         if (bounds.Y < 0)
             kinds[..(Math.Min(bounds.Height, -bounds.Y) * bounds.Width * bounds.Depth)].Fill((byte)BlockKind.Bedrock);
     }

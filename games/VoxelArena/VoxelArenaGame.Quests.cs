@@ -49,7 +49,7 @@ public partial class VoxelArenaGame
     }
 
     /// <summary>
-    /// The quest's name, what comes next, with whom or where, and what the player can answer, as in <c>Talk</c>; empty:
+    /// The quest's name, its next step, its character or place, and the player's answers, as in <c>Talk</c>; empty:
     /// no quest.
     /// </summary>
     [Query]

@@ -17,7 +17,7 @@ public partial class VoxelArenaGame
     /// <summary>Items that a player carries.</summary>
     public const int BagMax = 9;
 
-    /// <summary>How far a player may be from what they take, and from whom they speak with, in blocks.</summary>
+    /// <summary>How far a player may be from an item to take it, or from a character to talk, in blocks.</summary>
     public const int NearBlocks = 4;
 
     private static readonly (int X, int Z)[] Beside =
@@ -45,7 +45,7 @@ public partial class VoxelArenaGame
     /// <param name="Kind">What it is. A quest or a dialog belongs to a character.</param>
     /// <param name="At">The ground under it.</param>
     /// <param name="Maker">Who put it there.</param>
-    /// <param name="Speaker">The character to whom it belongs; 0: it stands for itself.</param>
+    /// <param name="Speaker">The character that it belongs to; 0: it stands for itself.</param>
     /// <param name="Name">What others read.</param>
     /// <param name="Creation">The thing itself, as <c>content.fbs</c> has it.</param>
     [Table]

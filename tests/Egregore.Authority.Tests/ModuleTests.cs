@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using Egregore.Authority.Tests.Support;
 using Egregore.Modules;
@@ -66,7 +67,7 @@ public sealed class ModuleTests
     }
 
     [Fact]
-    public void A_busy_module_gets_every_tick_and_its_exception_stops_the_world()
+    public void A_busy_module_gets_every_tick()
     {
         var world = Start();
         world.Advance(seconds: 10);
@@ -76,10 +77,28 @@ public sealed class ModuleTests
         part.World.Wake();
         world.Advance(seconds: 10);
         Assert.InRange(part.Ticks, 200, 201);
+    }
 
-        part.IsBroken = true;
-        Assert.Throws<FormatException>(() => world.Advance(seconds: 1));
-        Assert.Equal(["stop"], part.Events);
+    [Theory]
+    [InlineData(nameof(WorldModule.Tick))]
+    [InlineData(nameof(WorldModule.Poll))]
+    [InlineData(nameof(WorldModule.IsIdle))]
+    [InlineData(nameof(WorldModule.PlayerLeft))]
+    [InlineData(nameof(WorldModule.Report))]
+    [InlineData(nameof(WorldModule.Stop))]
+    public void An_exception_is_logged_at_a_bounded_rate_and_the_world_and_the_module_continue(string member)
+    {
+        var world = Start();
+        var (ada, eve) = (world.Join("Ada"), world.Join("Eve"));
+        _parts[0].Broken = member;
+        eve.Leave();
+        world.Advance(seconds: 10);
+        Assert.Equal(member != nameof(WorldModule.Report), world.World(null).ModuleReports(0).ContainsKey("probe"));
+        Send(ada, "probe", "hide");
+        world.AdvanceUntil(() => world.Rows<Dice.Secret>().Count == 1, secondsMax: 1);
+        ada.Call(Dice.Calls.Roll(6));
+        world.StopServer();
+        Assert.InRange(world.Log.Count(line => line.Contains($"module probe failed in {member}\n")), 1, 22);
     }
 
     [Fact]
@@ -123,11 +142,15 @@ public sealed class ModuleTests
 
         public bool IsBusy { get; set; }
 
-        public bool IsBroken { get; set; }
+        public string? Broken { get; set; }
 
-        public override bool IsIdle => !IsBusy;
+        public override bool IsIdle => Run(!IsBusy);
 
-        public override void Tick(long nowMs) => Ticks += IsBroken ? throw new FormatException() : 1;
+        public override void Tick(long nowMs) => Ticks += Run(1);
+
+        public override void Poll(long nowMs) => Run(0);
+
+        public override object Report(long nowMs) => Run(Ticks);
 
         public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
         {
@@ -137,8 +160,11 @@ public sealed class ModuleTests
                 world.Call(Dice.Calls.Hide(1));
         }
 
-        public override void PlayerLeft(PeerId player) => Events.Add($"left {player}");
+        public override void PlayerLeft(PeerId player) => Events.Add(Run($"left {player}"));
 
-        public override void Stop() => Events.Add("stop");
+        public override void Stop() => Events.Add(Run("stop"));
+
+        private T Run<T>(T result, [CallerMemberName] string member = "") =>
+            member == Broken ? throw new FormatException() : result;
     }
 }

@@ -63,15 +63,6 @@ public sealed class ClockTests
     }
 
     [Fact]
-    public void What_is_observed_is_below_every_later_event()
-    {
-        var clock = new HybridLogicalClock(A);
-        var observed = clock.Observe(1000);
-        Assert.Equal(observed, clock.Observe(900));
-        Assert.True(clock.Now(1000) > observed);
-    }
-
-    [Fact]
     public void Of_two_writes_the_later_wins_and_the_higher_writer_breaks_a_tie()
     {
         // In the order in which they win.

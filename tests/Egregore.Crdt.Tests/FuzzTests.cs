@@ -8,7 +8,7 @@ public sealed class FuzzTests
 {
     private const long Now = 1_000_000;
 
-    private static byte[] MapDelta(Random random, bool compacted)
+    private static byte[] MapDelta(Random random)
     {
         var cluster = new MapCluster(3);
         for (var i = 0; i < 12; i++)
@@ -19,13 +19,6 @@ public sealed class FuzzTests
                 cluster.Set(random.Next(3), random.Next(4));
         }
         cluster.Heal();
-        for (var round = 0; round < 2; round++)
-        {
-            for (var i = 0; i < 3; i++)
-                cluster.Report(i);
-        }
-        if (compacted)
-            cluster.Compact(0);
         return random.Next(3) == 0 ? cluster.Maps[0].TakeDelta() : cluster.Maps[0].DeltaSince(new VersionVector());
     }
 
@@ -70,7 +63,7 @@ public sealed class FuzzTests
         var seen = new HashSet<MergeResult>();
         for (var i = 0; i < 20_000; i++)
         {
-            var bytes = Mutate(random, MapDelta(random, compacted: i % 2 == 0));
+            var bytes = Mutate(random, MapDelta(random));
             var map = new LwwMap(new HybridLogicalClock(new ReplicaId(9, 9)));
             map.Set("mine", new byte[3], Now);
             var before = map.Version;

@@ -4,8 +4,7 @@ using FsCheck.Fluent;
 namespace Egregore.Crdt.Tests;
 
 /// <summary>
-/// The laws of the map, over schedules of writes, deltas lost, doubled and reordered, pages of anti-entropy, and
-/// compaction.
+/// The laws of the map, over schedules of writes, deltas lost, doubled and reordered, and pages of anti-entropy.
 /// </summary>
 public sealed class MapLawTests
 {
@@ -24,7 +23,7 @@ public sealed class MapLawTests
             ArbMap.Default.ArbFor<int[]>().Shrinker(steps).Where(s => s.All(step => step >= 0))
         );
 
-    private static void Run(MapCluster cluster, int[] schedule, bool compacts)
+    private static void Run(MapCluster cluster, int[] schedule)
     {
         foreach (var step in schedule)
         {
@@ -51,12 +50,6 @@ public sealed class MapLawTests
                 case 13:
                     cluster.Pull(i, j, 420 + rest % 100);
                     break;
-                case 14 when compacts:
-                    cluster.Report(i);
-                    break;
-                case 15 when compacts:
-                    cluster.Compact(i);
-                    break;
             }
         }
     }
@@ -69,39 +62,9 @@ public sealed class MapLawTests
         Prop.ForAll(Schedules(), schedule =>
             {
                 var cluster = new MapCluster(Replicas);
-                Run(cluster, schedule, compacts: false);
+                Run(cluster, schedule);
                 cluster.Heal();
                 cluster.AssertConverged();
-            })
-            .Check(Fixed(seed, 300));
-
-    [Theory]
-    [InlineData(4)]
-    [InlineData(5)]
-    [InlineData(6)]
-    public void Compaction_at_any_point_changes_nothing_seen(ulong seed) =>
-        Prop.ForAll(Schedules(), schedule =>
-            {
-                var cluster = new MapCluster(Replicas);
-                Run(cluster, schedule, compacts: true);
-                cluster.Heal();
-                cluster.AssertConverged();
-                for (var round = 0; round < 3; round++)
-                {
-                    for (var i = 0; i < Replicas; i++)
-                        cluster.Report(i);
-                }
-                for (var i = 0; i < Replicas; i++)
-                    cluster.Compact(i);
-                cluster.AssertConverged();
-                // What was sent before the compaction and comes late brings nothing back.
-                for (var delta = 0; delta < cluster.Sent.Count; delta++)
-                {
-                    for (var i = 0; i < Replicas; i++)
-                        cluster.Deliver(delta, i);
-                }
-                cluster.AssertConverged();
-                Assert.All(cluster.Maps, map => Assert.Equal(0, map.RemovedCount));
             })
             .Check(Fixed(seed, 300));
 
@@ -111,7 +74,7 @@ public sealed class MapLawTests
         Prop.ForAll(Schedules(), schedule =>
             {
                 var cluster = new MapCluster(Replicas);
-                Run(cluster, schedule, compacts: false);
+                Run(cluster, schedule);
                 byte[][] states = [.. cluster.Maps.Select(m => m.DeltaSince(new VersionVector()))];
                 var abc = Merged(states[0], states[1], states[2]);
                 Assert.Equal(abc, Merged(states[2], states[1], states[0]));

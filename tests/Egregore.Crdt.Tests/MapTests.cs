@@ -13,19 +13,6 @@ public sealed class MapTests
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 
-    private static StableCut Cut(params LwwMap[] members)
-    {
-        var tracker = new StabilityTracker();
-        foreach (var map in members)
-            tracker.Join(map.Replica);
-        for (var round = 0; round < 2; round++)
-        {
-            foreach (var map in members)
-                Assert.True(tracker.Report(map.Replica, map.Version, HlcTimestamp.Of(Now + 100)));
-        }
-        return tracker.Stable!;
-    }
-
     private static void Sync(LwwMap from, LwwMap to) =>
         Assert.Equal(MergeResult.Merged, to.Merge(from.DeltaSince(to.Version), Now + 200));
 
@@ -155,93 +142,12 @@ public sealed class MapTests
         Assert.Equal(B, b.WriteOf("x")!.Value.Writer);
     }
 
+    // Flag 1 once announced a compaction. A peer could claim one, and the map then refused older writes.
     [Fact]
-    public void A_replica_that_was_away_through_a_compaction_is_told_and_brings_nothing_back()
+    public void A_delta_with_flags_is_refused()
     {
-        var a = Map(A);
-        var b = Map(B);
-        var away = Map(C);
-        a.Set("x", Bytes("1"), Now);
-        a.Set("y", Bytes("1"), Now);
-        Sync(a, b);
-        Sync(a, away);
-        a.Remove("x", Now);
-        Sync(a, b);
-        var cut = Cut(a, b);
-        Assert.True(a.Compact(cut));
-        Assert.True(b.Compact(cut));
-        Assert.Equal(0, a.RemovedCount);
-        Assert.False(away.Compact(cut));
-        Assert.Equal(MergeResult.BehindCompaction, away.Merge(a.DeltaSince(away.Version), Now + 200));
-        // What the one that was away wrote before the cut is not taken either: it would stand against removals nobody
-        // remembers.
-        away.Set("x", Bytes("old"), Now);
-        Assert.Equal(MergeResult.SenderBehindCompaction, a.Merge(away.TakeDelta(), Now + 200));
-        Assert.Equal(["y"], a.Keys());
-
-        // It starts again, empty and with a new id, page by page.
-        var anew = Map(new ReplicaId(0x31, 1));
-        anew.Set("z", Bytes("mine"), Now + 300);
-        var more = true;
-        for (var page = 0; more; page++)
-        {
-            Assert.True(page < 10);
-            var delta = a.DeltaSince(anew.Version, 300, out more);
-            Assert.Equal(MergeResult.Merged, anew.Merge(delta, Now + 300));
-        }
-        Assert.Equal(["y", "z"], anew.Keys());
-        Sync(anew, a);
-        Assert.Equal(["y", "z"], a.Keys());
-    }
-
-    [Fact]
-    public void A_replica_being_filled_takes_no_old_writes_from_one_that_was_away()
-    {
-        var a = Map(A);
-        var b = Map(B);
-        var away = Map(C);
-        b.Set("x", Bytes("1"), Now);
-        Sync(b, a);
-        Sync(b, away);
-        a.Set("keep", Bytes("1"), Now);
-        a.Remove("x", Now);
-        Sync(a, b);
-        var cut = Cut(a, b);
-        Assert.True(a.Compact(cut) && b.Compact(cut));
-        var anew = Map(new ReplicaId(0x31, 1));
-        var first = a.DeltaSince(anew.Version, 295, out var more);
-        Assert.Equal(MergeResult.Merged, anew.Merge(first, Now + 200));
-        if (!anew.Version.Covers(cut.Vector))
-            Assert.Equal(MergeResult.SenderBehindCompaction, anew.Merge(away.DeltaSince(anew.Version), Now + 200));
-        Assert.False(more && anew.Version.Covers(cut.Vector));
-        Sync(a, anew);
-        Assert.Equal(["keep"], anew.Keys());
-        Assert.Equal(MergeResult.Merged, anew.Merge(away.DeltaSince(anew.Version), Now + 200));
-        Assert.Equal(["keep"], anew.Keys());
-    }
-
-    [Fact]
-    public void A_cut_waits_for_every_member()
-    {
-        var tracker = new StabilityTracker(3);
-        var a = Map(A);
-        var b = Map(B);
-        Assert.True(tracker.Join(A) && tracker.Join(B));
-        Assert.False(tracker.Join(A));
-        a.Set("x", default, Now);
-        Assert.True(tracker.Report(A, a.Version, HlcTimestamp.Of(Now + 1)));
-        Assert.False(tracker.Report(C, a.Version, HlcTimestamp.Of(Now + 1)));
-        Assert.True(tracker.Report(B, b.Version, HlcTimestamp.Of(Now + 1)));
-        Assert.True(tracker.Report(A, a.Version, HlcTimestamp.Of(Now + 2)));
-        Assert.Null(tracker.Stable);
-        Sync(a, b);
-        Assert.True(tracker.Report(B, b.Version, HlcTimestamp.Of(Now + 3)));
-        Assert.Equal(HlcTimestamp.Of(Now + 1), tracker.Stable!.Time);
-        Assert.Equal(1UL, tracker.Stable.Vector[A]);
-        Assert.False(tracker.Report(B, b.Version, HlcTimestamp.Of(Now)));
-        Assert.False(tracker.Report(B, new VersionVector(), HlcTimestamp.Of(Now + 9)));
-        Assert.True(tracker.Leave(B));
-        Assert.Equal(1, tracker.Count);
+        byte[] cutTime = [1, 0, 0, 0, 0, 0, 0, 0];
+        Assert.Equal(MergeResult.UnknownFormat, Map(A).Merge([(byte)'M', 1, 1, .. cutTime, 0, 0, 0, 0], Now));
     }
 
     [Fact]

@@ -11,7 +11,6 @@ internal sealed class MapCluster
     public readonly List<LwwMap> Maps = [];
     public readonly List<HybridLogicalClock> Clocks = [];
     public readonly List<byte[]> Sent = [];
-    public readonly StabilityTracker Tracker = new();
     private readonly Dictionary<string, (HlcTimestamp Time, ReplicaId Writer, string? Value)> _model = [];
     private int _writes;
 
@@ -27,7 +26,6 @@ internal sealed class MapCluster
     {
         Clocks.Add(new HybridLogicalClock(IdOf(Maps.Count)));
         Maps.Add(new LwwMap(Clocks[^1]));
-        Tracker.Join(Maps[^1].Replica);
     }
 
     /// <summary>
@@ -72,17 +70,6 @@ internal sealed class MapCluster
         var result = Maps[to].Merge(delta, NowOf(to));
         Assert.Equal(MergeResult.Merged, result);
         return more;
-    }
-
-    public void Report(int replica) =>
-        Assert.True(
-            Tracker.Report(Maps[replica].Replica, Maps[replica].Version, Clocks[replica].Observe(NowOf(replica)))
-        );
-
-    public void Compact(int replica)
-    {
-        if (Tracker.Stable is { } cut)
-            Assert.True(Maps[replica].Compact(cut));
     }
 
     public void Heal()

@@ -25,6 +25,9 @@ public sealed class JourneyTests(BrowserFixture browser)
         using var maker = new Maker();
         await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
         await maker.RunAsync("new", "egregore", "-n", "MyGame");
+        Assert.Contains("data/", await File.ReadAllLinesAsync(Path.Combine(maker.Game, ".gitignore")));
+        var page = await File.ReadAllTextAsync(Path.Combine(maker.Game, "wwwroot", "index.html"));
+        Assert.Contains("<title>MyGame</title>", page, StringComparison.Ordinal);
         using var server = maker.Start("run", "--", "--url", maker.Address);
         await server.SaysAsync("Open it in two windows");
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Egregore.Cli.Commands;
 using Egregore.Helpers;
 using Egregore.Server;
@@ -62,7 +63,57 @@ public sealed class ServeOptionsTests : IDisposable
         var file = Write("appsettings.json", """{ "Egregore": { "Helpers": { "Enabled": 3 } } }""");
         Assert.Equal($"Helpers:Enabled is '3'; it must be true or false (set by {file})", Error(""));
         Write("appsettings.json", "{\n\"Egregore\": { oops } }");
-        Assert.Matches("appsettings.json.*LineNumber", Error(""));
+        Assert.Matches("appsettings.json.* Line 2, column 15: ", Error(""));
+    }
+
+    [Fact]
+    public void Other_commands_read_the_same_files()
+    {
+        var library = Path.Combine(_project, "bin", "Game.dll");
+        Assert.Equal(("data", "http://127.0.0.1:5170"), Of(new CommandSettings(library)));
+        Write(
+            "appsettings.json",
+            """{ "Egregore": { "DataFolder": "saves", "Url": "http://0.0.0.0:80", "Helpers": { "Enabled": false } } }"""
+        );
+        Assert.Equal(("saves", "http://127.0.0.1:80"), Of(new CommandSettings(library)));
+        Assert.False(new CommandSettings(library).ReadSection<HelpersOptions>("Helpers").Enabled);
+
+        static (string, string) Of(CommandSettings settings) => (settings.DataFolder, settings.Url);
+    }
+
+    [Theory]
+    [Trait("Suite", "Full")]
+    [InlineData("backup copy", "there is no world in saves")]
+    [InlineData("restore old", "saves is there already")]
+    [InlineData("replay", "no journal at saves")]
+    [InlineData("bots", "the url is")]
+    [InlineData("lend", "http://HOST")]
+    [InlineData("doctor", "Url (--url) is 'nonsense'")]
+    public async Task A_command_uses_the_games_configuration(string line, string expected)
+    {
+        Write("appsettings.json", """{ "Egregore": { "DataFolder": "saves", "Url": "nonsense" } }""");
+        Directory.CreateDirectory(Path.Combine(_project, "saves"));
+        Directory.CreateDirectory(Path.Combine(_project, "old"));
+        Write("old/world.db", "");
+        var game = Path.Combine(_project, "bin", "CoinRush.dll");
+        File.Copy(ServerProcess.Game("CoinRush"), game);
+        var start = new ProcessStartInfo("dotnet", [ServerProcess.Cli, game, .. line.Split(' ')])
+        {
+            WorkingDirectory = _project,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var process = Process.Start(start)!;
+        var output = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        try
+        {
+            var text = string.Concat(await output.WaitAsync(TimeSpan.FromSeconds(60)));
+            Assert.Contains(expected, text, StringComparison.Ordinal);
+        }
+        finally
+        {
+            process.Kill(entireProcessTree: true);
+        }
     }
 
     [Fact]

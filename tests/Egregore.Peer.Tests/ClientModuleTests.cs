@@ -55,6 +55,27 @@ public sealed class ClientModuleTests
     }
 
     [Fact]
+    public void Its_exceptions_are_reported_at_a_bounded_rate_and_the_client_continues()
+    {
+        var failures = new List<string>();
+        _bob.ClientCore.Modules.Failed += (name, exception) => failures.Add($"{name} {exception.GetType().Name}");
+        // The postman reads the first byte of each message.
+        Assert.True(_adas.Mail.Publish([]) && _adas.Mail.Send(_bob.Id, []));
+        _arena.Run(200);
+        Assert.True(_adas.Mail.Route(_bob.Id, []));
+        _bobs.Mail.Sign([1], _ => _bobs.ReceiveRouted(default, []));
+        _arena.Run(200);
+        Assert.Equal(Enumerable.Repeat("postman IndexOutOfRangeException", 4), failures);
+
+        for (var i = 0; i < 30; i++)
+            _adas.Mail.Send(_bob.Id, []);
+        _adas.Mail.Send(_bob.Id, [7]);
+        _arena.Run(200);
+        Assert.Equal(10, failures.Count);
+        Assert.Equal([(_ada.Id, 7, true)], _bobs.Letters);
+    }
+
+    [Fact]
     public void Nobody_floods_the_others()
     {
         var sent = 0;

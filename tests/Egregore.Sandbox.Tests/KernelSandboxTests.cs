@@ -60,6 +60,25 @@ public sealed class KernelSandboxTests : IDisposable
         Assert.Contains("call stack exhausted", run.Text, StringComparison.Ordinal);
     }
 
+    // Wasmtime and .NET handle the same signals. A failure of this test crashes the process.
+    [Theory]
+    [InlineData(0, null)]
+    public void A_division_by_zero_traps_in_a_kernel_and_still_throws_in_managed_code(int zero, string? nothing)
+    {
+        // i64(1 / len)
+        var run = Run(Kernels.Of(Kernels.Writer([.. WasmWriter.Const(1), .. WasmWriter.Get(1), 0x6E, 0xAD])), [], []);
+        Assert.Contains("divide by zero", run.Text, StringComparison.Ordinal);
+
+        // A thread that has run no kernel has only .NET's small alternate stack.
+        Exception?[] thrown = [];
+        var thread = new Thread(() =>
+            thrown = [Record.Exception(() => 1_000 / zero), Record.Exception(() => nothing!.Length)]
+        );
+        thread.Start();
+        thread.Join();
+        Assert.Equal([typeof(DivideByZeroException), typeof(NullReferenceException)], thrown.Select(e => e?.GetType()));
+    }
+
     [Fact]
     public void Memory_does_not_grow_past_its_bound()
     {

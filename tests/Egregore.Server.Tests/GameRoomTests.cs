@@ -78,7 +78,7 @@ public sealed partial class GameRoomTests
         await using (await EnterAsync(server, rooms[0]))
         await using (await EnterAsync(server, rooms[0]))
         {
-            Assert.Equal("the world is full: 2 sessions", (await RefusedAsync(server, rooms[0])).Text);
+            Assert.Equal("the room is full: PlayersMax is 2", (await RefusedAsync(server, rooms[0])).Text);
         }
 
         await SleepAsync(server, rooms[0]);

@@ -74,6 +74,7 @@ public sealed class OptionsTests
     )]
     [InlineData("SessionsMax=many", "SessionsMax is 'many'; it must be a whole number")]
     [InlineData("SessionsMax=99999999999", "SessionsMax is '99999999999'; it must be a whole number")]
+    [InlineData("SessionsMax=1,024", "SessionsMax is '1,024'; it must be a whole number in plain digits, 1 to 65535")]
     [InlineData("SessionsMax=", "SessionsMax is ''; it must be a whole number")]
     [InlineData("SessionsMax=0", "SessionsMax is 0; it must be 1 to 65535")]
     [InlineData("SessionsMax:0=1", "SessionsMax must be a single value")]
@@ -96,6 +97,13 @@ public sealed class OptionsTests
         Assert.StartsWith(start, error.Message, StringComparison.Ordinal);
         Assert.EndsWith("(set by the command line)", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(Secret, error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_default_that_conflicts_with_another_option_is_named_as_a_default()
+    {
+        var error = Assert.Throws<EgregoreEnvironmentException>(() => Read("ZoneLoad:BusyPercent=2"));
+        Assert.EndsWith("That is its default: set ZoneLoad:CalmPercent", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed partial class ServerModuleTests
         Assert.Equal(("guest-book", "Hello, Ada"), (answer.Name, Encoding.UTF8.GetString(answer.Body.Span)));
 
         Assert.Equal(["Ada"], (await server.Http.GetFromJsonAsync<string[]>($"guests?room={room}"))!);
-        Assert.Empty((await server.Http.GetFromJsonAsync<string[]>("guests?room=blue"))!);
+        Assert.Equal(HttpStatusCode.NotFound, (await server.Http.GetAsync("guests?room=blue")).StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, (await server.Http.DeleteAsync("guests")).StatusCode);
         Assert.Contains("Guest book", await server.Http.GetStringAsync("guest-book"), StringComparison.Ordinal);
         // A report is made once a second. This one is from after the message.
@@ -40,10 +40,38 @@ public sealed partial class ServerModuleTests
     }
 
     [Fact]
+    public async Task A_broken_report_is_logged_and_left_out_of_the_dashboard()
+    {
+        var log = new TestLog();
+        await using var server = await TestServer.StartAsync(game: new Ruin(), log: log);
+        var reports = await server.Http.GetFromJsonAsync<Dictionary<string, JsonElement>>("api/modules");
+        Assert.Equal(["helpers", "mean"], reports!.Keys.Order());
+        Assert.Equal("NaN", reports["mean"].GetString());
+        Assert.Contains("module lazy failed in Report", log.Lines);
+        Assert.Contains("module faulty failed in Report", log.Lines);
+    }
+
+    [Fact]
+    public async Task A_module_that_keeps_a_room_from_opening_does_not_stop_the_server()
+    {
+        using var folder = new TestFolder();
+        // A match is woken when the server starts.
+        Directory.CreateDirectory(Path.Combine(folder.Path, "rooms", "m-23456789ab"));
+        var log = new TestLog();
+        await using var server = await TestServer.StartAsync(folder: folder.Path, game: new Ruin(), log: log);
+        var worlds = server.Server.Services.GetRequiredService<EgregoreWorlds>();
+        await Assert.ThrowsAsync<InvalidOperationException>(() => worlds.ReadAsync(_ => 0, "m-23456789ab"));
+        Assert.Contains(log.Lines, line => line.Contains("cannot be opened", StringComparison.Ordinal));
+        Assert.Equal(0, await worlds.ReadAsync(_ => 0));
+    }
+
+    [Fact]
     public async Task An_invalid_option_of_a_module_ends_the_start()
     {
         var refused = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync(greeting: " "));
         Assert.Contains("GuestBook:Greeting", refused.Message, StringComparison.Ordinal);
+        refused = await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => StartAsync(new string('x', 21)));
+        Assert.Equal("GuestBook:Greeting has 21 characters; it must have 0 to 20", refused.Message);
     }
 
     [Fact]
@@ -71,9 +99,9 @@ public sealed partial class ServerModuleTests
                 worlds.CallAsync(GuestBook.Calls.Sign(""))
             );
             Assert.Equal("Write your name.", rejected.Message);
-            await Assert.ThrowsAsync<InvalidOperationException>(() =>
-                worlds.RowsAsync<GuestBook.Guest>("p-23456789ab")
-            );
+            foreach (var missing in (string[])["blue", "p-23456789ab", "../red"])
+                await Assert.ThrowsAsync<RoomNotFoundException>(() => worlds.RowsAsync<GuestBook.Guest>(missing));
+            Assert.False(Directory.Exists(Path.Combine(folder.Path, "rooms", "blue")));
             await Assert.ThrowsAsync<FormatException>(() => worlds.ReadAsync<int>(_ => throw new FormatException()));
             Assert.Empty(await worlds.RowsAsync<GuestBook.Guest>());
         }
@@ -95,6 +123,32 @@ public sealed partial class ServerModuleTests
     public sealed partial class Inn : Game
     {
         public override IReadOnlyList<Module> Modules => [new GuestBook()];
+    }
+
+    public sealed partial class Ruin : Game
+    {
+        public override IReadOnlyList<Module> Modules =>
+            [new Reporter("lazy", Enumerable.Range(0, 1).Select(i => 1 / i)), new Reporter("mean", double.NaN)];
+
+        [ServerModule(typeof(FaultyServer))]
+        private sealed class Reporter(string name, object report) : Module
+        {
+            public override string Name => name;
+
+            public override WorldModule CreateWorld(IWorldHost world) =>
+                world.Name == "main" ? new Part(report) : throw new FormatException();
+        }
+
+        private sealed class Part(object report) : WorldModule
+        {
+            public override object Report(long nowMs) => report;
+        }
+    }
+
+    public sealed class FaultyServer : ServerModule
+    {
+        public override object Report(IServiceProvider services, int players, long nowMs) =>
+            throw new FormatException();
     }
 
     public sealed partial class Broken : Game
@@ -134,6 +188,7 @@ public sealed partial class ServerModuleTests
     public sealed record GuestBookOptions
     {
         [Required]
+        [StringLength(20)]
         public string Greeting { get; init; } = "Welcome";
     }
 

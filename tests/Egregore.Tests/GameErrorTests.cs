@@ -145,6 +145,14 @@ public sealed class GameErrorTests
     }
 
     [Fact]
+    public void An_ambiguous_key_attribute_is_named()
+    {
+        const string Other = "using Other; namespace Other { class KeyAttribute : Attribute; } ";
+        var said = GameCompilation.Compile(Other + InGame("[Table] public partial record Coin([Key] int Id);"));
+        Assert.Contains(said, error => error.ToString().Contains("write [Egregore.Key]", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_sound_game_compiles_without_a_warning_wherever_it_stands()
     {
         Assert.Empty(GameCompilation.Compile("public partial class Empty : Game { }"));

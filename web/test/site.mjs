@@ -1,4 +1,4 @@
-// node site.mjs FOLDER: the built documentation site has a front page, on which the logo leaves the menu free.
+// node site.mjs FOLDER: the built documentation site has the API, and its logo leaves the menu free.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +6,8 @@ import { chromium } from 'playwright-core';
 
 const site = process.argv[2];
 assert(existsSync(join(site, 'index.html')), 'the site has no index.html');
+for (const type of ['Game', 'Testing.TestWorld', 'Server.ServerModule', 'Physics.PhysicsModule'])
+  assert(existsSync(join(site, `api/Egregore.${type}.html`)), `the API reference lacks ${type}`);
 const browser = await chromium.launch({
   executablePath: process.env.EGREGORE_CHROMIUM ?? '/usr/bin/chromium',
   args: ['--no-sandbox'],

@@ -8,14 +8,14 @@ using Egregore.World.Zones;
 
 namespace Egregore.Authority;
 
-/// <summary>Connects one <see cref="WorldModule"/> to its world.</summary>
+/// <summary>Connects one <see cref="WorldModule"/> to its world, and keeps its exceptions out of the loop.</summary>
 internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProvider services) : IWorldHost
 {
+    private WorldModule _part = null!;
+
     public string ModuleName => name;
 
     public byte[] NameUtf8 { get; } = Encoding.UTF8.GetBytes(name);
-
-    public WorldModule Part { get; private set; } = null!;
 
     public string Name => world.Name;
 
@@ -28,14 +28,57 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
 
     public bool IsOverloaded => world.Step >= LoadStep.NoExtras;
 
+    public bool IsIdle
+    {
+        get
+        {
+            try
+            {
+                return _part.IsIdle;
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                world.ModuleFailed(name, nameof(IsIdle), e);
+                return false;
+            }
+        }
+    }
+
     /// <summary>Creates a module's world part; null if it has none.</summary>
     public static ModuleHost? Create(Module module, WorldAuthority world, IServiceProvider services)
     {
         var host = new ModuleHost(module.Name, world, services);
         if (module.CreateWorld(host) is not { } part)
             return null;
-        host.Part = part;
+        host._part = part;
         return host;
+    }
+
+    public void Poll(long nowMs) => Guard(nameof(Poll), nowMs, static (part, nowMs) => part.Poll(nowMs));
+
+    public void Tick(long nowMs) => Guard(nameof(Tick), nowMs, static (part, nowMs) => part.Tick(nowMs));
+
+    public void PlayerLeft(PeerId player) =>
+        Guard(nameof(PlayerLeft), player, static (part, player) => part.PlayerLeft(player));
+
+    public void Stop() => Guard(nameof(Stop), 0, static (part, _) => part.Stop());
+
+    /// <summary>The caller handles exceptions, together with those of serialization.</summary>
+    public object? Report(long nowMs) => _part.Report(nowMs);
+
+    /// <returns>False if the module threw.</returns>
+    public bool TryReceive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
+    {
+        try
+        {
+            _part.Receive(player, message, nowMs);
+            return true;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            world.ModuleFailed(name, nameof(WorldModule.Receive), e);
+            return false;
+        }
     }
 
     public CallOutcome Call(ReducerCall call)
@@ -74,4 +117,16 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
     public ReadOnlySpan<byte> MotionState(PeerId player) => world.Sessions.Find(player)?.LastState;
 
     public void Wake() => world.Wake();
+
+    private void Guard<T>(string member, T argument, Action<WorldModule, T> call)
+    {
+        try
+        {
+            call(_part, argument);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            world.ModuleFailed(name, member, e);
+        }
+    }
 }

@@ -81,6 +81,7 @@ internal static class OptionBounds
                     + $"{(range.MaximumIsExclusive ? "less than " : "")}{Text(range.Maximum)}",
             },
             LengthAttribute length => $"{length.MinimumLength} to {length.MaximumLength}",
+            StringLengthAttribute length => $"{length.MinimumLength} to {length.MaximumLength}",
             MinLengthAttribute length => $"at least {length.Length}",
             MaxLengthAttribute length => $"at most {length.Length}",
             _ => null,

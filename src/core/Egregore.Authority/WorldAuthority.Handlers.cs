@@ -45,24 +45,14 @@ internal sealed partial class WorldAuthority
         {
             if (!message.NameUtf8.SequenceEqual(module.NameUtf8))
                 continue;
-            try
+            if (!module.TryReceive(session.Peer, message.Body, nowMs) && session.Connection is { } connection)
             {
-                module.Part.Receive(session.Peer, message.Body, nowMs);
-            }
-            // A hostile message must not stop the world for everybody else.
-            catch (Exception e) when (e is not OutOfMemoryException)
-            {
-                if (world._failureLines.TryTake(1, nowMs))
-                    LogModule(world._log, module.ModuleName, e);
-                if (session.Connection is { } connection)
-                {
-                    Refuse(
-                        connection,
-                        RefusalCode.Internal,
-                        $"module {module.ModuleName} failed",
-                        CloseStatus.InternalError
-                    );
-                }
+                Refuse(
+                    connection,
+                    RefusalCode.Internal,
+                    $"module {module.ModuleName} failed",
+                    CloseStatus.InternalError
+                );
             }
 
             return;

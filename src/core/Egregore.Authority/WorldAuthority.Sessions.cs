@@ -235,7 +235,7 @@ internal sealed partial class WorldAuthority
         session.DetachedMs = Math.Max(1, nowMs);
         session.Links = [];
         foreach (var module in _modules)
-            module.Part.PlayerLeft(session.Peer);
+            module.PlayerLeft(session.Peer);
         _crowd?.Leave(session);
         _crowd?.Keep(session, _truth, nowMs);
         _truth.Disconnected(session.Id, nowMs);

@@ -119,7 +119,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             if (setup.HostReports is { } hostReports)
             {
                 Statistics = new WorldStatistics(options, Definition, _host, _conduct, nowMs =>
-                    Reports(hostReports(_sessions.Count, nowMs), nowMs)
+                    Reports(hostReports, nowMs)
                 );
             }
 
@@ -179,25 +179,6 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
 
     public void Dispose() => _host.Dispose();
 
-    /// <summary>The dashboard reports of the world's modules, by name. For the world's loop only.</summary>
-    public IEnumerable<KeyValuePair<string, object>> ModuleReports(long nowMs)
-    {
-        foreach (var module in _modules)
-        {
-            if (module.Part.Report(nowMs) is { } report)
-                yield return KeyValuePair.Create(module.ModuleName, report);
-        }
-    }
-
-    /// <summary>If both parts of a module report, the host's part is listed as <c>NAME-server</c>.</summary>
-    private Dictionary<string, object> Reports(IEnumerable<KeyValuePair<string, object>> ofHost, long nowMs)
-    {
-        var reports = ModuleReports(nowMs).ToDictionary();
-        foreach (var (name, report) in ofHost)
-            reports[reports.ContainsKey(name) ? name + "-server" : name] = report;
-        return reports;
-    }
-
     private Truth Recover(WorldSetup setup, RandomSource random)
     {
         var options = new TruthOptions
@@ -252,7 +233,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         }
 
         foreach (var module in _modules)
-            module.Part.Poll(nowMs);
+            module.Poll(nowMs);
         RunRequests();
         if (!_host.IsFinishing)
             return;
@@ -304,7 +285,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         _crowd?.TakeStates(_truth.Db, nowMs);
         _truth.Tick(nowMs);
         foreach (var module in _modules)
-            module.Part.Tick(nowMs);
+            module.Tick(nowMs);
         Zone?.Tick(nowMs);
         var updateTicks = Step >= LoadStep.FewerUpdates ? 2 : 1;
         if (IsTurn(updateTicks))
@@ -351,7 +332,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 || _crowd is null
                 || _backlogged.Count > 0
                 || _crowd.IsWatching(nowMs)
-                || Array.Exists(_modules, static module => !module.Part.IsIdle)
+                || Array.Exists(_modules, static module => !module.IsIdle)
                 || Zone is { IsBusy: true }
                 || Step >= LoadStep.FewerUpdates
             )
@@ -405,24 +386,9 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         StopModules();
     }
 
-    private void StopModules()
-    {
-        foreach (var module in _modules)
-        {
-            try
-            {
-                module.Part.Stop();
-            }
-            catch (Exception e) when (e is not OutOfMemoryException)
-            {
-                LogModule(_log, module.ModuleName, e);
-            }
-        }
-    }
-
     void ITruthWork.Faulted(Exception exception)
     {
-        // The journal holds what was acknowledged, and players come back to whoever runs the world next.
+        // The journal holds what was acknowledged, and players reconnect to the next host of the world.
         HasFaulted = true;
         if (exception is JournalStoreException { IsTaken: true })
             LogTaken(_log, _options.World, exception.Message);
@@ -444,9 +410,6 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
 
     [LoggerMessage(Level = LogLevel.Information, Message = "schema of {World}: {Step}")]
     private static partial void LogSchema(ILogger log, string world, string step);
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "module {Module} failed")]
-    private static partial void LogModule(ILogger log, string module, Exception exception);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "journal: {Failure}; calls and joins are refused")]
     private static partial void LogJournal(ILogger log, string failure);

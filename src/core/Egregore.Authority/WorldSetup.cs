@@ -29,15 +29,29 @@ internal sealed record WorldSetup(
     /// </summary>
     public long? ReachableSinceMs { get; init; }
 
-    /// <summary>
-    /// Given the number of players and the time, returns the dashboard reports of the host's modules. Null: the world
-    /// collects no statistics.
-    /// </summary>
-    public Func<int, long, IEnumerable<KeyValuePair<string, object>>>? HostReports { get; init; }
+    /// <summary>The dashboard reports of the host's modules. Null: the world collects no statistics.</summary>
+    public IReadOnlyList<HostReport>? HostReports { get; init; }
 }
+
+/// <summary>The dashboard report of one of the host's modules.</summary>
+/// <param name="Name">The module's name.</param>
+/// <param name="Create">Given the number of players and the time, returns the report or null.</param>
+internal sealed record HostReport(string Name, Func<int, long, object?> Create);
 
 /// <summary>What makes a world a room.</summary>
 /// <param name="IsMatch">Whether matchmaking created it, so that it closes once it is full.</param>
 /// <param name="IsPrivate">Whether only invited players know its code.</param>
 /// <param name="SeatsChanged">Receives each new snapshot of its seats.</param>
-internal sealed record RoomSetup(bool IsMatch, bool IsPrivate, Action<Occupancy> SeatsChanged);
+internal sealed record RoomSetup(bool IsMatch, bool IsPrivate, Action<Occupancy> SeatsChanged)
+{
+    public const string PrivatePrefix = "p-";
+    public const string MatchPrefix = "m-";
+
+    /// <summary>A room's name says what kind it is.</summary>
+    public static RoomSetup Of(string name, Action<Occupancy> seatsChanged) =>
+        new(
+            name.StartsWith(MatchPrefix, StringComparison.Ordinal),
+            name.StartsWith(PrivatePrefix, StringComparison.Ordinal),
+            seatsChanged
+        );
+}

@@ -9,7 +9,7 @@ public sealed record CrdtLimits
     /// <summary>Replicas that a store knows, over its whole life; a delta that brings more is refused.</summary>
     public int ReplicasMax { get; init; } = ReplicasMaxDefault;
 
-    /// <summary>Entries that a store holds, removed ones that are not yet compacted among them.</summary>
+    /// <summary>Entries that a store holds, including the tombstones of removed keys.</summary>
     public int EntriesMax { get; init; } = 65_536;
 
     /// <summary>Bytes of a key in UTF-8, at least 1.</summary>

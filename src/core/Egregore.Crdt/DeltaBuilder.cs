@@ -78,10 +78,10 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     }
 
     /// <summary>The most bytes that <see cref="Write"/> needs for everything added.</summary>
-    public int SizeMax<TStore>(TStore store, bool withCut)
+    public int SizeMax<TStore>(TStore store)
         where TStore : class, IDeltaItems
     {
-        var size = HeadSizeMax(withCut);
+        var size = HeadSizeMax();
         foreach (var item in _items)
             size += store.ItemSizeMax(item);
         return size;
@@ -90,17 +90,16 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     /// <summary>Writes the delta, as much of it as fits.</summary>
     /// <param name="store">The store.</param>
     /// <param name="destination">Room for the head and at least one item.</param>
-    /// <param name="withCut">Whether the cut's vector goes along.</param>
     /// <param name="sorted">The items are in the order of their dots already.</param>
     /// <param name="more">Items were left out.</param>
     /// <returns>Bytes written.</returns>
-    public int Write<TStore>(TStore store, Span<byte> destination, bool withCut, bool sorted, out bool more)
+    public int Write<TStore>(TStore store, Span<byte> destination, bool sorted, out bool more)
         where TStore : class, IDeltaItems
     {
         RankReplicas();
         if (!sorted)
             _items.Sort(Compare);
-        var budget = destination.Length - HeadSizeMax(withCut);
+        var budget = destination.Length - HeadSizeMax();
         var chosen = 0;
         while (chosen < _items.Count && (budget -= store.ItemSizeMax(_items[chosen])) >= 0)
             chosen++;
@@ -112,17 +111,16 @@ internal sealed class DeltaBuilder(ReplicaTable table)
             CutRanges(_items[chosen]);
         ReadOnlySpan<DeltaItem> taken = CollectionsMarshal.AsSpan(_items)[..chosen];
         ReadOnlySpan<DeltaRange> kept = CollectionsMarshal.AsSpan(_ranges);
-        var named = NameReplicas(store, taken, kept, withCut);
-        var at = DeltaHeader.Write(destination, store.Kind, table, named, _position, kept, withCut);
+        var named = NameReplicas(store, taken, kept);
+        var at = DeltaHeader.Write(destination, store.Kind, table, named, _position, kept);
         at += store.WriteItemsHead(destination[at..], taken);
         foreach (var item in taken)
             at += store.WriteItem(destination[at..], item, _position);
         return at;
     }
 
-    private int HeadSizeMax(bool withCut) =>
-        DeltaHeader.SizeMax(withCut ? table.Count : Math.Min(_replicasMax, _items.Count + _ranges.Count))
-        + ItemsHeadSizeMax;
+    private int HeadSizeMax() =>
+        DeltaHeader.SizeMax(Math.Min(_replicasMax, _items.Count + _ranges.Count)) + ItemsHeadSizeMax;
 
     private int Compare(DeltaItem a, DeltaItem b) =>
         a.Replica != b.Replica ? _rank[a.Replica].CompareTo(_rank[b.Replica]) : a.Counter.CompareTo(b.Counter);
@@ -159,8 +157,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     private ReadOnlySpan<int> NameReplicas<TStore>(
         TStore store,
         ReadOnlySpan<DeltaItem> taken,
-        ReadOnlySpan<DeltaRange> kept,
-        bool withCut
+        ReadOnlySpan<DeltaRange> kept
     )
         where TStore : class, IDeltaItems
     {
@@ -175,7 +172,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
         var count = 0;
         foreach (var index in table.Order())
         {
-            if (_position[index] < 0 && !(withCut && table.Cut[index] != 0))
+            if (_position[index] < 0)
                 continue;
             _position[index] = count;
             _used[count++] = index;

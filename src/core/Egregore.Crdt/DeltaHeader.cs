@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-
 namespace Egregore.Crdt;
 
 /// <summary>
@@ -13,26 +11,20 @@ internal readonly record struct DeltaRange(int Replica, ulong From, ulong To);
 /// <code>
 /// kind      1   'M'
 /// version   1   1
-/// flags     1   bit 0: a cut is given
-/// cut time  8   little-endian, above 0; only with the flag
+/// flags     1   0
 /// replicas  v   count, then 16 bytes each, strictly rising; later fields name them by position
 /// ranges    v   count, then replica v, from v, length v; replicas strictly rising
-/// cut       v   count, then replica v, counter v; strictly rising; only with the flag
 /// </code>
 /// </summary>
 internal sealed class DeltaHeader
 {
     public const byte FormatVersion = 1;
-    private const byte FlagCut = 1;
 
     private ReplicaId[] _ids = new ReplicaId[4];
     private int[] _local = new int[4];
     private DeltaRange[] _ranges = new DeltaRange[4];
     private int _idCount;
     private int _rangeCount;
-    private ulong _cutTime;
-    private bool _hasCut;
-    private VersionVector _cut = new();
 
     public int ReplicaCount => _idCount;
 
@@ -49,20 +41,10 @@ internal sealed class DeltaHeader
             return MergeResult.UnknownFormat;
         if (!reader.TryByte(out var flags))
             return MergeResult.Truncated;
-        if (flags > FlagCut)
+        if (flags != 0)
             return MergeResult.UnknownFormat;
-        _hasCut = (flags & FlagCut) != 0;
-        _cutTime = 0;
-        if (_hasCut && !reader.TryUInt64(out _cutTime))
-            return MergeResult.Truncated;
-        if (_hasCut && _cutTime == 0)
-            return MergeResult.RangesInvalid;
         var result = TryReadReplicas(ref reader, replicasMax);
-        if (result == MergeResult.Merged)
-            result = TryReadRanges(ref reader);
-        if (result == MergeResult.Merged && _hasCut)
-            result = TryReadCut(ref reader);
-        return result;
+        return result == MergeResult.Merged ? TryReadRanges(ref reader) : result;
     }
 
     private MergeResult TryReadReplicas(ref ByteReader reader, int replicasMax)
@@ -121,26 +103,6 @@ internal sealed class DeltaHeader
         return MergeResult.Merged;
     }
 
-    private MergeResult TryReadCut(ref ByteReader reader)
-    {
-        if (!reader.TryVarint(out var count))
-            return MergeResult.Truncated;
-        if (count > (ulong)_idCount)
-            return MergeResult.RangesInvalid;
-        _cut = new VersionVector((int)count);
-        var previous = -1;
-        for (var i = 0; i < (int)count; i++)
-        {
-            if (!reader.TryVarint(out var replica) || !reader.TryVarint(out var counter))
-                return MergeResult.Truncated;
-            if (replica >= (ulong)_idCount || (int)replica <= previous || counter is 0 or > VersionVector.CounterMax)
-                return MergeResult.RangesInvalid;
-            previous = (int)replica;
-            _cut.Raise(_ids[previous], counter);
-        }
-        return MergeResult.Merged;
-    }
-
     /// <summary>Finds the replicas in the store's table, and says whether those not there fit.</summary>
     public MergeResult FindReplicas(ReplicaTable table)
     {
@@ -167,26 +129,8 @@ internal sealed class DeltaHeader
     /// <param name="table">The store's table.</param>
     /// <param name="replica">The writer, by its place in the delta.</param>
     /// <param name="counter">The number of the write.</param>
-    /// <param name="time">When it was written; the greatest number where the kind of store has no times.</param>
-    public MergeResult CheckDot(ReplicaTable table, int replica, ulong counter, ulong time)
-    {
-        if (_local[replica] == 0 && counter > table.Seen[0])
-            return MergeResult.OwnWritesUnknown;
-        if (table.IsStale(_ids[replica], counter, time))
-            return MergeResult.SenderBehindCompaction;
-        // A store that is being filled cannot tell a live old write from one whose removal was compacted away: only the
-        // replicas that compacted it can.
-        var forgotten =
-            table.Joining && _cutTime < table.CutTime && _local[replica] >= 0 && counter <= table.Cut[_local[replica]];
-        return forgotten ? MergeResult.SenderBehindCompaction : MergeResult.Merged;
-    }
-
-    /// <summary>Whether the sender has forgotten what this store never saw.</summary>
-    public bool IsAhead(ReplicaTable table) => _hasCut && _cutTime > table.CutTime && !table.Covers(_cut);
-
-    public HlcTimestamp CutTime => new(_cutTime);
-
-    public VersionVector CutVector => _cut;
+    public MergeResult CheckDot(ReplicaTable table, int replica, ulong counter) =>
+        _local[replica] == 0 && counter > table.Seen[0] ? MergeResult.OwnWritesUnknown : MergeResult.Merged;
 
     public void AddReplicas(ReplicaTable table)
     {
@@ -210,7 +154,6 @@ internal sealed class DeltaHeader
             else if (seen < range.To)
                 seen = range.To;
         }
-        table.EndJoining();
         return whole;
     }
 
@@ -227,26 +170,19 @@ internal sealed class DeltaHeader
     /// <param name="used">The store's indexes to put into the delta's table, in the order of ids.</param>
     /// <param name="position">For each of the store's indexes its place in <paramref name="used"/>.</param>
     /// <param name="ranges">In the order of ids.</param>
-    /// <param name="withCut">Whether the cut goes along.</param>
     public static int Write(
         Span<byte> destination,
         byte kind,
         ReplicaTable table,
         ReadOnlySpan<int> used,
         ReadOnlySpan<int> position,
-        ReadOnlySpan<DeltaRange> ranges,
-        bool withCut
+        ReadOnlySpan<DeltaRange> ranges
     )
     {
         destination[0] = kind;
         destination[1] = FormatVersion;
-        destination[2] = withCut ? FlagCut : (byte)0;
+        destination[2] = 0;
         var at = 3;
-        if (withCut)
-        {
-            BinaryPrimitives.WriteUInt64LittleEndian(destination[at..], table.CutTime);
-            at += 8;
-        }
         at += Varint.Write(destination[at..], (ulong)used.Length);
         foreach (var index in used)
         {
@@ -259,30 +195,6 @@ internal sealed class DeltaHeader
             at += Varint.Write(destination[at..], (ulong)position[range.Replica]);
             at += Varint.Write(destination[at..], range.From);
             at += Varint.Write(destination[at..], range.To - range.From);
-        }
-        return withCut ? at + WriteCut(destination[at..], table, used, position) : at;
-    }
-
-    private static int WriteCut(
-        Span<byte> destination,
-        ReplicaTable table,
-        ReadOnlySpan<int> used,
-        ReadOnlySpan<int> position
-    )
-    {
-        var count = 0;
-        foreach (var index in used)
-        {
-            if (table.Cut[index] != 0)
-                count++;
-        }
-        var at = Varint.Write(destination, (ulong)count);
-        foreach (var index in used)
-        {
-            if (table.Cut[index] == 0)
-                continue;
-            at += Varint.Write(destination[at..], (ulong)position[index]);
-            at += Varint.Write(destination[at..], table.Cut[index]);
         }
         return at;
     }

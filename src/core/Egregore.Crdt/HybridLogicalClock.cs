@@ -66,16 +66,6 @@ public sealed class HybridLogicalClock
         return new(_last);
     }
 
-    /// <summary>
-    /// Raises the clock to the host's time without an event, and promises that every later event is above the result:
-    /// its bound for the time of a <see cref="StableCut"/>.
-    /// </summary>
-    public HlcTimestamp Observe(long nowMs)
-    {
-        _last = Math.Max(_last, HlcTimestamp.Of(nowMs).Value);
-        return new(_last);
-    }
-
     /// <summary>Takes a remote time, unless it is too far ahead.</summary>
     /// <param name="remote">The time in a message.</param>
     /// <param name="nowMs">The host's time in milliseconds since the Unix epoch.</param>

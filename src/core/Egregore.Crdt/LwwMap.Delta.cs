@@ -27,7 +27,7 @@ public sealed partial class LwwMap
         if (!HasDelta)
             return [];
         GatherLocal();
-        var bytes = new byte[Math.Min(_limits.DeltaBytesMax, _builder.SizeMax(this, withCut: false))];
+        var bytes = new byte[Math.Min(_limits.DeltaBytesMax, _builder.SizeMax(this))];
         return bytes[..WriteLocal(bytes, out _)];
     }
 
@@ -50,7 +50,7 @@ public sealed partial class LwwMap
     /// <summary>All that is newer than a vector: the answer of anti-entropy.</summary>
     /// <param name="since">What the asking peer covers.</param>
     /// <param name="bytesMax">
-    /// The most bytes to write; room for two entries at least, and after a compaction 60 bytes for each replica known.
+    /// The most bytes to write; room for two entries at least.
     /// What does not fit is left out, and the peer asks again with its new vector.
     /// </param>
     /// <param name="more">Something was left out.</param>
@@ -67,10 +67,9 @@ public sealed partial class LwwMap
                 _builder.Add(new DeltaItem(entry.Replica, entry.Counter, slot));
         }
         _builder.AddRangesSince(since);
-        var withCut = _table.CutTime != 0;
-        var hasMoreReplicas = !withCut && _builder.LimitReplicas(bytesMax / 2);
-        var bytes = new byte[Math.Min(bytesMax, _builder.SizeMax(this, withCut))];
-        var length = _builder.Write(this, bytes, withCut, sorted: false, out more);
+        var hasMoreReplicas = _builder.LimitReplicas(bytesMax / 2);
+        var bytes = new byte[Math.Min(bytesMax, _builder.SizeMax(this))];
+        var length = _builder.Write(this, bytes, sorted: false, out more);
         more |= hasMoreReplicas;
         return bytes[..length];
     }
@@ -89,12 +88,6 @@ public sealed partial class LwwMap
         }
         if (_localSlotsKnown)
             _localWrites.Add((slot, counter));
-    }
-
-    private void ForgetLocalSlots()
-    {
-        _localWrites.Clear();
-        _localSlotsKnown = !HasDelta;
     }
 
     private void GatherLocal()
@@ -123,7 +116,7 @@ public sealed partial class LwwMap
 
     private int WriteLocal(Span<byte> destination, out bool more)
     {
-        var written = _builder.Write(this, destination, withCut: false, sorted: _localSlotsKnown, out more);
+        var written = _builder.Write(this, destination, sorted: _localSlotsKnown, out more);
         _taken = more ? _builder.FirstLeftOut - 1 : _table.Seen[0];
         if (!more)
         {

@@ -49,7 +49,7 @@ public sealed partial class LwwMap
     /// <param name="nowMs">The host's time in milliseconds since the Unix epoch, for the bound on skew.</param>
     public MergeResult Merge(ReadOnlySpan<byte> delta, long nowMs)
     {
-        var result = Check(delta, nowMs, out var count, out var latest, out var joins);
+        var result = Check(delta, nowMs, out var count, out var latest);
         if (result != MergeResult.Merged)
         {
             _refusedCount++;
@@ -57,11 +57,6 @@ public sealed partial class LwwMap
         }
         _mergedCount++;
         _header.AddReplicas(_table);
-        if (joins)
-        {
-            _table.Join(_header.CutTime, _header.CutVector);
-            _clock.TryReceive(_header.CutTime, nowMs);
-        }
         for (var i = 0; i < count; i++)
             Apply(delta, in _incoming[i]);
         if (latest != 0)
@@ -72,11 +67,10 @@ public sealed partial class LwwMap
         return MergeResult.MergedWithGap;
     }
 
-    private MergeResult Check(ReadOnlySpan<byte> delta, long nowMs, out int count, out ulong latest, out bool joins)
+    private MergeResult Check(ReadOnlySpan<byte> delta, long nowMs, out int count, out ulong latest)
     {
         count = 0;
         latest = 0;
-        joins = false;
         if (delta.Length > _limits.DeltaBytesMax)
             return MergeResult.TooLarge;
         var reader = new ByteReader(delta);
@@ -95,17 +89,9 @@ public sealed partial class LwwMap
         for (var i = 0; i < count; i++)
         {
             ref readonly var entry = ref _incoming[i];
-            result = _header.CheckDot(_table, entry.Replica, entry.Counter, entry.Time);
+            result = _header.CheckDot(_table, entry.Replica, entry.Counter);
             if (result != MergeResult.Merged)
                 return result;
-        }
-        joins = _header.IsAhead(_table);
-        if (joins)
-        {
-            if (!IsFresh(_header.CutTime))
-                return MergeResult.BehindCompaction;
-            if (!_clock.Accepts(_header.CutTime, nowMs))
-                return MergeResult.TimeTooFarAhead;
         }
         return _entryCount + count <= _limits.EntriesMax || _entryCount + NewKeys(delta, count) <= _limits.EntriesMax
             ? MergeResult.Merged
@@ -239,21 +225,5 @@ public sealed partial class LwwMap
         return replica != entry.Replica
             ? _table.Ids[replica] > _table.Ids[entry.Replica]
             : incomingEntry.Counter > entry.Counter;
-    }
-
-    /// <summary>
-    /// Whether the map holds nothing but this replica's own writes, all of them after a time: it can be filled from
-    /// there.
-    /// </summary>
-    private bool IsFresh(HlcTimestamp after)
-    {
-        if (!_table.KnowsOnlyItself())
-            return false;
-        for (var slot = 0; slot < _entryCount; slot++)
-        {
-            if (_entries[slot].Replica != 0 || _entries[slot].Time <= after.Value)
-                return false;
-        }
-        return true;
     }
 }

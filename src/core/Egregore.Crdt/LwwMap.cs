@@ -27,7 +27,7 @@ public enum WriteResult : byte
 /// </summary>
 /// <remarks>
 /// Deltas are bytes, described in docs/internals/crdt.md; what comes from a peer is verified whole before anything
-/// changes. A removed key stays as a mark until <see cref="Compact"/>. Values are handed out as spans over the map's
+/// changes. A removed key stays as a tombstone, which counts as an entry. Values are handed out as spans over the map's
 /// own buffers, valid until the next change. Merging allocates only for new keys, new replicas and values that outgrow
 /// their buffer. Not for concurrent use. Sources: Shapiro, Preguiça, Baquero, Zawirski: Conflict-free Replicated Data
 /// Types (SSS 2011); Almeida, Shoker, Baquero: Delta State Replicated Data Types (JPDC 2018).
@@ -85,19 +85,11 @@ public sealed partial class LwwMap : IDeltaItems
     /// <summary>Keys with a value.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Keys removed and not yet forgotten.</summary>
-    public int RemovedCount => _entryCount - Count;
-
     /// <summary>Rises whenever a value appears, changes or goes.</summary>
     public ulong Revision { get; private set; }
 
     /// <summary>What is covered; a copy. Sent to a peer, it asks for the rest.</summary>
     public VersionVector Version => _table.Version();
-
-    /// <summary>
-    /// The cut up to which removed keys may have been forgotten, here or by the peer that filled this map; null: none.
-    /// </summary>
-    public StableCut? Compacted => _table.CutTime == 0 ? null : new StableCut(new(_table.CutTime), _table.CutVector());
 
     /// <summary>
     /// Called with each key whose value appeared, changed or went by a merge, while the merge runs; must not change the
@@ -161,7 +153,7 @@ public sealed partial class LwwMap : IDeltaItems
         return WriteResult.Written;
     }
 
-    /// <summary>Removes a key's value; the mark of it stays until it is compacted.</summary>
+    /// <summary>Removes a key's value, and leaves a tombstone.</summary>
     public WriteResult Remove(string key, long nowMs)
     {
         if (!_slots.TryGetValue(key, out var slot) || _entries[slot].Length < 0)
@@ -170,20 +162,6 @@ public sealed partial class LwwMap : IDeltaItems
         Stamp(ref entry, slot, _clock.Now(nowMs));
         PutRemoved(ref entry);
         return WriteResult.Written;
-    }
-
-    /// <summary>
-    /// Forgets the removed keys that every member of the store has seen removed. False: this replica does not cover the
-    /// cut yet, and nothing changed.
-    /// </summary>
-    /// <param name="cut">A cut that all members have passed.</param>
-    public bool Compact(StableCut cut)
-    {
-        if (!_table.Covers(cut.Vector))
-            return false;
-        _table.RaiseCut(cut.Time, cut.Vector);
-        ForgetRemoved();
-        return true;
     }
 
     private bool IsKey(string key)
@@ -247,27 +225,5 @@ public sealed partial class LwwMap : IDeltaItems
             Buffer = [],
         };
         return _entryCount++;
-    }
-
-    private void ForgetRemoved()
-    {
-        for (var slot = _entryCount - 1; slot >= 0; slot--)
-        {
-            if (_entries[slot].Length >= 0 || _entries[slot].Time > _table.GuardTime)
-                continue;
-            // A removal sent by anti-entropy alone leaves a gap for replicas that only receive deltas, and they will
-            // request it.
-            if (_entries[slot].Replica == 0)
-                _taken = Math.Max(_taken, _entries[slot].Counter);
-            _slots.Remove(_entries[slot].Key);
-            var last = --_entryCount;
-            if (slot != last)
-            {
-                _entries[slot] = _entries[last];
-                _slots[_entries[slot].Key] = slot;
-            }
-            _entries[last] = default;
-        }
-        ForgetLocalSlots();
     }
 }

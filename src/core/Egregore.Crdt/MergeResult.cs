@@ -28,8 +28,7 @@ public enum MergeResult : byte
     ReplicasInvalid,
 
     /// <summary>
-    /// A range or a compaction mark is out of order, empty, out of the table or above
-    /// <see cref="VersionVector.CounterMax"/>.
+    /// A range is out of order, empty, out of the table or above <see cref="VersionVector.CounterMax"/>.
     /// </summary>
     RangesInvalid,
 
@@ -59,15 +58,6 @@ public enum MergeResult : byte
 
     /// <summary>The store would hold more than <see cref="CrdtLimits.EntriesMax"/> entries.</summary>
     EntriesFull,
-
-    /// <summary>
-    /// The sender compacted what this replica never saw: it was away too long, and must start again, empty and with a
-    /// new id.
-    /// </summary>
-    BehindCompaction,
-
-    /// <summary>The sender is the one that was away too long; what it holds may have been removed long ago.</summary>
-    SenderBehindCompaction,
 }
 
 /// <summary>What a store did with what it received, since it was made.</summary>

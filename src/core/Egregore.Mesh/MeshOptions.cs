@@ -16,8 +16,8 @@ public sealed record MeshOptions
     public int NearLinksMax { get; init; } = 8;
 
     /// <summary>
-    /// Near links that a node dials for by itself; the rest up to <see cref="NearLinksMax"/> is room for those who dial
-    /// it. Default 7.
+    /// Near links that a node dials for by itself; the rest up to <see cref="NearLinksMax"/> is room for incoming
+    /// links. Default 7.
     /// </summary>
     public int NearLinksWanted { get; init; } = 7;
 
@@ -90,7 +90,7 @@ public sealed record MeshOptions
     /// </summary>
     public int MembersMax { get; init; } = 1_024;
 
-    /// <summary>A member of whom nothing was heard for this long is forgotten. Milliseconds, default 300,000.</summary>
+    /// <summary>A member that has been silent for this long is forgotten. Milliseconds, default 300,000.</summary>
     public int MemberForgetMs { get; init; } = 300_000;
 
     /// <summary>Members introduced to a neighbour with each heartbeat. Default 3.</summary>

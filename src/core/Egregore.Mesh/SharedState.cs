@@ -245,11 +245,8 @@ internal sealed class SharedState
             MergeResult.TimeTooFarAhead => ReceiveResult.BadTime,
             MergeResult.OwnWritesUnknown => ReceiveResult.Forged,
 
-            // Not the sender's fault: we are full, or one of us was away too long.
-            MergeResult.ReplicasFull
-            or MergeResult.EntriesFull
-            or MergeResult.BehindCompaction
-            or MergeResult.SenderBehindCompaction => ReceiveResult.Ignored,
+            // Not the sender's fault.
+            MergeResult.ReplicasFull or MergeResult.EntriesFull => ReceiveResult.Ignored,
             _ => ReceiveResult.Malformed,
         };
 }

@@ -43,7 +43,7 @@ public sealed record ClientCoreOptions
     public int ReportMs { get; init; } = 30_000;
 
     /// <summary>
-    /// How often neighbours are told where the others are whom this client core hears. Milliseconds, default 500.
+    /// How often this client relays the positions of other players to its neighbours. Milliseconds, default 500.
     /// </summary>
     public int DigestMs { get; init; } = 500;
 
@@ -109,7 +109,7 @@ public sealed record ClientCoreOptions
     public int RelaySendBytesPerSecond { get; init; } = 48 * 1024;
 
     /// <summary>
-    /// Peers whose relayed messages are counted one by one; those who spoke longest ago make room. Default 256.
+    /// Peers whose relayed messages are counted one by one; the least recent is evicted. Default 256.
     /// </summary>
     public int RelayedPeersMax { get; init; } = 256;
 

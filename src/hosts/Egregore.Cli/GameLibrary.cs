@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using Egregore.Server;
 using Egregore.World;
 
 namespace Egregore.Cli;
@@ -8,7 +9,7 @@ namespace Egregore.Cli;
 internal static class GameLibrary
 {
     /// <summary>The environment variable that names a library for commands that are told none.</summary>
-    public const string Variable = "EGREGORE_GAME";
+    public const string Variable = CommandSettings.GameVariable;
 
     private static readonly ConcurrentDictionary<string, Assembly> Loaded = new(StringComparer.Ordinal);
 

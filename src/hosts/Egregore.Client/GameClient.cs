@@ -82,6 +82,7 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         );
         _host.ClientCore = ClientCore;
         ClientCore.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);
+        ClientCore.Modules.Failed += OnModuleFailed;
         ClientCore.Modules.Start(game);
         _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
         _own = new OwnMotion(_motion, ClientCore);
@@ -256,6 +257,12 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     public event Action<string, ReadOnlyMemory<byte>>? ModuleMessageReceived;
 
     /// <summary>
+    /// Raised with a module's name when its client part throws. The client keeps running. Without a handler, the
+    /// exception is written to standard error.
+    /// </summary>
+    public event Action<string, Exception>? ModuleFailed;
+
+    /// <summary>
     /// Sends a message to a module's part on the server. Messages share the rate limit of reducer calls, and are not
     /// repeated after a lost connection.
     /// </summary>
@@ -400,6 +407,14 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
     {
         if (!_own.HasBegun)
             _own.Begin(welcome.State.Span);
+    }
+
+    private void OnModuleFailed(string module, Exception exception)
+    {
+        if (ModuleFailed is { } handler)
+            handler(module, exception);
+        else
+            Console.Error.WriteLine($"The module {module} failed: {exception}");
     }
 
     private void Settled(ActionResult result)

@@ -180,6 +180,19 @@ public static class EgregoreServices
             }
         );
         app.Use(app.Services.GetRequiredService<RateLimits>().LimitAsync);
+        app.Use(
+            async (context, next) =>
+            {
+                try
+                {
+                    await next(context);
+                }
+                catch (RoomNotFoundException) when (!context.Response.HasStarted)
+                {
+                    await RoomApi.Refuse(RoomRefusal.Unknown).ExecuteAsync(context);
+                }
+            }
+        );
         var api = app.MapGroup("/api");
         SessionApi.Map(api);
         WorldApi.Map(api);

@@ -11,8 +11,8 @@ namespace Egregore.Server;
 /// Thread-safe.
 /// </summary>
 /// <remarks>
-/// A room that sleeps is woken, and a named room that does not exist is created. In a cluster, only the worlds that run
-/// on this node can be reached.
+/// A room that sleeps is woken. A call creates a named room that does not exist, but a read does not. In a cluster,
+/// only the worlds that run on this node can be reached.
 /// </remarks>
 public sealed class EgregoreWorlds
 {
@@ -33,6 +33,7 @@ public sealed class EgregoreWorlds
     /// <param name="call">As in <c>MyGame.Calls.Grant(player, 10)</c>.</param>
     /// <param name="room">The name or code of a room; null for the main world.</param>
     /// <exception cref="ReducerRejectedException">The reducer rejected the call, and nothing changed.</exception>
+    /// <exception cref="RoomNotFoundException">There is no such room, and none can be created by that name.</exception>
     /// <exception cref="InvalidOperationException">
     /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it.
     /// </exception>
@@ -50,6 +51,7 @@ public sealed class EgregoreWorlds
     /// <summary>Returns all rows of a table, private ones too, in the order of their keys.</summary>
     /// <param name="room">The name or code of a room; null for the main world.</param>
     /// <exception cref="ArgumentException">The game has no table of such rows.</exception>
+    /// <exception cref="RoomNotFoundException">There is no such room.</exception>
     /// <exception cref="InvalidOperationException">The world is unavailable.</exception>
     /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
     public Task<IReadOnlyList<TRow>> RowsAsync<TRow>(string? room = null)
@@ -60,6 +62,7 @@ public sealed class EgregoreWorlds
     /// </summary>
     /// <param name="read">Must be short and write nothing. It may return rows, but not tables or lazy queries.</param>
     /// <param name="room">The name or code of a room; null for the main world.</param>
+    /// <exception cref="RoomNotFoundException">There is no such room.</exception>
     /// <exception cref="InvalidOperationException">The world is unavailable.</exception>
     /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
     public async Task<T> ReadAsync<T>(Func<Database, T> read, string? room = null) =>
@@ -69,7 +72,7 @@ public sealed class EgregoreWorlds
     {
         if (string.IsNullOrEmpty(name))
             return _main.World ?? throw new InvalidOperationException("The main world does not run on this node now.");
-        var refusal = _rooms.Find(GameRooms.Normalize(name), Address, out var room);
+        var refusal = _rooms.Find(GameRooms.Normalize(name), Address, out var room, creates: writes);
         var nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
         if (room?.Enter(nowMs) is not null)
         {
@@ -82,8 +85,9 @@ public sealed class EgregoreWorlds
         }
 
         refusal = refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal;
-        throw new InvalidOperationException(
-            $"The room cannot be opened: {RoomApi.Refuse(refusal).ProblemDetails.Detail}"
-        );
+        var text = $"The room cannot be opened: {RoomApi.Refuse(refusal).ProblemDetails.Detail}";
+        throw refusal is RoomRefusal.Unknown or RoomRefusal.BadName or RoomRefusal.NotOffered
+            ? new RoomNotFoundException(text)
+            : new InvalidOperationException(text);
     }
 }

@@ -10,6 +10,10 @@ namespace Egregore.Server;
 /// its worlds. Name the class in a <see cref="Modules.ServerModuleAttribute"/>, and give it a public constructor
 /// without parameters.
 /// </summary>
+/// <remarks>
+/// An exception in <see cref="Report"/> is logged, and the report is left out. An exception in a route's handler is
+/// logged and answered with status 500. The other members run while the server starts, and an exception ends the start.
+/// </remarks>
 public abstract class ServerModule
 {
     /// <summary>
@@ -25,8 +29,9 @@ public abstract class ServerModule
     public virtual IFileProvider Pages => new EmbeddedPages(GetType().Assembly);
 
     /// <summary>
-    /// Commands that it adds to the command line, as in <c>dotnet run -- NAME</c>. They run without a server. An
-    /// <see cref="EgregoreEnvironmentException"/> is printed as one line.
+    /// Commands of System.CommandLine that it adds, as in <c>dotnet run -- NAME</c>. They run without a server. An
+    /// <see cref="EgregoreEnvironmentException"/> is printed as one line. <see cref="CommandSettings"/> reads the
+    /// server's configuration.
     /// </summary>
     public virtual IEnumerable<Command> Commands => [];
 

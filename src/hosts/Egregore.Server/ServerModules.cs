@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using System.Reflection;
 using System.Runtime.Loader;
+using Egregore.Authority;
 using Egregore.Modules;
 using Egregore.World;
 
@@ -38,14 +39,12 @@ public sealed class ServerModules : ReadOnlyCollection<ServerModule>
         }
     }
 
-    internal IEnumerable<KeyValuePair<string, object>> Reports(IServiceProvider services, int players, long nowMs)
-    {
-        foreach (var module in this)
-        {
-            if (module.Report(services, players, nowMs) is { } report)
-                yield return KeyValuePair.Create(module.Name, report);
-        }
-    }
+    internal HostReport[] Reports(IServiceProvider services) =>
+        [
+            .. this.Select(module => new HostReport(module.Name, (players, nowMs) =>
+                module.Report(services, players, nowMs)
+            )),
+        ];
 
     private static Type Load(string name, Assembly declarer)
     {

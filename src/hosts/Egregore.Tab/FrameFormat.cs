@@ -38,8 +38,8 @@ internal enum RecordType : byte
     /// <summary>The reason why the server refused a message that is not a reducer call.</summary>
     Refused,
 
-    /// <summary>The exception of a predicted reducer.</summary>
-    PredictionFailed,
+    /// <summary>The exception of a predicted reducer or of a client module.</summary>
+    GameError,
 
     /// <summary>A message from a module on the server. The record's source is the index of the module.</summary>
     ModuleMessage,

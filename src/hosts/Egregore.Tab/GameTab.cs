@@ -56,9 +56,11 @@ internal sealed class GameTab
         _core.RefusedByTruth += refusal => _records.AddText(RecordType.Refused, refusal.Text);
         _core.Cache.Settled = OnSettled;
         _core.Cache.PredictionFailed = (reducer, exception) =>
-            _records.AddText(RecordType.PredictionFailed, $"The prediction of {reducer} failed: {exception}");
+            _records.AddText(RecordType.GameError, $"The prediction of {reducer} failed: {exception}");
         _core.Modules.MessageReceived += (module, body) => Pass(RecordType.ModuleMessage, module, body);
         _core.Modules.Emitted += (module, body) => Pass(RecordType.ModuleEvent, module, body);
+        _core.Modules.Failed += (module, exception) =>
+            _records.AddText(RecordType.GameError, $"The module {module} failed: {exception}");
         _core.Modules.Saved += (module, state) => _ = Store.SaveAsync(KeyOf(module), state.ToArray());
         _rows = new RelevantRows(_core, tables.Select((table, i) => Watch(world, table, i)).ToArray());
     }

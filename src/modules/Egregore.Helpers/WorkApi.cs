@@ -39,8 +39,9 @@ internal static class WorkApi
         work.MapGet("/kernels", (WorkHost host) => TypedResults.Ok(host.KernelCounts()))
             .WithSummary("Kernels, with what was computed by them");
         work.MapGet("/work", async (WorldStatistics statistics, CancellationToken cancel) =>
-                TypedResults.Ok((WorkReport)(await statistics.LookAsync(cancel)).Modules["helpers"])
+                TypedResults.Ok((await statistics.LookAsync(cancel)).Modules["helpers"])
             )
+            .Produces<WorkReport>()
             .WithSummary("Helpers and their work")
             .WithMetadata(new OfMainWorld());
         var keyed = work.MapGroup("");
@@ -68,7 +69,7 @@ internal static class WorkApi
             .ProducesProblem(StatusCodes.Status401Unauthorized)
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
         var ledger = work.MapGet("/ledger.csv", Ledger)
-            .WithSummary("The ledger: who paid whom for what")
+            .WithSummary("The ledger: payments for tasks")
             .Produces(StatusCodes.Status200OK, contentType: "text/csv")
             .ProducesProblem(StatusCodes.Status401Unauthorized);
         ledger.RequireApiKey(ApiRoles.Auditor);

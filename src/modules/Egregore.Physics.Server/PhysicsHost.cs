@@ -41,13 +41,20 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
     private long _byHelpers;
     private long _byTruth;
 
-    public PhysicsHost(IBodies bodies, IIslandKernel kernel, WorkHost work, IWorldHost world, ILogger log)
+    public PhysicsHost(
+        IBodies bodies,
+        CascadeOptions options,
+        IIslandKernel kernel,
+        WorkHost work,
+        IWorldHost world,
+        ILogger log
+    )
     {
         _world = world;
         _work = work;
         _kernel = kernel;
         _log = log;
-        _cascade = new Cascade(bodies, this);
+        _cascade = new Cascade(bodies, this, options);
         _tag = work.Listen(this);
     }
 

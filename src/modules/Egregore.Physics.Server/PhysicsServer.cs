@@ -23,11 +23,18 @@ public sealed class PhysicsServer : ServerModule
             work.Library.Expect(kernel.Hash, kernel.Write(PhysicsHost.Sample()));
         }
 
-        public WorldModule Open(IBodies bodies, IWorldHost world) =>
-            world.Truth.Definition.ZoneCells == 0
-                ? new PhysicsHost(bodies, new RapierIslands(), _work, world, _log)
-                : throw new EgregoreEnvironmentException(
+        public WorldModule Open(IBodies bodies, CascadeOptions options, IWorldHost world)
+        {
+            if (world.Truth.Definition.ZoneCells != 0)
+            {
+                throw new EgregoreEnvironmentException(
                     "Physics does not work across the borders of zones. Set ZoneCells to 0, or remove PhysicsModule."
                 );
+            }
+
+            return CascadeBounds.Problem(options) is { } problem
+                ? throw new EgregoreEnvironmentException($"PhysicsModule: CascadeOptions.{problem}")
+                : new PhysicsHost(bodies, options, new RapierIslands(), _work, world, _log);
+        }
     }
 }

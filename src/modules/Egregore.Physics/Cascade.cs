@@ -19,6 +19,7 @@ public sealed class Cascade
 {
     private readonly IBodies _bodies;
     private readonly CascadeOptions _options;
+    private readonly float _restBlocks;
     private readonly IIslandWork _work;
     private readonly Islands _islands;
     private readonly SortedDictionary<ulong, Head> _head = [];
@@ -43,6 +44,9 @@ public sealed class Cascade
         _bodies = bodies;
         _work = work;
         _options = options ?? new CascadeOptions();
+        // In weak gravity, a body at the top of its arc would otherwise seem to rest, and sleep in the air.
+        _restBlocks =
+            _options.RestBlocks * (_options.Gravity is > 0 and < RestGravity ? _options.Gravity / RestGravity : 1);
         _islands = new Islands(bodies, _options);
     }
 
@@ -348,7 +352,7 @@ public sealed class Cascade
     }
 
     private int MostUnits(Calm calm) =>
-        (int)(_options.RestBlocks * BodyState.BlockUnits * (1 + (calm.Age / (float)SettleFrames)));
+        (int)(_restBlocks * BodyState.BlockUnits * (1 + (calm.Age / (float)SettleFrames)));
 
     private static bool IsNear(in BodyState a, in BodyState b, int units) =>
         Math.Abs(a.X - b.X) <= units && Math.Abs(a.Y - b.Y) <= units && Math.Abs(a.Z - b.Z) <= units;
@@ -479,6 +483,9 @@ public sealed class Cascade
 
     // Bodies of which more is known than the tables have; over it only those that are awake.
     private const int CalmMax = 8_192;
+
+    // The gravity for which RestBlocks is given, in blocks a second squared.
+    private const float RestGravity = 20;
 
     // Audits come within a second; what is older stays.
     private const int KeepCommittedMs = 2_000;

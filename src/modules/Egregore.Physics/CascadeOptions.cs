@@ -1,79 +1,80 @@
 namespace Egregore.Physics;
 
-/// <summary>How the cascade steps, and its bounds.</summary>
+/// <summary>The options of a <see cref="PhysicsModule"/>. An invalid value ends the server's start.</summary>
 public sealed record CascadeOptions
 {
-    /// <summary>Time that one frame covers, ms.</summary>
+    /// <summary>The time that one frame covers, in milliseconds. 20 to 250; default 100.</summary>
     public int FrameMs { get; init; } = 100;
 
-    /// <summary>Steps of the solver in a frame.</summary>
+    /// <summary>The solver steps in a frame, each at most 50 ms long. 2 to 16; default 6.</summary>
     public int StepsPerFrame { get; init; } = 6;
 
-    /// <summary>
-    /// From waking to the first frame's commit, ms: what a helper has for a task that nobody could foresee.
-    /// </summary>
+    /// <summary>The time from a body's waking to the first commit, in milliseconds. 20 to 2,000; default 200.</summary>
     public int FirstFrameMs { get; init; } = 200;
 
     /// <summary>
-    /// From being asked for to its commit, ms, for a frame that would have less than <see cref="FrameMs"/> because
-    /// answers came late: the world waits a little, instead of asking for what nobody can compute in time.
+    /// The time from a frame's submission to its commit after late results, in milliseconds. 20 to 2,000; default 150.
     /// </summary>
     public int LateFrameMs { get; init; } = 150;
 
-    /// <summary>Frames that may be computed or wait computed ahead of their time.</summary>
+    /// <summary>The frames that may be computed ahead of their time. 1 to 10; default 3.</summary>
     public int FramesInFlightMax { get; init; } = 3;
 
     /// <summary>
-    /// Bodies of one island that may move; bodies over it are left to the next island, as if they did not meet.
+    /// The moving bodies in an island. The rest form another island, and do not collide with these. 16 to 512; default
+    /// 512.
     /// </summary>
     public int IslandBodiesMax { get; init; } = 512;
 
-    /// <summary>Sleepers of one island that hold the others; those over it are left out.</summary>
+    /// <summary>The sleeping bodies that support an island. The rest are left out. 16 to 512; default 512.</summary>
     public int IslandHeldMax { get; init; } = 512;
 
-    /// <summary>Boxes of solid blocks around one island; over it the rest is left out, and counted.</summary>
+    /// <summary>
+    /// The boxes of solid blocks around an island. The rest are left out, and counted. 64 to 8,192; default 2,048.
+    /// </summary>
     public int IslandBoxesMax { get; init; } = 2_048;
 
-    /// <summary>Blocks on a side that are looked at around one island.</summary>
+    /// <summary>The side length of an island's terrain, in blocks. 32 to 256; default 96.</summary>
     public int IslandBlocksMax { get; init; } = 96;
 
     /// <summary>
-    /// How far a body that rests may move in a frame, along each axis, blocks. It grows with the time that the body has
-    /// been awake: twice as much after two seconds.
+    /// How far a resting body may move in a frame along each axis, in blocks. It doubles after 20 frames awake, and
+    /// shrinks in proportion to a gravity below 20. 0.001 to 0.05; default 0.015.
     /// </summary>
     public float RestBlocks { get; init; } = 0.015f;
 
     /// <summary>
-    /// Speed that a body that rests may have at the end of a frame: what lies in a pile trembles. Blocks a second.
+    /// The speed that a resting body may have at the end of a frame, in blocks a second. 0.1 to 10; default 1.
     /// </summary>
     public float RestSpeed { get; init; } = 1f;
 
-    /// <summary>Frames that a body has to rest before it sleeps.</summary>
+    /// <summary>The frames for which a body must rest before it sleeps. 3 to 100; default 6.</summary>
     public int RestFrames { get; init; } = 6;
 
     /// <summary>
-    /// Speed that a blow has to give a sleeper for it to be computed in the frame instead of lying still, by the masses
-    /// of the two: of two bodies of one size, half of what the one that comes has. Blocks a second.
+    /// The speed that an impact must add to move a sleeping body, in blocks a second. 0.1 to 10; default 1.
     /// </summary>
     public float StirSpeed { get; init; } = 1f;
 
     /// <summary>
-    /// How far a body has to go from where it lay for those that lay on it or beside it to wake, blocks.
+    /// How far a body must move to wake the bodies that lay on it, in blocks. 0.01 to 0.5; default 0.05.
     /// </summary>
     public float SupportBlocks { get; init; } = 0.05f;
 
-    /// <summary>How near a sleeper has to be to where a body lay to have lain on it, blocks.</summary>
+    /// <summary>
+    /// The largest gap that counts as contact with a sleeping body, in blocks. 0.01 to 0.5; default 0.1.
+    /// </summary>
     public float TouchBlocks { get; init; } = 0.1f;
 
-    /// <summary>What is left of a velocity after a frame.</summary>
+    /// <summary>The fraction of the velocity that is left after a frame. 0.5 to 1; default 0.98.</summary>
     public float Damping { get; init; } = 0.98f;
 
-    /// <summary>What is left of a spin after a frame.</summary>
+    /// <summary>The fraction of the spin that is left after a frame. 0 to 1; default 0.92.</summary>
     public float SpinDamping { get; init; } = 0.92f;
 
-    /// <summary>Downward acceleration, blocks a second squared.</summary>
+    /// <summary>The downward acceleration, in blocks a second squared. 0 to 100; default 20.</summary>
     public float Gravity { get; init; } = 20f;
 
-    /// <summary>Speed that no body has; more is cut, blocks a second.</summary>
+    /// <summary>The speed limit of bodies, in blocks a second. 1 to 200; default 60.</summary>
     public float SpeedMax { get; init; } = 60f;
 }

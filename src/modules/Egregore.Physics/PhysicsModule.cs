@@ -8,17 +8,18 @@ namespace Egregore.Physics;
 /// stand still there.
 /// </remarks>
 /// <param name="bodies">Reads and writes the game's bodies in its tables.</param>
+/// <param name="options">Gravity, timing and limits; null for the defaults.</param>
 [ServerModule("Egregore.Helpers.HelpersServer, Egregore.Helpers")]
 [ServerModule("Egregore.Physics.Server.PhysicsServer, Egregore.Physics.Server")]
-public sealed class PhysicsModule(IBodies bodies) : Module
+public sealed class PhysicsModule(IBodies bodies, CascadeOptions? options = null) : Module
 {
     /// <inheritdoc/>
     public override WorldModule? CreateWorld(IWorldHost world) =>
-        (world.Services.GetService(typeof(IPhysicsService)) as IPhysicsService)?.Open(bodies, world);
+        (world.Services.GetService(typeof(IPhysicsService)) as IPhysicsService)?.Open(bodies, options ?? new(), world);
 }
 
 /// <summary>Implemented by the module's server part, which clients do not load.</summary>
 internal interface IPhysicsService
 {
-    WorldModule Open(IBodies bodies, IWorldHost world);
+    WorldModule Open(IBodies bodies, CascadeOptions options, IWorldHost world);
 }

@@ -57,7 +57,9 @@ public static class WasmtimeEngine
             .WithTailCalls(false)
             .WithWasmThreads(false)
             .WithWideArithmetic(false);
-        return new Engine(config);
+        var engine = new Engine(config);
+        DivisionSignal.UseThreadStack();
+        return engine;
     }
 
     /// <summary>Why bytes are no valid module of WebAssembly 2.0, in one line, or null.</summary>

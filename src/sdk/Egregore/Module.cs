@@ -31,6 +31,7 @@ public abstract class Module
 
     /// <summary>Creates the part that runs on the server, each time a world opens. Default: there is none.</summary>
     /// <param name="world">The world. It stays valid until <see cref="WorldModule.Stop"/>.</param>
+    /// <remarks>If it throws, the server does not start, or the room refuses players.</remarks>
     public virtual WorldModule? CreateWorld(IWorldHost world) => null;
 
     /// <summary>Runs when a player joins, before the game's <c>OnJoin</c> and in the same transaction.</summary>

@@ -7,7 +7,7 @@ using Egregore.World.Journal;
 namespace Egregore.Testing;
 
 /// <summary>A player of a <see cref="TestWorld"/>: the production client core, with prediction and the mesh.</summary>
-public sealed class TestPlayer
+public sealed partial class TestPlayer
 {
     private readonly TestWorld _world;
     private readonly string _room;

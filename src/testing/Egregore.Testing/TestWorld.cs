@@ -94,7 +94,10 @@ public class TestWorld
 
     /// <summary>Adds a player, and advances time until it has joined and has received its rows.</summary>
     /// <param name="name">The name that others see.</param>
-    /// <param name="room">A room, which is created if necessary; null for the main world.</param>
+    /// <param name="room">
+    /// A room, which is created if necessary; null for the main world. A name that begins with <c>m-</c> is a match,
+    /// and one that begins with <c>p-</c> a private room.
+    /// </param>
     /// <param name="network">The player's network; null for that of the options.</param>
     /// <exception cref="InvalidOperationException">The server refused the player. The message says why.</exception>
     /// <exception cref="TimeoutException">The server is down.</exception>

@@ -75,7 +75,7 @@ internal sealed class VirtualServer : IZoneTransport
             _test.Logger
         )
         {
-            Room = isRoom ? new RoomSetup(IsMatch: false, IsPrivate: false, _ => { }) : null,
+            Room = isRoom ? RoomSetup.Of(name, _ => { }) : null,
             ReachableSinceMs = name.Length > 0 ? _startedMs : null,
         };
         _worlds[name] = world = new WorldAuthority(setup, Services);

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Egregore.Authority.Telemetry;
 using Egregore.Helpers;
 using Egregore.Modules;
@@ -9,5 +10,6 @@ namespace Egregore.Server.Tests.Support;
 
 internal static class HelpersModule
 {
-    public static WorkReport Work(this WorldReport report) => (WorkReport)report.Modules["helpers"];
+    public static WorkReport Work(this WorldReport report) =>
+        report.Modules["helpers"].Deserialize<WorkReport>(JsonSerializerOptions.Web)!;
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Numerics;
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
@@ -31,14 +32,85 @@ public sealed class PileTests : IDisposable
         _bench.Ground.Fill(new BlockBounds(-40, 0, -40, 40, 0, 40));
     }
 
-    private BodyState[] Solve(IslandTask task)
+    private BodyState[] Solve(IslandTask task) => Solve(task, mayBeDoubted: false);
+
+    private BodyState[] Solve(IslandTask task, bool mayBeDoubted)
     {
         var input = Kernel.Write(task);
         var run = _sandbox.Run(Kernel.Hash, [], input, Plenty, PhysicsOutput.BytesMax);
         Assert.Null(run.Text);
-        Assert.Null(Invariant.Check([], input, run.Output).Reason);
+        var verdict = Invariant.Check([], input, run.Output);
+        Assert.True(verdict.Holds || (mayBeDoubted && !verdict.IsProof), verdict.Reason);
         _fuel += run.Fuel;
         return Kernel.Read(task, run.Output)!;
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void At_both_ends_of_each_option_a_thrown_body_lands_and_sleeps()
+    {
+        var failures = new List<string>();
+        var ranges = CascadeBounds.Of(new CascadeOptions());
+        var properties = typeof(CascadeOptions).GetProperties();
+        Assert.Equal(properties.Select(property => property.Name), ranges.Select(range => range.Name));
+        foreach (var (property, range) in properties.Zip(ranges))
+        {
+            Assert.StartsWith(
+                $"{range.Name} is ",
+                CascadeBounds.Problem(With(range.Min - 1)),
+                StringComparison.Ordinal
+            );
+            Assert.StartsWith(
+                $"{range.Name} is ",
+                CascadeBounds.Problem(With(range.Max + 1)),
+                StringComparison.Ordinal
+            );
+            foreach (var value in (float[])[range.Min, range.Max])
+            {
+                var options = With(value);
+                Assert.Null(CascadeBounds.Problem(options));
+                var failure = Record.Exception(() =>
+                {
+                    var height = Throw(options, speed: 3);
+                    Assert.True(options.Gravity == 0 ? height > 10 : height is > 1.3f and < 1.6f, $"height {height}");
+                });
+                if (failure is not null)
+                    failures.Add($"{range.Name} = {value}: {failure.Message}");
+            }
+
+            CascadeOptions With(float value)
+            {
+                var options = new CascadeOptions();
+                property.SetValue(
+                    options,
+                    Convert.ChangeType(value, property.PropertyType, CultureInfo.InvariantCulture)
+                );
+                return options;
+            }
+        }
+
+        Assert.True(failures.Count == 0, string.Join('\n', failures));
+    }
+
+    [Theory]
+    [InlineData(0.1f, 1)]
+    [InlineData(1, 10)]
+    public void In_weak_gravity_a_body_does_not_sleep_at_the_top_of_its_arc(float gravity, float speed) =>
+        Assert.Equal(1.45f, Throw(new CascadeOptions { Gravity = gravity }, speed), 0.1f);
+
+    /// <summary>Throws a body upwards, and returns the height at which it sleeps.</summary>
+    private float Throw(CascadeOptions options, float speed)
+    {
+        // A hard landing can raise a doubt, which is no proof against the helper.
+        var bench = new Bench(options) { Solver = task => Solve(task, mayBeDoubted: true) };
+        bench.Table[1] = Bench.At(1, 0, 3, 0, new Vector3(0, speed, 0));
+        for (var seconds = 0; bench.Table[1].Awake; seconds++)
+        {
+            Assert.True(seconds < 60, "it is still awake");
+            bench.Run(1_000);
+        }
+
+        return bench.Table[1].Y / (float)Unit;
     }
 
     [Fact]

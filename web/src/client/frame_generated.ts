@@ -13,7 +13,7 @@ export const RecordType = {
   Broadcast: 7,
   Shared: 8,
   Refused: 9,
-  PredictionFailed: 10,
+  GameError: 10,
   ModuleMessage: 11,
   ModuleEvent: 12,
 } as const;

@@ -35,7 +35,7 @@ export interface LoadOptions {
 }
 
 /**
- * As whom, and where to: without a room, into the one that the page's address names (`?room=NAME`), or else into the
+ * The player and the room. Without a room, it is the one that the page's address names (`?room=NAME`), or else the
  * server's own world.
  */
 export interface JoinOptions extends RoomRequest, LoadOptions {

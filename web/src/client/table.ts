@@ -56,7 +56,7 @@ export class Table implements Iterable<Row> {
     const before = this.rows.get(key);
     if (isThere) this.rows.set(key, row);
     else this.rows.delete(key);
-    // Whoever begins to listen meanwhile has seen the row already.
+    // A listener that is added meanwhile has seen the row already.
     const { listeners } = this;
     return () => {
       for (const listener of listeners)

@@ -481,7 +481,7 @@ export class World {
         const all = text(body, format.SHARED_HEAD_BYTES);
         told.push(this.shared.take(all.slice(0, keyLength), isRemoved ? null : all.slice(keyLength)));
       } else if (type === RecordType.Refused) told.push(() => this.#notice(text(body, 0)));
-      else if (type === RecordType.PredictionFailed) console.error(text(body, 0));
+      else if (type === RecordType.GameError) console.error(text(body, 0));
       else if (type === RecordType.ModuleMessage) told.push(() => this.#modules[source]!.messages.raise(body));
       else if (type === RecordType.ModuleEvent) told.push(() => this.#modules[source]!.events.raise(body));
       else if (type === RecordType.Players) {

@@ -133,7 +133,7 @@ function show(report: WorldReport): void {
       `movement states ${formatCount(stats.statesRejected)}`,
     ].join(' · '),
   );
-  text('mesh-empty', mesh.nodes.length === 0 ? 'Nobody is here yet. Open the game in two windows.' : '');
+  text('mesh-empty', mesh.nodes.length === 0 ? 'Nobody is in the main world. For rooms, open /inspect.' : '');
   graph.show(report);
   charts.draw();
   showSessions(report);

@@ -37,7 +37,7 @@ internal sealed class RoomSeats(AuthorityOptions options, SessionTable sessions,
             return null;
         var free = options.SessionsMax - _occupancy.Players.Length;
         if (free <= 0)
-            return (RefusalCode.Overloaded, $"the world is full: {options.SessionsMax} sessions");
+            return (RefusalCode.Overloaded, $"the room is full: PlayersMax is {options.SessionsMax}");
         if (_occupancy.IsClosedTo(player))
             return (RefusalCode.Rejected, "This match has begun, and takes no new players.");
         // Only invited players know the code of a private room.

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Egregore.Authority.Telemetry;
 
 /// <summary>
@@ -15,7 +17,7 @@ public sealed record WorldReport(
     WorldStats Stats,
     IReadOnlyList<SessionInfo> Sessions,
     MeshInfo Mesh,
-    IReadOnlyDictionary<string, object> Modules,
+    IReadOnlyDictionary<string, JsonElement> Modules,
     IReadOnlyList<IncidentInfo> Incidents,
     IReadOnlyList<ZoneInfo> Zones
 );

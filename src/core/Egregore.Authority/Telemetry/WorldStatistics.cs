@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
@@ -18,7 +19,7 @@ internal sealed class WorldStatistics
 
     private readonly TruthHost _host;
     private readonly WorldInfo _world;
-    private readonly Func<long, IReadOnlyDictionary<string, object>> _modules;
+    private readonly Func<long, IReadOnlyDictionary<string, JsonElement>> _modules;
     private readonly Conduct _conduct;
     private readonly Dictionary<Connection, Totals> _before = [];
     private volatile WorldReport? _latest;
@@ -41,7 +42,7 @@ internal sealed class WorldStatistics
         WorldDefinition game,
         TruthHost host,
         Conduct conduct,
-        Func<long, IReadOnlyDictionary<string, object>> modules
+        Func<long, IReadOnlyDictionary<string, JsonElement>> modules
     )
     {
         _modules = modules;

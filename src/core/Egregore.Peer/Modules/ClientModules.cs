@@ -18,6 +18,7 @@ public sealed class ClientModules
     private readonly ClientCore _client;
     private readonly List<ModuleHost> _hosts = [];
     private TrustSnapshot? _trust;
+    private TokenBucket _failures = new(1, 10, 0);
 
     internal ClientModules(ClientCore client, ulong seed)
     {
@@ -44,6 +45,12 @@ public sealed class ClientModules
 
     /// <summary>Raised with a module's name when it calls <see cref="IClientHost.Save"/>.</summary>
     public event Action<string, ReadOnlyMemory<byte>>? Saved;
+
+    /// <summary>
+    /// Raised with a module's name when its client part throws, at most 10 times at once and then once a second.
+    /// Without a handler, the exception is not caught.
+    /// </summary>
+    public event Action<string, Exception>? Failed;
 
     /// <summary>The names of the modules whose client parts run, in the order in which they were added.</summary>
     public string[] Names => [.. _hosts.ConvertAll(static host => host.Name)];
@@ -76,16 +83,17 @@ public sealed class ClientModules
     }
 
     /// <summary>The running client part of a module, or null.</summary>
-    public ClientModule? Find(string name) => Find(Encoding.UTF8.GetBytes(name));
+    public ClientModule? Find(string name) => Find(Encoding.UTF8.GetBytes(name))?.Module;
 
     /// <summary>Calls <see cref="ClientModule.HandleRequest"/> of a module.</summary>
     /// <exception cref="ArgumentException">No client part of that name runs.</exception>
     public byte[] Request(string name, ReadOnlySpan<byte> request, long nowMs) =>
-        Enter(name, nowMs).HandleRequest(request);
+        Enter(name, nowMs).Module.HandleRequest(request);
 
     /// <summary>Calls <see cref="ClientModule.Restore"/> of a module.</summary>
     /// <exception cref="ArgumentException">No client part of that name runs.</exception>
-    public void Restore(string name, ReadOnlySpan<byte> state, long nowMs) => Enter(name, nowMs).Restore(state);
+    public void Restore(string name, ReadOnlySpan<byte> state, long nowMs) =>
+        Enter(name, nowMs).Guard(0, state, static (module, _, state) => module.Restore(state));
 
     /// <summary>Sends a message to a module's part on the server, as <see cref="IClientHost.SendToServer"/>.</summary>
     /// <returns>False if there is no session, the message is too long, or the rate limit is reached.</returns>
@@ -108,18 +116,18 @@ public sealed class ClientModules
     internal void Tick()
     {
         foreach (var host in _hosts)
-            host.Module.Tick();
+            host.Guard(0, [], static (module, _, _) => module.Tick());
     }
 
     internal void OnViolation(Kind kind, ReadOnlySpan<byte> message)
     {
         foreach (var host in _hosts)
-            host.Module.OnViolation(kind, message);
+            host.Guard(kind, message, static (module, kind, message) => module.OnViolation(kind, message));
     }
 
     internal void ReceiveFromServer(in ModuleMessageView message)
     {
-        Find(message.NameUtf8)?.ReceiveFromServer(message.Body);
+        Find(message.NameUtf8)?.Guard(0, message.Body, static (module, _, body) => module.ReceiveFromServer(body));
         MessageReceived?.Invoke(Encoding.UTF8.GetString(message.NameUtf8), message.Body.ToArray());
     }
 
@@ -136,7 +144,10 @@ public sealed class ClientModules
     internal void ReceiveRouted(PeerId from, ReadOnlySpan<byte> message)
     {
         if (ContentShareView.TryRead(message, out var share) == VerifyError.None)
-            Find(share.IdUtf8)?.ReceiveRouted(from, share.Body);
+        {
+            Find(share.IdUtf8)
+                ?.Guard(from, share.Body, static (module, from, body) => module.ReceiveRouted(from, body));
+        }
     }
 
     /// <summary>Only client modules use the trust snapshot, so a client without them does not request it.</summary>
@@ -158,20 +169,29 @@ public sealed class ClientModules
 
     internal void RaiseSaved(string name, ReadOnlySpan<byte> state) => Saved?.Invoke(name, state.ToArray());
 
-    private ClientModule? Find(ReadOnlySpan<byte> nameUtf8)
+    internal bool Catches(Exception exception) => Failed is not null && exception is not OutOfMemoryException;
+
+    internal void RaiseFailed(string name, Exception exception)
+    {
+        if (_failures.TryTake(1, _client.NowMs))
+            Failed?.Invoke(name, exception);
+    }
+
+    private ModuleHost? Find(ReadOnlySpan<byte> nameUtf8)
     {
         foreach (var host in _hosts)
         {
             if (nameUtf8.SequenceEqual(host.NameUtf8))
-                return host.Module;
+                return host;
         }
 
         return null;
     }
 
-    private ClientModule Enter(string name, long nowMs)
+    private ModuleHost Enter(string name, long nowMs)
     {
         _client.NowMs = nowMs;
-        return Find(name) ?? throw new ArgumentException($"The module {name} has no client part running.");
+        return Find(Encoding.UTF8.GetBytes(name))
+            ?? throw new ArgumentException($"The module {name} has no client part running.");
     }
 }

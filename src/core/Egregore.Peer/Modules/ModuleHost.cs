@@ -15,6 +15,8 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
     /// <summary>A player has no weight for this long after an illegal move, in milliseconds.</summary>
     private const int ForgivenMs = 60_000;
 
+    public delegate void Callback<in T>(ClientModule module, T argument, ReadOnlySpan<byte> bytes);
+
     public string Name => name;
 
     public byte[] NameUtf8 { get; } = Encoding.UTF8.GetBytes(name);
@@ -55,6 +57,33 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
 
     public bool RunsKernels => client.Host.RunsKernels;
 
+    /// <summary>Calls the module. Any player can send it bytes, so its exception must not end the client.</summary>
+    public void Guard<T>(T argument, ReadOnlySpan<byte> bytes, Callback<T> call)
+    {
+        try
+        {
+            call(module, argument, bytes);
+        }
+        catch (Exception e) when (client.Modules.Catches(e))
+        {
+            client.Modules.RaiseFailed(name, e);
+        }
+    }
+
+    /// <summary>Returns whether to forward the message.</summary>
+    public bool Receive(PeerId from, ReadOnlySpan<byte> message, bool isDirect)
+    {
+        try
+        {
+            return module.Receive(from, message, isDirect);
+        }
+        catch (Exception e) when (client.Modules.Catches(e))
+        {
+            client.Modules.RaiseFailed(name, e);
+            return false;
+        }
+    }
+
     public int WeightOf(PeerId player) =>
         client.Nearby.IsRemoved(player)
         || (client.Nearby.Find(player) is { } seen && client.NowMs - seen.RejectedAtMs < ForgivenMs)
@@ -82,7 +111,7 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
     public void Sign(ReadOnlySpan<byte> bytes, Action<ReadOnlyMemory<byte>> then)
     {
         if (client.Modules.Crypto.CanSign)
-            client.Modules.Crypto.Sign(bytes, then);
+            client.Modules.Crypto.Sign(bytes, Guarded(then));
         else
             then(default);
     }
@@ -95,7 +124,7 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
     )
     {
         if (client.Modules.Crypto.CanVerify)
-            client.Modules.Crypto.Verify(publicKey, signature, bytes, then);
+            client.Modules.Crypto.Verify(publicKey, signature, bytes, Guarded(then));
         else
             then(false);
     }
@@ -116,6 +145,8 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
     public void Save(ReadOnlySpan<byte> state) => client.Modules.RaiseSaved(name, state);
 
     public void Emit(ReadOnlySpan<byte> data) => client.Modules.RaiseEmitted(name, data);
+
+    private Action<T> Guarded<T>(Action<T> then) => result => Guard(0, [], (_, _, _) => then(result));
 
     private byte[] Pack(ReadOnlySpan<byte> message) =>
         new ContentShare { Id = name, Body = message.ToArray() }.ToArray();

@@ -7,10 +7,9 @@ namespace Egregore.Cli.Commands;
 internal sealed class BackupCommand : Command
 {
     private readonly Argument<string> _to = new("to") { Description = "The copy's folder; it must not exist yet" };
-    private readonly Option<string> _data = new("--data")
+    private readonly Option<string?> _data = new("--data")
     {
-        Description = "Folder of the journal, as given to serve",
-        DefaultValueFactory = _ => "data",
+        Description = "The server's data folder [default: the option DataFolder]",
     };
 
     public BackupCommand()
@@ -18,7 +17,9 @@ internal sealed class BackupCommand : Command
     {
         Add(_to);
         Add(_data);
-        SetAction(result => Copy(result.GetValue(_data)!, result.GetValue(_to)!, until: null));
+        SetAction(result =>
+            Copy(result.GetValue(_data) ?? new CommandSettings().DataFolder, result.GetValue(_to)!, until: null)
+        );
     }
 
     /// <summary>Makes the copy, and fails if it is not what was asked for. The copy stays in that case.</summary>

@@ -10,10 +10,10 @@ internal sealed class BotsCommand : Command
 {
     private const int CountMax = 2_000;
 
-    private readonly Argument<string> _url = new("url")
+    private readonly Argument<string?> _url = new("url")
     {
-        Description = "Address of the server",
-        DefaultValueFactory = _ => "http://127.0.0.1:5170",
+        Description = "Address of the server [default: the option Url]",
+        Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<int> _count = new("--count")
     {
@@ -67,7 +67,11 @@ internal sealed class BotsCommand : Command
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancel)
     {
         if (
-            !Uri.TryCreate(result.GetValue(_url), UriKind.Absolute, out var url)
+            !Uri.TryCreate(
+                result.GetValue(_url) ?? new CommandSettings(result.GetValue(_game)).Url,
+                UriKind.Absolute,
+                out var url
+            )
             || url.Scheme is not ("http" or "https")
             || result.GetValue(_count) is < 1 or > CountMax
         )

@@ -140,6 +140,7 @@ internal sealed class DoctorCommand : Command
                 cancel
             ),
             Pages(),
+            .. Configuration(),
         ];
         foreach (var check in checks)
             Console.WriteLine(json ? JsonSerializer.Serialize(check, CliJson.Default.Check) : Line(check));
@@ -209,6 +210,24 @@ internal sealed class DoctorCommand : Command
             false,
             "./run builds them"
         );
+    }
+
+    /// <summary>Reads the options as <c>serve</c> would, if there is a game.</summary>
+    private static Check[] Configuration()
+    {
+        if (Environment.GetEnvironmentVariable(GameLibrary.Variable) is not { } library || !File.Exists(library))
+            return [];
+        try
+        {
+            var serve = new ServeCommand(ServerModules.Of(GameLibrary.Load(library)));
+            var options = serve.ReadOptions(serve.Parse([]), library);
+            var found = $"{options.Url}, data in {Path.GetFullPath(options.DataFolder)}";
+            return [new Check("valid options", true, found, "serve", true, "")];
+        }
+        catch (EgregoreEnvironmentException e)
+        {
+            return [new Check("valid options", false, "", "serve", true, e.Message)];
+        }
     }
 
     /// <param name="Name">What was looked for.</param>

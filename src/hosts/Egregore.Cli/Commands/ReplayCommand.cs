@@ -14,10 +14,10 @@ namespace Egregore.Cli.Commands;
 /// </summary>
 internal sealed class ReplayCommand : Command
 {
-    private readonly Argument<string> _journal = new("journal")
+    private readonly Argument<string?> _journal = new("journal")
     {
-        Description = "The journal's file, or the folder given to serve --data",
-        DefaultValueFactory = _ => "data",
+        Description = "The journal's file, or a data folder [default: the option DataFolder]",
+        Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string?> _game = new("--game")
     {
@@ -48,7 +48,7 @@ internal sealed class ReplayCommand : Command
     {
         if (result.GetValue(_incident) is { } evidence)
             return Judge(evidence, GameLibrary.Load(GameLibrary.Find(result.GetValue(_game))));
-        var path = Find(result.GetValue(_journal)!);
+        var path = Find(result.GetValue(_journal) ?? new CommandSettings(result.GetValue(_game)).DataFolder);
         try
         {
             using var store = new SqliteJournalStore(path, new SqliteJournalOptions { ReadOnly = true });

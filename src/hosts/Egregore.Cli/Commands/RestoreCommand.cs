@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Egregore.Server;
 
 namespace Egregore.Cli.Commands;
 
@@ -6,10 +7,9 @@ namespace Egregore.Cli.Commands;
 internal sealed class RestoreCommand : Command
 {
     private readonly Argument<string> _from = new("from") { Description = "The copy's folder, or any data folder" };
-    private readonly Option<string> _data = new("--data")
+    private readonly Option<string?> _data = new("--data")
     {
-        Description = "The new folder for serve --data; it must not exist yet",
-        DefaultValueFactory = _ => "data",
+        Description = "The new data folder; it must not exist yet [default: the option DataFolder]",
     };
     private readonly Option<DateTimeOffset?> _until = new("--until")
     {
@@ -23,7 +23,11 @@ internal sealed class RestoreCommand : Command
         Add(_data);
         Add(_until);
         SetAction(result =>
-            BackupCommand.Copy(result.GetValue(_from)!, result.GetValue(_data)!, result.GetValue(_until))
+            BackupCommand.Copy(
+                result.GetValue(_from)!,
+                result.GetValue(_data) ?? new CommandSettings().DataFolder,
+                result.GetValue(_until)
+            )
         );
     }
 }

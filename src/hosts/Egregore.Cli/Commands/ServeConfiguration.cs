@@ -18,15 +18,7 @@ internal static class ServeConfiguration
         IEnumerable<string> settings
     )
     {
-        var builder = new ConfigurationBuilder();
-        var environment = Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT") ?? "Production";
-        foreach (var name in (string[])["appsettings.json", $"appsettings.{environment}.json"])
-        {
-            if (FindFile(library, name) is { } file)
-                builder.AddJsonFile(file);
-        }
-
-        builder.AddEnvironmentVariables();
+        var builder = CommandSettings.Sources(library);
         var keys = Environment.GetEnvironmentVariable(ApiKeysVariable) ?? "";
         builder.Add(
             new Source($"the environment variable {ApiKeysVariable}").WithList(
@@ -39,31 +31,7 @@ internal static class ServeConfiguration
         var set = new Source("--set");
         foreach (var parts in settings.Select(setting => setting.Split('=', 2)))
             set.Put(parts[0], parts[1]);
-        try
-        {
-            return builder.Add(set).Build();
-        }
-        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
-        {
-            var reason = e.InnerException is null ? "" : " " + e.GetBaseException().Message;
-            throw new EgregoreEnvironmentException(e.Message + reason, e);
-        }
-    }
-
-    /// <summary>Looks beside the library, and then in the folder of the project that contains it.</summary>
-    private static string? FindFile(string library, string name)
-    {
-        var own = new FileInfo(library).Directory!;
-        var project = own;
-        while (project is not null && !HasProject(project))
-            project = project.Parent;
-        return Array.Find(
-            [Path.Combine(own.FullName, name), Path.Combine((project ?? own).FullName, name)],
-            File.Exists
-        );
-
-        static bool HasProject(DirectoryInfo folder) =>
-            folder.EnumerateFiles("*.csproj", new EnumerationOptions()).Any();
+        return CommandSettings.Build(builder.Add(set));
     }
 
     private static Source SourceOf(ServeFlag flag, string[] arguments)

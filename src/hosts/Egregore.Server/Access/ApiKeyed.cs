@@ -51,8 +51,8 @@ public static class ApiKeyed
             .Problem(
                 key is not null
                     ? $"The API key of {key.Name} is not for this: its role would be {role}."
-                    : "This needs an API key of this server: open the link that the server printed at its start, or "
-                        + "send Authorization: Bearer KEY.",
+                    : "This needs an API key: send Authorization: Bearer KEY, or add #key=KEY to a page's address. "
+                        + "Keys come from the options ApiKeys and ApiKeysFile. Without any, 'serve' prints a link.",
                 statusCode: key is null ? StatusCodes.Status401Unauthorized : StatusCodes.Status403Forbidden
             )
             .ExecuteAsync(context);

@@ -85,7 +85,7 @@ internal static class InspectApi
         inspect
             .MapGet("/modules/all", async (string? room, MainWorld main, GameRooms rooms) =>
                 Find(room, main, rooms) is { } world
-                    ? Results.Ok(await world.ReadAsync(_ => world.ModuleReports(world.NowMs).ToDictionary()))
+                    ? Results.Ok(await world.ReadAsync(_ => world.ModuleReports(world.NowMs)))
                     : Missing("Nobody is in that room.")
             )
             .WithSummary("The reports of the modules in the server's world, or in a room");

@@ -33,7 +33,7 @@ internal static class WorldStorage
         {
             var setup = new WorldSetup(services.GetRequiredService<Game>(), definition, options, store, threads, log)
             {
-                HostReports = (players, nowMs) => modules.Reports(services, players, nowMs),
+                HostReports = modules.Reports(services),
             };
             return new WorldAuthority(setup, services.GetRequiredService<AuthorityServices>());
         }

@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+using System.Reflection;
 using Egregore.Authority;
 using Egregore.Server.Access;
 using Microsoft.Extensions.Configuration;
@@ -22,8 +24,13 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
     {
         if (section is not null)
             Bind(options, section, prefix, others);
-        if (OptionBounds.Check(options, prefix) is { } problem)
-            throw Error(problem.Message, problem.Key is null ? null : section?.GetSection(problem.Key));
+        if (OptionBounds.Check(options, prefix) is not { } problem)
+            return;
+        var entry = problem.Key is null ? null : section?.GetSection(problem.Key);
+        // A rule between two options can fail for the one that was left alone.
+        throw entry?.Exists() == false
+            ? Error($"{problem.Message}. That is its default: set {prefix}{problem.Key}", entry: null)
+            : Error(problem.Message, entry);
     }
 
     private void Bind(object options, IConfiguration section, string prefix, string[] others)
@@ -53,7 +60,9 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
                 var type = property.PropertyType;
                 property.SetValue(
                     options,
-                    ElementOf(type) is { } element ? ReadList(entry, element, name) : ReadValue(entry, type, name)
+                    ElementOf(type) is { } element
+                        ? ReadList(entry, element, name)
+                        : ReadValue(entry, type, name, BoundsOf(property))
                 );
             }
         }
@@ -78,7 +87,7 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
         return values;
     }
 
-    private object? ReadValue(IConfigurationSection entry, Type type, string name)
+    private object? ReadValue(IConfigurationSection entry, Type type, string name, string bounds = "")
     {
         var plain = Nullable.GetUnderlyingType(type) ?? type;
         var isScalar = plain.IsValueType || plain == typeof(string) || plain == typeof(ApiKey);
@@ -100,7 +109,7 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
         {
             // The exception is dropped, because its message may quote a secret.
             throw Error(
-                Expected(plain) is { } expected ? $"{name} is '{entry.Value}'; it must be {expected}"
+                Expected(plain) is { } expected ? $"{name} is '{entry.Value}'; it must be {expected}{bounds}"
                     : type == typeof(ReadOnlyMemory<byte>) || type == typeof(byte[])
                         ? $"{name} must be written in Base64"
                     : $"{name} cannot be read as {plain.Name}",
@@ -109,13 +118,16 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
         }
     }
 
+    private static string BoundsOf(PropertyInfo property) =>
+        property.GetCustomAttribute<RangeAttribute>() is { } range ? $", {OptionBounds.Describe(range)}" : "";
+
     /// <summary>Describes a type whose values are no secrets. Null for any other.</summary>
     private static string? Expected(Type type) =>
         type.IsEnum ? $"one of {string.Join(", ", Enum.GetNames(type))}"
         : type == typeof(bool) ? "true or false"
         : type == typeof(TimeSpan) ? "a duration, HH:MM:SS"
         : type == typeof(double) || type == typeof(float) ? "a number"
-        : type.IsPrimitive ? $"a whole number of type {type.Name}"
+        : type.IsPrimitive ? "a whole number in plain digits"
         : null;
 
     private EgregoreEnvironmentException Unknown(IConfigurationSection entry, string prefix, string[] known)

@@ -101,10 +101,12 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
             Wake(nowMs);
             return true;
         }
-        catch (Exception e) when (e is JournalStoreException or SchemaRefusedException)
+        // Also a module's CreateWorld: one room must not stop the server.
+        catch (Exception e) when (e is not OutOfMemoryException)
         {
+            var isBug = e is not (JournalStoreException or SchemaRefusedException or EgregoreEnvironmentException);
             if (!wasUnavailable)
-                LogUnavailable(waker.LogOf(Name), e.Message);
+                LogUnavailable(waker.LogOf(Name), e.Message, isBug ? e : null);
             return false;
         }
     }
@@ -213,7 +215,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "cannot be opened, so its players are refused: {Why}")]
-    private static partial void LogUnavailable(ILogger log, string why);
+    private static partial void LogUnavailable(ILogger log, string why, Exception? exception);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "its folder cannot be written: {Why}")]
     private static partial void LogUnmarked(ILogger log, string why);

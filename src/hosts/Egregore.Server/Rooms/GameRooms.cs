@@ -57,8 +57,8 @@ internal sealed partial class GameRooms(
 ) : BackgroundService
 {
     public const int NameMax = 32;
-    private const string PrivatePrefix = "p-";
-    private const string MatchPrefix = "m-";
+    private const string PrivatePrefix = RoomSetup.PrivatePrefix;
+    private const string MatchPrefix = RoomSetup.MatchPrefix;
     private const int CodeLength = 10;
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(1),
         SweepSeldom = TimeSpan.FromSeconds(5);
@@ -122,7 +122,8 @@ internal sealed partial class GameRooms(
     /// <param name="name">Its name, or code.</param>
     /// <param name="address">The client's address: addresses share the quota of new rooms.</param>
     /// <param name="room">The room.</param>
-    public RoomRefusal Find(string name, string address, out GameRoom? room)
+    /// <param name="creates">False: a missing room is unknown.</param>
+    public RoomRefusal Find(string name, string address, out GameRoom? room, bool creates = true)
     {
         room = null;
         if (PlayersMax == 0)
@@ -135,7 +136,7 @@ internal sealed partial class GameRooms(
                 return RoomRefusal.None;
             if (!waker.IsAlone)
                 return RoomRefusal.Elsewhere;
-            return IsMadeByServer(name) ? RoomRefusal.Unknown : Add(name, address, out room);
+            return IsMadeByServer(name) || !creates ? RoomRefusal.Unknown : Add(name, address, out room);
         }
     }
 

@@ -253,7 +253,8 @@ internal static class RoomApi
             _ => Problem(
                 StatusCodes.Status503ServiceUnavailable,
                 "too-many-rooms",
-                "the server has no place for another room from this address"
+                "the server has reached its limit of rooms (RoomsMax), or of rooms from this address "
+                    + "(RoomsPerAddressMax)"
             ),
         };
 

@@ -59,9 +59,7 @@ internal sealed class RoomWaker(
             var setup = new WorldSetup(instance, definition, own, store, schedulers, LogOf(room))
             {
                 ReachableSinceMs = reachableSinceMs,
-                Room = isZone
-                    ? null
-                    : new RoomSetup(GameRooms.IsForMatch(room), GameRooms.IsPrivate(room), seatsChanged),
+                Room = isZone ? null : RoomSetup.Of(room, seatsChanged),
             };
             var world = new WorldAuthority(setup, services);
             world.Start();

@@ -21,10 +21,10 @@ internal sealed class LendCommand : Command
     // Half of a worker's heap may be one run's memory.
     private const int PagesMax = 1_024;
 
-    private readonly Argument<string> _url = new("url")
+    private readonly Argument<string?> _url = new("url")
     {
-        Description = "Address of the server",
-        DefaultValueFactory = _ => "http://127.0.0.1:5170",
+        Description = "Address of the server [default: the option Url]",
+        Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<int> _cores = new("--cores")
     {
@@ -123,7 +123,7 @@ internal sealed class LendCommand : Command
         var cores = result.GetValue(_cores);
         var memory = result.GetValue(_memory);
         if (
-            !Uri.TryCreate(result.GetValue(_url), UriKind.Absolute, out var url)
+            !Uri.TryCreate(result.GetValue(_url) ?? new CommandSettings().Url, UriKind.Absolute, out var url)
             || url.Scheme is not ("http" or "https")
         )
         {

@@ -104,9 +104,21 @@ internal sealed partial class GameReader
             .OfType<IFieldSymbol>()
             .Any(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
 
+    private static bool HasForeignKey(IParameterSymbol field) =>
+        field.GetAttributes().Any(attribute => attribute.AttributeClass?.Name is "Key" or "KeyAttribute");
+
     private IParameterSymbol? KeyOf(INamedTypeSymbol record, ImmutableArray<IParameterSymbol> fields)
     {
         var keys = fields.Where(field => Find(field, "Key") is not null).ToArray();
+        if (keys.Length == 0 && fields.FirstOrDefault(HasForeignKey) is { } foreign)
+        {
+            Fail(
+                GameErrorKind.Key,
+                foreign,
+                "[Key] is ambiguous here, or that of System.ComponentModel.DataAnnotations: write [Egregore.Key]"
+            );
+            return null;
+        }
         if (keys.Length != 1)
         {
             Fail(

@@ -8,7 +8,10 @@ namespace Egregore.Modules;
 /// </summary>
 /// <remarks>
 /// All members are called on the client's thread, and spans are valid until the method returns. Use
-/// <see cref="Host"/> for time, randomness, the network and storage.
+/// <see cref="Host"/> for time, randomness, the network and storage. An exception from <see cref="Start"/> or
+/// <see cref="HandleRequest"/> goes to the caller. Any other is reported in the browser's console or by
+/// <c>GameClient.ModuleFailed</c>, and the client keeps running; a message that caused it is not forwarded. In a
+/// <c>TestWorld</c>, it fails the test.
 /// </remarks>
 public abstract class ClientModule
 {

@@ -5,8 +5,9 @@ namespace Egregore.Modules;
 /// <summary>The part of a <see cref="Module"/> that runs with one world on the server.</summary>
 /// <remarks>
 /// All members are called on the world's thread, between transactions, and must not block: other worlds share that
-/// thread. Times are the server's clock, in milliseconds since the Unix epoch. An exception from
-/// <see cref="Receive"/> is logged and disconnects the sender. An exception from any other member stops the world.
+/// thread. Times are the server's clock, in milliseconds since the Unix epoch. An exception from any member is logged,
+/// and the world and the module keep running. One from <see cref="Receive"/> also disconnects the sender. Nothing is
+/// rolled back: the module's fields and its completed reducer calls stay as they are.
 /// </remarks>
 public abstract class WorldModule
 {
@@ -34,7 +35,9 @@ public abstract class WorldModule
 
     /// <summary>
     /// Returns metrics for the dashboard, as an object that serializes to JSON, or null. Called at most once a second,
-    /// and only while the dashboard is open. The dashboard is public, so include no secrets.
+    /// and only while the dashboard is open. The dashboard is public, so include no secrets. The object is serialized
+    /// at once, on the world's thread. If that or this method throws, the report is left out. The dashboard shows the
+    /// main world; <c>/api/inspect/modules/all?room=NAME</c> has the reports of a room.
     /// </summary>
     public virtual object? Report(long nowMs) => null;
 

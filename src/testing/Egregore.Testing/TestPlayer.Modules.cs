@@ -1,0 +1,85 @@
+using System.Reflection;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Testing;
+
+// What a page does beside reducer calls: queries, and messages of modules.
+public sealed partial class TestPlayer
+{
+    /// <summary>Raised with a module's name and a message from its part on the server.</summary>
+    public event Action<string, ReadOnlyMemory<byte>>? ModuleMessageReceived
+    {
+        add => ClientCore.Modules.MessageReceived += value;
+        remove => ClientCore.Modules.MessageReceived -= value;
+    }
+
+    /// <summary>Raised with a module's name when its client part emits an event for the page.</summary>
+    public event Action<string, ReadOnlyMemory<byte>>? ModuleEmitted
+    {
+        add => ClientCore.Modules.Emitted += value;
+        remove => ClientCore.Modules.Emitted -= value;
+    }
+
+    /// <summary>Sends a message to a module's part on the server, without advancing time.</summary>
+    /// <returns>
+    /// False if the player is not connected, the message has more than 60,000 bytes, or the rate limit is reached.
+    /// </returns>
+    public bool SendToModule(string module, ReadOnlySpan<byte> message)
+    {
+        var isSent = IsConnected && ClientCore.Modules.SendToServer(module, message, Client.NowMs);
+        Client.Flush();
+        return isSent;
+    }
+
+    /// <summary>Calls a module's client part, as a page's <c>world.module(name).request(bytes)</c> does.</summary>
+    /// <exception cref="ArgumentException">The game has no such module, or it has no client part.</exception>
+    public byte[] RequestModule(string module, ReadOnlySpan<byte> request)
+    {
+        var answer = ClientCore.Modules.Request(module, request, Client.NowMs);
+        Client.Flush();
+        return answer;
+    }
+
+    /// <summary>Runs a <c>[Query]</c> of the game or of a module on the rows that this player has.</summary>
+    /// <typeparam name="TResult">The method's return type.</typeparam>
+    /// <param name="name">The method's name, such as <c>Winner</c>.</param>
+    /// <param name="arguments">One for each parameter, of exactly its type.</param>
+    /// <exception cref="ArgumentException">There is no such query, or it has other types.</exception>
+    public TResult Query<TResult>(string name, params object?[] arguments)
+    {
+        var query = ClientCore.World.Queries.FirstOrDefault(query => Plain(query.Name) == Plain(name))
+            ?? throw new ArgumentException($"{ClientCore.World.Name} has no query {name}.", nameof(name));
+        var types = query.GetType().GenericTypeArguments;
+        var parameters = types[0].GetConstructors()[0].GetParameters().Select(one => one.ParameterType).ToArray();
+        var value = types[1].GetProperty("Value")!;
+        if (parameters.Length != arguments.Length || !parameters.Zip(arguments, Accepts).All(fits => fits))
+        {
+            var expected = string.Join(", ", parameters.AsEnumerable());
+            throw new ArgumentException($"The query {name} takes ({expected}).", nameof(arguments));
+        }
+
+        if (!value.PropertyType.IsAssignableTo(typeof(TResult)))
+            throw new ArgumentException($"The query {name} returns {value.PropertyType}, not {typeof(TResult)}.");
+        var ask = typeof(TestPlayer)
+            .GetMethod(nameof(Ask), BindingFlags.NonPublic | BindingFlags.Instance)!
+            .MakeGenericMethod(types)
+            .CreateDelegate<Func<QueryDefinition, object, object>>(this);
+        return (TResult)value.GetValue(ask(query, Activator.CreateInstance(types[0], arguments)!))!;
+
+        static string Plain(string name) => name.Replace("_", "", StringComparison.Ordinal).ToUpperInvariant();
+
+        static bool Accepts(Type type, object? argument) =>
+            argument is null
+                ? !type.IsValueType || Nullable.GetUnderlyingType(type) is not null
+                : type.IsInstanceOfType(argument);
+    }
+
+    private TAnswer Ask<TArguments, TAnswer>(QueryDefinition query, object arguments)
+        where TArguments : class, IFlatTable<TArguments>
+        where TAnswer : class, IFlatTable<TAnswer>
+    {
+        var error = TAnswer.TryRead(query.Ask(ClientCore.Cache.Db, ((TArguments)arguments).ToArray()), out var answer);
+        return answer ?? throw new InvalidOperationException($"The result of {query.Name} is invalid: {error}.");
+    }
+}
