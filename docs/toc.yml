@@ -7,6 +7,8 @@
       href: start/first-game.md
     - name: Write a game
       href: guides/game.md
+    - name: Run a game loop
+      href: guides/game-loop.md
     - name: Write a client
       href: guides/client.md
     - name: Test a game

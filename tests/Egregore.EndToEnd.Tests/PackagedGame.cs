@@ -17,6 +17,25 @@ public sealed class PackagedGame : IAsyncLifetime, IDisposable
 
             [Table] public partial record Trap([Key] int Id);
 
+            [Table(Durable = false)] public partial record Bat([Key] int Id, [Smooth] Position At);
+
+            [Event] public partial record BatWoke(int Id, long AtMs);
+
+            [Reducer(EveryMs = 50)]
+            private void Fly(ReducerContext ctx)
+            {
+                foreach (var bat in Bats.Rows)
+                    Bats.Put(bat with { At = bat.At with { X = bat.At.X + 100 } });
+            }
+
+            [Reducer]
+            private void Wake(ReducerContext ctx, int count)
+            {
+                for (var id = 0; id < count; id++)
+                    Bats.Put(new(id, default));
+                ctx.Emit(new BatWoke(count - 1, ctx.WorldTimeMs));
+            }
+
             protected override void OnJoin(ReducerContext ctx)
             {
                 if (Traps.Count > 0)

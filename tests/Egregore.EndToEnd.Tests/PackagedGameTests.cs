@@ -86,6 +86,39 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
     }
 
     [Fact]
+    public async Task A_page_gets_typed_events_and_draws_smoothed_rows_between_two_runs_of_the_loop()
+    {
+        Assert.Contains(
+            "onBatWoke(listener: (event: Game.BatWoke) => void): () => void;",
+            await File.ReadAllTextAsync(Path.Combine(game.Maker.Game, "new/folder/game.d.ts")),
+            Ordinal
+        );
+        using var server = await ServerProcess.StartAsync(game.Library);
+        await using var ada = await JoinAsync(server);
+        var seen = await ada.Page.EvaluateAsync<int[]>(
+            """
+            async () => {
+              const woke = await new Promise((resolve) => (world.onBatWoke(resolve), world.wake(100)));
+              const ageMs = world.timeMs - Number(woke.atMs);
+              const xs = [];
+              await new Promise((resolve) =>
+                world.onFrame(() => {
+                  const { x } = world.bats.get(woke.id).at;
+                  if (x > 2000 && xs.push(x) === 200) resolve();
+                }),
+              );
+              const moved = xs.filter((x, i) => x > xs[i - 1] && x % 100 !== 0).length;
+              return [world.bats.size, Math.round(ageMs), moved];
+            }
+            """
+        );
+        Assert.Equal(100, seen[0]);
+        Assert.InRange(seen[1], -250, 1_000);
+        // Without interpolation, it would be 0. A stall of the machine may cost some frames.
+        Assert.InRange(seen[2], 180, 199);
+    }
+
+    [Fact]
     public async Task An_exception_in_a_prediction_reaches_the_console()
     {
         using var server = await ServerProcess.StartAsync(game.Library);

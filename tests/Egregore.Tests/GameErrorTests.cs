@@ -32,6 +32,7 @@ public sealed class GameErrorTests
         "[Table] public partial record A([Key] int Id) { public int |X { get; init; } }"
     )]
     [InlineData("EGGAME004", "no field names", "[Table] public partial record |Coin(int Id);")]
+    [InlineData("EGGAME004", "use int or long", "[Table] public partial record Coin([Key(Auto = true)] byte |Id);")]
     [InlineData("EGGAME004", "two fields name", "[Table] public partial record Coin([Key] int Id, [Key] int |X);")]
     [InlineData("EGGAME004", "float cannot be a key", "[Table] public partial record Coin([Key] float |Id);")]
     [InlineData(
@@ -122,6 +123,17 @@ public sealed class GameErrorTests
     public void A_method_is_no_reducer(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
+    [InlineData("EGGAME014", "EveryMs is 9;", "[Reducer(EveryMs = 9)] void |Tick(ReducerContext ctx) { }")]
+    [InlineData("EGGAME014", "10 to 86400000", "[Reducer(EveryMs = 86_400_001)] void |Tick(ReducerContext ctx) { }")]
+    [InlineData("EGGAME014", "no caller", "[Reducer(EveryMs = 10)] void |Tick(ReducerContext ctx, int x) { }")]
+    [InlineData("EGGAME014", "Predicted", "[Reducer(EveryMs = 10, Predicted = true)] void |T(ReducerContext ctx) { }")]
+    [InlineData("EGGAME015", "X cannot be", "[Table] public partial record A([Key] int Id, [Smooth] long |X);")]
+    [InlineData("EGGAME015", "X cannot be", "[Table] public partial record A([Key] int Id, [Smooth] Position? |X);")]
+    [InlineData("EGGAME015", "X cannot be", "[Table] public partial record A([Key] int Id, [Smooth] PeerId |X);")]
+    [InlineData("EGGAME015", "not the key", "[Table] public partial record A([Key, Smooth] int |Id);")]
+    [InlineData("EGGAME003", "partial record Bang(", "[Event] public record |Bang(int X);")]
+    [InlineData("EGGAME003", "X would not be sent", "[Event] public partial record A() { public int |X; }")]
+    [InlineData("EGGAME005", "cannot be stored or sent", "[Event] public partial record A(object |X);")]
     [InlineData("EGGAME013", "the type of its answer", "[Query] void |Best() { }")]
     [InlineData("EGGAME013", "not static", "[Query] static int |Best() => 1;")]
     [InlineData("EGGAME013", "not static", "[Query] T |Best<T>() => default!;")]

@@ -125,7 +125,7 @@ public sealed class JournalTests
         world.Act(world.Open(1), 1, "put-item", World.Item(1, 1));
         world.Persist();
         var group = world.Store.Groups[1];
-        group[4] = JournalFormat.VersionWithRandomKeys + 1;
+        group[4] = JournalFormat.VersionWithReads + 1;
         SHA256.HashData(group.AsSpan(..^JournalFormat.HashBytes), group.AsSpan(^JournalFormat.HashBytes..));
         AssertRefusedAsNewer(world);
     }

@@ -77,13 +77,14 @@ export function join(options?: JoinOptions): Promise<World>;
  */
 export function find(player: string): Promise<{ room: string | null } | null>;
 
-/** The world as a page sees it. The game's tables, reducers and queries are members, too. */
+/** The world as a page sees it. The game's tables, reducers, queries and events are members, too. */
 export interface World
   extends
     Members,
     Omit<Tables, keyof Members | 'then'>,
     Omit<Reducers, keyof Members | 'then' | keyof Tables>,
-    Omit<Queries, keyof Members | 'then' | keyof Tables | keyof Reducers> {}
+    Omit<Queries, keyof Members | 'then' | keyof Tables | keyof Reducers>,
+    Omit<Events, keyof Members | keyof Tables | keyof Reducers | keyof Queries> {}
 
 /** The members that every world has. */
 export interface Members {
@@ -97,6 +98,10 @@ export interface Members {
   readonly reducers: Reducers;
   /** All queries, including any whose name collides with another member. */
   readonly queries: Queries;
+  /** The `on…` functions of all events, including any whose name collides with another member. */
+  readonly events: Events;
+  /** The estimated time of the server in this frame, in milliseconds since the Unix epoch, as in `ctx.WorldTimeMs`. */
+  readonly timeMs: number;
   /** The local player, predicted ahead of the server. */
   readonly me: Player;
   /** The visible players, the local player first. */
@@ -293,6 +298,9 @@ export interface Reducers {}
 
 /** The game's queries. They run synchronously in the page's own .NET, on the cached rows. */
 export interface Queries {}
+
+/** The game's events: `onBang` for `[Event] record Bang`. Each returns a function that unsubscribes. */
+export interface Events {}
 
 /** The input of the game's motion. */
 export interface Input {}

@@ -4,7 +4,7 @@ using Egregore.Wire;
 
 namespace Egregore.Authority;
 
-// Deltas that do not fit a connection's send queue wait here, in order, and go out as the client reads.
+// Deltas and events that do not fit a connection's send queue wait here, in order, and go out as the client reads.
 internal sealed partial class WorldAuthority
 {
     private const int StalledMs = 10_000;
@@ -15,10 +15,10 @@ internal sealed partial class WorldAuthority
     private readonly List<Session> _backlogged = [];
     private long _backlogBytes;
 
-    /// <summary>Keeps a Delta back if earlier ones wait or the send queue is filling up.</summary>
-    private bool TryDefer(Session session, ReadOnlySpan<byte> delta)
+    /// <summary>Keeps a Delta or an event back if earlier ones wait or the send queue is filling up.</summary>
+    private bool TryDefer(Session session, Kind kind, ReadOnlySpan<byte> payload)
     {
-        if (session.Connection is not { IsClosing: false } connection)
+        if (kind is not (Kind.Delta or Kind.Event) || session.Connection is not { IsClosing: false } connection)
             return false;
         if (session.Backlog is not { } backlog)
         {
@@ -28,9 +28,9 @@ internal sealed partial class WorldAuthority
             _backlogged.Add(session);
         }
 
-        backlog.Deltas.Enqueue(delta.ToArray());
-        backlog.Bytes += delta.Length;
-        _backlogBytes += delta.Length;
+        backlog.Messages.Enqueue((kind, payload.ToArray()));
+        backlog.Bytes += payload.Length;
+        _backlogBytes += payload.Length;
         if (_backlogBytes > _options.BacklogBytesMax)
             CutOff(_backlogged.MaxBy(other => other.Backlog!.Bytes)!, "the world is over BacklogBytesMax");
         return true;
@@ -48,20 +48,20 @@ internal sealed partial class WorldAuthority
                 budget > 0
                 && session.Connection is { } connection
                 && HasRoom(connection)
-                && backlog.Deltas.TryDequeue(out var delta)
+                && backlog.Messages.TryDequeue(out var message)
             )
             {
-                session.Send(Kind.Delta, delta);
-                budget -= delta.Length;
-                backlog.Bytes -= delta.Length;
-                _backlogBytes -= delta.Length;
+                session.Send(message.Kind, message.Payload);
+                budget -= message.Payload.Length;
+                backlog.Bytes -= message.Payload.Length;
+                _backlogBytes -= message.Payload.Length;
                 backlog.ProgressMs = nowMs;
             }
 
             // A send is one piece, which a slow link takes long to finish: small backlogs get more time.
             var waiting = backlog.Bytes + (session.Connection?.BytesWaiting ?? 0);
             var patienceMs = waiting > _options.SendQueueBytesMax ? StalledMs : _options.IdleSeconds * 1000L;
-            if (backlog.Deltas.Count == 0)
+            if (backlog.Messages.Count == 0)
                 DropBacklog(session);
             else if (nowMs - backlog.ProgressMs > patienceMs)
                 CutOff(session, "the client does not read");

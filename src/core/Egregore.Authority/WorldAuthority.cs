@@ -187,6 +187,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             // Clients subscribe to every table. A subscription that is being changed counts twice.
             SubscriptionsPerSessionMax = Math.Min(ushort.MaxValue, 64 + (2 * setup.Definition.Tables.Count())),
             ResumeWithinMs = _options.ResumeSeconds * 1000L,
+            // Loops run in the server's ticks, so the time between two of these is not a delay.
+            LoopCatchUpMsMax = Math.Max(new TruthOptions().LoopCatchUpMsMax, 2_000 / _options.TickRateHz),
             RandomSecret = random.NextBytes(32),
         };
         var world = WorldRecovery.Open(setup.Definition, setup.Store, new TruthOutput(this), options);
@@ -434,7 +436,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload)
         {
-            if (host._sessions.Find(session) is { } found && !(kind == Kind.Delta && host.TryDefer(found, payload)))
+            if (host._sessions.Find(session) is { } found && !host.TryDefer(found, kind, payload))
                 host.Send(found, kind, payload);
         }
 

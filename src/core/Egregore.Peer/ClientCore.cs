@@ -53,6 +53,7 @@ public sealed class ClientCore
         Name = name;
         World = world;
         Cache = new ClientCache(world, Self, options.Cache);
+        Events = new GameEvents(world);
         var crowd = UncompressedStates.Of(Rules);
         Server = new ServerSession(this);
         Pacer = new RequestPacer(this);
@@ -111,6 +112,9 @@ public sealed class ClientCore
 
     /// <summary>The subscribed rows, with the player's predicted calls applied.</summary>
     public ClientCache Cache { get; }
+
+    /// <summary>The events that the game's reducers emit.</summary>
+    public GameEvents Events { get; }
 
     /// <summary>The mesh, for its metrics, its shared state and its gossip.</summary>
     public MeshNode Mesh { get; }

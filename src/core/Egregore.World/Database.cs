@@ -34,6 +34,12 @@ public sealed class Database
     /// <summary>Told of each row that a reducer writes or replaces; throws where it may not.</summary>
     internal Action<Table, object>? Guard { get; set; }
 
+    /// <summary>Whether a row belongs to this zone; null if the world has no zones.</summary>
+    internal Func<Table, object, bool>? IsLocal { get; set; }
+
+    /// <summary>Records the reads of non-durable tables while a reducer runs on the server; otherwise null.</summary>
+    internal ReadLog? Reads { get; set; }
+
     /// <summary>The world time of the reducer that runs.</summary>
     internal long ReducerTimeMs { get; set; }
 
@@ -138,6 +144,8 @@ public sealed class Database
     }
 
     internal Table? Find(uint id) => _byId.GetValueOrDefault(id);
+
+    internal Table? FindDurable(uint id) => Find(id) is { Definition.IsDurable: true } table ? table : null;
 
     /// <summary>Opens a transaction; writes are logged until it ends.</summary>
     internal void Begin(in TransactionLimits limits)

@@ -10,7 +10,7 @@ namespace Egregore.World;
 public interface ITruthOutput
 {
     /// <summary>
-    /// A message for a session: the payload of an envelope of that kind (ActionResult, Delta, Refusal).
+    /// A message for a session: the payload of an envelope of that kind (ActionResult, Delta, Event, Refusal).
     /// </summary>
     /// <param name="session">Its number; it may have gone meanwhile.</param>
     /// <param name="kind">The envelope's kind.</param>
@@ -22,7 +22,7 @@ public interface ITruthOutput
     /// </summary>
     void ReducerFailed(string reducer, Exception exception);
 
-    /// <summary>A scheduled reducer or OnLeave was rejected. It has no caller to tell, and is not run again.</summary>
+    /// <summary>A scheduled call, a run of a loop or OnLeave was rejected. It has no caller to tell.</summary>
     void ReducerRejected(string reducer, string reason) { }
 
     /// <summary>What a reducer noted of a session's action, for the host's detectors.</summary>

@@ -112,7 +112,9 @@ public static class JournalReplay
                 return;
             }
             var name = System.Text.Encoding.UTF8.GetString(record.Reducer);
+            ReadLog.Load(record.Reads, Db);
             var wrong = Execute(record, name);
+            ReadLog.Load(default, Db);
             if (wrong is null)
             {
                 return;
@@ -134,7 +136,7 @@ public static class JournalReplay
             var changes = record.ReadChanges();
             while (changes.MoveNext())
             {
-                var table = Db.Find(changes.Table);
+                var table = Db.FindDurable(changes.Table);
                 _ = changes.IsDelete ? table?.TryDeleteBytes(changes.Key) : table?.TryPutBytes(changes.Row);
             }
         }

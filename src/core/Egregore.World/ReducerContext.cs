@@ -13,7 +13,7 @@ namespace Egregore;
 /// A reducer must be deterministic, so it reads nothing else. The server, client-side prediction and replays all run
 /// the same code.
 /// </remarks>
-public sealed class ReducerContext
+public sealed partial class ReducerContext
 {
     [ThreadStatic]
     private static ReducerContext? _s_current;

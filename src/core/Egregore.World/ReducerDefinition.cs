@@ -23,6 +23,9 @@ public abstract class ReducerDefinition
     /// <summary>Whether only truth may start it (lifecycle and scheduled reducers).</summary>
     public bool IsInternal { get; private protected set; }
 
+    /// <summary>The period of a game loop, in milliseconds; 0 for other reducers.</summary>
+    public int EveryMs { get; private set; }
+
     /// <summary>What the schema says of its arguments; null for lifecycle reducers, which have none.</summary>
     public abstract TableSchema? Arguments { get; }
 
@@ -40,6 +43,17 @@ public abstract class ReducerDefinition
     {
         IsInternal = true;
         return this;
+    }
+
+    /// <summary>Makes it a game loop: the server runs it without arguments, and clients cannot call it.</summary>
+    /// <param name="periodMs">10 to 86,400,000 milliseconds.</param>
+    /// <exception cref="ArgumentException">The period is out of range.</exception>
+    public ReducerDefinition Every(int periodMs)
+    {
+        EveryMs = periodMs is >= 10 and <= 86_400_000
+            ? periodMs
+            : throw new ArgumentException($"EveryMs of {Name} is {periodMs}; it must be 10 to 86,400,000.");
+        return Internal();
     }
 
     /// <summary>The arguments' object, or null where the bytes are not this reducer's argument table.</summary>

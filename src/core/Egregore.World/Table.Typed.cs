@@ -33,13 +33,31 @@ public sealed class Table<TRow, TKey> : Table
     }
 
     /// <inheritdoc/>
-    public override int Count => _rows.Count;
+    public override int Count
+    {
+        get
+        {
+            // The journal stores the count of every non-durable table that a reducer has opened.
+            _ = Reads;
+            return _rows.Count + UnreadCount;
+        }
+    }
 
     /// <inheritdoc/>
-    public override IEnumerable<object> Objects => _rows;
+    public override IEnumerable<object> Objects => Rows;
 
     /// <summary>All rows, in ascending key order.</summary>
-    public OrderedMap<TKey, TRow> Rows => _rows;
+    public OrderedMap<TKey, TRow> Rows
+    {
+        get
+        {
+            Reads?.NoteAll();
+            return _rows;
+        }
+    }
+
+    /// <summary>Null unless the table is not durable, and a reducer is running on the server.</summary>
+    private TableReads<TRow, TKey>? Reads => Typed.IsDurable ? null : Database.Reads?.Of(this, _rows);
 
     internal TableDefinition<TRow, TKey> Typed { get; }
 
@@ -53,21 +71,44 @@ public sealed class Table<TRow, TKey> : Table
     internal Dictionary<TKey, TRow?>? Touched { get; set; }
 
     /// <summary>The row of a key, or null.</summary>
-    public TRow? Find(TKey key) => _rows.Find(key);
+    public TRow? Find(TKey key)
+    {
+        var row = _rows.Find(key);
+        Reads?.Note(key, row);
+        return row;
+    }
 
     /// <summary>Whether a key has a row.</summary>
-    public bool Contains(TKey key) => _rows.Find(key) is not null;
+    public bool Contains(TKey key) => Find(key) is not null;
 
-    /// <summary>Adds a row.</summary>
+    /// <summary>Adds a row. With <c>[Key(Auto = true)]</c>, a row whose key is 0 gets the next key.</summary>
+    /// <returns>The row as it was added.</returns>
     /// <exception cref="ReducerRejectedException">A row with this key already exists.</exception>
-    public void Insert(TRow row)
+    public TRow Insert(TRow row)
     {
+        if (Typed.HasAutoKey && _key(row).CompareTo(default!) == 0)
+        {
+            row = WithNextKey(row);
+        }
         var key = _key(row);
-        if (_rows.Find(key) is not null)
+        if (Find(key) is not null)
         {
             throw new ReducerRejectedException($"{Typed.Name}: there is a row with this key already");
         }
         Write(key, null, row);
+        return row;
+    }
+
+    private TRow WithNextKey(TRow row)
+    {
+        var counters = Database.Table(Typed.Counters!);
+        var last = counters.Find(Typed.Id)?.Last ?? 0;
+        do
+        {
+            row = Typed.WithKey!(row, ++last);
+        } while (Contains(_key(row)));
+        counters.Put(new KeyCounter { Owner = Typed.Id, Last = last });
+        return row;
     }
 
     /// <summary>Replaces the row with the same key.</summary>
@@ -75,8 +116,7 @@ public sealed class Table<TRow, TKey> : Table
     public void Update(TRow row)
     {
         var key = _key(row);
-        var before = _rows.Find(key)
-            ?? throw new ReducerRejectedException($"{Typed.Name}: there is no row with this key");
+        var before = Find(key) ?? throw new ReducerRejectedException($"{Typed.Name}: there is no row with this key");
         Write(key, before, row);
     }
 
@@ -84,13 +124,13 @@ public sealed class Table<TRow, TKey> : Table
     public void Put(TRow row)
     {
         var key = _key(row);
-        Write(key, _rows.Find(key), row);
+        Write(key, Find(key), row);
     }
 
     /// <summary>Deletes a key's row; false when there was none.</summary>
     public bool Delete(TKey key)
     {
-        var before = _rows.Find(key);
+        var before = Find(key);
         if (before is null)
         {
             return false;
@@ -108,7 +148,7 @@ public sealed class Table<TRow, TKey> : Table
         {
             if (candidate.Name == index && candidate is TableIndex<TRow, TKey, TIndex> typed)
             {
-                return typed.Rows(value);
+                return Read(typed.Rows(value));
             }
         }
         throw new ArgumentException($"Table {Typed.Name} has no index {index} of {typeof(TIndex)}.", nameof(index));
@@ -117,7 +157,19 @@ public sealed class Table<TRow, TKey> : Table
     /// <summary>The rows in one interest management cell, in ascending key order.</summary>
     /// <exception cref="InvalidOperationException">The table's rows have no cells.</exception>
     public OrderedMap<TKey, TRow> InCell(Cell cell) =>
-        (_cells ?? throw new InvalidOperationException($"Table {Typed.Name} has no cells.")).Rows(cell);
+        Read((_cells ?? throw new InvalidOperationException($"Table {Typed.Name} has no cells.")).Rows(cell));
+
+    /// <summary>
+    /// Whether a row belongs to the zone in which the reducer runs. Writing any other row rejects the call. Always true
+    /// in a game without zones, and in a prediction.
+    /// </summary>
+    public bool IsLocal(TRow row) => Database.IsLocal?.Invoke(this, row) ?? true;
+
+    private OrderedMap<TKey, TRow> Read(OrderedMap<TKey, TRow> rows)
+    {
+        Reads?.Note(rows);
+        return rows;
+    }
 
     /// <summary>
     /// Returns the table's recent deletions, for movement validation. Tracking starts with the first call.

@@ -27,6 +27,9 @@ public abstract class Table
 
     internal Database Database { get; }
 
+    /// <summary>In a replay: the rows of a non-durable table that the reducer counted, but did not read.</summary>
+    internal int UnreadCount { get; set; }
+
     /// <summary>Where a client's copy is complete; null on truth: everywhere.</summary>
     internal KnownArea[]? Known { get; set; }
 

@@ -34,6 +34,15 @@ public abstract class TableDefinition
     /// <summary>Whether no peer sees any row.</summary>
     public bool IsHidden { get; private protected set; }
 
+    /// <summary>Whether rows are stored in the journal. If not, the table is empty after a restart.</summary>
+    public bool IsDurable { get; private protected set; } = true;
+
+    /// <summary>Whether inserting a row with the key 0 assigns a key.</summary>
+    public bool HasAutoKey { get; private protected set; }
+
+    /// <summary>The schema's names of the fields that clients interpolate.</summary>
+    public IReadOnlyList<string> SmoothFields { get; private protected set; } = [];
+
     /// <summary>Names of the secondary indexes, in the order of their registration.</summary>
     public abstract IReadOnlyList<string> IndexNames { get; }
 
@@ -46,6 +55,9 @@ public abstract class TableDefinition
     /// <summary>Whether the game allows peers to see rows that were stored as private.</summary>
     internal bool IsDeclaredPublic { get; private protected set; }
 
+    /// <summary>For a table with automatic keys: the table with its counter, which is as durable as it is.</summary>
+    internal TableDefinition<KeyCounter, uint>? Counters { get; set; }
+
     internal int Ordinal { get; }
 
     internal bool Frozen { get; set; }
@@ -54,6 +66,9 @@ public abstract class TableDefinition
     internal bool IsSystem { get; init; }
 
     internal abstract Table Create(Database database);
+
+    /// <summary>Whether a change replaces a row, and gives a smoothed field another value.</summary>
+    internal abstract bool ChangesSmoothField(in RowChange change);
 
     internal static uint Fnv(string name)
     {
@@ -77,6 +92,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
 {
     private readonly List<string> _indexNames = [];
     private readonly List<Func<TableIndex<TRow, TKey>>> _indexes = [];
+    private Func<TRow, TRow, bool>? _differs;
 
     internal TableDefinition(string name, int ordinal, Func<TRow, TKey> key, KeyCodec<TKey> codec)
         : base(name, ordinal, TRow.Schema)
@@ -100,12 +116,20 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// <inheritdoc/>
     public override IReadOnlyList<string> IndexNames => _indexNames;
 
+    /// <summary>
+    /// Takes an earlier row, a later row, a fraction from 0 to 1 and the current row. Returns the current row with the
+    /// smoothed fields that lie between the first two. Null if the table has no such fields.
+    /// </summary>
+    public Func<TRow, TRow, double, TRow, TRow>? Blend { get; private set; }
+
     internal override string KeyType => typeof(TKey).Name;
 
     /// <summary>The area-of-interest cell of a row, or null.</summary>
     internal Func<TRow, Cell>? CellOf { get; private set; }
 
     internal Func<PeerId, TRow, Database, bool>? Visible { get; private set; }
+
+    internal Func<TRow, long, TRow>? WithKey { get; private set; }
 
     internal TableDefinition[] VisibleDependsOn { get; private set; } = [];
 
@@ -180,6 +204,44 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         IsDeclaredPublic = true;
         return this;
     }
+
+    /// <summary>Makes <see cref="Table{TRow, TKey}.Insert"/> assign a key to rows whose key is 0.</summary>
+    /// <param name="withKey">Copies a row, with a key that it derives from a number of 1 or more.</param>
+    public TableDefinition<TRow, TKey> AutoKey(Func<TRow, long, TRow> withKey)
+    {
+        Open();
+        (HasAutoKey, WithKey) = (true, withKey);
+        return this;
+    }
+
+    /// <summary>Keeps the rows in memory only.</summary>
+    public TableDefinition<TRow, TKey> NotDurable()
+    {
+        Open();
+        IsDurable = false;
+        return this;
+    }
+
+    /// <summary>Declares the fields that clients interpolate.</summary>
+    /// <param name="fields">Their names in the schema.</param>
+    /// <param name="differs">Whether two rows differ in one of them.</param>
+    /// <param name="blend">See <see cref="Blend"/>.</param>
+    public TableDefinition<TRow, TKey> Smooth(
+        string[] fields,
+        Func<TRow, TRow, bool> differs,
+        Func<TRow, TRow, double, TRow, TRow> blend
+    )
+    {
+        Open();
+        (SmoothFields, _differs, Blend) = (fields, differs, blend);
+        return this;
+    }
+
+    /// <summary>Whether two rows differ in a smoothed field.</summary>
+    public bool DiffersSmoothly(TRow before, TRow after) => _differs?.Invoke(before, after) == true;
+
+    internal override bool ChangesSmoothField(in RowChange change) =>
+        _differs is not null && change is { Before: TRow before, After: TRow after } && _differs(before, after);
 
     internal override Table Create(Database database)
     {

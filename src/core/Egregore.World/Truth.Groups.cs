@@ -45,16 +45,8 @@ public sealed partial class Truth
         TakeBack(group);
         group.Head.CopyTo(_head);
         NextGroup = group.Number + 1;
-        DurableTransaction = group.FirstTransaction + (ulong)group.Transactions - 1;
         Counters.Groups++;
-        foreach (var change in group.Changes)
-        {
-            _publisher.Record(DurableTransaction, change);
-            foreach (var watch in _watches)
-            {
-                watch.Record(change);
-            }
-        }
+        Publish(group.LastTransaction, group.Changes, group.Events, group.SmoothTimeMs);
         foreach (var pending in group.Answers)
         {
             switch (pending.Kind)
@@ -84,7 +76,7 @@ public sealed partial class Truth
         TakeBack(group);
         Database.Undo(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_open.Changes));
         Database.Undo(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(group.Changes));
-        Counters.Undone += _open.Transactions + group.Transactions;
+        Counters.Undone += (long)(Transaction - DurableTransaction);
         Transaction = DurableTransaction;
         ReadOwnerships();
         _publisher.Undone();

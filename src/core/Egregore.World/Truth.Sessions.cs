@@ -8,11 +8,7 @@ namespace Egregore.World;
 /// <content>Sessions, subscriptions and the tick.</content>
 public sealed partial class Truth
 {
-    // A call that is later than this sees the present, so that a loop does not make up for a pause.
-    private const int CatchUpMsMax = 250;
-
     private readonly List<RowChange> _inFlight = [];
-    private int _scheduledLeft;
 
     /// <summary>
     /// Opens a session for a peer whose identity the host has proved, or resumes one of the same peer. With
@@ -147,22 +143,7 @@ public sealed partial class Truth
         return code;
     }
 
-    /// <summary>
-    /// When the next scheduled reducer is due, milliseconds since the Unix epoch; null: none is planned.
-    /// </summary>
-    public long? NextCallMs
-    {
-        get
-        {
-            foreach (var call in Db.Table(Definition.Scheduled).Rows)
-            {
-                return call.At;
-            }
-            return null;
-        }
-    }
-
-    /// <summary>Runs scheduled reducers that are due and ends sessions that were not resumed.</summary>
+    /// <summary>Runs the scheduled calls and loops that are due, and ends sessions that were not resumed.</summary>
     public void Tick(long nowMs)
     {
         _scheduledLeft = _options.ScheduledPerTickMax;
@@ -179,26 +160,6 @@ public sealed partial class Truth
     }
 
     /// <summary>
-    /// Advances the world's time, and runs each call on the way at the time for which it was scheduled. A reducer that
-    /// schedules itself therefore keeps its period, however the ticks fall.
-    /// </summary>
-    private void RunDue(long nowMs)
-    {
-        var untilMs = Math.Max(WorldTimeMs, nowMs - LagMs);
-        foreach (var call in Db.Table(Definition.Scheduled).Rows)
-        {
-            if (call.At > untilMs || _scheduledLeft == 0 || _open.Length > _options.GroupBytesMax)
-            {
-                break;
-            }
-            _scheduledLeft--;
-            WorldTimeMs = call.At < untilMs - CatchUpMsMax ? untilMs : Math.Max(WorldTimeMs, call.At);
-            RunScheduled(call);
-        }
-        WorldTimeMs = untilMs;
-    }
-
-    /// <summary>
     /// Sends what became durable since the last flush to its subscribers, one batch a session. Once a tick.
     /// </summary>
     public void Flush()
@@ -211,6 +172,7 @@ public sealed partial class Truth
         _inFlight.AddRange(_open.Changes);
         _publisher.Flush(DurableTransaction, _inFlight);
         _inFlight.Clear();
+        SendEvents();
     }
 
     private void RunScheduled(ScheduledCall call)

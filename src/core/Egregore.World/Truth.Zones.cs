@@ -58,6 +58,7 @@ public sealed partial class Truth
         ReadOwnerships();
         _executed = splits ? PlaceCalls : null;
         Db.Guard = Guard;
+        Db.IsLocal = IsLocal;
         // Ghosts from beyond a border may have left meanwhile; their zones will report them again.
         var ghosts = Moved.Rows.Where(moved => moved is { Zone.Length: > 0, Parcel.Length: 0 });
         Mirror(
@@ -279,27 +280,29 @@ public sealed partial class Truth
     /// <summary>What is beyond a border has a truth of its own.</summary>
     private void Guard(Table table, object row)
     {
-        var home = Map.Here;
-        _isBeyondGivenAway = false;
-        if (table.CellOf(row) is { } cell)
-        {
-            home = Map.Of(cell);
-            _isBeyondGivenAway = Map.OutsideSquare(Map.Here, cell) == 0;
-        }
-        else if (
-            table.OwnerOf(row) is { } owner
-            && Moved.Find(owner) is { } moved
-            && ZoneId.TryParse(moved.Zone, out var there)
-        )
-        {
-            home = there;
-        }
+        var home = HomeOf(table, row);
+        _isBeyondGivenAway = table.CellOf(row) is { } cell && Map.OutsideSquare(Map.Here, cell) == 0;
         if (home != Map.Here)
         {
             _beyond = home;
             throw new ReducerRejectedException("This reaches over a border inside the world. Go on a little.");
         }
     }
+
+    private bool IsLocal(Table table, object row)
+    {
+        var isLocal = HomeOf(table, row) == Map.Here;
+        Db.Reads?.NoteIsLocal(isLocal);
+        return isLocal;
+    }
+
+    private ZoneId HomeOf(Table table, object row) =>
+        table.CellOf(row) is { } cell ? Map.Of(cell)
+        : table.OwnerOf(row) is { } owner
+        && Moved.Find(owner) is { } moved
+        && ZoneId.TryParse(moved.Zone, out var there)
+            ? there
+        : Map.Here;
 
     private void Note(PeerId player, uint number, string zone, ReadOnlyMemory<byte> handoff, bool isRefused = false) =>
         ((Table)Moved).Put(

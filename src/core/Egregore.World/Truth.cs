@@ -48,7 +48,13 @@ public sealed partial class Truth
         _output = output;
         _limits = new TransactionLimits(options.RowChangesMax, options.RowSizeBytesMax);
         _random = new SecretRandom(options.RandomSecret);
-        _context = new ReducerContext(db) { RandomSource = _random.NextUInt64 };
+        _context = new ReducerContext(db)
+        {
+            RandomSource = _random.NextUInt64,
+            Events = [],
+            EventBytesMax = options.EventBytesMax,
+        };
+        _loops = [.. db.Definition.Reducers.Where(reducer => reducer.EveryMs > 0).Select(reducer => new Loop(reducer))];
         States = new PeerStates(db.Definition.Motion);
         Transaction = state.Transaction;
         DurableTransaction = state.Transaction;
@@ -81,7 +87,7 @@ public sealed partial class Truth
     /// <summary>The last transaction executed.</summary>
     public ulong Transaction { get; private set; }
 
-    /// <summary>The last transaction that is durable.</summary>
+    /// <summary>The last transaction that cannot be undone: it is in the journal, or needs no record there.</summary>
     public ulong DurableTransaction { get; private set; }
 
     /// <summary>Milliseconds since the Unix epoch; the largest time handed in so far, less its lag.</summary>
@@ -257,7 +263,7 @@ public sealed partial class Truth
             text = $"arguments take at most {_options.ArgumentBytesMax} bytes";
             return RefusalCode.TooLarge;
         }
-        if (_open.Length > _options.GroupBytesMax)
+        if (IsJournalBehind)
         {
             text = "the journal does not keep up";
             return RefusalCode.Overloaded;
@@ -270,9 +276,9 @@ public sealed partial class Truth
     /// <summary>Remembers an answer and gives it when everything it may rest on is durable.</summary>
     private void Settle(SessionState state, uint previousRequest, Answer answer)
     {
-        var waitFor = answer.Transaction != 0 || !_open.IsEmpty ? _open : _writing;
-        if (waitFor is null)
+        if (NewestGroup is not { } waitFor)
         {
+            state.Feed.Answered |= answer.Transaction != 0;
             answer = answer with { IsGiven = true };
             state.Remember(answer, _options.ResultsPerSessionMax);
             Answer(state.Id, answer);
@@ -283,7 +289,7 @@ public sealed partial class Truth
     }
 
     /// <summary>
-    /// One transaction: runs the reducer and, when it does not throw, adds its record to the open group.
+    /// One transaction: runs the reducer and, unless it throws, adds a record to the open group if it needs one.
     /// </summary>
     private CallOutcome Execute(in Call call)
     {
@@ -291,6 +297,7 @@ public sealed partial class Truth
         _random.BeginCall();
         Db.Begin(_limits);
         _beyond = null;
+        int unjournaledBytes;
         try
         {
             _context.Begin(
@@ -307,31 +314,44 @@ public sealed partial class Truth
             {
                 Db.Table(Definition.Scheduled).Delete(call.Scheduled);
             }
+            _context.BeginEvents();
+            Db.Reads = _reads.Begin();
             call.Reducer?.Run(_context, call.Arguments);
+            Db.Reads = null;
             call.Write?.Invoke();
             if (call.Kind == RecordKind.Border && Db.Changes.Count == 0)
             {
                 Db.Commit();
                 return new CallOutcome(RefusalCode.None, "", Transaction);
             }
-            _open.Add(
-                new TransactionRecord
-                {
-                    Kind = call.Kind,
-                    Transaction = transaction,
-                    WorldTimeMs = WorldTimeMs,
-                    RandomKey = _random.Key,
-                    Sender = call.Sender,
-                    Session = call.Kind == RecordKind.Scheduled ? call.Scheduled.Number : call.Session,
-                    Request = call.Request,
-                    ScheduledAtMs = call.Scheduled.AtMs,
-                    Reducer = call.Reducer is null ? default : call.Reducer.NameUtf8,
-                    Arguments = call.ArgumentBytes,
-                    StatesAsked = _context.AskedForStates ? _context.AskedCount + 1 : 0,
-                    States = _context.AskedStates,
-                },
-                Db.Changes
-            );
+            unjournaledBytes = MeasureUnjournaled();
+            if (NeedsRecord(call))
+            {
+                _open.Add(
+                    new TransactionRecord
+                    {
+                        Kind = call.Kind,
+                        Transaction = transaction,
+                        WorldTimeMs = WorldTimeMs,
+                        Reads = _reads.Write(),
+                        MayFollowGap = _hasSkippedTransactions,
+                        RandomKey = _random.Key,
+                        Sender = call.Sender,
+                        Session = call.Kind == RecordKind.Scheduled ? call.Scheduled.Number : call.Session,
+                        Request = call.Request,
+                        ScheduledAtMs = call.Scheduled.AtMs,
+                        Reducer = call.Reducer is null ? default : call.Reducer.NameUtf8,
+                        Arguments = call.ArgumentBytes,
+                        StatesAsked = _context.AskedForStates ? _context.AskedCount + 1 : 0,
+                        States = _context.AskedStates,
+                    },
+                    Db.Changes
+                );
+            }
+            else
+            {
+                _hasSkippedTransactions = true;
+            }
         }
         catch (ReducerRejectedException rejection)
         {
@@ -346,11 +366,19 @@ public sealed partial class Truth
         {
             Db.Rollback();
             Counters.ReducersFailed++;
-            _output.ReducerFailed(call.Reducer?.Name ?? "", exception);
+            if (!call.IsQuiet)
+            {
+                _output.ReducerFailed(call.Reducer?.Name ?? "", exception);
+            }
             return Refused(RefusalCode.Internal, "the reducer failed");
+        }
+        finally
+        {
+            Db.Reads = null;
         }
         Db.Commit();
         Transaction = transaction;
+        Release(call, unjournaledBytes);
         Counters.Executed++;
         if (call.Kind != RecordKind.Border)
         {
@@ -404,6 +432,12 @@ public sealed partial class Truth
         public uint Request { get; init; }
 
         public ScheduledId Scheduled { get; init; }
+
+        /// <summary>For a run of a loop: the world time at which it was due.</summary>
+        public long? DueMs { get; init; }
+
+        /// <summary>Whether an exception goes unreported.</summary>
+        public bool IsQuiet { get; init; }
 
         /// <summary>What is written without a reducer.</summary>
         public Action? Write { get; init; }

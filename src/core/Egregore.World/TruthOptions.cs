@@ -32,6 +32,14 @@ public sealed record TruthOptions
     public int ScheduledPerTickMax { get; init; } = 1000;
 
     /// <summary>
+    /// How late a run of a game loop may be, in milliseconds. Older runs are skipped, except the newest. Default 250.
+    /// </summary>
+    public int LoopCatchUpMsMax { get; init; } = 250;
+
+    /// <summary>The encoded size of all events of one transaction, in bytes. Default 32 KiB.</summary>
+    public int EventBytesMax { get; init; } = 32 * 1024;
+
+    /// <summary>
     /// Bytes in the open group above which actions are refused as overloaded, while the group before it is being
     /// written. Default 16 MiB.
     /// </summary>
@@ -87,6 +95,8 @@ public sealed record TruthOptions
         Check(StatesAskedMax, 0, 4096, nameof(StatesAskedMax));
         Check(ScheduledMax, 0, 10_000_000, nameof(ScheduledMax));
         Check(ScheduledPerTickMax, 1, 1_000_000, nameof(ScheduledPerTickMax));
+        Check(LoopCatchUpMsMax, 0, 10_000, nameof(LoopCatchUpMsMax));
+        Check(EventBytesMax, 0, 60 * 1024, nameof(EventBytesMax));
         Check(GroupBytesMax, 64 * 1024, 512 * 1024 * 1024, nameof(GroupBytesMax));
         Check(SessionsMax, 1, 1_000_000, nameof(SessionsMax));
         Check(ResultsPerSessionMax, 1, 65_536, nameof(ResultsPerSessionMax));

@@ -14,6 +14,7 @@ public sealed class WorldBuilder
     private readonly List<TableDefinition> _tables = [];
     private readonly List<ReducerDefinition> _reducers = [];
     private readonly List<QueryDefinition> _queries = [];
+    private readonly List<EventDefinition> _events = [];
     private readonly List<(string Name, string Kind, string Owner)> _names = [];
     private string[] _removedTables = [];
     private IMotionRules? _motion;
@@ -96,6 +97,15 @@ public sealed class WorldBuilder
         _queries.Add(new QueryDefinition<TArgs, TResult>(name, body));
     }
 
+    /// <summary>Registers an event, which reducers can then emit.</summary>
+    /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48.</param>
+    public void Event<TEvent>(string name)
+        where TEvent : class, IFlatTable<TEvent>
+    {
+        Claim(name, "event");
+        _events.Add(new EventDefinition<TEvent>(name));
+    }
+
     /// <summary>Runs when a peer opens a new session; a rejection refuses the session.</summary>
     internal void OnConnect(Action<ReducerContext> body) => Add(new LifecycleReducer(ConnectName, body));
 
@@ -140,6 +150,8 @@ public sealed class WorldBuilder
 
     internal WorldDefinition Build(string name, int version)
     {
+        AddKeyCounters("$keys", isDurable: true);
+        AddKeyCounters("$memory_keys", isDurable: false);
         foreach (var table in _tables)
         {
             table.Frozen = true;
@@ -147,9 +159,37 @@ public sealed class WorldBuilder
         return new WorldDefinition(name, version, [.. _tables], [.. _reducers], Scheduled, _motion, Options)
         {
             Queries = [.. _queries],
+            Events = [.. _events],
             ZoneCells = _zoneCells,
             RemovedTables = _removedTables,
         };
+    }
+
+    private void AddKeyCounters(string name, bool isDurable)
+    {
+        var owners = _tables.FindAll(table => table.HasAutoKey && table.IsDurable == isDurable);
+        if (owners.Count == 0)
+        {
+            return;
+        }
+        if (_zoneCells > 0)
+        {
+            throw new ArgumentException(
+                $"The table {owners[0].Name} has an automatic key, which would repeat in each zone: remove Auto, and "
+                    + "draw a long from ctx.Random."
+            );
+        }
+        var counters = new TableDefinition<KeyCounter, uint>(
+            name,
+            _tables.Count,
+            static row => row.Owner,
+            KeyCodec.For<uint>()
+        )
+        {
+            IsSystem = true,
+        };
+        Add(isDurable ? counters : counters.NotDurable());
+        owners.ForEach(table => table.Counters = counters);
     }
 
     /// <summary>A page has tables, reducers and queries in one object, so two owners cannot share a name.</summary>

@@ -62,6 +62,9 @@ public sealed class WorldDefinition
     /// <summary>The game's queries, in the order of their registration.</summary>
     public ImmutableArray<QueryDefinition> Queries { get; internal init; } = [];
 
+    /// <summary>The game's events, in the order of their registration.</summary>
+    public ImmutableArray<EventDefinition> Events { get; internal init; } = [];
+
     /// <summary>The rules of motion states, or null for a game without movement.</summary>
     public IMotionRules? Motion { get; }
 
@@ -72,6 +75,9 @@ public sealed class WorldDefinition
     public WorldOptions Options { get; }
 
     internal ImmutableArray<TableDefinition> AllTables { get; }
+
+    /// <summary>The tables that the journal knows.</summary>
+    internal IEnumerable<TableDefinition> DurableTables => AllTables.Where(table => table.IsDurable);
 
     /// <summary>The names of tables that the game declares as removed.</summary>
     internal string[] RemovedTables { get; init; } = [];
@@ -106,6 +112,7 @@ public sealed class WorldDefinition
         new(Name, Version, AllTables, Reducers, Scheduled, motion, Options)
         {
             Queries = Queries,
+            Events = Events,
             ZoneCells = ZoneCells,
             RemovedTables = RemovedTables,
             Moved = Moved,
@@ -126,6 +133,7 @@ public sealed class WorldDefinition
         return new(Name, Version, tables, Reducers, Scheduled, Motion, Options)
         {
             Queries = Queries,
+            Events = Events,
             ZoneCells = ZoneCells,
             RemovedTables = RemovedTables,
             Moved = moved,
@@ -143,6 +151,20 @@ public sealed class WorldDefinition
 
     /// <summary>A reducer by name, or null.</summary>
     public ReducerDefinition? FindReducer(string name) => _reducers.GetValueOrDefault(name);
+
+    /// <summary>The event with this record, or null.</summary>
+    public EventDefinition? EventOf<TEvent>()
+        where TEvent : class, IFlatTable<TEvent>
+    {
+        foreach (var candidate in Events)
+        {
+            if (candidate is EventDefinition<TEvent>)
+            {
+                return candidate;
+            }
+        }
+        return null;
+    }
 
     /// <summary>A query by name, or null.</summary>
     public QueryDefinition? FindQuery(string name) => Queries.FirstOrDefault(query => query.Name == name);

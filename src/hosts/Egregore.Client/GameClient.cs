@@ -18,7 +18,7 @@ namespace Egregore.Client;
 /// last update. If the server goes down, players still see each other move, reducer calls wait, and the client
 /// reconnects automatically.
 /// </remarks>
-public sealed class GameClient : IAsyncDisposable, IDisposable
+public sealed partial class GameClient : IAsyncDisposable, IDisposable
 {
     private const int JoinPollMs = 10;
     private const int JoinTimeoutMs = 20_000;
@@ -93,6 +93,9 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
         ClientCore.Cache.Settled = Settled;
         ClientCore.Heard += (speaker, text) => Said?.Invoke(speaker, text);
         _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
+        _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
+        _smooth = new SmoothRows(ClientCore.Cache, _clock);
+        ClientCore.Events.Received += (_, value, _) => _events.Enqueue(value);
         var period = TimeSpan.FromSeconds(IdleCheckSeconds);
         _idleTimer = time.CreateTimer(_ => CheckIdle(), null, period, period);
     }
@@ -304,6 +307,8 @@ public sealed class GameClient : IAsyncDisposable, IDisposable
             _rows.Follow(_motion.Position(_own.Now));
         _host.Flush();
         Players = [.. _views.At(now)];
+        _clock.Advance(now);
+        RaiseEvents();
 
         if (Refusal is { } refusal)
         {

@@ -46,6 +46,31 @@ internal enum RecordType : byte
 
     /// <summary>The same for an event of a module's client part.</summary>
     ModuleEvent,
+
+    /// <summary>An event of the game as a FlatBuffer. The record's source is the index of the event.</summary>
+    Event,
+
+    /// <summary>A <see cref="RowTimeHead"/> for all later rows.</summary>
+    RowTime,
+
+    /// <summary>A <see cref="ClockHead"/>, in every frame.</summary>
+    Clock,
+}
+
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct RowTimeHead
+{
+    /// <summary>The server time of the rows' smoothed fields; 0 if they apply at once.</summary>
+    public double AtMs;
+}
+
+/// <summary>See <see cref="ServerClock"/>.</summary>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal struct ClockHead
+{
+    public double TimeMs;
+    public double SmoothTimeMs;
+    public int DelayMs;
 }
 
 [StructLayout(LayoutKind.Sequential, Pack = 1)]

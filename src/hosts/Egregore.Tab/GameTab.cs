@@ -23,7 +23,9 @@ internal sealed class GameTab
     private readonly RelevantRows _rows;
     private readonly Game _game;
     private readonly string[] _modules;
+    private readonly ServerClock _clock;
     private StateTrace? _trace;
+    private long _rowTimeMs;
     private long _nowMs;
 
     public GameTab(Game game, ulong seed, string name, string socket, string[] tables, string[] modules, long nowMs)
@@ -62,6 +64,8 @@ internal sealed class GameTab
         _core.Modules.Failed += (module, exception) =>
             _records.AddText(RecordType.GameError, $"The module {module} failed: {exception}");
         _core.Modules.Saved += (module, state) => _ = Store.SaveAsync(KeyOf(module), state.ToArray());
+        _core.Events.Received += (index, _, bytes) => bytes.CopyTo(_records.Add(RecordType.Event, index, bytes.Length));
+        _clock = new ServerClock(_core, game.SmoothDelayMs);
         _rows = new RelevantRows(_core, tables.Select((table, i) => Watch(world, table, i)).ToArray());
     }
 
@@ -85,6 +89,7 @@ internal sealed class GameTab
         if (_own.HasBegun)
             _rows.Follow(_motion.Position(_own.Now), View);
         _host.Flush();
+        TellClock(nowMs);
         TellStatus();
         _players.Tell(nowMs);
         return _records.Take();
@@ -205,9 +210,28 @@ internal sealed class GameTab
         var table = world.Tables.FirstOrDefault(table => table.Name == name)
             ?? throw new ArgumentException($"{world.Name} has no table {name}.", nameof(name));
         _core.Cache.Watch(table, (row, isThere) =>
-            row.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length))
-        );
+        {
+            if (_rowTimeMs != _core.Cache.SmoothTimeMs)
+            {
+                _rowTimeMs = _core.Cache.SmoothTimeMs;
+                _records.Add(RecordType.RowTime, new RowTimeHead { AtMs = _rowTimeMs }, "");
+            }
+
+            row.CopyTo(_records.Add(isThere ? RecordType.Row : RecordType.RowGone, index, row.Length));
+        });
         return table;
+    }
+
+    private void TellClock(double nowMs)
+    {
+        _clock.Advance(nowMs);
+        var head = new ClockHead
+        {
+            TimeMs = _clock.TimeMs,
+            SmoothTimeMs = _clock.SmoothTimeMs,
+            DelayMs = _clock.DelayMs,
+        };
+        _records.Add(RecordType.Clock, head, "");
     }
 
     private void OnWelcome(Welcome welcome)

@@ -28,6 +28,8 @@ public sealed class GameGenerator : IIncrementalGenerator
         [GameErrorKind.Constructor] = Describe("EGGAME011", "A game that the server cannot make"),
         [GameErrorKind.Schema] = Describe("EGGAME012", "A declaration that FlatBuffers refuses"),
         [GameErrorKind.Query] = Describe("EGGAME013", "A method that cannot be a query"),
+        [GameErrorKind.Loop] = Describe("EGGAME014", "A reducer that cannot be a loop"),
+        [GameErrorKind.Smooth] = Describe("EGGAME015", "A field that cannot be interpolated"),
     };
 
     /// <inheritdoc/>

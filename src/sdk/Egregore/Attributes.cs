@@ -18,6 +18,12 @@ public sealed class TableAttribute : Attribute
     public bool Private { get; init; }
 
     /// <summary>
+    /// Whether rows are stored in the journal. Default true. If false, they live in memory only: clients receive them
+    /// like other rows, but the table is empty after a restart, and after a room or zone has slept.
+    /// </summary>
+    public bool Durable { get; init; } = true;
+
+    /// <summary>
     /// Confirms that players may see rows that were stored while the table was private. Without it, the server refuses
     /// to start when a table with rows becomes public.
     /// </summary>
@@ -49,7 +55,14 @@ public sealed class RemovedTableAttribute(params string[] names) : Attribute
 
 /// <summary>Marks a table's primary key. Each table has exactly one.</summary>
 [AttributeUsage(AttributeTargets.Parameter)]
-public sealed class KeyAttribute : Attribute;
+public sealed class KeyAttribute : Attribute
+{
+    /// <summary>
+    /// Whether <c>Insert</c> gives a row with the key 0 the next free number, from 1. The key is an <c>int</c>, which
+    /// starts at 1 again after its largest value, or a <c>long</c>. A game with zones cannot use it.
+    /// </summary>
+    public bool Auto { get; init; }
+}
 
 /// <summary>
 /// Indexes a field or a computed property, so that rows can be found by its value, as in <c>ItemsByOwner(player)</c>.
@@ -92,7 +105,30 @@ public sealed class ReducerAttribute : Attribute
     /// Whether players are forbidden to call it. The game can still schedule it, and server code can call it.
     /// </summary>
     public bool Internal { get; init; }
+
+    /// <summary>
+    /// Makes the reducer a game loop with this period, 10 to 86,400,000 milliseconds. The server runs it at every
+    /// multiple of the period while the world is awake. A run that throws is rolled back and logged, and the loop
+    /// continues. It takes only the context, and players cannot call it.
+    /// </summary>
+    public int EveryMs { get; init; }
 }
+
+/// <summary>
+/// Makes a partial record an event of a game or module: a message that a reducer sends to players with
+/// <c>ctx.Emit</c>, and that is not stored. Its parameters have the types of a row's fields. A page receives a record
+/// <c>Bang</c> with <c>world.onBang(listener)</c>.
+/// </summary>
+[AttributeUsage(AttributeTargets.Class, Inherited = false)]
+public sealed class EventAttribute : Attribute;
+
+/// <summary>
+/// Marks a field of a table that clients interpolate linearly, so that it changes in every frame. They draw it
+/// <see cref="Game.SmoothDelayMs"/> in the past. It is a <c>float</c>, a <c>double</c>, an integer of up to 32 bits, or
+/// a struct of these such as <see cref="Position"/>. It cannot be nullable, or the key.
+/// </summary>
+[AttributeUsage(AttributeTargets.Parameter)]
+public sealed class SmoothAttribute : Attribute;
 
 /// <summary>
 /// Lets players send NaN and infinity in a reducer's parameter, also inside its structs and arrays. Without it, the

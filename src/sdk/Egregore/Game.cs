@@ -43,6 +43,13 @@ public abstract class Game
     public virtual int ZoneCellsMin => 0;
 
     /// <summary>
+    /// The interpolation delay of <see cref="SmoothAttribute">smoothed fields</see>, 0 to 5,000 milliseconds. Clients
+    /// draw them as they were at the server time <c>now - RTT / 2 - SmoothDelayMs</c>. It should cover the period of
+    /// the loop that writes them, one server tick, and the network's jitter. Default 150.
+    /// </summary>
+    public virtual int SmoothDelayMs => 150;
+
+    /// <summary>
     /// The world's options from the host. They are set before the game's tables and motion are created.
     /// </summary>
     protected WorldOptions Options { get; private set; } = new();

@@ -42,6 +42,9 @@ public sealed partial class TestPlayer
         ClientCore.Corrected += state => _own.Begin(state.Span);
         ClientCore.Cache.Settled = OnSettled;
         _rows = new RelevantRows(ClientCore, definition.Tables.Where(table => !table.IsHidden));
+        _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
+        _smooth = new SmoothRows(ClientCore.Cache, _clock);
+        ClientCore.Events.Received += OnEvent;
         world.Clock.After(0, _frame = Frame);
     }
 

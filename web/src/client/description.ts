@@ -21,6 +21,7 @@ export interface GameDescription {
   reducers: { name: string; arguments: Field[] }[];
   /** What a query gives is the one field of `result`. */
   queries: { name: string; arguments: Field[]; result: Field[] }[];
+  events: { name: string; fields: Field[] }[];
 }
 
 export interface MotionDescription {
@@ -36,6 +37,8 @@ export interface TableDescription {
   /** The field that names a row. */
   key: string;
   fields: Field[];
+  /** The fields that the page interpolates. */
+  smooth: string[];
 }
 
 /** A field of a FlatBuffers table. */

@@ -16,6 +16,9 @@ export const RecordType = {
   GameError: 10,
   ModuleMessage: 11,
   ModuleEvent: 12,
+  Event: 13,
+  RowTime: 14,
+  Clock: 15,
 } as const;
 
 export const TruthState = {
@@ -31,6 +34,13 @@ export const NeighbourPath = {
   Truth: 2,
   RelayedPosition: 3,
 } as const;
+
+export const CLOCK_HEAD_BYTES = 20;
+export const readClockHead = (view: DataView, at = 0) => ({
+  timeMs: view.getFloat64(at + 0, true),
+  smoothTimeMs: view.getFloat64(at + 8, true),
+  delayMs: view.getInt32(at + 16, true),
+});
 
 export const PERSON_HEAD_BYTES = 20;
 export const readPersonHead = (view: DataView, at = 0) => ({
@@ -54,6 +64,11 @@ export const RESULT_HEAD_BYTES = 5;
 export const readResultHead = (view: DataView, at = 0) => ({
   request: view.getUint32(at + 0, true),
   code: view.getUint8(at + 4),
+});
+
+export const ROW_TIME_HEAD_BYTES = 8;
+export const readRowTimeHead = (view: DataView, at = 0) => ({
+  atMs: view.getFloat64(at + 0, true),
 });
 
 export const SENDER_HEAD_BYTES = 16;

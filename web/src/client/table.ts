@@ -1,4 +1,5 @@
 import type { Row } from './rows';
+import type { Smoother } from './smooth';
 
 /** Gets a row as it is now, and as it was before: undefined for a row that was not there, or is not any more. */
 export type ChangeListener = (now: Row | undefined, before: Row | undefined) => void;
@@ -7,10 +8,12 @@ export type ChangeListener = (now: Row | undefined, before: Row | undefined) => 
 export class Table implements Iterable<Row> {
   private readonly rows = new Map<unknown, Row>();
   private readonly keyName: string;
+  private readonly smoother: Smoother | undefined;
   private listeners: readonly ChangeListener[] = [];
 
-  constructor(keyName: string) {
+  constructor(keyName: string, smoother?: Smoother) {
     this.keyName = keyName;
+    this.smoother = smoother;
   }
 
   get size(): number {
@@ -49,11 +52,12 @@ export class Table implements Iterable<Row> {
 
   /**
    * Puts a row in, or takes it out. Returns a function that tells the listeners, to be called when the changes that
-   * belong together are all here.
+   * belong together are all here. The times are those of {@link Smoother.change}.
    */
-  change(row: Row, isThere: boolean): () => void {
+  change(row: Row, isThere: boolean, atMs = 0, delayMs = 0): () => void {
     const key = comparable(row[this.keyName]);
     const before = this.rows.get(key);
+    this.smoother?.change(key, before, isThere ? row : undefined, atMs, delayMs);
     if (isThere) this.rows.set(key, row);
     else this.rows.delete(key);
     // A listener that is added meanwhile has seen the row already.

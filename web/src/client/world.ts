@@ -8,6 +8,7 @@ import { socketClose, socketCounters } from '../edge/socket';
 import { storeOnDegraded } from '../edge/store';
 import { showBanner } from './banner';
 import { camelCase, type GameDescription } from './description';
+import { GameEvent, type OnEvent } from './events';
 import type { LinkMetrics, StateTrace, TabExports } from './frame';
 import * as format from './frame_generated';
 import { RecordType, TruthState } from './frame_generated';
@@ -16,6 +17,7 @@ import { inputWriter, Players, type Player } from './players';
 import type { Progress } from './progress';
 import { RowFormat } from './rows';
 import { parsed, SharedMap } from './shared';
+import { Smoother } from './smooth';
 import { call, Table } from './table';
 
 /** Steps that may fail one after the other before the page gives up. */
@@ -127,6 +129,8 @@ export class World {
   readonly reducers: Readonly<Record<string, Reducer>>;
   /** All queries, also those whose name a member of the world has. */
   readonly queries: Readonly<Record<string, Query>>;
+  /** The `on…` functions of all events, also those whose name a member of the world has. */
+  readonly events: Readonly<Record<string, OnEvent>>;
   /** A map that all players' pages share. */
   readonly shared: SharedMap;
   /** The names of the game's modules. */
@@ -138,6 +142,8 @@ export class World {
   readonly #inSight: Players;
   readonly #formats: readonly RowFormat[];
   readonly #live: readonly Table[];
+  readonly #smoothers: readonly (Smoother | undefined)[];
+  readonly #events: readonly GameEvent[];
   readonly #calls = new Map<number, { resolve: () => void; reject: (reason: Error) => void }>();
   readonly #writeInput: (input: Record<string, unknown>) => Uint8Array;
   readonly #loop: Loop;
@@ -154,6 +160,8 @@ export class World {
   #input: () => Uint8Array;
   #change: StatusChange = { status: 'connecting', text: '' };
   #rttMs: number | null = null;
+  #clock = { timeMs: clockNow(), smoothTimeMs: 0, delayMs: 0 };
+  #rowTimeMs = 0;
   #failedSteps = 0;
   #receivedMs = 0;
   #stepMs = 0;
@@ -182,13 +190,18 @@ export class World {
     this.room = room;
     storeOnDegraded((reason) => this.#notice(reason));
     this.#formats = game.tables.map(({ fields }) => new RowFormat(fields));
-    this.#live = game.tables.map(({ key }) => new Table(camelCase(key)));
+    this.#smoothers = game.tables.map(({ smooth }) =>
+      smooth.length > 0 ? new Smoother(smooth.map(camelCase)) : undefined,
+    );
+    this.#live = game.tables.map(({ key }, i) => new Table(camelCase(key), this.#smoothers[i]));
+    this.#events = game.events.map(({ fields }) => new GameEvent(fields));
+    this.events = Object.fromEntries(game.events.map(({ name }, i) => [camelCase(`on_${name}`), this.#events[i]!.on]));
     this.tables = Object.fromEntries(game.tables.map((table, i) => [camelCase(table.name), this.#live[i]!]));
     this.reducers = Object.fromEntries(
       game.reducers.map((reducer) => [camelCase(reducer.name), this.#reducer(reducer.name, reducer.arguments)]),
     );
     this.queries = Object.fromEntries(game.queries.map((query) => [camelCase(query.name), this.#query(query)]));
-    for (const members of [this.tables, this.reducers, this.queries])
+    for (const members of [this.tables, this.reducers, this.queries, this.events])
       for (const [member, value] of Object.entries(members))
         // A promise would take a world with `then` for another promise, and never resolve with it.
         if (!(member in this) && member !== 'then') Object.defineProperty(this, member, { value, enumerable: true });
@@ -252,6 +265,11 @@ export class World {
   /** Round trip to the server; null until it is known. */
   get latencyMs(): number | null {
     return this.#rttMs;
+  }
+
+  /** The estimated time of the server in this frame, in milliseconds since the Unix epoch. */
+  get timeMs(): number {
+    return this.#clock.timeMs;
   }
 
   /** Calls that the server has not answered yet. */
@@ -466,8 +484,12 @@ export class World {
       const view = new DataView(body.buffer);
       if (type === RecordType.Row || type === RecordType.RowGone) {
         changed = true;
-        told.push(this.#live[source]!.change(this.#formats[source]!.read(body), type === RecordType.Row));
-      } else if (type === RecordType.Result) told.push(() => this.#settle(view, text(body, format.RESULT_HEAD_BYTES)));
+        const row = this.#formats[source]!.read(body);
+        told.push(this.#live[source]!.change(row, type === RecordType.Row, this.#rowTimeMs, this.#clock.delayMs));
+      } else if (type === RecordType.RowTime) this.#rowTimeMs = format.readRowTimeHead(view).atMs;
+      else if (type === RecordType.Clock) this.#clock = format.readClockHead(view);
+      else if (type === RecordType.Event) told.push(() => this.#events[source]!.raise(body));
+      else if (type === RecordType.Result) told.push(() => this.#settle(view, text(body, format.RESULT_HEAD_BYTES)));
       else if (type === RecordType.Status)
         told.push(() => this.#readStatus(view, text(body, format.STATUS_HEAD_BYTES)));
       else if (type === RecordType.Person) this.#introduce(view, text(body, format.PERSON_HEAD_BYTES));
@@ -490,6 +512,7 @@ export class World {
         for (const player of went) told.push(() => this.#tell('leave', player));
       }
     }
+    for (const smoother of this.#smoothers) smoother?.draw(this.#clock.smoothTimeMs);
     for (const tell of told) tell();
     if (changed) this.#tell('change', undefined);
   }

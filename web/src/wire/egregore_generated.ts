@@ -54,7 +54,8 @@ export enum Kind {
   WorkFailure = 55,
   WorkCancel = 56,
   WorkReceipt = 57,
-  WorkStanding = 58
+  WorkStanding = 58,
+  Event = 65
 }
 
 export enum AuthorityMode {
@@ -1910,8 +1911,13 @@ more():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
+smoothTime():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
 static startDelta(builder:flatbuffers.Builder) {
-  builder.startObject(4);
+  builder.startObject(5);
 }
 
 static addTransaction(builder:flatbuffers.Builder, transaction:bigint) {
@@ -1942,17 +1948,22 @@ static addMore(builder:flatbuffers.Builder, more:boolean) {
   builder.addFieldInt8(3, +more, +false);
 }
 
+static addSmoothTime(builder:flatbuffers.Builder, smoothTime:bigint) {
+  builder.addFieldInt64(4, smoothTime, BigInt('0'));
+}
+
 static endDelta(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createDelta(builder:flatbuffers.Builder, transaction:bigint, tablesOffset:flatbuffers.Offset, initial:number, more:boolean):flatbuffers.Offset {
+static createDelta(builder:flatbuffers.Builder, transaction:bigint, tablesOffset:flatbuffers.Offset, initial:number, more:boolean, smoothTime:bigint):flatbuffers.Offset {
   Delta.startDelta(builder);
   Delta.addTransaction(builder, transaction);
   Delta.addTables(builder, tablesOffset);
   Delta.addInitial(builder, initial);
   Delta.addMore(builder, more);
+  Delta.addSmoothTime(builder, smoothTime);
   return Delta.endDelta(builder);
 }
 }

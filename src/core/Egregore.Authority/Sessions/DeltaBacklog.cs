@@ -1,9 +1,11 @@
+using Egregore.Wire;
+
 namespace Egregore.Authority.Sessions;
 
-/// <summary>Deltas that wait, in order, for room in a session's send queue.</summary>
+/// <summary>Deltas and events that wait, in order, for room in a session's send queue.</summary>
 internal sealed class DeltaBacklog
 {
-    public Queue<byte[]> Deltas { get; } = new();
+    public Queue<(Kind Kind, byte[] Payload)> Messages { get; } = new();
 
     public long Bytes { get; set; }
 

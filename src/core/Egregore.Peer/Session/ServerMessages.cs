@@ -48,6 +48,8 @@ internal sealed class ServerMessages(ClientCore client)
         {
             case Kind.ActionResult or Kind.Delta:
                 return ReceiveRows(kind, payload) == RefusalCode.None;
+            case Kind.Event when ModuleMessageView.TryRead(payload, out var emitted) == Ok:
+                return client.Events.Receive(emitted);
             case Kind.Snapshot:
                 return client.Interest.ReceiveSnapshot(payload, nowMs) == Ok;
             case Kind.Welcome when Welcome.TryRead(payload, out var welcome) == Ok:

@@ -68,6 +68,12 @@ public sealed class ClientCache
     /// <summary>The last transaction of truth in the cache (for Hello.last_transaction).</summary>
     public ulong Transaction { get; private set; }
 
+    /// <summary>
+    /// While watchers are called with a batch from the server: the server time of its smoothed fields, in milliseconds.
+    /// Otherwise 0, as for predictions and for the first rows of a subscription.
+    /// </summary>
+    public long SmoothTimeMs { get; private set; }
+
     /// <summary>Bytes of all Deltas so far, applied or not. It grows while a large batch arrives.</summary>
     public long ReceivedBytes { get; private set; }
 
@@ -463,10 +469,10 @@ public sealed class ClientCache
                 return RefusalCode.None;
             }
         }
-        return ApplyBatch(delta.Transaction);
+        return ApplyBatch(delta.Transaction, delta.SmoothTime);
     }
 
-    private RefusalCode ApplyBatch(ulong transaction)
+    private RefusalCode ApplyBatch(ulong transaction, long smoothTimeMs = 0)
     {
         BeginChange();
         TakeBack();
@@ -498,7 +504,9 @@ public sealed class ClientCache
             _pending.RemoveAll(done.Contains);
         }
         RunPending();
+        SmoothTimeMs = smoothTimeMs;
         EndChange();
+        SmoothTimeMs = 0;
         done?.ForEach(action => Settled?.Invoke(action.Result!));
         return code;
     }

@@ -41,6 +41,11 @@ internal sealed class Publisher
         }
     }
 
+    public List<SessionFeed> Sessions => _sessions;
+
+    /// <summary>The server time of the last change to a smoothed field since the last flush; 0 if none.</summary>
+    public long SmoothTimeMs { get; set; }
+
     public TableFeed? Find(string table) => _byName.GetValueOrDefault(table);
 
     public void Add(SessionFeed session) => _sessions.Add(session);
@@ -66,6 +71,11 @@ internal sealed class Publisher
             return;
         }
         feed.Record(change);
+        // Such rows change many times a second. A session that resumes gets all of them again.
+        if (!feed.Definition.IsDurable)
+        {
+            return;
+        }
         if (_options.RecentChangesMax == 0)
         {
             _recentFrom = transaction;
@@ -159,6 +169,7 @@ internal sealed class Publisher
             }
             session.Answered = false;
         }
+        SmoothTimeMs = 0;
         EndBatches();
         ApplySubscribes(context, transaction);
         _arena.Clear();
@@ -192,7 +203,7 @@ internal sealed class Publisher
             {
                 continue;
             }
-            if (diff)
+            if (diff && feed.Definition.IsDurable)
             {
                 feed.Resume(
                     context,
@@ -305,10 +316,14 @@ internal sealed class Publisher
 
     private int WriteDelta(List<Block> blocks, int from, int to, ulong transaction, ushort initial, bool more)
     {
-        const int slots = 4;
+        var slots = SmoothTimeMs == 0 ? 4 : 5;
         var writer = new FlatWriter(_message);
         var delta = writer.BeginTable(slots, true);
         writer.Add(delta, slots, 0, transaction);
+        if (SmoothTimeMs != 0)
+        {
+            writer.Add(delta, slots, 4, SmoothTimeMs);
+        }
         var tables = to > from ? writer.AddOffset(delta, slots, 1) : 0;
         writer.Add(delta, slots, 2, initial);
         writer.Add(delta, slots, 3, more);

@@ -36,7 +36,7 @@ internal ref struct GroupReader
 
     /// <param name="bytes">As stored.</param>
     /// <param name="number">The group that must stand here.</param>
-    /// <param name="firstTransaction">The transaction that must come first.</param>
+    /// <param name="firstTransaction">The earliest transaction that may come first. Some have no record.</param>
     /// <param name="previousHead">The head of the group before.</param>
     /// <exception cref="JournalStoreException">The group is intact, but in a newer format.</exception>
     public GroupReader(ReadOnlySpan<byte> bytes, ulong number, ulong firstTransaction, ReadOnlySpan<byte> previousHead)
@@ -59,7 +59,7 @@ internal ref struct GroupReader
         Span<byte> hash = stackalloc byte[JournalFormat.HashBytes];
         SHA256.HashData(bytes[.._end], hash);
         var isIntact = hash.SequenceEqual(bytes[_end..]);
-        if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]) is 0 or > JournalFormat.VersionWithRandomKeys)
+        if (BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]) is 0 or > JournalFormat.VersionWithReads)
         {
             Damage = isIntact ? throw JournalFormat.Newer() : At(4, "the group's version is wrong");
             return;
@@ -69,9 +69,9 @@ internal ref struct GroupReader
             Damage = At(8, "another group stands here");
             return;
         }
-        if (BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]) != firstTransaction)
+        if (BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]) < firstTransaction)
         {
-            Damage = At(16, $"the group does not begin with transaction {firstTransaction}");
+            Damage = At(16, $"the group begins before transaction {firstTransaction}");
             return;
         }
         if (!bytes[32..64].SequenceEqual(previousHead))
@@ -131,7 +131,7 @@ internal ref struct GroupReader
             Damage = At(_position, "a record's checksum is wrong");
             return false;
         }
-        if (!RecordView.TryRead(body, out var record) || record.Transaction != _next)
+        if (!RecordView.TryRead(body, out var record) || record.Transaction < _next)
         {
             Damage = At(_position, "a record contradicts itself");
             return false;
@@ -139,7 +139,7 @@ internal ref struct GroupReader
         Current = record;
         _position += JournalFormat.RecordHeaderBytes + (int)length;
         _read++;
-        _next++;
+        _next = record.Transaction + 1;
         return true;
     }
 
@@ -160,7 +160,7 @@ internal readonly ref struct RecordView
         _changesAt = changesAt;
     }
 
-    public RecordKind Kind => (RecordKind)(_body[0] & ~JournalFormat.HasRandomKey);
+    public RecordKind Kind => (RecordKind)(_body[0] & ~(JournalFormat.HasRandomKey | JournalFormat.HasReads));
 
     public int ChangeCount => BinaryPrimitives.ReadInt32LittleEndian(_body[4..]);
 
@@ -188,6 +188,10 @@ internal readonly ref struct RecordView
     public ReadOnlySpan<byte> Arguments =>
         _body.Slice(JournalFormat.BodyHeaderBytes + _body[1], BinaryPrimitives.ReadInt32LittleEndian(_body[60..]));
 
+    /// <summary>What the reducer read outside of durable tables, for <see cref="ReadLog.Load"/>.</summary>
+    public ReadOnlySpan<byte> Reads =>
+        _body[(JournalFormat.BodyHeaderBytes + _body[1] + Arguments.Length)..(_statesAt - KeyBytesOf(_body))];
+
     /// <summary>Whether the reducer asked where anybody is, and the journal kept what it was told.</summary>
     public bool HasStates => BinaryPrimitives.ReadUInt16LittleEndian(_body[2..]) != 0;
 
@@ -205,7 +209,14 @@ internal readonly ref struct RecordView
         {
             return false;
         }
-        var statesAt = JournalFormat.BodyHeaderBytes + body[1] + arguments + KeyBytesOf(body);
+        var reader = new PartReader(body[(JournalFormat.BodyHeaderBytes + body[1] + arguments)..]);
+        reader.Raw((body[0] & JournalFormat.HasReads) == 0 ? 0 : reader.UInt32());
+        reader.Raw((uint)KeyBytesOf(body));
+        if (reader.Failed)
+        {
+            return false;
+        }
+        var statesAt = body.Length - reader.Left;
         var rest = body[statesAt..];
         for (int states = BinaryPrimitives.ReadUInt16LittleEndian(body[2..]); states > 1; states--)
         {

@@ -31,7 +31,15 @@ public static class JournalFormat
     /// <summary>The version of groups in which a record has the key of its random numbers.</summary>
     public const ushort VersionWithRandomKeys = 3;
 
-    /// <summary>Set in a record's kind if such a key follows the arguments.</summary>
+    /// <summary>
+    /// The version of groups in which a record has the non-durable rows that it read, or transaction numbers have gaps.
+    /// </summary>
+    public const ushort VersionWithReads = 4;
+
+    /// <summary>Set in a record's kind if a <see cref="ReadLog"/> follows the arguments.</summary>
+    internal const byte HasReads = 0x40;
+
+    /// <summary>Set in a record's kind if a random key follows the arguments and the reads.</summary>
     internal const byte HasRandomKey = 0x80;
 
     /// <summary>Bytes of a group in front of its records.</summary>

@@ -16,8 +16,7 @@ public sealed class JournalGroup
     private byte[] _bytes = new byte[4 * 1024];
     private int _length = JournalFormat.GroupHeaderBytes;
     private int _lastChangesAt;
-    private bool _hasStates;
-    private bool _hasRandomKeys;
+    private ushort _version = JournalFormat.Version;
 
     internal JournalGroup() { }
 
@@ -27,14 +26,26 @@ public sealed class JournalGroup
     /// <summary>What the store appends; complete once the group was taken.</summary>
     public ReadOnlyMemory<byte> Bytes => _bytes.AsMemory(0, _length);
 
-    /// <summary>Transactions in it.</summary>
+    /// <summary>The transactions that have a record in it.</summary>
     public int Transactions { get; private set; }
 
     internal ulong FirstTransaction { get; private set; }
 
     internal int Length => _length;
 
-    /// <summary>All row changes, in order.</summary>
+    /// <summary>The last transaction that waits for this group, with or without a record.</summary>
+    internal ulong LastTransaction { get; set; }
+
+    /// <summary>The encoded size of the events and non-durable rows that wait for this group.</summary>
+    internal long HeldBytes { get; set; }
+
+    /// <summary>The server time of the last change to a smoothed field, in milliseconds; 0 if there is none.</summary>
+    internal long SmoothTimeMs { get; set; }
+
+    /// <summary>The events of the transactions that wait, in order.</summary>
+    internal List<EmittedEvent> Events { get; } = [];
+
+    /// <summary>Their row changes, in order, including those of tables that are not durable.</summary>
     internal List<RowChange> Changes { get; } = [];
 
     /// <summary>Answers to give when the group is durable, in order.</summary>
@@ -49,27 +60,31 @@ public sealed class JournalGroup
     {
         _length = JournalFormat.GroupHeaderBytes;
         Transactions = 0;
-        _hasStates = _hasRandomKeys = false;
+        _version = JournalFormat.Version;
+        HeldBytes = SmoothTimeMs = 0;
+        Events.Clear();
         Changes.Clear();
         Answers.Clear();
     }
 
     /// <summary>
-    /// Adds a transaction's record. When a row cannot be written, the exception leaves the group as it was.
+    /// Adds a transaction's record, with its changes of durable tables. When a row cannot be written, the exception
+    /// leaves the group as it was.
     /// </summary>
     internal void Add(in TransactionRecord record, List<RowChange> changes)
     {
         var start = _length;
         var position = start + JournalFormat.RecordHeaderBytes;
         var bodyStart = position;
-        var keyAt = JournalFormat.BodyHeaderBytes + record.Reducer.Length + record.Arguments.Length;
+        var readsAt = JournalFormat.BodyHeaderBytes + record.Reducer.Length + record.Arguments.Length;
+        var keyAt = readsAt + record.Reads.Length;
         var fixedBytes = keyAt + record.RandomKey.Length + record.States.Length;
         Room(position + fixedBytes - start);
         var body = _bytes.AsSpan(position);
         body[0] = (byte)((byte)record.Kind | (record.RandomKey.IsEmpty ? 0 : JournalFormat.HasRandomKey));
+        body[0] |= record.Reads.IsEmpty ? default : JournalFormat.HasReads;
         body[1] = (byte)record.Reducer.Length;
         BinaryPrimitives.WriteUInt16LittleEndian(body[2..], checked((ushort)record.StatesAsked));
-        BinaryPrimitives.WriteInt32LittleEndian(body[4..], changes.Count);
         BinaryPrimitives.WriteUInt64LittleEndian(body[8..], record.Transaction);
         BinaryPrimitives.WriteInt64LittleEndian(body[16..], record.WorldTimeMs);
         // Earlier versions had a seed here.
@@ -82,15 +97,22 @@ public sealed class JournalGroup
         BinaryPrimitives.WriteInt64LittleEndian(body[64..], record.ScheduledAtMs);
         record.Reducer.CopyTo(body[JournalFormat.BodyHeaderBytes..]);
         record.Arguments.CopyTo(body[(JournalFormat.BodyHeaderBytes + record.Reducer.Length)..]);
+        record.Reads.CopyTo(body[readsAt..]);
         record.RandomKey.CopyTo(body[keyAt..]);
         record.States.CopyTo(body[(fixedBytes - record.States.Length)..]);
         position += fixedBytes;
         var changesAt = position;
+        var count = 0;
         foreach (var change in changes)
         {
-            Room(position - start + ChangeWriter.SizeMax(change));
-            position += ChangeWriter.Write(change, _bytes.AsSpan(position));
+            if (change.Table.Definition.IsDurable)
+            {
+                Room(position - start + ChangeWriter.SizeMax(change));
+                position += ChangeWriter.Write(change, _bytes.AsSpan(position));
+                count++;
+            }
         }
+        BinaryPrimitives.WriteInt32LittleEndian(_bytes.AsSpan(bodyStart + 4), count);
         var recordHeader = _bytes.AsSpan(start);
         BinaryPrimitives.WriteInt32LittleEndian(recordHeader, position - bodyStart);
         BinaryPrimitives.WriteUInt32LittleEndian(
@@ -102,11 +124,9 @@ public sealed class JournalGroup
             FirstTransaction = record.Transaction;
         }
         Transactions++;
-        _hasStates |= record.StatesAsked != 0;
-        _hasRandomKeys |= !record.RandomKey.IsEmpty;
+        _version = Math.Max(_version, record.Version);
         _lastChangesAt = changesAt;
         _length = position;
-        Changes.AddRange(changes);
     }
 
     /// <summary>The changes of the last record added, as encoded.</summary>
@@ -119,12 +139,7 @@ public sealed class JournalGroup
         Room(JournalFormat.HashBytes);
         Span<byte> header = _bytes;
         BinaryPrimitives.WriteUInt32LittleEndian(header, JournalFormat.GroupMagic);
-        BinaryPrimitives.WriteUInt16LittleEndian(
-            header[4..],
-            _hasRandomKeys ? JournalFormat.VersionWithRandomKeys
-                : _hasStates ? JournalFormat.VersionWithStates
-                : JournalFormat.Version
-        );
+        BinaryPrimitives.WriteUInt16LittleEndian(header[4..], _version);
         BinaryPrimitives.WriteUInt16LittleEndian(header[6..], 0);
         BinaryPrimitives.WriteUInt64LittleEndian(header[8..], number);
         BinaryPrimitives.WriteUInt64LittleEndian(header[16..], FirstTransaction);
@@ -152,6 +167,19 @@ internal readonly ref struct TransactionRecord
     public required ulong Transaction { get; init; }
 
     public required long WorldTimeMs { get; init; }
+
+    /// <summary>As <see cref="ReadLog.Write"/> returns them; empty: the reducer read only durable tables.</summary>
+    public ReadOnlySpan<byte> Reads { get; init; }
+
+    /// <summary>Whether the transaction before this one may have no record.</summary>
+    public bool MayFollowGap { get; init; }
+
+    /// <summary>The oldest version of the format that can hold this record.</summary>
+    public ushort Version =>
+        MayFollowGap || !Reads.IsEmpty ? JournalFormat.VersionWithReads
+        : !RandomKey.IsEmpty ? JournalFormat.VersionWithRandomKeys
+        : StatesAsked != 0 ? JournalFormat.VersionWithStates
+        : JournalFormat.Version;
 
     /// <summary>The key of <see cref="ReducerContext.Random"/>, 32 bytes; empty: the reducer drew no number.</summary>
     public ReadOnlySpan<byte> RandomKey { get; init; }

@@ -26,7 +26,7 @@ internal sealed class SchemaComparison(
 
     public SchemaPlan Run()
     {
-        foreach (var table in definition.AllTables)
+        foreach (var table in definition.DurableTables)
         {
             if (stored.Tables.FirstOrDefault(candidate => candidate.Id == table.Id) is { } old)
             {
@@ -37,7 +37,7 @@ internal sealed class SchemaComparison(
                 Add(SchemaStepKind.AddTable, table.Name, "begins empty");
             }
         }
-        foreach (var old in stored.Tables.Where(old => !definition.AllTables.Any(table => table.Id == old.Id)))
+        foreach (var old in stored.Tables.Where(old => !definition.DurableTables.Any(table => table.Id == old.Id)))
         {
             RemoveTable(old);
         }
@@ -114,6 +114,16 @@ internal sealed class SchemaComparison(
             return;
         }
         var property = SchemaWording.Pascal(old.Name);
+        if (definition.AllTables.Any(table => table.Id == old.Id))
+        {
+            Add(
+                SchemaStepKind.Refuse,
+                old.Name,
+                $"the table has {Count(Rows(old.Id), "stored row")}, and is not durable now. Make it durable again, or "
+                    + $"write [RemovedTable(\"{property}\")] on the game's class to set the rows aside"
+            );
+            return;
+        }
         Add(
             SchemaStepKind.Refuse,
             old.Name,
@@ -185,7 +195,7 @@ internal sealed class SchemaComparison(
     private int Rows(uint table)
     {
         NeedsRows = true;
-        return loaded?.Db.Find(table)?.Count ?? loaded?.Kept.Find(table)?.Rows.Count ?? 0;
+        return loaded?.Db.FindDurable(table)?.Count ?? loaded?.Kept.Find(table)?.Rows.Count ?? 0;
     }
 
     private IEnumerable<ScheduledCall> Calls()

@@ -51,7 +51,8 @@ public sealed class SchemaDigest
         var tables = world
             .Tables.Where(table => !table.IsHidden)
             .Select(table => ($"table {table.Name}", table.Schema));
-        foreach (var (name, schema) in reducers.Concat(tables))
+        var events = world.Events.Select(declared => ($"event {declared.Name}", declared.Schema));
+        foreach (var (name, schema) in reducers.Concat(tables).Concat(events))
         {
             var root = TypeLayout.Of(schema);
             foreach (var type in root.Types.Values.Where(type => type.Name != root.Name).Prepend(root))

@@ -42,7 +42,7 @@ public sealed class SnapshotJob
     {
         Number = number;
         _transaction = transaction;
-        _images = [.. db.Tables.ToArray().Select(table => table.Image())];
+        _images = [.. db.Tables.ToArray().Where(table => table.Definition.IsDurable).Select(table => table.Image())];
         _kept = [.. kept.Tables];
         _header = SnapshotHeader.Write(db.Definition, kept, number, transaction, worldTimeMs, head);
         _sessions = WriteSessions(sessions);

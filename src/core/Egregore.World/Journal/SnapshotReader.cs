@@ -57,7 +57,7 @@ internal sealed record SnapshotHeader(
     {
         StoredTable[] tables =
         [
-            .. definition.AllTables.Select(StoredTable.Of),
+            .. definition.DurableTables.Select(StoredTable.Of),
             .. kept.Tables.Select(table => table.Table),
         ];
         part.UInt16(tables.Length);

@@ -19,7 +19,7 @@ internal sealed class SnapshotTarget
         ResultsPerSessionMax = resultsPerSessionMax;
         foreach (var table in stored)
         {
-            if (Db.Find(table.Id) is not null)
+            if (Db.FindDurable(table.Id) is not null)
             {
                 continue;
             }
@@ -63,7 +63,7 @@ internal sealed class SnapshotTarget
     /// <summary>Applies one change, or adds to <see cref="Misfits"/>.</summary>
     public void Apply(uint tableId, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, bool delete)
     {
-        if (Db.Find(tableId) is { } table)
+        if (Db.FindDurable(tableId) is { } table)
         {
             if (!(delete ? table.TryDeleteBytes(key) : table.TryRestore(key, row)))
             {

@@ -24,6 +24,7 @@ namespace Egregore.Server.Pages;
 /// <param name="Tables">Those that players are sent rows of.</param>
 /// <param name="Reducers">Those that players may call.</param>
 /// <param name="Queries">What a page can ask its own .NET.</param>
+/// <param name="Events">What reducers emit.</param>
 internal sealed record GameDescription(
     string Name,
     int Version,
@@ -38,7 +39,8 @@ internal sealed record GameDescription(
     MotionDescription Motion,
     IReadOnlyList<TableDescription> Tables,
     IReadOnlyList<CallDescription> Reducers,
-    IReadOnlyList<QueryDescription> Queries
+    IReadOnlyList<QueryDescription> Queries,
+    IReadOnlyList<EventDescription> Events
 )
 {
     // What a reducer takes is the game's own affair, and not public.
@@ -73,15 +75,24 @@ internal sealed record GameDescription(
             ),
             [.. world.Tables.Where(table => !table.IsHidden).Select(DescribeTable)],
             [.. world.Reducers.Where(reducer => !reducer.IsInternal).Select(DescribeReducer)],
-            [.. world.Queries.Select(DescribeQuery)]
+            [.. world.Queries.Select(DescribeQuery)],
+            [.. world.Events.Select(DescribeEvent)]
         );
     }
 
     private static TableDescription DescribeTable(TableDefinition table)
     {
         var row = table.GetType().GenericTypeArguments[0];
-        return new TableDescription(table.Name, KeyOf(row, table.Schema), Fields(table.Schema, row));
+        return new TableDescription(
+            table.Name,
+            KeyOf(row, table.Schema),
+            Fields(table.Schema, row),
+            table.SmoothFields
+        );
     }
+
+    private static EventDescription DescribeEvent(EventDefinition declared) =>
+        new(declared.Name, Fields(declared.Schema, declared.GetType().GenericTypeArguments[0]));
 
     private static CallDescription DescribeReducer(ReducerDefinition reducer)
     {
@@ -251,8 +262,16 @@ internal sealed record MotionDescription(
     IReadOnlyList<MotionField> State
 );
 
-/// <summary>A table that players see.</summary>
-internal sealed record TableDescription(string Name, string Key, ImmutableArray<FieldDescription> Fields);
+/// <summary>A table that players see, with the names of the fields that pages interpolate.</summary>
+internal sealed record TableDescription(
+    string Name,
+    string Key,
+    ImmutableArray<FieldDescription> Fields,
+    IReadOnlyList<string> Smooth
+);
+
+/// <summary>An event that reducers emit.</summary>
+internal sealed record EventDescription(string Name, ImmutableArray<FieldDescription> Fields);
 
 /// <summary>A reducer that players call.</summary>
 internal sealed record CallDescription(string Name, ImmutableArray<FieldDescription> Arguments);

@@ -31,6 +31,7 @@ public static class PageTypes
             [.. world.Reducers.Where(reducer => !reducer.IsInternal).Select(reducer => DeclareCall(reducer, types))]
         );
         Interface("Queries", [.. world.Queries.Select(query => DeclareQuery(query, types))]);
+        Interface("Events", [.. world.Events.Select(declared => DeclareEvent(declared, types))]);
         Interface(
             "Player",
             [
@@ -117,6 +118,14 @@ public static class PageTypes
         var own = query.GetType().GenericTypeArguments;
         var result = GameDescription.PropertiesOf(query.Result, own[1]).Single().Property.PropertyType;
         return $"{CamelCase(query.Name)}({DeclareArguments(query.Arguments, own[0], types)}): {types.Read(result)};";
+    }
+
+    private static string DeclareEvent(EventDefinition declared, GameTypes types)
+    {
+        var record = declared.GetType().GenericTypeArguments[0];
+        types.Declare(record, GameDescription.PropertiesOf(declared.Schema, record), key: "");
+        var name = CamelCase("on_" + declared.Name);
+        return $"{name}(listener: (event: Game.{types.NameOf(record)}) => void): () => void;";
     }
 
     private static string DeclareArguments(TableSchema schema, Type arguments, GameTypes types) =>

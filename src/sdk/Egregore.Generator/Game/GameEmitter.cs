@@ -43,16 +43,17 @@ internal static class GameEmitter
             code.Line();
         }
         code.Close();
-        foreach (var table in game.Tables)
+        var records = game.Tables.Select(table => (table.Record, table.CSharp));
+        foreach (var (record, type) in records.Concat(game.Events.Select(one => (one.Record, one.CSharp))))
         {
             code.Line();
-            if (tables.TryGetValue(table.Record, out var sound))
+            if (tables.TryGetValue(record, out var sound))
             {
                 EmitRecord(code, sound);
             }
             else
             {
-                EmitUnsound(code, table);
+                EmitUnsound(code, record, type);
             }
         }
         foreach (var _ in game.Heads)
@@ -144,12 +145,20 @@ internal static class GameEmitter
                     $".Index({CodeWriter.Quote(index.Name)}, static row => {index.Cast}row.{index.Member})"
                 )
             );
+            var autoKey = table.KeyType == "int" ? "(int)((n - 1) % int.MaxValue) + 1" : "n";
             code.Line(
                 $"_tableOf{table.Property} = world.Table<{table.CSharp}, {table.KeyType}>("
                     + $"{CodeWriter.Quote(table.Name)}, static row => row.{table.Key}){indexes}"
                     + $"{(table.Cell.Length > 0 ? $".Cell(static row => row.{table.Cell})" : "")}"
+                    + (table.HasAutoKey ? $".AutoKey(static (row, n) => row with {{ {table.Key} = {autoKey} }})" : "")
+                    + (table.IsDurable ? "" : ".NotDurable()")
+                    + (table.Smoothing.Length > 0 ? $".Smooth({table.Smoothing})" : "")
                     + $"{(table.IsPrivate ? ".Hidden()" : "")}{(table.WasPrivate ? ".WasPrivate()" : "")};"
             );
+        }
+        foreach (var declared in game.Events.Where(declared => tables.ContainsKey(declared.Record)))
+        {
+            code.Line($"world.Event<{declared.CSharp}>({CodeWriter.Quote(declared.Name)});");
         }
         foreach (var name in game.RemovedTables)
         {
@@ -164,6 +173,7 @@ internal static class GameEmitter
             code.Line(
                 $"world.Reducer<Calls.{reducer.Arguments}>({CodeWriter.Quote(reducer.Name)}, "
                     + $"(ctx, args) => {reducer.Method}(ctx{arguments}){checks})"
+                    + (reducer.EveryMs > 0 ? $".Every({reducer.EveryMs})" : "")
                     + $"{(reducer.IsPredicted ? ".Predicted()" : "")}{(reducer.IsInternal ? ".Internal()" : "")};"
             );
         }
@@ -216,17 +226,17 @@ internal static class GameEmitter
     /// <summary>
     /// The least that lets code around a table with an error compile, so that the build names this error alone.
     /// </summary>
-    private static void EmitUnsound(CodeWriter code, TableModel table)
+    private static void EmitUnsound(CodeWriter code, string record, string type)
     {
         const string Wire = "global::Egregore.Wire.";
         const string Bytes = "global::System.ReadOnlySpan<byte> buffer";
-        var owner = $"{Wire}IFlatTable<{table.CSharp}>";
+        var owner = $"{Wire}IFlatTable<{type}>";
         var read = $"static {Wire}VerifyError {owner}.TryRead({Bytes}";
-        code.Open($"sealed partial record {table.Record} : {owner}");
+        code.Open($"sealed partial record {record} : {owner}");
         code.Line($"static {Wire}TableSchema {owner}.Schema => throw null!;");
         code.Line($"int {owner}.SizeMax => throw null!;");
-        code.Line($"{read}, out {table.CSharp}? value) => throw null!;");
-        code.Line($"{read}, {Wire}VerifyLimits limits, out {table.CSharp}? value) => throw null!;");
+        code.Line($"{read}, out {type}? value) => throw null!;");
+        code.Line($"{read}, {Wire}VerifyLimits limits, out {type}? value) => throw null!;");
         code.Line($"int {owner}.Write(global::System.Span<byte> destination) => throw null!;");
         code.Close();
     }

@@ -46,6 +46,12 @@ internal enum GameErrorKind
 
     /// <summary>EGGAME013: a method that cannot be a query.</summary>
     Query = 13,
+
+    /// <summary>EGGAME014: a reducer that cannot be a loop.</summary>
+    Loop = 14,
+
+    /// <summary>EGGAME015: a field that cannot be interpolated.</summary>
+    Smooth = 15,
 }
 
 /// <summary>An error with its place; equal by value.</summary>

@@ -24,6 +24,9 @@ internal sealed record GameModel(
     /// <summary>Whether it is a module, which may inherit tables and reducers.</summary>
     public bool IsModule { get; init; }
 
+    /// <summary>Its events; those with an error are not in the schema.</summary>
+    public ValueList<EventModel> Events { get; init; } = new([]);
+
     /// <summary>The names in the world of tables that the game declares as removed.</summary>
     public ValueList<string> RemovedTables { get; init; } = new([]);
 }
@@ -71,7 +74,21 @@ internal sealed record TableModel(
 {
     /// <summary>Whether players may see rows that were stored while the table was private.</summary>
     public bool WasPrivate { get; init; }
+
+    /// <summary>Whether its key is automatic.</summary>
+    public bool HasAutoKey { get; init; }
+
+    /// <summary>Whether its rows are stored.</summary>
+    public bool IsDurable { get; init; }
+
+    /// <summary>The arguments of <c>TableDefinition.Smooth</c> as code; empty if no field is smoothed.</summary>
+    public string Smoothing { get; init; } = "";
 }
+
+/// <param name="Record">The record's name, in C# and in the schema.</param>
+/// <param name="CSharp">The record as generated code writes it.</param>
+/// <param name="Name">In the world.</param>
+internal sealed record EventModel(string Record, string CSharp, string Name);
 
 /// <param name="Name">In the world.</param>
 /// <param name="Member">The field, or what is calculated from fields.</param>
@@ -96,7 +113,11 @@ internal sealed record ReducerModel(
     bool IsPublic,
     ValueList<ParameterModel> Parameters,
     string Checks
-);
+)
+{
+    /// <summary>The period of a loop, in milliseconds; 0 for other reducers.</summary>
+    public int EveryMs { get; init; }
+}
 
 /// <param name="Method">The game's method.</param>
 /// <param name="Name">In the world.</param>

@@ -53,6 +53,9 @@ internal sealed partial class GameReader
                 ParametersOf(parameters),
                 ArgumentChecks.Of(parameters)
             )
+            {
+                EveryMs = PeriodOf(method, attribute),
+            }
         );
     }
 

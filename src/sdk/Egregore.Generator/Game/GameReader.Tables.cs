@@ -31,18 +31,7 @@ internal sealed partial class GameReader
             );
             return;
         }
-        foreach (var member in record.GetMembers().Where(member => !member.IsStatic && !member.IsImplicitlyDeclared))
-        {
-            var isKept = member is IPropertySymbol && fields.Any(field => field.Name == member.Name);
-            if (!isKept && (member is IFieldSymbol || (member is IPropertySymbol other && IsAutomatic(other))))
-            {
-                Fail(
-                    GameErrorKind.NoRecord,
-                    member,
-                    $"{member.Name} would not be stored: make it a parameter of {record.Name}"
-                );
-            }
-        }
+        CheckMembers(record, fields, "stored");
         var property = Argument(attribute, "Name") as string ?? GameNames.Plural(record.Name);
         var isNamed = TryTakeMember(property, record) && TryTake(property, record, "table");
         var key = KeyOf(record, fields);
@@ -80,8 +69,28 @@ internal sealed partial class GameReader
             )
             {
                 WasPrivate = Argument(attribute, "WasPrivate") is true,
+                IsDurable = Argument(attribute, "Durable") is not false,
+                HasAutoKey = key is not null && IsAuto(key),
+                Smoothing = SmoothingOf(fields),
             }
         );
+    }
+
+    /// <summary>Reports the members that hold data but are not parameters of the record.</summary>
+    private void CheckMembers(INamedTypeSymbol record, ImmutableArray<IParameterSymbol> fields, string verb)
+    {
+        foreach (var member in record.GetMembers().Where(member => !member.IsStatic && !member.IsImplicitlyDeclared))
+        {
+            var isKept = member is IPropertySymbol && fields.Any(field => field.Name == member.Name);
+            if (!isKept && (member is IFieldSymbol || (member is IPropertySymbol other && IsAutomatic(other))))
+            {
+                Fail(
+                    GameErrorKind.NoRecord,
+                    member,
+                    $"{member.Name} would not be {verb}: make it a parameter of {record.Name}"
+                );
+            }
+        }
     }
 
     /// <summary>The parameters of a record that can be a table; null: it cannot.</summary>
@@ -139,8 +148,15 @@ internal sealed partial class GameReader
             );
             return null;
         }
+        if (IsAuto(keys[0]) && keys[0].Type.SpecialType is not (SpecialType.System_Int32 or SpecialType.System_Int64))
+        {
+            Fail(GameErrorKind.Key, keys[0], $"{keys[0].Name} cannot be an automatic key: use int or long");
+            return null;
+        }
         return keys[0];
     }
+
+    private static bool IsAuto(IParameterSymbol key) => Argument(Find(key, "Key")!, "Auto") is true;
 
     /// <summary>
     /// The type that a key of this type is kept as, which it is or converts to; null: it cannot be a key.

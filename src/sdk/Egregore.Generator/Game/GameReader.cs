@@ -10,7 +10,7 @@ internal sealed partial class GameReader
     private const string Arguments = "Args";
 
     /// <summary>The attributes that declare something in a game or module.</summary>
-    public static readonly string[] Declarations = ["Table", "Reducer", "Query"];
+    public static readonly string[] Declarations = ["Table", "Reducer", "Query", "Event"];
 
     /// <summary>What the build adds to each game.</summary>
     private static readonly string[] Added = ["Calls", "Schema"];
@@ -131,6 +131,10 @@ internal sealed partial class GameReader
             {
                 ReadTable(record, table);
             }
+            else if (member is INamedTypeSymbol declared && Find(declared, "Event") is not null)
+            {
+                ReadEvent(declared);
+            }
             else if (member is IMethodSymbol method && Find(method, "Reducer") is { } reducer)
             {
                 ReadReducer(method, reducer);
@@ -164,6 +168,7 @@ internal sealed partial class GameReader
         )
         {
             IsModule = isModule,
+            Events = new ValueList<EventModel>(_events),
             RemovedTables = new ValueList<string>(Names(_game, "RemovedTable").Select(GameNames.Snake)),
         };
     }

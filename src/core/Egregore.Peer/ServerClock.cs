@@ -1,0 +1,43 @@
+namespace Egregore.Peer;
+
+/// <summary>
+/// The client's estimate of the server's time, for drawing. Each ping corrects the estimate; this clock follows by
+/// running up to 10 % faster or slower, so that nothing on the screen jumps.
+/// </summary>
+/// <param name="core">Measures the server's clock.</param>
+/// <param name="delayMs">The game's <see cref="Game.SmoothDelayMs"/>.</param>
+public sealed class ServerClock(ClientCore core, int delayMs)
+{
+    private const double SlewRate = 0.1;
+
+    /// <summary>A larger error is corrected at once.</summary>
+    private const double SlewMsMax = 250;
+
+    private double _nowMs;
+    private double _offsetMs;
+    private double _smoothOffsetMs;
+    private bool _isSet;
+
+    /// <summary>The interpolation delay, in milliseconds.</summary>
+    public int DelayMs => delayMs;
+
+    /// <summary>The server's time, in milliseconds since the Unix epoch.</summary>
+    public double TimeMs => _nowMs + _offsetMs;
+
+    /// <summary>The server time at which smoothed fields are drawn: <c>TimeMs - RTT / 2 - DelayMs</c>.</summary>
+    public double SmoothTimeMs => _nowMs + _smoothOffsetMs;
+
+    /// <summary>Call it once per frame, with the host's clock.</summary>
+    public void Advance(double nowMs)
+    {
+        var stepMs = _isSet ? SlewRate * Math.Max(0, nowMs - _nowMs) : SlewMsMax;
+        _nowMs = nowMs;
+        _isSet |= core.TruthLive;
+        Follow(ref _offsetMs, core.TruthOffsetMs, stepMs);
+        // Until the first ping, the offset comes from the welcome, and already lags by its travel time.
+        Follow(ref _smoothOffsetMs, core.TruthOffsetMs - (Math.Max(0, core.TruthRttMs) / 2) - delayMs, stepMs);
+    }
+
+    private static void Follow(ref double value, double target, double stepMs) =>
+        value = Math.Abs(target - value) > SlewMsMax ? target : Math.Clamp(target, value - stepMs, value + stepMs);
+}

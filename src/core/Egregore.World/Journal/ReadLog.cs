@@ -1,0 +1,165 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using Egregore.Wire;
+
+namespace Egregore.World.Journal;
+
+/// <summary>
+/// What one reducer call has read that a replay cannot derive from the journal: rows of non-durable tables as they were
+/// before the call, and the answers of <see cref="Table{TRow, TKey}.IsLocal"/>.
+/// </summary>
+/// <remarks>
+/// Format: <c>u32 bytes that follow | u32 answers | one byte each</c>, then for each table <c>u32 id | u32 rows that it
+/// had | (u32 length | row)* | u32 0</c>.
+/// </remarks>
+internal sealed class ReadLog
+{
+    private readonly Dictionary<Table, TableReads> _all = [];
+    private readonly List<TableReads> _open = [];
+    private readonly List<byte> _answers = [];
+    private readonly PartWriter _bytes = new();
+
+    /// <summary>Forgets the previous call.</summary>
+    public ReadLog Begin()
+    {
+        _open.ForEach(static reads => reads.Clear());
+        _open.Clear();
+        _answers.Clear();
+        return this;
+    }
+
+    /// <summary>The reads of one table. Call it before the table is read or written.</summary>
+    public TableReads<TRow, TKey> Of<TRow, TKey>(Table<TRow, TKey> table, OrderedMap<TKey, TRow> rows)
+        where TRow : class, IFlatTable<TRow>
+        where TKey : notnull, IComparable<TKey>
+    {
+        if (!_all.TryGetValue(table, out var reads))
+        {
+            _all.Add(table, reads = new TableReads<TRow, TKey>(table.Typed, rows));
+        }
+        if (reads.CountBefore is null)
+        {
+            reads.CountBefore = rows.Count;
+            _open.Add(reads);
+        }
+        return (TableReads<TRow, TKey>)reads;
+    }
+
+    public void NoteIsLocal(bool answer) => _answers.Add(answer ? (byte)1 : (byte)0);
+
+    /// <summary>The encoded reads, valid until the next call; empty if there are none.</summary>
+    public ReadOnlySpan<byte> Write()
+    {
+        if (_open.Count + _answers.Count == 0)
+        {
+            return default;
+        }
+        _bytes.Clear();
+        _bytes.UInt32(0);
+        _bytes.UInt32((uint)_answers.Count);
+        _bytes.Raw(CollectionsMarshal.AsSpan(_answers));
+        foreach (var reads in _open)
+        {
+            reads.Write(_bytes);
+        }
+        BinaryPrimitives.WriteInt32LittleEndian(_bytes.Written.Span, _bytes.Length - sizeof(uint));
+        return _bytes.Written.Span;
+    }
+
+    /// <summary>Empties a replay's non-durable tables, and fills them with what a reducer has read.</summary>
+    public static void Load(ReadOnlySpan<byte> bytes, Database db)
+    {
+        foreach (var table in db.Tables)
+        {
+            if (!table.Definition.IsDurable)
+            {
+                table.DeleteAll();
+                table.UnreadCount = 0;
+            }
+        }
+        var reader = new PartReader(bytes);
+        reader.UInt32();
+        var answers = new Queue<byte>(reader.Raw(reader.UInt32()).ToArray());
+        db.IsLocal = (_, _) => !answers.TryDequeue(out var answer) || answer != 0;
+        while (!reader.IsEnd)
+        {
+            // If this version of the game cannot use the rows, the replay reports a difference.
+            var table = db.Find(reader.UInt32()) is { Definition.IsDurable: false } found ? found : null;
+            var count = (int)reader.UInt32();
+            while (reader.Raw(reader.UInt32()) is { IsEmpty: false } row)
+            {
+                table?.TryPutBytes(row);
+            }
+            table?.UnreadCount = count - table.Count;
+        }
+    }
+}
+
+/// <summary>What one reducer call has read of one non-durable table.</summary>
+internal abstract class TableReads
+{
+    /// <summary>The table's number of rows before the call; null if the call has not used the table.</summary>
+    public int? CountBefore { get; set; }
+
+    public abstract void Clear();
+
+    public abstract void Write(PartWriter part);
+}
+
+internal sealed class TableReads<TRow, TKey>(TableDefinition<TRow, TKey> table, OrderedMap<TKey, TRow> rows)
+    : TableReads
+    where TRow : class, IFlatTable<TRow>
+    where TKey : notnull, IComparable<TKey>
+{
+    // Every write looks its key up first, so the first row seen for a key is the one from before the call.
+    private readonly Dictionary<TKey, TRow?> _seen = [];
+    private bool _isAllRead;
+
+    public void Note(TKey key, TRow? row) => _seen.TryAdd(key, row);
+
+    public void NoteAll() => _isAllRead = true;
+
+    /// <summary>Notes the rows of an index value or a cell.</summary>
+    public void Note(OrderedMap<TKey, TRow> some)
+    {
+        if (_isAllRead)
+        {
+            return;
+        }
+        foreach (var row in some)
+        {
+            Note(table.Key(row), row);
+        }
+    }
+
+    public override void Clear()
+    {
+        _seen.Clear();
+        _isAllRead = false;
+        CountBefore = null;
+    }
+
+    public override void Write(PartWriter part)
+    {
+        if (_isAllRead)
+        {
+            foreach (var row in rows)
+            {
+                Note(table.Key(row), row);
+            }
+        }
+        part.UInt32(table.Id);
+        part.UInt32((uint)CountBefore!);
+        foreach (var (_, row) in _seen)
+        {
+            if (row is not null)
+            {
+                var room = part.Room(sizeof(uint) + row.SizeMax);
+                var length = row.Write(room[sizeof(uint)..]);
+                BinaryPrimitives.WriteInt32LittleEndian(room, length);
+                part.Advance(sizeof(uint) + length);
+            }
+        }
+        part.UInt32(0);
+    }
+}

@@ -1,0 +1,78 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore;
+
+/// <content>Events: messages to players that need no row.</content>
+public sealed partial class ReducerContext
+{
+    /// <summary>The events of the current call; null in predictions and replays, which send none.</summary>
+    internal List<EmittedEvent>? Events { get; init; }
+
+    internal int EventBytesMax { get; init; }
+
+    /// <summary>The encoded size of <see cref="Events"/>.</summary>
+    internal int EventBytes { get; private set; }
+
+    /// <summary>
+    /// Sends an event to all connected players of this world, room or zone, if the transaction commits. It arrives
+    /// after the transaction's rows, and is not stored. Does nothing in a prediction.
+    /// </summary>
+    /// <param name="value">A record with the attribute <c>[Event]</c>.</param>
+    /// <exception cref="ReducerRejectedException">The events of this call take more than 32 KiB.</exception>
+    /// <exception cref="InvalidOperationException">The record is not an event of the game or its modules.</exception>
+    public void Emit<TEvent>(TEvent value)
+        where TEvent : class, IFlatTable<TEvent> => Emit(value, player: null, centre: null, 0);
+
+    /// <summary>Sends an event to one player, if the transaction commits and the player is connected here.</summary>
+    /// <param name="value">A record with the attribute <c>[Event]</c>.</param>
+    /// <param name="to">The player.</param>
+    /// <inheritdoc cref="Emit{TEvent}(TEvent)" path="/exception"/>
+    public void Emit<TEvent>(TEvent value, PeerId to)
+        where TEvent : class, IFlatTable<TEvent> => Emit(value, to, centre: null, 0);
+
+    /// <summary>
+    /// Sends an event to the players in an area, if the transaction commits. The server's positions count.
+    /// </summary>
+    /// <param name="value">A record with the attribute <c>[Event]</c>.</param>
+    /// <param name="near">The area's centre.</param>
+    /// <param name="radius">Its radius in units, 0 or more.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
+    /// <inheritdoc cref="Emit{TEvent}(TEvent)" path="/exception"/>
+    public void Emit<TEvent>(TEvent value, Position near, double radius)
+        where TEvent : class, IFlatTable<TEvent>
+    {
+        const int stepsPerUnit = 256;
+        if (radius is not >= 0)
+        {
+            throw new ArgumentOutOfRangeException(nameof(radius), radius, "An event's radius must be 0 or more.");
+        }
+        Emit(value, player: null, near, (int)Math.Min(radius * stepsPerUnit, int.MaxValue));
+    }
+
+    internal void BeginEvents()
+    {
+        Events!.Clear();
+        EventBytes = 0;
+    }
+
+    private void Emit<TEvent>(TEvent value, PeerId? player, Position? centre, int radius)
+        where TEvent : class, IFlatTable<TEvent>
+    {
+        var name = Db.Definition.EventOf<TEvent>()?.Name
+            ?? throw new InvalidOperationException(
+                $"{typeof(TEvent).Name} is not an event of this game or its modules: declare it with [Event]."
+            );
+        if (Events is null)
+        {
+            return;
+        }
+        var message = new ModuleMessage { Name = name, Body = value.ToArray() }.ToArray();
+        if (message.Length > EventBytesMax - EventBytes)
+        {
+            throw new ReducerRejectedException($"more than {EventBytesMax} bytes of events in one transaction");
+        }
+        EventBytes += message.Length;
+        Events.Add(new EmittedEvent(message, player, centre, radius));
+    }
+}

@@ -1,0 +1,63 @@
+import { describe, expect, it } from 'vitest';
+import { Smoother } from '../src/client/smooth';
+import { Table } from '../src/client/table';
+
+const DELAY_MS = 150;
+
+function monsters() {
+  const smoother = new Smoother(['at', 'size']);
+  const table = new Table('id', smoother);
+  return {
+    table,
+    put: (atMs: number, x: number, health = 3) =>
+      table.change({ id: 1, at: { x, y: 7 }, size: 2 * x, health }, true, atMs, DELAY_MS),
+    draw(timeMs: number) {
+      smoother.draw(timeMs);
+      return (table.get(1)!['at'] as { x: number }).x;
+    },
+  };
+}
+
+describe('smoothed fields', () => {
+  it('lie between the values around the drawn time, while other fields are current', () => {
+    const { table, put, draw } = monsters();
+    put(0, 0);
+    put(10_000, 30);
+    put(10_050, 40);
+    put(10_100, 50, 1);
+    expect([9_000, 9_925, 10_000, 10_025, 10_075].map(draw)).toEqual([0, 15, 30, 35, 45]);
+    expect(table.get(1)).toEqual({ id: 1, at: { x: 45, y: 7 }, size: 90, health: 1 });
+    expect([10_100, 10_500, 20_000, 20_001].map(draw)).toEqual([50, 50, 50, 50]);
+  });
+
+  it('go on when only another field changes', () => {
+    const { put, draw } = monsters();
+    put(0, 0);
+    put(0, 0, 2);
+    put(10_000, 30);
+    expect(draw(9_900)).toBe(10);
+    put(0, 30, 1);
+    expect(draw(9_950)).toBe(20);
+  });
+
+  it.each([10_500, 20_000])('start one delay before the first value after a rest, at %i', (atMs) => {
+    const { put, draw } = monsters();
+    put(0, 0);
+    put(10_000, 30);
+    draw(atMs - 200);
+    put(atMs, 60);
+    expect([atMs - 160, atMs - 75].map(draw)).toEqual([30, 45]);
+  });
+
+  it('jump for a prediction, and for a row that was deleted and inserted', () => {
+    const { table, put, draw } = monsters();
+    put(0, 0);
+    put(10_000, 30);
+    put(0, 500);
+    expect(draw(9_900)).toBe(500);
+    put(10_050, 510);
+    table.change({ id: 1 }, false, 10_100, DELAY_MS);
+    put(10_150, 900);
+    expect(draw(10_000)).toBe(900);
+  });
+});
