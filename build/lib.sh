@@ -29,6 +29,9 @@ need_debian() {
     # The proxies of docs/guides/operations.md.
     [ -x /usr/sbin/nginx ] || missing+=(nginx)
     command -v caddy >/dev/null || missing+=(caddy)
+    # Two NATs in network namespaces.
+    [ -x /usr/sbin/nft ] || missing+=(nftables)
+    [ -x /usr/sbin/ip ] || missing+=(iproute2)
   fi
   [ ${#missing[@]} -eq 0 ] && return 0
   command -v apt-get >/dev/null || die "the tests need ${missing[*]} (Debian's package names); install them and run this again"

@@ -17,3 +17,7 @@ groups:
         expr: sum by (code) (rate(egregore_refusals_total{code=~"Overloaded|StorageUnavailable"}[5m])) > 1
         for: 5m
         annotations: { summary: 'The server refuses players or reducer calls: {{ $labels.code }}' }
+      - alert: TrafficIsRelayed
+        expr: egregore_relayed_percent > 50
+        for: 15m
+        annotations: { summary: Most players have no direct links. Check that the STUN port is open for UDP }

@@ -3,6 +3,7 @@
 # - PostgreSQL at the host `db`, with a user `egregore` who owns a database `egregore`,
 # - a secret `egregore` with `db-password` and `api-keys`,
 # - a certificate for play.example and *.play.example in the secret `tls`,
+# - a load balancer for UDP, and the name stun.play.example for the address of the Service `stun`,
 # - pods with IPv4 addresses, and an ingress controller. Unless that is ingress-nginx, change the Ingress's class
 #   and annotations, and the namespace in the NetworkPolicy.
 apiVersion: apps/v1
@@ -42,6 +43,8 @@ spec:
             - --host-name=$(POD_NAME).play.example
             - --node-url=https://$(POD_NAME).play.example
             - --node-endpoint=$(POD_IP):15170
+            - --stun-port=3478
+            - --ice=stun:stun.play.example:3478
             - --api-keys=/run/egregore/api-keys
           env:
             - name: POD_NAME
@@ -53,6 +56,7 @@ spec:
           ports:
             - { name: http, containerPort: 5170 }
             - { name: nodes, containerPort: 15170 }
+            - { name: stun, containerPort: 3478, protocol: UDP }
           readinessProbe:
             httpGet: { path: /health/ready, port: http }
             periodSeconds: 2
@@ -106,6 +110,17 @@ spec:
   publishNotReadyAddresses: true
   ports: [{ name: http, port: 5170 }]
 ---
+# Any node answers STUN. The policy Local keeps the player's address, which is the answer.
+apiVersion: v1
+kind: Service
+metadata:
+  name: stun
+spec:
+  type: LoadBalancer
+  externalTrafficPolicy: Local
+  selector: { app: world }
+  ports: [{ name: stun, port: 3478, protocol: UDP }]
+---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
@@ -154,3 +169,4 @@ spec:
       from: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: ingress-nginx } } }]
     - ports: [{ port: nodes }]
       from: [{ podSelector: { matchLabels: { app: world } } }]
+    - ports: [{ port: stun, protocol: UDP }]

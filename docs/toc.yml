@@ -9,6 +9,8 @@
       href: guides/game.md
     - name: Run a game loop
       href: guides/game-loop.md
+    - name: Make an action game
+      href: guides/action-games.md
     - name: Write a client
       href: guides/client.md
     - name: Test a game
@@ -47,6 +49,8 @@
       href: architecture.md
     - name: Tables and transactions
       href: concepts/world.md
+    - name: Authoritative movement
+      href: concepts/movement.md
     - name: The mesh
       href: concepts/mesh.md
     - name: Anti-cheat
@@ -93,5 +97,7 @@
       href: internals/wasm.md
     - name: Benchmarks
       href: internals/bench.md
+    - name: Measuring cheats
+      href: internals/cheats.md
     - name: Decision records
       href: decisions/0001-three-layers.md

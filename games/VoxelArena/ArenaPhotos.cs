@@ -48,13 +48,12 @@ public sealed class ArenaPhotos : IPhotoSource
     public void Copy(Database world, in PhotoBounds bounds, Span<byte> kinds)
     {
         kinds.Clear();
-        var voxels = new VoxelWorld(_game.Terrain, world.Table<Block, ulong>());
         (var low, var high) = (Math.Max(0, bounds.Y), Math.Min(TerrainGenerator.Height, bounds.Y + bounds.Height));
         for (var chunkX = bounds.X >> 4; chunkX <= (bounds.X + bounds.Width - 1) >> 4; chunkX++)
         {
             for (var chunkZ = bounds.Z >> 4; chunkZ <= (bounds.Z + bounds.Depth - 1) >> 4; chunkZ++)
             {
-                voxels.CopyChunk(chunkX, chunkZ, _chunk);
+                VoxelWorld.CopyChunk(_game.Terrain, world.Table<Block, ulong>(), chunkX, chunkZ, _chunk);
                 Copy(bounds, chunkX << 4, chunkZ << 4, low, high, kinds);
                 foreach (var body in world.Table<Body, ulong>().InCell(new Cell(chunkX, chunkZ)))
                     Stand(bounds, body, kinds);

@@ -127,7 +127,7 @@ public partial class VoxelArenaGame
     private ReadOnlyMemory<byte> Chunk(int x, int z)
     {
         var columns = new byte[TerrainGenerator.ChunkBytes];
-        Voxels.CopyChunk(x, z, columns);
+        VoxelWorld.CopyChunk(Terrain, Blocks, x, z, columns);
         var picture = new byte[TerrainGenerator.ChunkBytes];
         for (var column = 0; column < 256; column++)
         {

@@ -14,32 +14,24 @@ public readonly struct VoxelWorld : IVoxelSource
     private const long UncertainMs = 2000;
 
     private readonly TerrainCache _terrain;
-    private readonly Table<Block, ulong> _blocks;
-    private readonly long _freshAfterMs;
+    private readonly StepTable<Block, ulong> _blocks;
 
-    // Blocks that were placed and dug again have no row. Null: no body is judged by these voxels.
-    private readonly RecentDeletes<ulong>? _undone;
+    // Null: no body moves among these voxels.
+    private readonly long? _freshAfterMs;
 
     /// <summary>As this machine shows them: where rows are missing, the land as it was made.</summary>
     /// <param name="terrain">The land.</param>
     /// <param name="blocks">The changes to it.</param>
-    public VoxelWorld(TerrainCache terrain, Table<Block, ulong> blocks)
-    {
-        _terrain = terrain;
-        _blocks = blocks;
-    }
+    public VoxelWorld(TerrainCache terrain, Table<Block, ulong> blocks) =>
+        (_terrain, _blocks) = (terrain, new StepTable<Block, ulong>(blocks));
 
-    /// <summary>As bodies are judged by them: it counts what this machine does not know, or not for certain.</summary>
+    /// <summary>For movement: it marks the blocks that this machine does not know, or not for certain.</summary>
     /// <param name="terrain">The land.</param>
     /// <param name="blocks">The changes to it.</param>
     /// <param name="nowMs">World time, to tell fresh changes.</param>
     /// <param name="sinceMs">How long nothing was heard of the body: what changed meanwhile is fresh to it.</param>
-    public VoxelWorld(TerrainCache terrain, Table<Block, ulong> blocks, long nowMs, long sinceMs)
-        : this(terrain, blocks)
-    {
-        _undone = blocks.TrackDeletes();
-        _freshAfterMs = nowMs - Math.Max(UncertainMs, sinceMs);
-    }
+    public VoxelWorld(TerrainCache terrain, StepTable<Block, ulong> blocks, long nowMs, long sinceMs) =>
+        (_terrain, _blocks, _freshAfterMs) = (terrain, blocks, nowMs - Math.Max(UncertainMs, sinceMs));
 
     /// <summary>What is at a place.</summary>
     public BlockKind KindAt(int x, int y, int z)
@@ -51,23 +43,26 @@ public readonly struct VoxelWorld : IVoxelSource
     /// <inheritdoc/>
     public VoxelClass At(int x, int y, int z)
     {
-        if (_undone is null)
+        if (_freshAfterMs is null)
             return Class(KindAt(x, y, z));
         if (!_blocks.Knows(new Cell(x >> 4, z >> 4)))
             return VoxelClass.Unknown;
         var change = Change(x, y, z);
-        var isFresh = change is null
-            ? (uint)y < TerrainGenerator.Height && _undone.Contains(new BlockAt(x, y, z).Packed, _freshAfterMs)
-            : change.Changed > _freshAfterMs;
         var voxel = Class(change?.Kind ?? _terrain.At(x, y, z));
-        return isFresh ? voxel | VoxelClass.Uncertain : voxel;
+        return change?.Changed > _freshAfterMs ? voxel | VoxelClass.Uncertain : voxel;
     }
 
     /// <summary>A chunk as it is now, laid out as <see cref="TerrainGenerator.Fill"/> says.</summary>
-    public void CopyChunk(int chunkX, int chunkZ, Span<byte> blocks)
+    public static void CopyChunk(
+        TerrainCache terrain,
+        Table<Block, ulong> changes,
+        int chunkX,
+        int chunkZ,
+        Span<byte> blocks
+    )
     {
-        _terrain.Chunk(chunkX, chunkZ).CopyTo(blocks);
-        foreach (var change in _blocks.InCell(new Cell(chunkX, chunkZ)))
+        terrain.Chunk(chunkX, chunkZ).CopyTo(blocks);
+        foreach (var change in changes.InCell(new Cell(chunkX, chunkZ)))
         {
             var at = BlockAt.Of(change.At);
             if (at.Y < TerrainGenerator.Height)
@@ -85,5 +80,5 @@ public readonly struct VoxelWorld : IVoxelSource
         };
 
     private Block? Change(int x, int y, int z) =>
-        (uint)y < TerrainGenerator.Height && _blocks.Count != 0 ? _blocks.Find(new BlockAt(x, y, z).Packed) : null;
+        (uint)y < TerrainGenerator.Height ? _blocks.Find(new BlockAt(x, y, z).Packed) : null;
 }

@@ -132,6 +132,7 @@ public sealed class ReferenceTests
         ["CoinRush.Desktop"] = ["CoinRush"],
         ["FourInARow"] = [],
         ["Orchard"] = [],
+        ["Skirmish"] = [],
         ["VoxelArena"] = [],
         ["Egregore.Browser"] = ["Egregore.Wire", "Egregore.Peer"],
         ["Egregore.Tab"] =

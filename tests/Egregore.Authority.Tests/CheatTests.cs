@@ -7,7 +7,7 @@ using Egregore.World;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>Mallory has modified her copy of the game, and runs three times as fast.</summary>
+/// <summary>Mallory has modified her copy of the game, runs three times as fast, and ignores corrections.</summary>
 public sealed class CheatTests
 {
     private readonly TestWorld _world = new TestWorld<Dice>();
@@ -21,6 +21,7 @@ public sealed class CheatTests
         (_ada, _bob, _key) = (_world.Join("Ada"), _world.Join("Bob"), _world.Random.NextKey());
         var modified = new Dice { Moves = new FastMotion(new Dice()) };
         _mallory = _world.Add("Mallory", "", null, _key, modified).WaitUntilJoined();
+        _mallory.Client.Drops = message => Received.Of(message).Kind == Kind.Motion;
         _world.AdvanceUntil(() => DirectLinks(_ada) == 2 && DirectLinks(_bob) == 2);
     }
 
@@ -29,8 +30,7 @@ public sealed class CheatTests
     {
         RunUntil(() => _mallory.Refusal is not null && IsGone());
 
-        // The last conviction rests on a proof, or on the server's own check.
-        Assert.Matches(@"rules forbid \((does not follow from its input|too far for the time)\)", _mallory.Refusal);
+        Assert.Contains("rules forbid (does not follow from its input)", _mallory.Refusal);
         Assert.Contains("in 60 minutes", _mallory.Refusal);
         Assert.InRange(_ada.ClientCore.Stats.Accusations + _bob.ClientCore.Stats.Accusations, 3, long.MaxValue);
         Assert.True(_ada.IsConnected && _bob.IsConnected);

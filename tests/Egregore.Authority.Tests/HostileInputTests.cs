@@ -15,7 +15,7 @@ public sealed class HostileInputTests
         {
             // Refusals are thinned to ten a second, so the clock steps between two.
             world.Advance(seconds: 0.2);
-            client.Send(kind, [9, 9, 9]);
+            client.Send(kind, [9, 9, 255]);
             var refusal = client.Receive(Kind.Refusal).As<Refusal>();
             Assert.NotEqual(RefusalCode.None, refusal.Code);
             Assert.NotEqual("", refusal.Text);

@@ -1,10 +1,11 @@
+using System.Globalization;
 using Egregore.Authority.Tests.Support;
 using Egregore.Testing;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;
 
-/// <summary>An action says where its sender is, and truth believes what the rules allow.</summary>
+/// <summary>Reducers find players where the server has computed them to be.</summary>
 public sealed class PlaceTests
 {
     private const int Block = 256;
@@ -12,90 +13,85 @@ public sealed class PlaceTests
     [Theory]
     [InlineData(AuthorityMode.Server)]
     [InlineData(AuthorityMode.Hybrid)]
-    [InlineData(AuthorityMode.Mesh)]
-    public void An_action_finds_its_sender_where_they_are_and_a_cheat_where_they_were(AuthorityMode authority)
+    public void A_call_finds_its_sender_where_its_inputs_have_led_by_then(AuthorityMode authority)
     {
         var world = LineWorld.Start(new() { Authority = authority });
         var client = RawClient.Join(world);
-        client.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
-        Assert.Equal("", Ask(client, 1, null, 0));
+        Assert.Equal(0, Ask(world, client, 1));
+        client.Walk(new(Block), ticks: 5);
+        Assert.Equal(5 * Block, Ask(world, client, 2));
 
-        client.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
-        Assert.Equal("1280", Ask(client, 2, LineGame.State(5 * Block, 0), 11));
-        // A place that no walk of that time leads to, and a time that has not passed.
-        Assert.Equal("1280", Ask(client, 3, LineGame.State(500 * Block, 0), 12));
-        Assert.Equal("1280", Ask(client, 4, LineGame.State(500 * Block, 0), 100_000));
-        Assert.Equal("1536", Ask(client, 5, LineGame.State(6 * Block, 0), 100_001));
-        // Bytes that are no state change nothing.
-        Assert.Equal("1536", Ask(client, 6, [1, 2, 3], 100_002));
+        // Inputs that are early, and a call in their middle: it waits for its tick, and later inputs wait for it.
+        var (tick, startMs) = (client.Tick, world.NowMs);
+        client.SendInputs(tick + 8, new(Block), ticks: 8);
+        Assert.Equal(9 * Block, Ask(world, client, 3, tick + 4));
+        Assert.InRange(world.NowMs - startMs, 130, 300);
+        world.Advance(seconds: 1);
+
+        // Neither a tick that has passed nor one that has not come takes it elsewhere.
+        Assert.Equal(13 * Block, Ask(world, client, 4, tick));
+        Assert.Equal(13 * Block, Ask(world, client, 5, tick + 100_000));
     }
 
     [Fact]
-    public void In_a_mesh_world_whoever_was_silent_may_have_walked_all_that_time()
+    public void A_resumed_session_acts_where_it_was_and_walks_on_from_there()
     {
-        var world = LineWorld.Start(new() { Authority = AuthorityMode.Mesh });
-        var client = RawClient.Join(world);
-        client.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
-        client.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
-        client.Ping(1);
-        Ask(client, 1, null, 0);
-        world.Advance(seconds: 30);
-        Assert.Equal($"{500 * Block}", Ask(client, 2, LineGame.State(500 * Block, 0), 601));
-        Assert.Equal($"{500 * Block}", Ask(client, 3, LineGame.State(1000 * Block, 0), 1201));
-    }
-
-    [Fact]
-    public void A_session_that_goes_on_acts_where_it_did_before_it_walked_on()
-    {
-        var world = LineWorld.Start(new() { Authority = AuthorityMode.Hybrid });
+        var world = LineWorld.Start(LineWorld.Hybrid);
         var first = RawClient.Join(world);
-        first.Send(Kind.Motion, LineGame.State(0, 0), sequence: 1);
-        first.Ping(1);
+        first.Walk(new(Block), ticks: 3);
+        first.Walk(default);
+        world.Advance(seconds: 1);
         first.Abort();
-        world.AdvanceUntil(() => world.Sessions().ConnectionCount == 0);
         world.Advance(seconds: 20);
 
         var second = RawClient.Join(world, first.Key, first.Welcome.Session);
-        Assert.Equal(LineGame.State(0, 0), second.Welcome.State.ToArray());
-        second.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
-        Assert.Equal($"{100 * Block}", Ask(second, 1, LineGame.State(100 * Block, 0), 101));
-        second.Send(Kind.Motion, LineGame.State(300 * Block, 0), sequence: 401);
-        Assert.Equal($"{300 * Block}", Ask(second, 2, null, 0));
+        Assert.True(second.Welcome.Resumed);
+        Assert.Equal(LineGame.State(3 * Block, 0), second.Welcome.State.ToArray());
+        Assert.Equal(3 * Block, Ask(world, second, 1));
+        second.Walk(new(Block), ticks: 2);
+        Assert.Equal(5 * Block, Ask(world, second, 2));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(30)]
+    public void A_player_streams_for_a_while_after_a_reducer_has_read_its_position(int seconds)
+    {
+        var world = LineWorld.Start(LineWorld.Hybrid with { Movement = new() { StreamSeconds = seconds } });
+        var (ada, bob) = (RawClient.Join(world), RawClient.Join(world));
+        Confirm(seconds: 8);
+        Assert.True(bob.MayBatch);
+
+        Assert.Equal(2, Ask(world, ada, 1, reducer: "mark-near"));
+        Confirm(seconds - 0.25);
+        Assert.False(bob.MayBatch);
+        Confirm(seconds: 1);
+        Assert.True(bob.MayBatch);
+
+        void Confirm(double seconds)
+        {
+            for (var i = 0; i < 4 * seconds; i++)
+            {
+                ada.SendReceipts([bob]);
+                world.Advance(seconds: 0.25);
+            }
+        }
     }
 
     [Fact]
-    public void Whoever_rules_ask_for_tells_truth_more_often_where_it_is()
+    public void In_a_calm_world_a_call_finds_others_where_their_last_input_has_led()
     {
-        // Under hybrid, truth's lot could ask Bob for each step first.
-        var world = LineWorld.Start(new() { Authority = AuthorityMode.Mesh });
-        var ada = RawClient.Join(world);
-        var bob = RawClient.Join(world);
-        bob.Send(Kind.Motion, LineGame.State(Block, 0), sequence: 1);
-        bob.Receive(Kind.Attend, message => message.As<Attend>().Every > 1);
-
-        // By then nobody looks at a newcomer any more.
-        world.Advance(seconds: 11);
-        var here = LineGame.State(0, 0);
-        ada.Act(1, "mark-near", new SetMark { Id = 1 }.ToArray(), here, 1);
-        bob.Receive(Kind.Attend, message => message.As<Attend>().Every > 1);
-    }
-
-    [Fact]
-    public void In_a_calm_world_an_action_finds_others_where_they_have_just_said_they_are()
-    {
-        var world = LineWorld.Start(new() { Authority = AuthorityMode.Mesh });
-        var ada = RawClient.Join(world);
-        var bob = RawClient.Join(world);
-        ada.Send(Kind.Subscribe, new Subscribe { Id = 1, TableName = "marks" });
+        var world = LineWorld.Start(LineWorld.Hybrid);
+        var (ada, bob) = (RawClient.Join(world), RawClient.Join(world));
+        bob.Walk(new(Block), ticks: 10);
+        bob.Walk(new(-Block / 2));
         for (uint round = 1; round <= 6; round++)
         {
-            // Bob comes and goes. Truth refuses what he sends next, so his place has arrived, too.
-            var isNear = round % 2 == 1;
-            bob.Send(Kind.Motion, LineGame.State((isNear ? 5 : 15) * Block, 0), sequence: 20 * round);
-            bob.Send(Kind.Motion, [1, 2, 3], sequence: 0);
-            bob.Receive(Kind.Refusal);
-            world.Advance(seconds: 1);
-            Assert.Equal(isNear ? "2" : "1", Ask(ada, round, LineGame.State(0, 0), round, "mark-near"));
+            // One step takes Bob out of the reducer's radius of 10 units, or back.
+            world.Advance(seconds: 1.1);
+            var isNear = round % 2 == 0;
+            bob.Walk(new(isNear ? (short)-Block : (short)Block));
+            Assert.Equal(isNear ? 2 : 1, Ask(world, ada, round, reducer: "mark-near"));
         }
     }
 
@@ -108,7 +104,7 @@ public sealed class PlaceTests
         ada.Move(new TopDownInput((sbyte)(start.X < 20 * Block ? 127 : -127), 0));
         world.Advance(seconds: 0.5);
         ada.Stop();
-        // A call carries the player's position.
+        // A call takes the player's inputs with it.
         ada.Call(Dice.Calls.Roll(6));
         world.StopServer();
         ada.Leave();
@@ -119,27 +115,17 @@ public sealed class PlaceTests
         Assert.Equal(ada.Position, back.Position);
     }
 
-    /// <summary>What the reducer wrote: by default where it found the client. Empty: it refused.</summary>
-    private static string Ask(RawClient client, uint request, byte[]? state, uint tick, string reducer = "mark-here")
+    /// <summary>The number that the reducer wrote: by default, the x of its sender.</summary>
+    private static int Ask(
+        TestWorld world,
+        RawClient client,
+        uint request,
+        long? tick = null,
+        string reducer = "mark-here"
+    )
     {
-        client.Act(request, reducer, new SetMark { Id = request }.ToArray(), state, tick);
-        var text = "";
-        var result = client
-            .Receive(Kind.ActionResult, received => received.As<ActionResult>().Request == request)
-            .As<ActionResult>();
-        if (result.Code != RefusalCode.None)
-            return text;
-        client.Receive(Kind.Delta, received =>
-            received
-                .As<Delta>()
-                .Tables.Any(table =>
-                    table.Upserts.Any(row =>
-                        Mark.TryRead(row.Bytes.Span, out var mark) == VerifyError.None
-                        && mark!.Id == request
-                        && (text = mark.Text).Length > 0
-                    )
-                )
-        );
-        return text;
+        client.Act(request, reducer, new SetMark { Id = request }.ToArray(), tick);
+        Assert.Equal(RefusalCode.None, client.Receive(Kind.ActionResult).As<ActionResult>().Code);
+        return int.Parse(world.Rows<Mark>().Single(mark => mark.Id == request).Text, CultureInfo.InvariantCulture);
     }
 }

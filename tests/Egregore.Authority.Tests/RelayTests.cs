@@ -12,6 +12,8 @@ public sealed class RelayTests
     [InlineData(Kind.Refusal)]
     [InlineData(Kind.Snapshot)]
     [InlineData(Kind.Neighbours)]
+    [InlineData(Kind.Introductions)]
+    [InlineData(Kind.Chat)]
     [InlineData(Kind.Batch)]
     public void What_only_truth_may_say_is_not_passed_on(Kind kind)
     {

@@ -4,6 +4,8 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Tests;
 
+#pragma warning disable CA1822 // A reducer cannot be static.
+
 /// <summary>What a maker's test can do as a player, beside reducer calls and movement.</summary>
 public sealed partial class TestPlayerTests
 {

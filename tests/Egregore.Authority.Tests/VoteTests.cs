@@ -4,6 +4,7 @@ using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.World.Interest;
 
 namespace Egregore.Authority.Tests;
 
@@ -13,74 +14,84 @@ public sealed class VoteTests
     private const int Block = 256;
 
     [Fact]
-    public void Slander_makes_truth_look_and_the_player_loses_nothing()
+    public void Slander_makes_the_server_show_the_true_position_and_the_player_loses_nothing()
     {
-        var world = LineWorld.Start(new() { Authority = AuthorityMode.Hybrid });
-        var ada = Join(world, 0);
-        var bob = Join(world, 5);
-        var eve = Join(world, 10);
-        var far = Join(world, 5_000);
-
-        // Truth knows where they are.
-        world.AdvanceUntil(() => world.StatesAccepted() == 4);
-
-        // Truth looks at newcomers by itself, for ten seconds.
-        world.Advance(seconds: 11);
-        foreach (var accuser in (RawClient[])[far, bob, eve])
-        {
-            accuser.Send(Kind.Vote, new Vote { Peer = ada.Id, Offence = 0 });
-            accuser.Ping(2);
-        }
-
-        // Each of its steps, for ten seconds.
-        ada.Receive(Kind.Attend, message => message.As<Attend>().Every == 1);
-
-        world.AdvanceUntil(() => world.Conduct().Incidents is [{ Steps.Count: 2 }]);
-        var steps = world.Conduct().Incidents[0].Steps;
-        Assert.All(steps, step => Assert.Equal(IncidentType.Seen, step.Type));
-        Assert.Contains("2 of 2 who are near", steps[1].Text, StringComparison.Ordinal);
-
-        // It walks on as the rules allow, and nothing follows.
-        for (var tick = 222u; tick < 250; tick++)
-        {
-            world.Advance(seconds: 0.05);
-            ada.Send(Kind.Motion, LineGame.State((int)(tick - 221) * 10, 0), sequence: tick);
-        }
-
-        ada.Ping(3);
+        var world = LineWorld.Start(LineWorld.Hybrid);
+        var (ada, bob, eve) = (RawClient.Join(world), RawClient.Join(world), RawClient.Join(world));
+        var far = RawClient.Join(world);
+        far.Teleport(5_000 * Block);
+        world.Advance(seconds: 7);
+        far.Send(Kind.Vote, new Vote { Peer = ada.Id });
         world.Advance(seconds: 1);
-        Assert.Equal(4 + 28, world.StatesAccepted());
-        Assert.Equal(2, Assert.Single(world.Conduct().Incidents).Steps.Count);
-        Assert.Equal(4, world.Sessions().Count);
+        Assert.Empty(world.Conduct().Incidents);
+
+        // Bob has not voted, and gets the server's feed as well.
+        eve.Send(Kind.Vote, new Vote { Peer = ada.Id });
+        Assert.Equal(ada.Handle, bob.Receive(Kind.ServerFeed).As<ServerFeed>().Handle);
+        ada.Walk(new(10), ticks: 28);
+        var reader = new MotionSnapshotReader(lookBytes: 6);
+        bob.Receive(Kind.Snapshot, snapshot => snapshot.OnlyRecord(reader).X == 280);
+
+        var steps = Assert.Single(world.Conduct().Incidents).Steps;
+        Assert.Equal([IncidentType.Seen, IncidentType.Corrected], steps.Select(step => step.Type));
+        Assert.Contains("1 of 2 who are near", steps[0].Text, StringComparison.Ordinal);
+        Assert.Null(world.Conduct().PenaltyOf(ada.Id, world.NowMs));
     }
 
-    [Fact]
-    public void The_only_one_who_sees_a_player_convicts_nobody_however_long_it_goes_on()
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(1, 100)]
+    [InlineData(40, 0)]
+    [InlineData(40, 12)]
+    public void No_number_of_keys_of_any_reputation_gets_an_honest_player_sanctioned(int keys, int hours)
     {
-        var world = LineWorld.Start();
-        var ada = Join(world, 0);
-        var eve = Join(world, 5);
-        world.AdvanceUntil(() => world.StatesAccepted() == 2);
-        for (var round = 1u; round <= 5; round++)
+        var world = LineWorld.Start(LineWorld.Hybrid);
+        var ada = world.Join("Ada");
+        var mob = Enumerable.Range(0, keys).Select(_ => RawClient.Join(world)).ToArray();
+        world.Praise(hours, mob.Select(one => one.Id));
+        world.Praise(hours: 1, [ada.Id]);
+        var conduct = world.Conduct();
+        var (weight, handle) = (conduct.Snapshot(world.NowMs).WeightOf(ada.Id), world.Sessions().Find(ada.Id)!.Handle);
+        var offences = Enum.GetValues<Offence>();
+
+        // Each offence twice, so that each key stays within its 20 accusations an hour.
+        for (var round = 0; round < 2 * offences.Length; round++)
         {
-            eve.Send(Kind.Vote, new Vote { Peer = ada.Id });
-            eve.Act(round, "none", []);
-            eve.Receive(Kind.ActionResult);
-            world.Advance(seconds: 11);
-            ada.Ping(round + 1);
+            ada.Move(new LineInput(round % 2 == 0 ? (short)40 : (short)-40));
+            foreach (var one in mob)
+            {
+                one.Send(Kind.Vote, new Vote { Peer = ada.Id, Offence = (byte)offences[round % offences.Length] });
+                one.Send(
+                    Kind.Receipts,
+                    new Receipts { Tick = (uint)one.Tick, Items = [new(handle, 0, 9, 9, 999, 0, 0)] }
+                );
+                one.Send(Kind.MissingPlayers, new MissingPlayers { Handles = [handle] });
+                one.Send(Kind.MeshReport, new MeshReport { Links = [new(ada.Id, 0, 0, LinkType.Silent)] });
+                one.Drain();
+            }
+
+            world.Advance(seconds: 3);
+            Assert.Null(conduct.PenaltyOf(ada.Id, world.NowMs));
         }
 
-        var conduct = world.Conduct();
-        Assert.Equal(5, conduct.Incidents.Sum(incident => incident.Steps.Count));
+        // All rounds end.
+        ada.Stop();
+        world.Advance(seconds: 45);
+        mob[0].Send(Kind.Vote, new Vote { Peer = ada.Id });
+        world.Advance(seconds: 1);
+        var types = Assert.Single(conduct.Incidents).Steps.Select(step => step.Type);
+        Assert.Equal([IncidentType.Seen, IncidentType.Corrected, IncidentType.Reported], types.Distinct().Order());
         Assert.Null(conduct.PenaltyOf(ada.Id, world.NowMs));
+        Assert.InRange(conduct.Snapshot(world.NowMs).WeightOf(ada.Id), weight, int.MaxValue);
+        Assert.Equal((true, 0), (ada.IsConnected, ada.Corrections));
     }
 
     [Fact]
     public void Votes_and_relayed_times_are_not_held_against_the_sender()
     {
         var world = LineWorld.Start(LineWorld.Streaming with { CallsPerSecond = 1, OffencesMax = 1 });
-        var ada = Join(world, 0);
-        var eve = Join(world, 5);
+        var ada = RawClient.Join(world);
+        var eve = RawClient.Join(world);
         var ahead = (ulong)(world.NowMs + 25_000) << 16;
         for (var i = 0; i < 20; i++)
         {
@@ -117,7 +128,7 @@ public sealed class VoteTests
     )
     {
         var world = LineWorld.Start();
-        var ada = Join(world, 0);
+        var ada = RawClient.Join(world);
         for (var request = 1u; request <= 20; request++)
         {
             // Everybody is lucky once in five times.
@@ -134,8 +145,8 @@ public sealed class VoteTests
     public void Truth_signs_whom_it_trusts_and_sends_each_snapshot_once()
     {
         var world = LineWorld.Start();
-        var ada = Join(world, 0);
-        var veteran = Join(world, 5);
+        var ada = RawClient.Join(world);
+        var veteran = RawClient.Join(world);
         var (old, nowMs) = (veteran.Id, world.NowMs);
         for (var minutesAgo = 600; minutesAgo > 0; minutesAgo--)
             world.Conduct().Saw(old, nowMs - (minutesAgo * 60_000));
@@ -163,75 +174,16 @@ public sealed class VoteTests
     }
 
     [Fact]
-    public void Truth_looks_at_all_whose_movement_a_witness_does_not_hear()
-    {
-        var world = LineWorld.Start(new() { Authority = AuthorityMode.Hybrid });
-        var witness = Join(world, 0);
-        List<RawClient> silent = [];
-        for (var i = 1; i <= 4; i++)
-            silent.Add(Join(world, i));
-        world.AdvanceUntil(() => world.StatesAccepted() == 5);
-        var links = silent.Select(player => new MeshLink(player.Id, 0, 0, LinkType.Silent));
-        witness.Send(Kind.MeshReport, new MeshReport { Links = [.. links] });
-        witness.Ping(3);
-
-        // Once in ten seconds, when truth draws one of five by lot.
-        world.Advance(seconds: 11);
-        foreach (var player in silent)
-            player.Receive(Kind.Attend, message => message.As<Attend>().Every == 1);
-    }
-
-    [Fact]
-    public void What_truth_sees_before_any_neighbour_begins_with_that()
-    {
-        var world = LineWorld.Start();
-        var dora = Join(world, 0);
-        var conduct = world.Conduct();
-        for (var tick = 2u; conduct.Incidents.Count == 0; tick++)
-        {
-            Assert.True(tick < 2_000, "truth saw nothing in 50 s at twice the pace");
-            world.Advance(seconds: 0.025);
-            dora.Send(Kind.Motion, LineGame.State(0, 0), sequence: tick);
-            dora.Ping(tick);
-        }
-
-        var steps = Assert.Single(conduct.Incidents).Steps;
-        Assert.Equal((IncidentType.Seen, "truth sees it (more movement than time)"), (steps[0].Type, steps[0].Text));
-        Assert.Equal(IncidentType.Penalty, steps[1].Type);
-    }
-
-    [Fact]
     public void Whoever_was_removed_on_another_node_has_to_leave_this_one()
     {
         var (here, there) = (LineWorld.Start(), LineWorld.Start());
-        var bob = Join(here, 5);
+        var bob = RawClient.Join(here);
         there.Conduct().TakeNews(all: true);
-        Convict(there, Join(there, 5, bob.Key).Id, times: 4);
+        Convict(there, RawClient.Join(there, bob.Key).Id, times: 4);
         Assert.Null(here.Conduct().Import(there.Conduct().TakeNews(all: false)!));
         here.Advance(seconds: 3);
         Assert.True(bob.Connection.IsClosing);
         Assert.Equal(RefusalCode.Removed, bob.ReceiveUntilClosed().Code);
-    }
-
-    [Fact]
-    public void A_line_that_was_seconds_behind_for_long_and_catches_up_is_no_fast_clock()
-    {
-        var world = LineWorld.Start();
-        var ada = Join(world, 0);
-        for (var tick = 2u; tick < 700; tick++)
-        {
-            // Three seconds build up, stay for twenty, and drain.
-            world.Advance(
-                tick < 62 ? 0.1
-                : tick is >= 500 and < 620 ? 0.025
-                : 0.05
-            );
-            ada.Send(Kind.Motion, LineGame.State(0, 0), sequence: tick);
-        }
-
-        world.Advance(seconds: 0.05);
-        Assert.Equal(699, world.StatesAccepted() + world.World(null).Crowd!.Rejected);
-        Assert.Empty(world.Conduct().Incidents);
     }
 
     private static void Convict(TestWorld world, PeerId peer, int times)
@@ -243,13 +195,5 @@ public sealed class VoteTests
             var nowMs = world.NowMs;
             world.Conduct().Convict(session, Offence.Movement, nowMs);
         }
-    }
-
-    private static RawClient Join(TestWorld world, int blocks, EcdsaP256? key = null)
-    {
-        var client = RawClient.Join(world, key);
-        client.Send(Kind.Motion, LineGame.State(blocks * Block, 0), sequence: 1);
-        client.Ping(1);
-        return client;
     }
 }

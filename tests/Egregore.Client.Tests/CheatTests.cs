@@ -5,24 +5,39 @@ using Egregore.World;
 
 namespace Egregore.Client.Tests;
 
-/// <summary>Somebody changed the rules in their copy of CoinRush.</summary>
+/// <summary>Somebody changed the rules in their copy of a game.</summary>
 public sealed partial class CheatTests
 {
-    /// <summary>The same game, but the player is three times as fast.</summary>
+    /// <summary>CoinRush, but the player is three times as fast.</summary>
     private sealed partial class FastRush : Game
     {
-        public bool IsHidden { get; init; } = true;
-
         public override string Name => new CoinRush().Name;
 
         protected override IMotion Motion =>
-            IsHidden
-                ? new FastMotion(new CoinRush())
+            new TopDown
+            {
+                Speed = 24,
+                Width = 40,
+                Height = 40,
+            };
+    }
+
+    /// <summary>
+    /// A modified <see cref="GameClient"/> still obeys corrections. At this rate, it signs several steps between two.
+    /// </summary>
+    private sealed partial class Sprint : Game
+    {
+        public bool IsModified { get; init; }
+
+        protected override IMotion Motion =>
+            IsModified
+                ? new FastMotion(new Sprint())
                 : new TopDown
                 {
-                    Speed = 24,
+                    Speed = 8,
                     Width = 40,
                     Height = 40,
+                    TickRateHz = 60,
                 };
     }
 
@@ -31,7 +46,7 @@ public sealed partial class CheatTests
     {
         await using var server = await GameServer.StartAsync();
         var refused = await Assert.ThrowsAsync<HttpRequestException>(() =>
-            GameClient.JoinAsync(server.Address, new FastRush { IsHidden = false })
+            GameClient.JoinAsync(server.Address, new FastRush())
         );
         Assert.Contains("move by other rules now: update it", refused.Message);
     }
@@ -40,11 +55,11 @@ public sealed partial class CheatTests
     [Trait("Suite", "Full")]
     public async Task Whoever_is_too_fast_is_removed_on_the_word_of_neighbours_and_the_honest_play_on()
     {
-        await using var server = await GameServer.StartAsync();
+        await using var server = await GameServer.StartAsync(() => new Sprint());
         await using var ada = await server.JoinAsync("Ada");
         await using var bob = await server.JoinAsync("Bob");
         var key = new GameClientOptions { Name = "Mallory", KeyFile = server.FileOf("mallory.key") };
-        await using var mallory = await GameClient.JoinAsync(server.Address, new FastRush(), key);
+        await using var mallory = await GameClient.JoinAsync(server.Address, new Sprint { IsModified = true }, key);
         GameClient[] all = [ada, bob, mallory];
         await GameServer.UntilAsync(() => ada.DirectLinkCount == 2 && bob.DirectLinkCount == 2, all);
 
@@ -61,22 +76,21 @@ public sealed partial class CheatTests
             all
         );
 
-        // The last conviction is by a proof, or by truth's own eyes.
-        Assert.Matches(@"rules forbid \((does not follow from its input|too far for the time)\)", mallory.Refusal);
+        Assert.Contains("rules forbid (does not follow from its input)", mallory.Refusal);
         Assert.Contains("in 60 minutes", mallory.Refusal);
         Assert.InRange(ada.ClientCore.Stats.Accusations + bob.ClientCore.Stats.Accusations, 3, long.MaxValue);
         Assert.True(ada.IsLive && bob.IsLive);
         var refused = await Assert.ThrowsAsync<HttpRequestException>(() =>
-            GameClient.JoinAsync(server.Address, new CoinRush(), key)
+            GameClient.JoinAsync(server.Address, new Sprint(), key)
         );
         Assert.Contains("You were removed", refused.Message);
 
         // Anybody who has the game can judge the evidence again.
         using var http = new HttpClient { BaseAddress = server.Address };
         var evidence = await http.GetByteArrayAsync("api/incidents/1/evidence");
-        var proof = MovementProof.Verify(evidence, WorldDefinition.Of(new CoinRush()).Motion!);
+        var proof = MovementProof.Verify(evidence, WorldDefinition.Of(new Sprint()).Motion!);
         Assert.Equal(mallory.Self, proof!.Checkpoint.Peer);
         evidence[^5] ^= 1;
-        Assert.Null(MovementProof.Verify(evidence, WorldDefinition.Of(new CoinRush()).Motion!));
+        Assert.Null(MovementProof.Verify(evidence, WorldDefinition.Of(new Sprint()).Motion!));
     }
 }

@@ -108,7 +108,7 @@ public sealed class ZoneTests
             await WalkAsync(ada, 38, [ada]);
 
         await using var again = await server.JoinAsync("Ada", key);
-        await GameServer.UntilAsync(() => again.ClientCore.MotionTick > 0, [again]);
+        await GameServer.UntilAsync(() => again.ClientCore.Player.HasBegun, [again]);
         Assert.Equal(PlaceOf(ada), PlaceOf(again));
 
         static Position PlaceOf(GameClient client) =>

@@ -116,7 +116,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
     }
 
     private static void Convict(Conduct conduct, PeerId player, long nowMs) =>
-        conduct.Convict(new Session(1, player, "Eve", 0, nowMs) { Address = "" }, Offence.Movement, nowMs);
+        conduct.Convict(new Session(1, player, "Eve", nowMs) { Address = "" }, Offence.Movement, nowMs);
 
     private static async Task ShareAsync(params Node[] nodes)
     {
@@ -126,7 +126,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
 
     private Node NewNode()
     {
-        var conduct = new Conduct(new ServerOptions(), new SystemRandom());
+        var conduct = new Conduct(new ServerOptions());
         var log = NullLogger<ConductSharer>.Instance;
         return new Node(conduct, new ConductSharer(conduct, _data, TimeProvider.System, log));
     }

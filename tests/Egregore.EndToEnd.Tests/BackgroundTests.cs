@@ -53,7 +53,7 @@ public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<Brow
     private static async Task AHiddenPageGoesOnAsync(Player hidden, string name, Player other, string otherName)
     {
         await hidden.Page.EvaluateAsync(Hide);
-        var tick = await hidden.EvaluateAsync<int>("window.egregore.stats().tick");
+        var tick = await hidden.EvaluateAsync<double>("window.egregore.stats().tick");
         var sent = await hidden.EvaluateAsync<int>("window.egregore.stats()['socket.messagesOut']");
         await MovesAsync(hidden, name, other);
         // Two seconds of 20 ticks, and the connections with truth and neighbour stay.

@@ -12,12 +12,14 @@ public sealed class BrowserFixture : IAsyncLifetime
     private IBrowser? _browser;
     private IBrowser? _helpers;
 
+    public static string Chromium => Environment.GetEnvironmentVariable("EGREGORE_CHROMIUM") ?? "/usr/bin/chromium";
+
     public async Task InitializeAsync()
     {
         _playwright = await Playwright.CreateAsync();
         // The machine may be busy with other tests.
         Assertions.SetDefaultExpectTimeout(60_000);
-        _browser = await LaunchAsync(Environment.GetEnvironmentVariable("EGREGORE_CHROMIUM") ?? "/usr/bin/chromium");
+        _browser = await LaunchAsync(Chromium);
     }
 
     /// <param name="address">The server's.</param>
@@ -89,7 +91,8 @@ public sealed class BrowserFixture : IAsyncLifetime
         _playwright?.Dispose();
     }
 
-    private Task<IBrowser> LaunchAsync(string path) =>
+    /// <summary>Starts another Chromium, which the caller disposes of.</summary>
+    public Task<IBrowser> LaunchAsync(string path, params string[] arguments) =>
         _playwright!.Chromium.LaunchAsync(
             new BrowserTypeLaunchOptions
             {
@@ -110,6 +113,7 @@ public sealed class BrowserFixture : IAsyncLifetime
                     "--disable-background-timer-throttling",
                     "--disable-backgrounding-occluded-windows",
                     "--disable-renderer-backgrounding",
+                    .. arguments,
                 ],
             }
         );

@@ -63,7 +63,7 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
         await using var newer = await Player.WalkInAsync(older.Page.Context, older.Page.Url, "Player");
         await older.UntilAsync("/goes on in another tab/.test(document.getElementById('fatal').innerText)");
         // An older tab that fought for its place would have it back within a second.
-        var tick = await newer.EvaluateAsync<int>("window.egregore.stats().tick");
+        var tick = await newer.EvaluateAsync<double>("window.egregore.stats().tick");
         await newer.UntilAsync($"window.egregore.stats().tick > {tick + 50}");
         Assert.Equal("online", await newer.EvaluateAsync<string>("window.egregore.connection()"));
         Assert.Equal("refused", await older.EvaluateAsync<string>("window.egregore.connection()"));
@@ -103,7 +103,7 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
         await using var player = await browser.OpenAsync(_address, "Fast", FiveMinutesFast);
         await player.UntilAsync("window.egregore.others().some(o => o.name === 'Other' && o.relay)");
         // Both tell the other of themselves by gossip within a second.
-        var tick = await player.EvaluateAsync<int>("window.egregore.stats().tick");
+        var tick = await player.EvaluateAsync<double>("window.egregore.stats().tick");
         await player.UntilAsync($"window.egregore.stats().tick > {tick + 60}");
         var said = await player.EvaluateAsync<string[]>("window.said");
         Assert.DoesNotContain(said, text => text.Contains("clock", StringComparison.Ordinal));

@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Somebody's clock runs twice as fast, and everything that their page does with it.</summary>
+/// <summary>The immune system in real browsers, against illegal steps and a clock that runs twice as fast.</summary>
 [Trait("Suite", "Full")]
 public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -24,53 +24,64 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         """;
 
     [Fact]
-    public async Task A_speed_hack_is_seen_by_neighbours_then_corrected_by_truth_and_costs_trust()
+    public async Task Illegal_steps_are_hidden_by_pages_then_corrected_by_the_server_and_cost_trust()
     {
         using var server = await ServerProcess.StartAsync();
         using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
         await using var ada = await browser.OpenAsync(server.Address, "Ada", drawn: Player.TakesPictures);
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
-        await using var eve = await browser.OpenAsync(server.Address, "Eve");
-        await using var finn = await browser.OpenAsync(server.Address, "Finn");
-        await using var dora = await browser.OpenAsync(server.Address, "Dora", SpeedHack);
         await using var host = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
-        Player[] honest = [ada, bob, eve, finn];
-        foreach (var player in honest)
-            await player.UntilAsync("window.egregore.others().some(o => o.name === 'Dora' && o.direct)");
-
-        // As long as nobody cheats, nobody is accused.
-        await RunAsync(dora);
-        foreach (var player in honest)
-            await player.UntilAsync("window.egregore.others().some(o => o.name === 'Dora' && !o.corrected)");
-        Assert.Empty(await IncidentsAsync(http));
-
-        await ShowAsync(ada, "1-honest");
-
-        await dora.EvaluateAsync<int>("(window.speed = 2)");
-        await RunAsync(dora);
-        foreach (var player in honest)
-            await player.UntilAsync("window.egregore.others().some(o => o.name === 'Dora' && o.corrected)");
+        using var bot = new BotsProcess(server.Address, "--count", "1", "--cheat", "speed", "--walk-only");
+        foreach (var player in (Player[])[ada, bob])
+            await player.UntilAsync("window.egregore.others().some(o => o.name === 'Bot 1' && o.corrected)");
         await ShowAsync(ada, "2-corrected-softly");
-        foreach (var step in (string[])["seen", "corrected", "penalty", "removed"])
+
+        var steps = await UntilAsync(http, "Removed");
+        foreach (var step in (string[])["corrected", "penalty", "removed"])
         {
             await Assertions.Expect(host.Page.Locator($"#incidents .{step}").First).ToBeVisibleAsync();
             await host.PictureAsync($"immunity-3-{step}", Incidents);
         }
 
-        var steps = await UntilAsync(http, "Removed");
-        Assert.Equal("Seen", steps[0].Type);
-        Assert.Contains("more movement than time", steps[0].Text, StringComparison.Ordinal);
-        Assert.Contains(steps, step => step.Type == "Seen" && !step.Text.StartsWith("truth", StringComparison.Ordinal));
-        Assert.Contains(steps, step => step.Type == "Corrected");
+        Assert.Contains(steps, step => step.Type == "Proved");
+        Assert.Contains(steps, step => step.Type == "Seen" && step.Text.Contains("of their weight"));
         var penalties = steps.Where(step => step.Type is "Penalty" or "Removed").Select(step => step.Text).ToArray();
         Assert.Collection(
             penalties,
             text => Assert.StartsWith("others do not show it", text, StringComparison.Ordinal),
-            text => Assert.StartsWith("truth sees each step", text, StringComparison.Ordinal),
+            text => Assert.StartsWith("others see its true position", text, StringComparison.Ordinal),
             text => Assert.StartsWith("no vote", text, StringComparison.Ordinal),
             text => Assert.StartsWith("removed", text, StringComparison.Ordinal)
         );
         Assert.EndsWith("now 0 %", penalties[0], StringComparison.Ordinal);
+        await ada.UntilAsync("!window.egregore.others().some(o => o.name === 'Bot 1')");
+    }
+
+    [Fact]
+    public async Task A_page_whose_clock_runs_fast_is_removed_and_can_appeal()
+    {
+        using var server = await ServerProcess.StartAsync();
+        using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
+        await using var ada = await browser.OpenAsync(server.Address, "Ada");
+        await using var bob = await browser.OpenAsync(server.Address, "Bob");
+        await using var dora = await browser.OpenAsync(server.Address, "Dora", SpeedHack);
+        await using var host = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
+        Player[] honest = [ada, bob];
+
+        // As long as nobody cheats, nobody is accused.
+        await RunAsync(dora);
+        foreach (var player in honest)
+        {
+            await player.UntilAsync(
+                "window.egregore.others().some(o => o.name === 'Dora' && o.direct && !o.corrected)"
+            );
+        }
+        Assert.Empty(await IncidentsAsync(http));
+
+        await dora.EvaluateAsync<int>("(window.speed = 2)");
+        await RunAsync(dora);
+        var steps = await UntilAsync(http, "Removed");
+        Assert.StartsWith("removed: more movement than time", steps.Find(step => step.Type == "Removed").Text);
 
         // The others play on, and Dora reads why she had to go.
         await dora.UntilAsync("/You were removed/.test(document.body.innerText)");
@@ -84,7 +95,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         Assert.Single(await IncidentsAsync(http));
         await ReportAsync(ada, "Bob");
         steps = await UntilAsync(http, "Reported");
-        Assert.Contains(steps, step => step.Text.EndsWith("reports it: breaks the rules", StringComparison.Ordinal));
+        Assert.Contains(steps, step => step.Text.Contains("reports it: breaks the rules", StringComparison.Ordinal));
         await bob.UntilAsync("!window.egregore.serverGone()");
 
         await AppealAsync(dora, host);
@@ -139,14 +150,14 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         Assert.Empty(host.Errors);
     }
 
-    /// <summary>Turns to Dora, for a picture.</summary>
+    /// <summary>Turns to the cheater, for a picture.</summary>
     private static async Task ShowAsync(Player player, string step)
     {
         await player.EvaluateAsync<JsonElement?>(
             """
             {
-              const e = window.egregore, me = e.position(), dora = e.others().find((o) => o.name === 'Dora');
-              if (dora) e.look(Math.atan2(me.x - dora.x, me.z - dora.z), 0);
+              const e = window.egregore, me = e.position(), bot = e.others().find((o) => o.name === 'Bot 1');
+              if (bot) e.look(Math.atan2(me.x - bot.x, me.z - bot.z), 0);
             }
             """
         );
@@ -184,7 +195,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     }
 
     [Fact]
-    public async Task Whoever_jumps_about_without_signing_it_is_removed_as_well()
+    public async Task A_bot_that_teleports_is_removed_as_well()
     {
         using var server = await ServerProcess.StartAsync();
         using var http = new HttpClient { BaseAddress = new Uri(server.Address) };

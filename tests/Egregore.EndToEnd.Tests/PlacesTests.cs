@@ -89,7 +89,6 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
     [Theory]
     [InlineData("server")]
     [InlineData("hybrid")]
-    [InlineData("mesh")]
     public async Task Players_build_where_nobody_stands_come_back_onto_it_and_run_away_and_build_there(string authority)
     {
         // On the land of this seed nothing stops a runner for thirty blocks.
@@ -150,7 +149,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         );
         await owner.Page.ReloadAsync();
         await owner.EnterAsync("Ada");
-        var tick = await owner.EvaluateAsync<int>("window.egregore.stats().tick");
+        var tick = await owner.EvaluateAsync<double>("window.egregore.stats().tick");
         await owner.UntilAsync($"window.egregore.stats().tick > {tick + 20}");
         Assert.Equal([stood], await owner.EvaluateAsync<string[]>("[...window.stood]"));
     }
@@ -216,7 +215,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
     /// <summary>Until a few steps later: whoever ran stands, and the page shows what came from truth.</summary>
     private static async Task StepsAsync(Player player)
     {
-        var tick = await player.EvaluateAsync<int>("window.egregore.stats().tick");
+        var tick = await player.EvaluateAsync<double>("window.egregore.stats().tick");
         await player.UntilAsync($"window.egregore.stats().tick > {tick + 5}");
     }
 }

@@ -13,6 +13,7 @@ internal sealed class ServerProcess : IDisposable
     private (string Text, TaskCompletionSource Said)? _awaited;
     private Process _process;
     private IReadOnlyDictionary<string, string> _environment = new Dictionary<string, string>();
+    private string[] _program = ["dotnet"];
 
     private ServerProcess(Process process, string dataPath)
     {
@@ -47,6 +48,15 @@ internal sealed class ServerProcess : IDisposable
     {
         var data = Directory.CreateTempSubdirectory("egregore-e2e-").FullName;
         var server = new ServerProcess(new Process(), data) { _environment = environment };
+        await server.LaunchAsync(0, arguments);
+        return server;
+    }
+
+    /// <summary>Starts it through another command, such as <c>nsenter</c>.</summary>
+    public static async Task<ServerProcess> StartInsideAsync(string[] command, params string[] arguments)
+    {
+        var data = Directory.CreateTempSubdirectory("egregore-e2e-").FullName;
+        var server = new ServerProcess(new Process(), data) { _program = [.. command, "dotnet"] };
         await server.LaunchAsync(0, arguments);
         return server;
     }
@@ -89,7 +99,7 @@ internal sealed class ServerProcess : IDisposable
 
     private async Task LaunchAsync(int port, string[] arguments)
     {
-        var start = new ProcessStartInfo("dotnet")
+        var start = new ProcessStartInfo(_program[0], _program[1..])
         {
             WorkingDirectory = Root(),
             RedirectStandardOutput = true,

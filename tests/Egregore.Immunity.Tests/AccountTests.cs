@@ -109,7 +109,8 @@ public sealed class AccountTests
         ReadOnlySpan<TopDownInput> keys = [new(127, 0), new(0, -127), new(90, 90)];
         for (var i = 0; i < states; i++)
         {
-            Motion.Step(_state.ToArray(), MemoryMarshal.AsBytes(keys.Slice((int)_tick % keys.Length, 1)), Db, _state);
+            var input = MemoryMarshal.AsBytes(keys.Slice((int)_tick % keys.Length, 1));
+            Motion.Step(_state.ToArray(), input, default, _state);
             if (++_tick == teleportAt)
                 MemoryMarshal.Cast<byte, int>(_state.AsSpan(0, 8))[0] += 2_000;
             Assert.True(_past.TryAppend(_tick, _state));
@@ -139,7 +140,7 @@ public sealed class AccountTests
     {
         public long BuiltMs { get; init; }
 
-        protected override Wall Voxels(Database world, long sinceMs) =>
+        protected override Wall Voxels(in StepContext step, long sinceMs) =>
             new(VoxelClass.Solid | (NowMs - BuiltMs < 2_000 ? VoxelClass.Uncertain : 0));
 
         protected override MoveState Start(PeerId peer) => MoveState.AtBlock(0, 0, 0);

@@ -105,6 +105,10 @@ public sealed class MovementProofTests : IDisposable
                 new TopDown { Speed = 7 },
                 new TopDown { Width = 101 },
                 new TopDown { Height = 101 },
+                new TopDown { Map = new TileMap("@...#.") },
+                new TopDown { Map = new TileMap("@...##") },
+                new Platformer { Map = new TileMap("@...#.") },
+                new Platformer { Map = new TileMap("@...##") },
                 new Platformer(),
                 new Platformer { Speed = 9 },
                 new Platformer { JumpHeight = 5 },
@@ -140,7 +144,8 @@ public sealed class MovementProofTests : IDisposable
         ReadOnlySpan<TopDownInput> keys = [new(127, 0), new(0, -127), new(90, 90)];
         for (var i = 0; i < states; i++)
         {
-            Motion.Step(_state.ToArray(), MemoryMarshal.AsBytes(keys.Slice((int)_tick % keys.Length, 1)), Db, _state);
+            var input = MemoryMarshal.AsBytes(keys.Slice((int)_tick % keys.Length, 1));
+            Motion.Step(_state.ToArray(), input, default, _state);
             if (++_tick == teleportAt)
                 MemoryMarshal.Cast<byte, int>(_state.AsSpan(0, 8))[0] += 2_000;
             Assert.True(_past.TryAppend(_tick, _state));

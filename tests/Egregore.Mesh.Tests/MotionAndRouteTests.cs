@@ -25,6 +25,19 @@ public sealed class MotionAndRouteTests
     }
 
     [Fact]
+    public void A_state_after_a_gap_does_not_travel_with_earlier_ones()
+    {
+        var node = Crowd();
+        node.Node.SendMotion(1, [1], Mesh.StartMs + 5_050, mayWait: true);
+        node.Node.SendMotion(3, [3], Mesh.StartMs + 5_150);
+
+        // The receiver would take the first for the state of tick 2.
+        EnvelopeCodec.TryRead(Assert.Single(node.Of(Kind.Motion, new PeerId(2, 1))), out var sent);
+        Assert.Equal(3u, sent.Header.Sequence);
+        Assert.Equal([3], sent.Payload.ToArray());
+    }
+
+    [Fact]
     public void States_that_others_foresee_go_out_together()
     {
         var node = Crowd();

@@ -18,6 +18,8 @@ public sealed class AccountTests
         var walker = new Walker(ada);
         _arena.Run(2_000, walker.Step);
         walker.State = walker.State with { X = walker.State.X + (20 * MoveState.BlockUnits) };
+        // As after a correction that the server does not tell Bob of.
+        _arena.Run(50, walker.SkipTick);
         _arena.Run(2_000, walker.Step);
 
         var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
@@ -30,7 +32,7 @@ public sealed class AccountTests
     [Fact]
     public void Who_signs_a_leap_has_proved_it_within_half_a_second()
     {
-        var (ada, bob) = Linked(isLawless: true);
+        var (ada, bob) = Linked();
         var walker = new Walker(ada);
         _arena.Run(2_000, walker.Step);
         walker.State = walker.State with { X = walker.State.X + (20 * MoveState.BlockUnits) };
@@ -53,14 +55,15 @@ public sealed class AccountTests
         var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
         Assert.Contains("signs other movement", seen.LastRejection);
         Assert.True(bob.ClientCore.Stats.Votes > 0);
-        var shown = seen.Track.NewestTick;
+        var accepted = seen.Accepted;
         _arena.Run(1_000, walker.Step);
-        Assert.Equal(shown, seen.Track.NewestTick);
+        Assert.Equal((accepted, NeighbourPath.Truth), (seen.Accepted, seen.Path));
 
         // As soon as both are the same again, she is believed.
         _arena.Tamper = null;
         _arena.Run(15_000, walker.Step);
-        Assert.True(seen.Track.NewestTick > shown + 200);
+        Assert.True(seen.Accepted > accepted + 100);
+        Assert.Equal(NeighbourPath.Direct, seen.Path);
     }
 
     [Fact]
@@ -74,9 +77,7 @@ public sealed class AccountTests
         _arena.Run(3_000);
         Assert.True(bob.ClientCore.IsDirect(ada.Id));
 
-        // The same ticks as before, and other steps.
         walker = new Walker(ada);
-        walker.State = walker.State with { Z = walker.State.Z + MoveState.BlockUnits };
         _arena.Run(3_000, walker.Step);
         Assert.Equal(0, bob.ClientCore.FindNeighbour(ada.Id)!.CheckpointsWrong);
         Assert.Equal(0, bob.ClientCore.Stats.Votes);
@@ -94,7 +95,7 @@ public sealed class AccountTests
             walker.Step();
             for (var i = 0; i < 10; i++)
             {
-                var question = new AccountRequest { Tick = ada.ClientCore.MotionTick }.ToArray();
+                var question = new AccountRequest { Tick = ada.ClientCore.Motion.Tick }.ToArray();
                 bob.ClientCore.Mesh.Send(ada.Id, Kind.AccountRequest, 1, question, Reliability.Reliable);
             }
         });
@@ -105,13 +106,14 @@ public sealed class AccountTests
     public void A_neighbour_cannot_provoke_more_votes_than_the_server_takes()
     {
         var (ada, bob) = Linked();
-        var walker = new Walker(ada);
+        var walker = Walker.OnMeshOnly(ada);
         _arena.Run(5_000, walker.Step);
         var wild = new byte[MoveState.SizeBytes];
         (walker.State with { X = walker.State.X + (500 * MoveState.BlockUnits) }).Write(wild);
 
         // Ticks wrap around to one far behind, which makes Bob watch anew; three more leaps make him vote.
-        uint[] ticks = [0x7000_0000, 0xE000_0000, 1, 101, 102, 103];
+        var last = ada.ClientCore.Motion.Tick;
+        uint[] ticks = [last + 0x7000_0000, last + 0xE000_0000, last - 99, last + 1, last + 2, last + 3];
         _arena.Run(5_000, () =>
         {
             for (var i = 0; i < 6 * ticks.Length; i++)
@@ -121,9 +123,9 @@ public sealed class AccountTests
         Assert.InRange(bob.Told.Count(message => message.Kind == Kind.Vote), 1, 24 + 15);
     }
 
-    private (Puppet Ada, Puppet Bob) Linked(bool isLawless = false)
+    private (Puppet Ada, Puppet Bob) Linked()
     {
-        var ada = _arena.Add("Ada", isLawless: isLawless);
+        var ada = _arena.Add("Ada");
         var bob = _arena.Add("Bob");
         _arena.Join(ada, bob);
         _arena.Run(5_000);

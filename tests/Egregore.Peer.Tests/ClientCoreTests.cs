@@ -15,7 +15,7 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
-        var walker = new Walker(ada);
+        var walker = Walker.OnMeshOnly(ada);
         arena.Run(5_000, walker.Step);
 
         var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
@@ -107,7 +107,8 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
-        var walker = new Walker(ada);
+        bob.Ignore(Kind.Snapshot);
+        var walker = Walker.OnMeshOnly(ada);
         arena.Run(1_000, walker.Step);
         var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
         arena.Run(3_000);
@@ -128,7 +129,9 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
-        var walker = new Walker(ada);
+        // Bob's votes would make the server show her instead.
+        bob.Ignore(Kind.ServerFeed, Kind.Snapshot);
+        var walker = Walker.OnMeshOnly(ada);
         arena.Run(3_000, walker.Step);
         var seen = bob.ClientCore.FindNeighbour(ada.Id)!;
         Assert.Equal(0, seen.Rejected);
@@ -225,7 +228,7 @@ public sealed class ClientCoreTests
         arena.KeepApart(ada, eve);
         arena.Join(ada, eve);
         arena.Run(2_000);
-        ada.ClientCore.Say("Hello", arena.NowMs);
+        ada.ClientCore.Broadcast("Hello", arena.NowMs);
         arena.Run(1_000);
         Gossip.TryRead(ada.Relayed.FindLast(sent => sent.Kind == Kind.Gossip).Payload, out var said);
         var id = new GossipId(said!.Origin, said.Id);
@@ -295,6 +298,7 @@ public sealed class ClientCoreTests
 
         void Offer(PeerId from, uint connection)
         {
+            ada.Tell(Kind.Introductions, new Neighbours { Peers = [new() { Peer = from }] }.ToArray());
             var payload = new Signal
             {
                 Type = SignalType.Offer,
@@ -312,7 +316,7 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
-        ada.ClientCore.Mesh.Publish(1, [1, 2, 3], arena.NowMs);
+        ada.ClientCore.Mesh.Publish(9, [1, 2, 3], arena.NowMs);
         arena.Run(1_000);
         Assert.Equal(1, bob.ClientCore.Stats.GossipDelivered);
 
@@ -334,7 +338,7 @@ public sealed class ClientCoreTests
             );
             return forged[..length];
         };
-        ada.ClientCore.Mesh.Publish(1, [4, 5, 6], arena.NowMs);
+        ada.ClientCore.Mesh.Publish(9, [4, 5, 6], arena.NowMs);
         arena.Run(1_000);
         Assert.Equal(1, bob.ClientCore.Stats.GossipDelivered);
         Assert.True(bob.ClientCore.Mesh.Stats.Received(ReceiveResult.Forged) > 0);
@@ -409,6 +413,7 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
+        ada.Ignore(Kind.Snapshot);
         var walker = new Walker(bob);
         arena.Run(1_000, walker.Step);
         // Truth says it once, while states still come over the link.
@@ -439,8 +444,8 @@ public sealed class ClientCoreTests
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena, aheadMs);
-        ada.ClientCore.Mesh.Publish(1, [1, 2, 3], ada.NowMs);
-        bob.ClientCore.Mesh.Publish(1, [4, 5, 6], bob.NowMs);
+        ada.ClientCore.Mesh.Publish(9, [1, 2, 3], ada.NowMs);
+        bob.ClientCore.Mesh.Publish(9, [4, 5, 6], bob.NowMs);
         ada.ClientCore.Mesh.SetState("who", [1], ada.NowMs);
         arena.Run(1_000);
         Assert.Equal((1L, 1L), (ada.ClientCore.Stats.GossipDelivered, bob.ClientCore.Stats.GossipDelivered));
@@ -454,9 +459,10 @@ public sealed class ClientCoreTests
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
         var walker = new Walker(ada);
-        arena.Run(500, walker.Step);
+        // Long enough for Bob to stop asking the server for her.
+        arena.Run(3_000, walker.Step);
         ada.ClientCore.Leave(arena.NowMs);
-        Assert.Equal(ada.ClientCore.MotionTick, ada.StatesTold[^1].Tick);
+        Assert.Equal((uint)ada.ClientCore.Player.Tick, ada.InputsSent[^1].Tick);
         ada.Client.IsOffline = true;
         arena.Run(50);
         Assert.Empty(bob.ClientCore.Neighbours);
@@ -582,7 +588,7 @@ public sealed class ClientCoreTests
             var envelope = new byte[EnvelopeCodec.SizeMax(payload.Length)];
             var length = EnvelopeCodec.Write(
                 envelope,
-                (Kind)random.Next(64),
+                (Kind)random.Next(72),
                 (uint)random.Next(),
                 payload,
                 3,

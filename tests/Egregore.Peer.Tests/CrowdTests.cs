@@ -19,8 +19,6 @@ public sealed class CrowdTests
         (_ada, _bob, _eve) = (_arena.Add("Ada"), _arena.Add("Bob"), _arena.Add("Eve"));
         _arena.KeepApart(_ada, _eve);
         Puppet[] all = [_ada, _bob, _eve];
-        // The server would watch a newcomer's every step.
-        _ada.Ignore(Kind.Attend);
         _arena.Join(all);
         _walker = new Walker(_ada);
         _arena.Run(2_000);
@@ -60,60 +58,7 @@ public sealed class CrowdTests
     }
 
     [Fact]
-    public void Truth_hears_places_at_its_full_seconds_from_everybody()
-    {
-        _arena.Join(_ada);
-        _arena.Run(50, _walker.Step);
-        var count = _ada.StatesTold.Count;
-        var told = new List<long>();
-        _arena.Run(12_000, () =>
-        {
-            _walker.Step();
-            if (_ada.StatesTold.Count > count)
-                told.Add(_arena.NowMs);
-            count = _ada.StatesTold.Count;
-        });
-        Assert.InRange(told.Count, 2, 3);
-        Assert.All(told, atMs => Assert.Equal(0, atMs % 1_000));
-    }
-
-    [Fact]
-    public void Truth_hears_at_once_where_a_player_has_come_to_rest()
-    {
-        _arena.Join(_ada);
-        _arena.Run(2_100, _walker.Step);
-        var count = _ada.StatesTold.Count;
-        _arena.Run(200, _walker.Send);
-        Assert.Equal(_ada.ClientCore.MotionTick, Assert.Single(_ada.StatesTold.Skip(count)).Tick);
-        _arena.Run(2_000, _walker.Send);
-        Assert.Equal(count + 1, _ada.StatesTold.Count);
-    }
-
-    [Fact]
-    public void Truth_gets_each_step_in_a_few_messages_where_it_wants_them_together()
-    {
-        var attend = new Attend
-        {
-            Every = 1,
-            Ticks = 40,
-            Together = 10,
-        };
-        _arena.Join(_ada);
-        _ada.StatesTold.Clear();
-        _ada.Tell(Kind.Attend, attend.ToArray());
-        _arena.Run(250, _walker.Step);
-        // Asked again in between, it leaves no step out.
-        _ada.Tell(Kind.Attend, attend.ToArray());
-        _arena.Run(2_000, _walker.Step);
-        var told = _ada.StatesTold;
-        Assert.Equal([10, 10, 10, 10, 5], told.Select(one => one.States.Length / MoveState.SizeBytes));
-        Assert.Equal([10, 10, 10, 5], told.Zip(told.Skip(1), (one, next) => (int)(next.Tick - one.Tick)));
-        Assert.True(MoveState.TryRead(told[^1].States.AsSpan(4 * MoveState.SizeBytes), out var last));
-        Assert.Equal(_walker.State.X, last.X);
-    }
-
-    [Fact]
-    public void A_witness_says_whose_movement_it_hears_and_who_sends_none()
+    public void A_client_reports_whose_movement_it_hears_and_who_sends_none()
     {
         _arena.Join(_ada, _bob, _eve);
         var bob = new Walker(_bob);

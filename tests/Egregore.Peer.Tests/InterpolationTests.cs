@@ -23,7 +23,7 @@ public sealed class InterpolationTests
     {
         _motion = (IMotion)_world.Definition.Motion!;
         _track = new MotionTrack(_motion.StateSizeBytes, TickMs);
-        _playback = new Interpolation(_motion, _track, _world);
+        _playback = new Interpolation(_motion, _track, _world, default);
         (_before, _now) = (new byte[_motion.StateSizeBytes], new byte[_motion.StateSizeBytes]);
         _motion.Start(new PeerId(1, 2), _now);
     }
@@ -49,13 +49,13 @@ public sealed class InterpolationTests
             {
                 bot.Step(_world, _now, input);
                 (_before, _now) = (_now, _before);
-                _motion.Step(_before, input, _world, _now);
+                _motion.Step(_before, input, new StepContext(_world, default, ms), _now);
                 onTheWay.Enqueue((ms + latencyMs + random.Next(jitterMs + 1), (uint)(ms / TickMs) + 1, [.. _now]));
             }
 
             while (onTheWay.TryPeek(out var next) && next.At <= ms)
                 _track.Add(onTheWay.Dequeue().Tick, next.State, ms);
-            if (!_playback.TryShow(ms, latencyMs, out var place, out _))
+            if (!_playback.TryShow(ms, latencyMs, (ms / TickMs) + 1, out var place, out _))
                 continue;
             var there = ShownPosition.Between(
                 _motion.Position(_before),
@@ -79,11 +79,11 @@ public sealed class InterpolationTests
     {
         _track.Add(1, _now, 0);
         // The next states are late: where the player will be is foretold.
-        Assert.True(_playback.TryShow(150, 0, out var here, out _));
+        Assert.True(_playback.TryShow(150, 0, 4, out var here, out _));
         _now.CopyTo(_before, 0);
         MoveBlocks(_before, 20);
         _track.Add(4, _before, 160);
-        Assert.True(_playback.TryShow(260, 0, out var there, out _));
+        Assert.True(_playback.TryShow(260, 0, 6, out var there, out _));
         Assert.InRange((there - here).Length / BlockUnits, 15, 25);
         Assert.InRange((there - ShownPosition.Between(_motion.Position(_before), default, 0)).Length, 0, BlockUnits);
     }
@@ -93,7 +93,7 @@ public sealed class InterpolationTests
     {
         _track.Add(1, _now, 0);
         // The ground that it comes to is made when it is needed first.
-        ShowFor(700, new Interpolation(_motion, _track, _world));
+        ShowFor(700, new Interpolation(_motion, _track, _world, default));
         var before = GC.GetAllocatedBytesForCurrentThread();
         ShowFor(700, _playback);
         Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
@@ -102,7 +102,7 @@ public sealed class InterpolationTests
     private static void ShowFor(int milliseconds, Interpolation playback)
     {
         for (var ms = 0; ms < milliseconds; ms += FrameMs)
-            playback.TryShow(ms, 40, out _, out _);
+            playback.TryShow(ms, 40, (ms / TickMs) + 1, out _, out _);
     }
 
     private static void MoveBlocks(Span<byte> state, int blocks)

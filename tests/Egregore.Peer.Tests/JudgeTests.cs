@@ -22,7 +22,7 @@ public sealed class JudgeTests
     public JudgeTests()
     {
         _honest = [.. new[] { "Ada", "Bob", "Eve", "Kim" }.Select(name => _arena.Add(name))];
-        _mallory = _arena.Add("Mallory", isLawless: true);
+        _mallory = _arena.Add("Mallory");
         _judges = [.. _honest.Select(_ => new JudgePart())];
         for (var i = 0; i < _honest.Length; i++)
             _honest[i].ClientCore.Modules.Add("judges", _judges[i]);

@@ -23,7 +23,9 @@ public sealed class SayTests
     {
         var own = new List<string>();
         _ada.ClientCore.Heard += (_, text) => own.Add(text);
-        // Before there is a link: it waits for one.
+        _arena.Join(_bob);
+        _ada.Client.IsOffline = false;
+        // Before there is a session: it waits for one.
         Assert.True(_ada.ClientCore.Say("Hello", _arena.NowMs));
         _arena.Join(_ada, _bob);
         _arena.Run(2_000);
@@ -50,10 +52,11 @@ public sealed class SayTests
     }
 
     [Fact]
-    public void Whoever_floods_is_muted_for_a_while()
+    public void A_player_who_floods_during_an_outage_is_muted_for_a_while()
     {
         _arena.Join(_ada, _bob);
         _arena.Run(2_000);
+        _arena.StopServer();
         Flood(100, 10);
         Assert.Equal(8, _heard.Count);
         Assert.Equal(92, _bob.ClientCore.Stats.SaysRefused);

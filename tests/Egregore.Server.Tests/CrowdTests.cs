@@ -6,8 +6,6 @@ namespace Egregore.Server.Tests;
 
 public sealed class CrowdTests
 {
-    private const int Block = 256;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -19,8 +17,6 @@ public sealed class CrowdTests
             server,
             name: "second\u202E\n who has a name that is much too long for a label"
         );
-        await first.SendAsync(Kind.Motion, LineGame.State(0, 0), sequence: 1);
-        await second.SendAsync(Kind.Motion, LineGame.State(10 * Block, 0, look: 42), sequence: 1);
 
         var met = Assert.Single((await first.ReceiveAsync(Kind.Neighbours)).As<Neighbours>().Peers);
         Assert.Equal((second.Key.Id, "second who has a name that is mu"), (met.Peer, met.Name));
@@ -29,15 +25,14 @@ public sealed class CrowdTests
             Assert.Single((await second.ReceiveAsync(Kind.Neighbours)).As<Neighbours>().Peers).Peer
         );
 
-        await second.SendAsync(Kind.Motion, LineGame.State((10 * Block) + 100, -50, look: 43), sequence: 2);
         var seen = new MotionSnapshotReader(lookBytes: 6);
         var last = default((ushort Handle, int X, int Z, byte Look));
-        var frame = await first.ReceiveAsync(Kind.Snapshot, received =>
-            (last = received.OnlyRecord(seen)).X == (10 * Block) + 100
-        );
+        var moved = first.ReceiveAsync(Kind.Snapshot, received => (last = received.OnlyRecord(seen)).X != 0);
+        await second.HoldAsync(server, new LineInput(100, -50, Look: 43), until: moved);
+        var frame = await moved;
         Assert.True(frame.Sender.IsNone);
         Assert.NotEqual(0u, frame.As<MotionSnapshot>().Tick);
-        Assert.Equal((met.Handle, -50, (byte)43), (last.Handle, last.Z, last.Look));
+        Assert.Equal((met.Handle, 0, -last.X / 2, (byte)43), (last.Handle, last.X % 100, last.Z, last.Look));
     }
 
     [Fact]
@@ -53,21 +48,24 @@ public sealed class CrowdTests
         await using var viewer = await TestClient.JoinAsync(server);
         await using var walker = await TestClient.JoinAsync(server);
         await using var flood = await TestClient.JoinAsync(server);
-        await viewer.SendAsync(Kind.Motion, LineGame.State(0, 0), sequence: 1);
-        await walker.SendAsync(Kind.Motion, LineGame.State(10 * Block, 0), sequence: 1);
         await viewer.ReceiveAsync(Kind.Neighbours);
         var (seen, x) = (new MotionSnapshotReader(lookBytes: 6), 0);
         var patience = System.Diagnostics.Stopwatch.StartNew();
-        for (var i = 0; x != (10 * Block) + 100; i++)
+        for (var i = 0; x != 100; i++)
         {
             Assert.True(patience.Elapsed < TimeSpan.FromSeconds(20), "the walker was not seen");
             await flood.SendAsync(Kind.Gossip, new byte[20_000], viewer.Key.Id);
             if (i == 50)
-                await walker.SendAsync(Kind.Motion, LineGame.State((10 * Block) + 100, 0), sequence: 2);
+                await walker.TeleportAsync(100);
             while (await viewer.ReceiveAsync() is { Kind: not Kind.Gossip } received)
             {
-                if (received.Kind == Kind.Snapshot)
-                    x = received.OnlyRecord(seen).X;
+                if (received.Kind != Kind.Snapshot)
+                    continue;
+                // The flooding player, who stays at 0, may be in the same snapshot.
+                var snapshot = received.As<MotionSnapshot>();
+                seen.Begin(snapshot.CellX, snapshot.CellZ);
+                while (seen.TryNext(snapshot.States.Span, out var record))
+                    x = Math.Max(x, record.X);
             }
         }
     }

@@ -39,6 +39,7 @@ public sealed partial class DashboardFilesTests
             + unit switch
             {
                 "ms" => "_milliseconds",
+                "%" => "_percent",
                 "By" => "_bytes",
                 "By/s" => "_bytes_per_second",
                 "/s" => "_per_second",

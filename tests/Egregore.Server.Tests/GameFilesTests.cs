@@ -41,9 +41,9 @@ public sealed class GameFilesTests
         );
         var motion = game.GetProperty("motion");
         Assert.Equal(2, motion.GetProperty("inputBytes").GetInt32());
-        Assert.Equal(8, motion.GetProperty("stateBytes").GetInt32());
+        Assert.Equal(16, motion.GetProperty("stateBytes").GetInt32());
         Assert.Equal(
-            ["X int 0", "Y int 4"],
+            ["X int 0", "Y int 4", "PushX short 8", "PushY short 10", "StunMs ushort 12", "BoostPercent short 14"],
             motion
                 .GetProperty("state")
                 .EnumerateArray()

@@ -195,7 +195,10 @@ public sealed partial class GameRoomTests
     {
         await using var client = new TestClient();
         await client.ConnectAsync(server, path: "/ws/" + room);
-        await client.SendAsync(Kind.Hello, new Hello { Ticket = await client.TicketAsync(server), Protocol = 1 });
+        await client.SendAsync(
+            Kind.Hello,
+            new Hello { Ticket = await client.TicketAsync(server), Protocol = ProtocolLimits.Version }
+        );
         return await client.ReceiveUntilClosedAsync();
     }
 

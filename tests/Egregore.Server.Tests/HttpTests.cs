@@ -72,8 +72,8 @@ public sealed class HttpTests
     {
         await using var server = await TestServer.StartAsync();
         await using var client = await TestClient.JoinAsync(server, name: "somebody");
-        await client.SendAsync(Kind.Motion, LineGame.State(512, 256), sequence: 1);
-        await server.WaitAsync(report => report.Sessions.Count == 1 && report.Sessions[0].X is not null);
+        await client.TeleportAsync(512, 256);
+        await server.WaitAsync(report => report.Sessions.Count == 1 && report.Sessions[0].X > 0);
         var world = await server.Http.GetFromJsonAsync<JsonElement>("/api/world");
         Assert.Equal(
             ("main", "line/1", "server", "1"),

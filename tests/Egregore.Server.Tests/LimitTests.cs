@@ -91,7 +91,6 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
 
     [Theory]
     [InlineData("TickRateHz", 1, 60)]
-    [InlineData("HybridSnapshotRateHz", 1, 60)]
     [InlineData("LanPort", 0, 65_535)]
     [InlineData("GameCacheBytesMax", 65_536, 1_073_741_824)]
     [InlineData("TicketSeconds", 1, 300)]
@@ -117,9 +116,6 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData("CallsPerSecond", 1, 100_000)]
     [InlineData("OffencesMax", 1, 1_000_000)]
     [InlineData("RemovalMinutes", 1, 10_000)]
-    [InlineData("WitnessSeconds", 16, 3_600)]
-    [InlineData("AttestationSeconds", 1, 15)]
-    [InlineData("SpotCheckSeconds", 0, 86_400)]
     [InlineData("SendQueueBytesMax", 65_536, 1_073_741_824)]
     [InlineData("CommandsMax", 64, 1_000_000)]
     [InlineData("ClockSkewMaxMs", 100, 3_600_000)]
@@ -131,6 +127,25 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
             typeof(ServerOptions).GetProperty(option)!.SetValue(options, value);
             var fits = value >= min && value <= max;
             Assert.Equal(fits ? null : $"{option} is {value}; it must be {min} to {max}", options.Problem());
+        }
+    }
+
+    [Theory]
+    [InlineData("InputWindowMs", 0, 1_000)]
+    [InlineData("RepeatInputMs", 0, 1_000)]
+    [InlineData("BatchErrorUnits", 1, 1_000)]
+    [InlineData("DelayMsMax", 0, 1_000)]
+    [InlineData("OutageSeconds", 0, 120)]
+    [InlineData("StreamSeconds", 1, 3_600)]
+    [InlineData("StreamsPerViewer", 1, 128)]
+    public void Range_of_a_movement_option(string option, int min, int max)
+    {
+        foreach (var value in new[] { min - 1, min, max, max + 1 })
+        {
+            var options = new ServerOptions();
+            options.Movement.GetType().GetProperty(option)!.SetValue(options.Movement, value);
+            var problem = $"Movement:{option} is {value}; it must be {min} to {max}";
+            Assert.Equal(value >= min && value <= max ? null : problem, options.Problem());
         }
     }
 

@@ -16,7 +16,6 @@ namespace Egregore.Server.Tests;
 /// <summary>Penalties and appeals are stored in a file, and outlive the server.</summary>
 public sealed class VoteTests
 {
-    private const int Block = 256;
     private const string Secret = "a-secret-of-24-characters";
     private const StringComparison Ordinal = StringComparison.Ordinal;
 
@@ -27,15 +26,15 @@ public sealed class VoteTests
         using var key = new TestKey();
         await using (var server = await StartAsync(folder.Path))
         {
-            await using var bob = await JoinAsync(server, 5, key);
+            await using var bob = await TestClient.JoinAsync(server, key);
             Convict(server, key.Id, times: 1);
         }
 
         await using var again = await StartAsync(folder.Path);
-        await using var accused = await JoinAsync(again, 0);
-        await using var liar = await JoinAsync(again, 5, key);
-        await using var eve = await JoinAsync(again, 10, name: "Eve");
-        await again.WaitAsync(report => report.Stats.StatesAccepted == 3);
+        await using var accused = await TestClient.JoinAsync(again);
+        await using var liar = await TestClient.JoinAsync(again, key);
+        await using var eve = await TestClient.JoinAsync(again, name: "Eve");
+        await again.WaitAsync(report => report.Stats.Bodies == 3);
         foreach (var accuser in (TestClient[])[liar, eve])
         {
             await accuser.SendAsync(Kind.Vote, new Vote { Peer = accused.Key.Id, Offence = 0 });
@@ -43,7 +42,7 @@ public sealed class VoteTests
         }
 
         var report = await again.WaitAsync(report => report.Incidents.Count > 0);
-        var step = Assert.Single(Assert.Single(report.Incidents).Steps);
+        var step = Assert.Single(Assert.Single(report.Incidents).Steps, step => step.Type == IncidentType.Seen);
         Assert.StartsWith("Eve sees it", step.Text, Ordinal);
         Assert.Contains("1 of 1 who are near say so", step.Text, Ordinal);
     }
@@ -55,14 +54,17 @@ public sealed class VoteTests
         using var key = new TestKey();
         await using (var server = await StartAsync(folder.Path))
         {
-            await using var bob = await JoinAsync(server, 5, key);
+            await using var bob = await TestClient.JoinAsync(server, key);
             Convict(server, key.Id, times: 4);
         }
 
         await using var again = await StartAsync(folder.Path);
         await using var back = new TestClient(key);
         await back.ConnectAsync(again);
-        await back.SendAsync(Kind.Hello, new Hello { Ticket = await back.TicketAsync(again), Protocol = 1 });
+        await back.SendAsync(
+            Kind.Hello,
+            new Hello { Ticket = await back.TicketAsync(again), Protocol = ProtocolLimits.Version }
+        );
         var refusal = await back.ReceiveUntilClosedAsync();
         Assert.Equal(RefusalCode.Removed, refusal.Code);
         Assert.Contains("You can come back in", refusal.Text, Ordinal);
@@ -78,7 +80,7 @@ public sealed class VoteTests
         await using var player = new TestClient(key);
         await using (var before = await StartAsync(folder.Path))
         {
-            await using var bob = await JoinAsync(before, 5, key, "Bob");
+            await using var bob = await TestClient.JoinAsync(before, key, name: "Bob");
             Assert.Equal(HttpStatusCode.Conflict, await AppealAsync(before, "Nothing has happened yet."));
             Convict(before, key.Id, times: 4);
             Assert.Equal(HttpStatusCode.Unauthorized, await AppealAsync(before, "For somebody else.", "forged"));
@@ -101,7 +103,7 @@ public sealed class VoteTests
         Assert.Equal(HttpStatusCode.NotFound, await DecideAsync(server.Http));
 
         // Nodes come to the same end, in whatever order they hear of it.
-        var other = new Conduct(new ServerOptions(), new SystemRandom());
+        var other = new Conduct(new ServerOptions());
         Assert.Null(other.Import(stale) ?? other.Import(conduct.Export()) ?? conduct.Import(stale));
         var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (var node in (Conduct[])[conduct, other])
@@ -153,18 +155,5 @@ public sealed class VoteTests
             var nowMs = server.Time.GetUtcNow().ToUnixTimeMilliseconds();
             services.GetRequiredService<Conduct>().Convict(session, Offence.Movement, nowMs);
         }
-    }
-
-    private static async Task<TestClient> JoinAsync(
-        TestServer server,
-        int blocks,
-        TestKey? key = null,
-        string name = ""
-    )
-    {
-        var client = await TestClient.JoinAsync(server, key, name: name);
-        await client.SendAsync(Kind.Motion, LineGame.State(blocks * Block, 0), sequence: 1);
-        await client.PingAsync(1);
-        return client;
     }
 }

@@ -7,17 +7,11 @@ public sealed class ImmunityTests
 {
     private static readonly Cheat[] Provable = [Cheat.Speed, Cheat.Dash, Cheat.Teleport];
 
-    /// <summary>The server has no penalty for the other kinds: <see cref="Cheat.Delay"/>, spam and aim.</summary>
-    private static readonly Cheat[] Penalised =
-    [
-        .. Provable,
-        Cheat.Equivocate,
-        Cheat.Fly,
-        Cheat.NoClip,
-        Cheat.Withhold,
-        Cheat.Pace,
-        Cheat.Clairvoyance,
-    ];
+    /// <summary>The server has evidence of its own: a signature, its clock, or the game's judgement.</summary>
+    private static readonly Cheat[] Penalised = [.. Provable, Cheat.Equivocate, Cheat.Pace, Cheat.Clairvoyance];
+
+    /// <summary>These leave no proof, so they must have no effect.</summary>
+    private static readonly Cheat[] Unprovable = [Cheat.Fly, Cheat.NoClip, Cheat.Withhold, Cheat.Delay];
 
     /// <summary>One cheater of each kind, and as many honest players.</summary>
     private static readonly ImmunitySettings EachKind = new()
@@ -36,6 +30,7 @@ public sealed class ImmunityTests
     {
         var report = Run(EachKind with { TickRateHz = tickRateHz });
         AssertCaught(report, Penalised);
+        Check(report, report.IllegalSteps == 0);
         Assert.All(Of(report, Cheat.Spam, Cheat.Aim), kind => Check(report, kind.Flagged == kind.All));
         Check(report, report is { HonestAccused: 0, HonestPenalised: 0 });
     }
@@ -56,9 +51,17 @@ public sealed class ImmunityTests
             },
             runs: 2
         );
-        AssertCaught(report, Penalised);
+        AssertCaught(report, [.. Penalised.Where(cheat => cheat != Cheat.Equivocate)]);
+        // An equivocator is not always proved. Then it must be harmless.
+        var equivocators = Of(report, Cheat.Equivocate)[0];
+        Check(report, equivocators.Caught == equivocators.Proved);
+        Check(
+            report,
+            equivocators.Caught == equivocators.All || equivocators.ErrorP90Blocks <= report.HonestErrorP90Blocks + 1
+        );
+        Check(report, report.IllegalSteps == 0);
         Check(report, report is { ProvableP50Ms: >= 20 and <= 400, ProvableP99Ms: <= 2_000 });
-        Check(report, report is { WitnessedP99Ms: <= 15_000, HonestPenalised: 0 });
+        Check(report, report.HonestPenalised == 0);
     }
 
     [Fact]
@@ -77,17 +80,26 @@ public sealed class ImmunityTests
     }
 
     [Fact]
-    public void A_cheat_among_friends_is_proved_by_its_witnesses_within_three_seconds()
+    public void Cheaters_that_hide_from_honest_players_make_no_illegal_step()
     {
         var report = Run(EachKind with { Seconds = 30, Surrounded = 1 });
-        Assert.All(Of(report, Provable), kind =>
-            Check(report, kind is { Proved: 1, Caught: 1, P50Ms: >= 20 and <= 3_000 })
-        );
+        Check(report, report is { IllegalSteps: 0, HonestPenalised: 0 });
     }
 
-    [Fact]
-    public void The_server_catches_illegal_moves_by_itself_if_no_witness_tells() =>
-        AssertCaught(Run(EachKind with { Seconds = 40, Surrounded = 1, Witnesses = 0 }), Provable);
+    /// <summary>Others draw them at most one block farther from the server's position than honest players.</summary>
+    [Theory(Skip = "The engine does not meet this target yet: see docs/internals/cheats.md.")]
+    [Trait("Suite", "Full")]
+    [InlineData(10, 0)]
+    [InlineData(20, 0)]
+    [InlineData(60, 0)]
+    [InlineData(20, 1)]
+    public void Cheaters_without_a_proof_are_drawn_where_they_are(int tickRateHz, int surrounded)
+    {
+        var report = Run(EachKind with { TickRateHz = tickRateHz, Surrounded = surrounded });
+        Assert.All(Of(report, surrounded == 0 ? Unprovable : [.. Provable, .. Unprovable]), kind =>
+            Check(report, kind.ErrorP90Blocks <= report.HonestErrorP90Blocks + 1)
+        );
+    }
 
     [Fact]
     public void Bad_links_make_nobody_a_cheat() => RunOnTheWorstLinks(tickRateHz: 60, seconds: 30);

@@ -32,7 +32,7 @@ public sealed class CoinRushTests
     /// <summary>The player's state: a place in 1/256 unit, and no input.</summary>
     private static void Stand(GameRun run, int x, int y)
     {
-        Span<byte> state = stackalloc byte[10];
+        Span<byte> state = stackalloc byte[new TopDown().StateSizeBytes];
         MemoryMarshal.Write(state, new TopDownState(x * 256, y * 256));
         run.Move(Ann, state);
     }

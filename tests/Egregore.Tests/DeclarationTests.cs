@@ -97,6 +97,7 @@ public sealed class DeclarationTests
                 "kept_places hidden",
                 "kept_names",
                 "kept_match hidden",
+                "kept_bans hidden",
             ],
             world.Tables.Select(table => table.Name + (table.IsHidden ? " hidden" : ""))
         );

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -30,14 +31,70 @@ public sealed class KeptPlacesTests
         IMotion before = new Standing<Xy>();
         before.Keep(run.Truth, new PeerId(1, 1), [7, 9, 0], 0);
         var state = new byte[3];
-        before.TryStart(new PeerId(1, 1), run.Db, state);
+        before.Restore(new PeerId(1, 1), run.Db, state);
         Assert.Equal([7, 9, 0], state);
-        ((IMotion)new Standing<Yx>()).TryStart(new PeerId(1, 1), run.Db, state);
+        ((IMotion)new Standing<Yx>()).Restore(new PeerId(1, 1), run.Db, state);
         Assert.Equal([0, 0, 0], state);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Positions_from_before_pushes_stuns_and_boosts_are_restored(bool hasLayout)
+    {
+        Assert.Equal(new TopDownState(700, 900), Restored<ShortTopDown, TopDownState>(new(700, 900), new TopDown()));
+        Assert.Equal(
+            new PlatformerState(700, 900, -5),
+            Restored<ShortPlatformer, PlatformerState>(new(700, 900, -5), new Platformer())
+        );
+
+        TState Restored<TOld, TState>(TOld old, IMotion motion)
+            where TOld : unmanaged
+            where TState : unmanaged
+        {
+            var (run, player) = (new GameRun(new SmallGame()), new PeerId(1, 1));
+            // The input at the end must not be taken for a push.
+            byte[] stored = [.. MemoryMarshal.AsBytes(new ReadOnlySpan<TOld>(in old)), 127, 1];
+            ((IMotion)new Standing<TOld>()).Keep(run.Truth, player, stored, 77);
+            if (!hasLayout)
+            {
+                run.Truth.Run(
+                    "keep_place",
+                    run.Db.Table<KeptPlace, PeerId>().Find(player)! with
+                    {
+                        Layout = 0,
+                    },
+                    player,
+                    77
+                );
+            }
+            var state = new byte[motion.StateSizeBytes];
+            state.AsSpan().Fill(0xFF);
+            Assert.Equal(77, motion.Restore(player, run.Db, state));
+            return MemoryMarshal.Read<TState>(state);
+        }
+    }
+
+    [Fact]
+    public void A_shorter_state_with_other_fields_is_ignored()
+    {
+        var (run, player) = (new GameRun(new SmallGame()), new PeerId(1, 1));
+        ((IMotion)new Standing<Polar>()).Keep(run.Truth, player, new byte[10], 77);
+        IMotion motion = new TopDown();
+        var (state, spawn) = (new byte[motion.StateSizeBytes], new byte[motion.StateSizeBytes]);
+        motion.Start(player, spawn);
+        Assert.Equal(0, motion.Restore(player, run.Db, state));
+        Assert.Equal(spawn, state);
     }
 
     private static byte[]? Find(Database world, PeerId player) =>
         world.Table<KeptPlace, PeerId>().Find(player)?.State.ToArray();
+
+    private readonly record struct ShortTopDown(int X, int Y);
+
+    private readonly record struct ShortPlatformer(int X, int Y, int Fall);
+
+    private readonly record struct Polar(int Radius, int Angle);
 
     private readonly record struct Xy(byte X, byte Y);
 

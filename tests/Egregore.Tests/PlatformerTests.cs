@@ -86,6 +86,6 @@ public sealed class PlatformerTests
     {
         var held = MemoryMarshal.AsBytes(new ReadOnlySpan<PlatformerInput>(in input));
         for (; ticks > 0; ticks--)
-            Motion.Step(_state.ToArray(), held, null!, _state);
+            Motion.Step(_state.ToArray(), held, default, _state);
     }
 }

@@ -16,8 +16,8 @@ public sealed class StoredWorldTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData(typeof(CoinRush), 8, "99987c5f602e23415dca95cb3c2e05f87c8f9c36725754564acce37818643894")]
-    [InlineData(typeof(VoxelArenaGame), 14, "1ba8b4323dd2717938f7fa0f475918c733803b202a1c6240153e5708774dff15")]
+    [InlineData(typeof(CoinRush), 9, "99987c5f602e23415dca95cb3c2e05f87c8f9c36725754564acce37818643894")]
+    [InlineData(typeof(VoxelArenaGame), 15, "1ba8b4323dd2717938f7fa0f475918c733803b202a1c6240153e5708774dff15")]
     public void It_replays_and_opens_with_the_same_rows(Type type, ulong transactions, string stateHash)
     {
         var game = (Game)Activator.CreateInstance(type)!;

@@ -24,7 +24,7 @@ public sealed class TopDownTests
         {
             var (state, input) = (start.ToArray(), BitConverter.GetBytes((ushort)stick));
             for (var tick = 0; tick < Ticks; tick++)
-                motion.Step(state, input, null!, state);
+                motion.Step(state, input, default, state);
             Assert.Equal(VerdictKind.Accept, motion.CheckAnywhere(start, state, Ticks).Kind);
         }
     }

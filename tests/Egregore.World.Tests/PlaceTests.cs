@@ -54,12 +54,11 @@ public sealed class PlaceTests : IDisposable
     }
 
     [Fact]
-    public void An_action_carries_where_its_sender_was_and_its_prediction_stays_there()
+    public void A_call_carries_its_tick_and_its_prediction_stays_where_the_sender_was()
     {
         var cache = new ClientCache(_game, Ann);
         cache.States.Set(Ann, At(100));
         var request = cache.Act("put-item", new PutItem { Id = 1 }, 0, tick: 7)!;
-        Assert.Equal(At(100), request.State.ToArray());
         Assert.Equal(7u, request.Tick);
         cache.States.Set(Ann, At(900));
         // What comes from truth runs the prediction again.
@@ -151,6 +150,8 @@ public sealed class PlaceTests : IDisposable
         }
 
         public Position Position(ReadOnlySpan<byte> state) => new(BinaryPrimitives.ReadInt32LittleEndian(state), 0, 0);
+
+        public int Reach(ReadOnlySpan<byte> state) => 0;
 
         public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
             Verdict.Accept;

@@ -48,7 +48,7 @@ public sealed class ReducerTests : ITruthOutput
         Assert.Equal(BlockKind.Air, _truth.Db.Table<Block, ulong>().Find(new BlockAt(1, 20, 1).Packed)!.Kind);
         Assert.Equal(BlockKind.Air, Voxels.KindAt(1, 20, 1));
         var chunk = new byte[TerrainGenerator.ChunkBytes];
-        Voxels.CopyChunk(0, 0, chunk);
+        VoxelWorld.CopyChunk(_game.Terrain, _truth.Db.Table<Block, ulong>(), 0, 0, chunk);
         Assert.Equal((byte)BlockKind.Air, chunk[((16 + 1) * 64) + 20]);
         Assert.Equal((byte)BlockKind.Dirt, chunk[((16 + 1) * 64) + 19]);
     }
@@ -189,7 +189,7 @@ public sealed class ReducerTests : ITruthOutput
     }
 
     [Fact]
-    public void Whoever_stood_on_a_block_that_was_dug_since_has_not_flown()
+    public void Standing_on_a_block_that_was_dug_since_is_no_proof()
     {
         var at = new BlockAt(1, 21, 1);
         var onTop = MoveState.AtBlock(1, 22, 1) with { Flags = MoveFlags.Grounded };
@@ -197,10 +197,11 @@ public sealed class ReducerTests : ITruthOutput
         Assert.Equal(VerdictKind.Accept, Check(onTop, onTop, 1));
         Assert.Equal("", Dig(at));
 
-        Rules.BeginTick(_now + 10);
-        Assert.Equal(VerdictKind.Ignore, Check(onTop, onTop, 1));
-        Rules.BeginTick(_now + 5000);
+        // A neighbour hides the state, but a proof may use only the rules that hold on any terrain.
         Assert.Equal(VerdictKind.Reject, Check(onTop, onTop, 1));
+        var state = new byte[MoveState.SizeBytes];
+        onTop.Write(state);
+        Assert.Equal(Verdict.Accept, Rules.CheckAnywhere(state, state, 1));
     }
 
     void ITruthOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }

@@ -84,8 +84,8 @@ export function reportAt(second: number): WorldReport {
       bytesInPerSecond: wave(8, 9e3, 3e4),
       bytesOutPerSecond: wave(9, 2e4, 9e4),
       callsPerSecond: wave(5, 2, 20),
-      statesAccepted: second * 180,
-      statesRejected: 3,
+      motionSteps: second * 180,
+      motionCorrections: 3,
       commandsWaiting: 0,
       transaction: 41_200 + second * 14,
       durableTransaction: 41_196 + second * 14,
@@ -95,6 +95,7 @@ export function reportAt(second: number): WorldReport {
       journalFailures: 0,
       journalCommitMs: wave(8, 1, 4),
       memoryMb: wave(20, 40, 60),
+      relayedPercent: 10,
       refusals: [
         { code: 'RateLimited', count: 1 },
         { code: 'Rejected', count: 3 + Math.floor(second / 9) },
@@ -112,7 +113,7 @@ export function reportAt(second: number): WorldReport {
       messagesOut: second * 60,
       bytesIn: second * (400 + i * 90),
       bytesOut: second * (800 + i * 260),
-      rejectedStates: i === 2 ? 3 : 0,
+      corrections: i === 2 ? 3 : 0,
     })),
     mesh: {
       nodes: peers.map((p, i) => ({ ...p, ...places[i]! })),

@@ -137,11 +137,14 @@ export interface Members {
   say(text: string): boolean;
   /** Calls back with each chat message, including the local player's. */
   onSay(listener: (said: Said) => void): () => void;
-  /** Sends a JSON value of at most 1 KiB to all other pages. False: too long, or more than ten a second. */
+  /**
+   * Sends a JSON value of at most 1 KiB to all other pages. Returns false if it is too long or over ten a second, or if
+   * the game has no mesh. A game without motion has one only if it overrides `NeedsMesh`.
+   */
   broadcast(value: unknown): boolean;
   /** Another page has broadcast a value. Any player can send anything: check it. */
   onBroadcast(listener: (message: { id: string; name: string; value: unknown }) => void): () => void;
-  /** A map that all players' pages share. */
+  /** A map that all players' pages share. Like `broadcast`, it needs the mesh. */
   readonly shared: SharedMap;
   /** The code that another player passes to `meet`. */
   meetingCode(): Uint8Array;
@@ -222,7 +225,7 @@ export interface Figures {
   /** The movement ticks since the player joined. */
   readonly tick: number;
   /** The authority for movement. */
-  readonly authority: 'Server' | 'Hybrid' | 'Mesh';
+  readonly authority: 'Server' | 'Hybrid';
   /** The number of players with a direct link; `relayed` counts the players that the server relays. */
   readonly direct: number;
   readonly relayed: number;

@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Egregore.Authority.Interest;
+using Egregore.Authority.Movement;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
 using static Egregore.Authority.OptionBounds;
@@ -14,9 +15,8 @@ public record AuthorityOptions : IValidatableObject
     public string World { get; init; } = "main";
 
     /// <summary>
-    /// The authority mode for movement. <c>Server</c>: all movement goes through the server. <c>Hybrid</c>: peers
-    /// exchange and check movement, and the server audits it. <c>Mesh</c>: the server checks movement only when a peer
-    /// is accused.
+    /// How movement reaches other players. <c>Server</c>: the server sends it. <c>Hybrid</c>: players send it to each
+    /// other, and their inputs to the server in batches. The server computes every step in both modes.
     /// </summary>
     public AuthorityMode Authority { get; init; } = AuthorityMode.Hybrid;
 
@@ -49,18 +49,15 @@ public record AuthorityOptions : IValidatableObject
     [Range(1, 60)]
     public int TickRateHz { get; init; } = 20;
 
-    /// <summary>
-    /// In the modes <c>Hybrid</c> and <c>Mesh</c>: snapshots per second of players that a client cannot reach over the
-    /// mesh. The tick rate caps it.
-    /// </summary>
-    [Range(1, 60)]
-    public int HybridSnapshotRateHz { get; init; } = 2;
+    /// <summary>The time limits for players' inputs.</summary>
+    public MovementOptions Movement { get; init; } = new();
 
     /// <summary>Interest management.</summary>
     public InterestOptions Crowd { get; init; } = new();
 
     /// <summary>
-    /// The STUN and TURN servers for WebRTC, each <c>stun:HOST[:PORT]</c> or <c>turn:HOST[:PORT]</c>.
+    /// The STUN and TURN servers for WebRTC, each <c>stun:HOST[:PORT]</c> or <c>turn:HOST[:PORT]</c>. If it has a STUN
+    /// server, clients are not told of the server's own.
     /// </summary>
     [MaxLength(8)]
     public IReadOnlyList<string> IceServers { get; init; } = [];
@@ -160,6 +157,13 @@ public record AuthorityOptions : IValidatableObject
     public int CallsPerSecond { get; init; } = 30;
 
     /// <summary>
+    /// The rate limit for the chat of one world, room or zone, in bytes sent: a message counts once for each player. It
+    /// allows bursts of two seconds' worth. Above it, a message is refused and its sender is told.
+    /// </summary>
+    [Range(1_024, 1_000_000_000)]
+    public int ChatBytesPerSecond { get; init; } = 1_048_576;
+
+    /// <summary>
     /// The number of malformed or rate-limited messages that closes a session. The count falls by one each second.
     /// </summary>
     [Range(1, 1_000_000)]
@@ -168,24 +172,6 @@ public record AuthorityOptions : IValidatableObject
     /// <summary>The length of a ban for cheating, in minutes.</summary>
     [Range(1, 10_000)]
     public int RemovalMinutes { get; init; } = 60;
-
-    /// <summary>
-    /// The mean time until a player gets new witnesses, in seconds. Each term is 0.5 to 1.5 times as long.
-    /// </summary>
-    [Range(16, 3_600)]
-    public int WitnessSeconds { get; init; } = 20;
-
-    /// <summary>
-    /// How long the server waits for witnesses to attest a movement step before it asks the player, in seconds.
-    /// </summary>
-    [Range(1, 15)]
-    public int AttestationSeconds { get; init; } = 9;
-
-    /// <summary>
-    /// The mean time between two spot checks of a player's attested movement, in seconds. 0 turns them off.
-    /// </summary>
-    [Range(0, 86_400)]
-    public int SpotCheckSeconds { get; init; } = 300;
 
     /// <summary>
     /// The size of one session's send queue, in bytes. A client that falls further behind is disconnected.

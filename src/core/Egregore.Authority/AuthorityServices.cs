@@ -1,4 +1,5 @@
 using Egregore.Authority.Identity;
+using Egregore.Authority.Links;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Zones;
@@ -30,6 +31,8 @@ internal sealed record AuthorityServices(
     IServiceProvider ForModules
 )
 {
+    public RelayMonitor Relays { get; } = new();
+
     /// <summary>More slots than sessions: some connections are being replaced, or have not sent a hello yet.</summary>
     public static AddressSlots SlotsFor(AuthorityOptions options) =>
         new(options.SessionsMax + (options.SessionsMax / 4) + 16, options.ConnectionsPerAddressMax);

@@ -11,15 +11,32 @@ internal sealed partial class WorldAuthority
 {
     public static void OnCall(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
-        if (world.Zone?.Leaves(session) == true)
+        // Inputs that arrived in time may be queued behind the call, so deadlines go by its arrival.
+        if (world._crowd is { } crowd)
+            crowd.Simulation.ReceiveCall(session, payload, world._receivedMs);
+        else
+            world.RunCall(session, payload, nowMs);
+    }
+
+    /// <summary>Runs a player's call, now that the simulation has reached its tick.</summary>
+    public void RunCall(Session session, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (Zone?.Leaves(session) == true)
             return;
-        world.Statistics?.Actions += 1;
-        world._crowd?.TakeAction(session, payload, world._truth.Db, nowMs);
-        world._truth.Submit(session.Id, payload, nowMs);
+        Statistics?.Actions += 1;
+        _truth.Submit(session.Id, payload, nowMs);
+    }
+
+    public void OnRuleFailed(string rule, Exception exception, long nowMs)
+    {
+        if (_failureLines.TryTake(1, nowMs))
+            LogRule(_log, rule, exception);
     }
 
     public static void OnExcessCall(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
+        // Calls are answered in order.
+        world._crowd?.Simulation.ReleaseCalls(session, nowMs);
         if (!session.IsMoving && ActionRequestView.TryRead(payload, out var action) == VerifyError.None)
             world._truth.Decline(session.Id, action.Request, RefusalCode.RateLimited, "too many actions");
     }

@@ -20,6 +20,12 @@ internal sealed partial class WorldAuthority
             return;
         // What is overdue happens before a player joins: sessions that were not resumed end, scheduled reducers run.
         _truth.Tick(now);
+        if (Sanctions.FindBan(_truth, greeting.Peer) is { } ban)
+        {
+            Refuse(connection, RefusalCode.Removed, ban, CloseStatus.Policy);
+            return;
+        }
+
         if (_seats is not null && !HasSeat(connection, greeting.Peer, now))
             return;
         var old = _sessions.Find(greeting.Peer);
@@ -37,9 +43,11 @@ internal sealed partial class WorldAuthority
         // A player who arrives from another zone has its name stored only there.
         if (hello.Session == 0 || (Zone is not null && old is null))
             StoredNames.Keep(_truth, greeting.Peer, name, now);
+        var storedMs = _crowd?.Prepare(greeting.Peer, old) ?? 0;
         var opening = _truth.Open(greeting.Peer, hello.Session, hello.LastTransaction, now);
         if (opening.Code != RefusalCode.None)
         {
+            _truth.States.Remove(greeting.Peer);
             if (old is not null && _truth.PeerOf(old.Id) is null)
                 End(old);
             if (opening.Beyond is { } zone && Zone!.TrySendOn(greeting.Peer, zone))
@@ -54,17 +62,7 @@ internal sealed partial class WorldAuthority
         {
             if (old is not null)
                 End(old);
-            session = new Session(
-                opening.Session,
-                greeting.Peer,
-                name,
-                Definition.Motion?.StateSizeBytes ?? 0,
-                now,
-                Definition.Motion?.TickRateHz ?? 0
-            )
-            {
-                Address = connection.Address,
-            };
+            session = new Session(opening.Session, greeting.Peer, name, now) { Address = connection.Address };
             _sessions.Add(session);
             ServerMeter.SessionsOpened.Add(1);
         }
@@ -78,8 +76,7 @@ internal sealed partial class WorldAuthority
         connection.Session = session;
         session.Connection = connection;
         _seats?.Joined(session, now);
-        // A player who resumes after a server outage may have moved all that time.
-        _crowd?.Attach(session, _truth.Db, opening.CameMs ?? (opening.SameSession ? _awayFromMs : now));
+        _crowd?.Attach(session, opening, storedMs, _awayFromMs - (KeepSeconds * 1_000), now);
         Welcome(session, opening.Resumed);
         _crowd?.Join(session, Zone?.Ghosts.Release(session.Peer));
         _unflushed.Add(session);
@@ -191,7 +188,10 @@ internal sealed partial class WorldAuthority
                 BytesPerSecond = (uint)_options.BytesPerSecond,
                 ArgumentBytesMax = (uint)new TruthOptions().ArgumentBytesMax,
                 IceServers = [.. _options.IceServers],
+                Links = Links.Policy,
+                StunPort = session.Connection?.StunPort ?? 0,
                 State = session.LastState,
+                StateTick = session.Motion?.Tick ?? 0,
                 Crowd = _crowd?.Id ?? 0,
                 TurnUsername = turn.Username,
                 TurnPassword = turn.Password,
@@ -216,6 +216,8 @@ internal sealed partial class WorldAuthority
             new IceServers
             {
                 Urls = [.. _options.IceServers],
+                StunPort = session.Connection?.StunPort ?? 0,
+                RelayOnly = Links.Policy == LinkPolicy.Hidden,
                 TurnUsername = turn.Username,
                 TurnPassword = turn.Password,
             }.ToArray()
@@ -230,6 +232,7 @@ internal sealed partial class WorldAuthority
 
     private void Detach(Session session, long nowMs)
     {
+        _crowd?.Simulation.Detach(session, nowMs);
         DropBacklog(session);
         session.Connection = null;
         session.DetachedMs = Math.Max(1, nowMs);
@@ -237,15 +240,13 @@ internal sealed partial class WorldAuthority
         foreach (var module in _modules)
             module.PlayerLeft(session.Peer);
         _crowd?.Leave(session);
-        _crowd?.Keep(session, _truth, nowMs);
         _truth.Disconnected(session.Id, nowMs);
     }
 
     /// <summary>The owner says goodbye: nobody will resume it.</summary>
     private void Leave(Session session, long nowMs)
     {
-        // Its last place came with the goodbye.
-        _crowd?.TakeStates(session, _truth.Db, nowMs);
+        _crowd?.Simulation.ReleaseCalls(session, nowMs);
         EndNow(session, RefusalCode.None, "goodbye", CloseStatus.Normal, nowMs);
     }
 
@@ -259,14 +260,23 @@ internal sealed partial class WorldAuthority
         connection?.Close(code, text, status);
     }
 
-    /// <summary>The player is out: everybody hangs up, and reads who it was.</summary>
+    private void RemoveKicked(long nowMs)
+    {
+        while (Moderation?.TakeKicked() is var (player, reason))
+        {
+            if (_sessions.Find(player) is { } session)
+                Remove(session, reason, nowMs);
+        }
+    }
+
+    /// <summary>Ends a session, and tells the other players to close their links to it.</summary>
     private void Remove(Session session, string text, long nowMs)
     {
         EndNow(session, RefusalCode.Removed, text, CloseStatus.Policy, nowMs);
         var news = new Refusal
         {
             Code = RefusalCode.Removed,
-            Text = $"{session.Name} was removed for breaking the rules",
+            Text = $"{session.Name} was removed",
             Target = session.Peer,
         }.ToArray();
         foreach (var other in _sessions.All)

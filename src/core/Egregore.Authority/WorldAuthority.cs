@@ -1,6 +1,7 @@
 using System.Diagnostics;
-using System.Text;
+using Egregore.Authority.Links;
 using Egregore.Authority.Loop;
+using Egregore.Authority.Movement;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
@@ -18,7 +19,7 @@ namespace Egregore.Authority;
 /// </summary>
 /// <remarks>
 /// Connections hand their messages to <see cref="Router"/>, which queues commands for the loop. Commands (hellos,
-/// reducer calls, subscriptions) wake the loop and run at once. Each tick validates motion states, runs scheduled
+/// reducer calls, subscriptions) wake the loop and run at once. Each tick computes players' steps, runs scheduled
 /// reducers and modules, and sends each session its deltas and snapshots in one write.
 /// </remarks>
 internal sealed partial class WorldAuthority : ITruthWork, IDisposable
@@ -34,6 +35,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private readonly SessionTable _sessions;
     private readonly CommandQueue _commands;
     private readonly Conduct _conduct;
+    private readonly RelayMonitor _relays;
     private readonly TruthHost _host;
     private readonly MotionHost? _crowd;
     private readonly ModuleHost[] _modules = [];
@@ -47,17 +49,27 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private int _rejectionsUnlogged;
     private long _tick;
     private long _tickBefore;
+    private long _receivedMs;
 
     /// <summary>Recovers the world from its journal. It runs after <see cref="Start"/>.</summary>
     /// <exception cref="JournalStoreException">The journal cannot be read.</exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot take over the stored rows.</exception>
     public WorldAuthority(WorldSetup setup, AuthorityServices services)
     {
-        var options = _options = setup.Options;
+        // The mesh cannot hide positions.
+        var options = _options = setup.Game.ActiveVisibility is null
+            ? setup.Options
+            : setup.Options with
+            {
+                Authority = AuthorityMode.Server,
+            };
         _log = setup.Log;
         _time = services.Time;
         _conduct = services.Conduct;
         _sessions = new SessionTable(options);
+        _relays = services.Relays;
+        Chat = new ChatHost(options, _sessions);
+        Links = new LinkHost(LinkHost.PolicyOf(setup.Game, setup.Definition, options), _sessions, services.Random);
         _commands = new CommandQueue(options.CommandsMax);
         _truth = Recover(setup, services.Random);
         _awayFromMs = _truth.WorldTimeMs;
@@ -69,9 +81,12 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         }
 
         Definition = _truth.Definition;
-        _crowd = Definition.Motion is { } rules
-            ? new MotionHost(rules, options, _sessions, _conduct, _truth.States, services.Random)
-            : null;
+        if (Definition.Motion is IMotion rules)
+        {
+            _crowd = new MotionHost(this, setup.Game, rules, options, (uint)services.Random.Next(int.MaxValue));
+            Moderation = new Moderation(options, _truth, _sessions, _conduct, _crowd);
+        }
+
         _host = new TruthHost(
             _truth,
             setup.Store,
@@ -144,11 +159,18 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
 
     public SessionTable Sessions => _sessions;
 
+    public ChatHost Chat { get; }
+
+    public LinkHost Links { get; }
+
     /// <summary>For the world's loop only.</summary>
     public Truth Truth => _truth;
 
     /// <summary>Null if the game has no motion. For the world's loop only.</summary>
     public MotionHost? Crowd => _crowd;
+
+    /// <summary>Null if the game has no motion. For the world's loop only.</summary>
+    public Moderation? Moderation { get; }
 
     /// <summary>Null: the world is whole.</summary>
     public ZoneHost? Zone { get; }
@@ -208,6 +230,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         {
             try
             {
+                _receivedMs = command.ReceivedMs;
                 switch (command.Type)
                 {
                     case CommandType.Hello:
@@ -220,13 +243,24 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                         when command.Session is { IsOpen: true } session && session.Connection == command.Connection:
                         MessageKinds.Find(command.Kind)!.OnLoop!(this, session, command.Payload, nowMs);
                         break;
+                    case CommandType.Inputs when command.Session?.Connection == command.Connection:
+                        _crowd!.Simulation.ReceiveInputs(
+                            command.Session,
+                            command.Sequence,
+                            command.Payload,
+                            _receivedMs
+                        );
+                        break;
                     case CommandType.Excess when command.Session?.Connection == command.Connection:
                         MessageKinds.Find(command.Kind)!.OnExcess!(this, command.Session, command.Payload, nowMs);
                         break;
                     case CommandType.Removal when command.Session is { IsOpen: true } session:
-                        Remove(session, Encoding.UTF8.GetString(command.Payload), nowMs);
+                        Moderation!.Enforce(session, nowMs);
                         break;
                 }
+
+                // A kicked player's next call must not run.
+                RemoveKicked(nowMs);
             }
             finally
             {
@@ -237,16 +271,17 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         foreach (var module in _modules)
             module.Poll(nowMs);
         RunRequests();
+        RemoveKicked(nowMs);
         if (!_host.IsFinishing)
             return;
-        _crowd?.TakeStates(_truth.Db, nowMs);
-        KeepPlaces(nowMs);
+        _crowd?.Update(nowMs);
+        StorePositions();
     }
 
-    private void KeepPlaces(long nowMs)
+    private void StorePositions()
     {
         foreach (var session in _sessions.All)
-            _crowd?.Keep(session, _truth, nowMs);
+            _crowd?.Simulation.Store(session);
     }
 
     public void Committed(GroupCommit commit)
@@ -284,19 +319,19 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     {
         var started = _time.GetTimestamp();
         (_tickBefore, _tick) = (_tick, tick);
-        _crowd?.TakeStates(_truth.Db, nowMs);
+        _crowd?.Update(nowMs);
         _truth.Tick(nowMs);
         foreach (var module in _modules)
             module.Tick(nowMs);
         Zone?.Tick(nowMs);
+        Moderation?.Tick(nowMs);
         var updateTicks = Step >= LoadStep.FewerUpdates ? 2 : 1;
         if (IsTurn(updateTicks))
             _truth.Flush();
         SendBacklogs(nowMs);
         if (_crowd is not null && IsTurn(updateTicks * _crowd.FramePeriod))
-            _crowd.Broadcast(tick, nowMs);
-        while (_crowd?.TakeRemoved() is { IsOpen: true } removed)
-            Remove(removed, _conduct.TextFor(removed.Peer, nowMs) ?? "", nowMs);
+            _crowd.Broadcast(nowMs);
+        RemoveKicked(nowMs);
         foreach (var session in _sessions.All)
         {
             session.AnswerPing(nowMs);
@@ -307,13 +342,14 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         if (IsTurn(Math.Max(1, _options.TickRateHz / 4)))
             Sweep(nowMs);
         if (IsTurn(KeepSeconds * _options.TickRateHz))
-            KeepPlaces(nowMs);
+            StorePositions();
 
         var elapsed = _time.GetElapsedTime(started).TotalMilliseconds;
         ServerMeter.TickMs.Record(elapsed);
         Statistics?.TickDone(elapsed);
         if (!IsTurn(_options.TickRateHz))
             return;
+        _relays.Tick(_log, nowMs);
         Zone?.Measure(_host.TakeLoadPercent(), nowMs);
         Refresh();
     }
@@ -333,7 +369,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 _options.Authority == AuthorityMode.Server
                 || _crowd is null
                 || _backlogged.Count > 0
-                || _crowd.IsWatching(nowMs)
+                || _crowd.Simulation.IsBusy
                 || Array.Exists(_modules, static module => !module.IsIdle)
                 || Zone is { IsBusy: true }
                 || Step >= LoadStep.FewerUpdates
@@ -342,7 +378,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 return 0;
             }
 
-            // Without frames there are still players who tell their places once a second, and are answered.
+            // Without frames there are still batches and pings once a second.
             var period = _crowd.IsAsked ? _crowd.FramePeriod : Math.Max(_crowd.FramePeriod, _options.TickRateHz / 2);
             var toFrame = period - 1 - (_tick % period);
             var toCallMs = Math.Min(1_000, (_truth.NextCallMs ?? long.MaxValue) - nowMs);
@@ -401,7 +437,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     }
 
     private void Refresh() =>
-        Statistics?.Refresh(_truth, _sessions, _crowd, Zone?.Load.Zones ?? [], _commands.Count, NowMs);
+        Statistics?.Refresh(_truth, _sessions, _crowd, Zone?.Load.Zones ?? [], _commands.Count, _relays.Percent, NowMs);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
@@ -412,6 +448,9 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
 
     [LoggerMessage(Level = LogLevel.Information, Message = "schema of {World}: {Step}")]
     private static partial void LogSchema(ILogger log, string world, string step);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Rule} failed")]
+    private static partial void LogRule(ILogger log, string rule, Exception exception);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "journal: {Failure}; calls and joins are refused")]
     private static partial void LogJournal(ILogger log, string failure);
@@ -443,7 +482,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         public void Noted(ulong session, int? hitAfterMs, bool? couldKnow)
         {
             if (host._sessions.Find(session) is { } found)
-                host._crowd?.Noted(found, hitAfterMs, couldKnow, host.NowMs);
+                host.Moderation?.Noted(found, hitAfterMs, couldKnow, host.NowMs);
         }
 
         public void ReducerRejected(string reducer, string reason)

@@ -13,7 +13,7 @@ public enum AccountVerdict : byte
     Proof,
 
     /// <summary>
-    /// The rules are broken in the world as it is known here. For truth, which knows it best, that is enough.
+    /// The rules are broken in the world as it is known here.
     /// </summary>
     Forbidden,
 
@@ -65,39 +65,8 @@ public static class Account
         if (error == AccusationError.None)
             return AccountVerdict.Proof;
 
-        return JudgeSteps(account.States, signed.End, rules, world, worldTimeMs, sent);
-    }
-
-    /// <summary>
-    /// The steps alone, without the hash chain, which costs more than they do. Enough for truth, whose connection
-    /// says who sent them. Never says <see cref="AccountVerdict.Proof"/>.
-    /// </summary>
-    /// <param name="states">Any content.</param>
-    /// <param name="end">The tick behind the last state.</param>
-    /// <param name="rules">The game's.</param>
-    /// <param name="world">The tables as this node knows them.</param>
-    /// <param name="worldTimeMs">World time now.</param>
-    /// <param name="sent">What came from the player; null: nothing came directly.</param>
-    public static AccountVerdict JudgeSteps(
-        ReadOnlySpan<byte> states,
-        uint end,
-        IMotionRules rules,
-        Database world,
-        long worldTimeMs,
-        ChainVerifier? sent
-    )
-    {
-        var count = states.Length / rules.StateSizeBytes;
-        if (
-            count is 0 or > StateChain.CheckpointStatesMax + 1
-            || count > end
-            || states.Length % rules.StateSizeBytes != 0
-        )
-        {
-            return AccountVerdict.Malformed;
-        }
         rules.BeginTick(worldTimeMs - (SignedPast.StatesMax * 1_000L / rules.TickRateHz));
-        var verdict = Follow(states, end, rules, world, sent);
+        var verdict = Follow(account.States, signed.End, rules, world, sent);
         rules.BeginTick(worldTimeMs);
         return verdict;
     }

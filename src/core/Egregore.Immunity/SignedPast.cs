@@ -96,19 +96,6 @@ public sealed class SignedPast(PeerId self, ulong number, IMotionRules rules)
         return null;
     }
 
-    /// <summary>All signed states from a tick on, the oldest first.</summary>
-    public IReadOnlyList<Accusation> Since(uint tick)
-    {
-        List<Accusation> accounts = [];
-        foreach (var entry in _entries)
-        {
-            if (!entry.Table.IsEmpty && tick < entry.Checkpoint.End)
-                accounts.Add(entry.Account);
-        }
-
-        return accounts;
-    }
-
     private static byte[] Bytes(ChainHash hash)
     {
         var bytes = new byte[ChainHash.SizeBytes];

@@ -22,6 +22,9 @@ public interface IMeshOutput
     /// </summary>
     void Connect(PeerId peer);
 
+    /// <summary>Whether the node may dial a member. Peers can invent members, and an offer reveals addresses.</summary>
+    bool MayConnect(PeerId peer) => true;
+
     /// <summary>
     /// Close the links to a peer and abandon a dial (for <see cref="DisconnectReason.ConnectTimeout"/> the dial alone).
     /// The node has forgotten the link already; <see cref="MeshNode.LinkClosed"/> afterwards does nothing.

@@ -18,6 +18,8 @@ internal sealed class LinkChooser(MeshContext context)
 
     public int DialCount => _dials.Count;
 
+    public bool LacksLongLinks => _long.TooFew;
+
     /// <summary>Whether a member is one of the nearest, which get a link anyway.</summary>
     public bool IsNear(Member member) => Array.IndexOf(_nearest, member, 0, _nearestCount) >= 0;
 
@@ -151,9 +153,11 @@ internal sealed class LinkChooser(MeshContext context)
         return count;
     }
 
-    private static bool Eligible(Member member, long nowMs) =>
+    private bool Eligible(Member member, long nowMs) =>
         nowMs >= member.BannedUntilMs
-        && (member.Link is { Direct: true } || member.Dial != DialState.None || nowMs >= member.RetryMs);
+        && (member.Link is { Direct: true } || member.Dial != DialState.None || MayDial(member, nowMs));
+
+    private bool MayDial(Member member, long nowMs) => nowMs >= member.RetryMs && context.Output.MayConnect(member.Id);
 
     private int FindNearest(long nowMs)
     {
@@ -210,7 +214,7 @@ internal sealed class LinkChooser(MeshContext context)
         if (
             member.Link is { Direct: true }
             || member.Dial != DialState.None
-            || nowMs < member.RetryMs
+            || !MayDial(member, nowMs)
             || nowMs < member.BannedUntilMs
             || _dials.Count >= context.Options.DialsMax
         )

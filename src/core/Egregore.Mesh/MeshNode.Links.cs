@@ -14,6 +14,12 @@ public sealed partial class MeshNode
     /// <summary>Has it enough direct links to do without relays?</summary>
     public bool HasCompany => _context.Links.DirectCount >= Options.CompanyLinks;
 
+    /// <summary>Whether there are too many members to link to all, so that the node also makes long links.</summary>
+    public bool IsLarge => _context.Members.Count > Options.LinksMax;
+
+    /// <summary>Whether the node has fewer long links than <see cref="MeshOptions.LongLinksWanted"/>.</summary>
+    public bool LacksLongLinks => _chooser.LacksLongLinks;
+
     /// <summary>
     /// Whether that peer is dialled only to see if it is quicker than the long links that are there: not worth truth's
     /// help.
@@ -115,6 +121,15 @@ public sealed partial class MeshNode
         _chooser.Failed(member, nowMs);
         if (refused && member.Link is { Direct: false } link)
             Close(link, DisconnectReason.Full, nowMs);
+    }
+
+    /// <summary>A peer has come back, so earlier attempts say nothing: it is dialled again without a pause.</summary>
+    public void ForgetAttempts(PeerId peer)
+    {
+        if (_context.Members.Find(peer) is not { Link: not { Direct: true } } member)
+            return;
+        _chooser.Dialled(member);
+        (member.Failures, member.RetryMs) = (0, 0);
     }
 
     /// <summary>Copies the links' figures, in order of opening; returns how many.</summary>

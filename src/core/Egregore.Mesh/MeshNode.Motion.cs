@@ -10,6 +10,7 @@ public sealed partial class MeshNode
     private readonly byte[] _gathered;
     private int _gatheredBytes;
     private int _gatheredStates;
+    private uint _motionSequence;
 
     /// <summary>Whether the newest state waits for the next one.</summary>
     public bool IsMotionWaiting => _gatheredStates > 0;
@@ -29,6 +30,10 @@ public sealed partial class MeshNode
     public int SendMotion(uint sequence, ReadOnlySpan<byte> state, long nowMs, bool mayWait = false)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(state.Length, Options.MotionBytesMax, nameof(state));
+        // States in one message are of consecutive ticks.
+        if (sequence != _motionSequence + 1)
+            _gatheredBytes = _gatheredStates = 0;
+        _motionSequence = sequence;
         state.CopyTo(_gathered.AsSpan(_gatheredBytes));
         _gatheredBytes += state.Length;
         mayWait &= ++_gatheredStates < Options.MotionTogether;

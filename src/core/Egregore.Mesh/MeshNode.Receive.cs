@@ -69,10 +69,7 @@ public sealed partial class MeshNode
     {
         var kind = envelope.Header.Kind;
         // With hops left it is routed; a relay names the target of a direct one as well.
-        if (
-            envelope.HasTarget
-            && (kind == Kind.Signal || (kind is Kind.ContentShare or Kind.Account && envelope.Header.Ttl > 0))
-        )
+        if (envelope.HasTarget && (kind == Kind.Signal || (kind == Kind.ContentShare && envelope.Header.Ttl > 0)))
         {
             return _router.Receive(link, envelope, raw, nowMs);
         }

@@ -140,14 +140,15 @@ public sealed partial class MeshNode
 
     /// <summary>
     /// Adds a peer reported by the server or another source that the host trusts. Repeat to refresh its position.
+    /// A peer without a position counts as far away.
     /// </summary>
-    public void AddKnownPeer(PeerId peer, string name, MeshPosition position, long nowMs)
+    public void AddKnownPeer(PeerId peer, string name, MeshPosition? position, long nowMs)
     {
         if (peer == Self || peer.IsNone)
             return;
         var member = _context.Members.Meet(peer, Trim(name), nowMs);
-        member.Position = position;
-        member.HasPosition = true;
+        if (position is { } known)
+            (member.Position, member.HasPosition) = (known, true);
     }
 
     /// <summary>Spread a message to every member. Topics 20 to 39 are reserved.</summary>
@@ -202,11 +203,11 @@ public sealed partial class MeshNode
         _router.Send(target, payload, signature);
 
     /// <summary>
-    /// A ContentShare or an Account to any peer whose way is known, through neighbours, up to
+    /// A ContentShare to any peer whose way is known, through neighbours, up to
     /// <see cref="MeshOptions.FarRouteTtl"/> hops. Best effort, and only the last neighbour is certain, not the sender.
     /// </summary>
-    public SendResult SendAcross(PeerId target, ReadOnlySpan<byte> payload, Kind kind = Kind.ContentShare) =>
-        kind is Kind.ContentShare or Kind.Account ? _router.Send(target, payload, default, kind) : SendResult.Reserved;
+    public SendResult SendAcross(PeerId target, ReadOnlySpan<byte> payload) =>
+        _router.Send(target, payload, default, Kind.ContentShare);
 
     /// <summary>A neighbour was the first to say where a peer is now: the way to that peer leads through it.</summary>
     public void HeardOf(PeerId peer, PeerId neighbour, MeshPosition position)

@@ -104,12 +104,12 @@ internal sealed class Router(MeshContext context)
     /// <param name="envelope">As it is sent.</param>
     /// <param name="from">Where it came from.</param>
     /// <param name="mayGuess">Whether it goes on where no way is known: only near its sender, or it spreads.</param>
-    /// <param name="kind">A signal goes several ways. An account is large, and goes known direct ways only.</param>
+    /// <param name="kind">A signal goes several ways.</param>
     private bool Forward(PeerId target, ReadOnlySpan<byte> envelope, Link? from, bool mayGuess, Kind kind)
     {
         // A relayed link is truth's work: neighbours go before it.
         var straight = context.Links.Find(target);
-        if (straight is not null && (straight.Direct || (context.Links.DirectCount == 0 && kind != Kind.Account)))
+        if (straight is not null && (straight.Direct || context.Links.DirectCount == 0))
         {
             context.Send(straight, envelope, Reliability.Reliable);
             return true;
@@ -125,7 +125,7 @@ internal sealed class Router(MeshContext context)
             sent |= back.Bit;
         }
 
-        if (!mayGuess || kind == Kind.Account)
+        if (!mayGuess)
             return sent != 0;
         var member = context.Members.Find(target);
         if (

@@ -1,13 +1,22 @@
 using System.Text;
 using Egregore.Mesh;
+using Egregore.Wire;
 
 namespace Egregore.Peer;
 
-/// <summary>Chat, broadcasts between pages, and the shared map. They travel over the mesh and are not stored.</summary>
+/// <summary>
+/// Chat, broadcasts between pages, and the shared map. Chat goes through the server while it is up; everything else
+/// travels over the mesh. Nothing is stored.
+/// </summary>
 internal sealed class Chat(ClientCore client, ClientCoreOptions options)
 {
     public const byte BroadcastTopic = 3;
 
+    /// <summary>Other players may take this much longer to reconnect after an outage, in milliseconds.</summary>
+    private const int ReconnectMs = 10_000;
+
+    // The rate limit and the length of OutageMs bound it.
+    private readonly Queue<byte[]> _waiting = new();
     private readonly Speakers _speakers = new(
         options,
         options.SaysPerSecond,
@@ -22,20 +31,56 @@ internal sealed class Chat(ClientCore client, ClientCoreOptions options)
         options.HeardPerSecondMax,
         client.NowMs
     );
+    private long _meshUntilMs;
 
     public bool Say(string text)
     {
-        if (!Publish(ClientCore.SayTopic, _speakers, text))
+        var body = Encoding.UTF8.GetBytes(text);
+        if (
+            !Fits(body.Length)
+            || client.Permissions is { IsOutage: true, HasMesh: false }
+            || !_speakers.MaySpeak(client.NowMs)
+        )
+        {
             return false;
+        }
+
+        _waiting.Enqueue(body);
+        SendWaiting();
         client.RaiseHeard(client.Self, Plain(text));
         return true;
     }
 
-    public bool Broadcast(string text) => Publish(BroadcastTopic, _broadcasters, text);
+    /// <summary>Messages wait during a zone handoff, because players with a server ignore chat on the mesh.</summary>
+    public void SendWaiting()
+    {
+        var isOutage = client.Permissions.IsOutage;
+        if (isOutage)
+            _meshUntilMs = client.NowMs + ReconnectMs;
+        while ((isOutage || client.Server.IsLive) && _waiting.TryDequeue(out var body))
+        {
+            if (isOutage)
+                client.Mesh.Publish(ClientCore.SayTopic, body, client.NowMs);
+            else
+                client.Server.Send(Kind.Chat, body);
+        }
+    }
+
+    public void Hear(PeerId sender, ReadOnlySpan<byte> text) =>
+        client.RaiseHeard(sender, Plain(Encoding.UTF8.GetString(text)));
+
+    public bool Broadcast(string text)
+    {
+        var body = Encoding.UTF8.GetBytes(text);
+        return Fits(body.Length)
+            && client.Permissions.HasMesh
+            && _broadcasters.MaySpeak(client.NowMs)
+            && client.Mesh.Publish(BroadcastTopic, body, client.NowMs) is SendResult.Sent or SendResult.NoLink;
+    }
 
     public bool Share(string key, string? value)
     {
-        if (!_broadcasters.MaySpeak(client.NowMs))
+        if (!client.Permissions.HasMesh || !_broadcasters.MaySpeak(client.NowMs))
             return false;
         var result = value is null
             ? client.Mesh.RemoveState(key, client.NowMs)
@@ -46,9 +91,10 @@ internal sealed class Chat(ClientCore client, ClientCoreOptions options)
         return true;
     }
 
+    /// <summary>While the server is up, chat on the mesh would only be a way around its limits.</summary>
     public bool AdmitsSaid(in GossipMessage message)
     {
-        if (Admits(_speakers, message))
+        if ((!client.Server.IsLive || client.NowMs < _meshUntilMs) && Admits(_speakers, message))
             return true;
         client.Stats.SaysRefused++;
         return false;
@@ -59,17 +105,9 @@ internal sealed class Chat(ClientCore client, ClientCoreOptions options)
     public void Deliver(in GossipMessage message)
     {
         if (message.Topic == ClientCore.SayTopic)
-            client.RaiseHeard(message.Origin, Plain(Encoding.UTF8.GetString(message.Body)));
+            Hear(message.Origin, message.Body);
         else if (message.Topic == BroadcastTopic)
             client.RaiseBroadcastHeard(message.Origin, Encoding.UTF8.GetString(message.Body));
-    }
-
-    private bool Publish(byte topic, Speakers speakers, string text)
-    {
-        var body = Encoding.UTF8.GetBytes(text);
-        return Fits(body.Length)
-            && speakers.MaySpeak(client.NowMs)
-            && client.Mesh.Publish(topic, body, client.NowMs) is SendResult.Sent or SendResult.NoLink;
     }
 
     private bool Admits(Speakers speakers, in GossipMessage message) =>

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using System.Text;
 using Egregore.Mesh;
 using Egregore.Wire;
@@ -18,12 +20,13 @@ namespace Egregore.Peer;
 /// </remarks>
 public sealed class ClientCore
 {
-    /// <summary>The gossip topic of chat. The body is the text in UTF-8.</summary>
+    /// <summary>The gossip topic of chat while the server is down. The body is the text in UTF-8.</summary>
     public const byte SayTopic = 1;
 
     private readonly MeshOutput _meshOutput;
     private readonly ServerMessages _serverMessages;
     private uint _request;
+    private long _second;
 
     /// <param name="publicKey">The raw P-256 point, 65 bytes; its hash is the player's id.</param>
     /// <param name="name">The player's name, at most 64 bytes of UTF-8.</param>
@@ -43,8 +46,9 @@ public sealed class ClientCore
         long nowMs
     )
     {
-        Rules = world.Motion
-            ?? throw new ArgumentException($"the game {world.Name} has no reflex rules", nameof(world));
+        Rules =
+            world.Motion as IMotion
+            ?? throw new ArgumentException($"the game {world.Name} has no motion", nameof(world));
         Host = host;
         Options = options;
         NowMs = nowMs;
@@ -58,15 +62,18 @@ public sealed class ClientCore
         Server = new ServerSession(this);
         Pacer = new RequestPacer(this);
         Signalling = new Signalling(this, (uint)(seed >> 32) | 1);
+        Permissions = new LinkPermissions(this);
         Relay = new ServerRelay(this);
         Probes = new LinkProbes(this);
         Nearby = new NeighbourTable(this);
         Interest = new Interest(this, crowd);
         Digests = new PositionDigests(this, crowd);
+        Player = new OwnMotion(this);
+        Inputs = new InputSender(this);
         Motion = new MotionSender(this);
+        Receipts = new ReceiptSampler(this);
         Judge = new MotionJudge(this);
         Accounts = new SignedAccounts(this);
-        Witness = new WitnessDuty(this);
         Chat = new Chat(this, options);
         Modules = new ClientModules(this, seed);
         _serverMessages = new ServerMessages(this);
@@ -79,9 +86,6 @@ public sealed class ClientCore
 
     /// <summary>Raised with the STUN and TURN servers: before <see cref="Welcomed"/>, and with new logins.</summary>
     public event Action<IceServers>? IceServersTold;
-
-    /// <summary>Raised when the server corrects the player's motion, with the state from which to continue.</summary>
-    public event Action<ReadOnlyMemory<byte>>? Corrected;
 
     /// <summary>Raised when the server refuses a message that is not a reducer call.</summary>
     public event Action<Refusal>? RefusedByTruth;
@@ -152,7 +156,7 @@ public sealed class ClientCore
     /// <summary>The session's number; 0 before the first welcome.</summary>
     public ulong Session => Server.Id;
 
-    /// <summary>Which nodes validate movement in this world.</summary>
+    /// <summary>How movement reaches other players in this world.</summary>
     public AuthorityMode Authority => Server.Authority;
 
     /// <summary>The world's seed, from the server's welcome.</summary>
@@ -161,14 +165,14 @@ public sealed class ClientCore
     /// <summary>The players nearby, in the order in which they were met.</summary>
     public IReadOnlyList<Neighbour> Neighbours => Nearby.All;
 
-    /// <summary>The tick of the player's newest motion state.</summary>
-    public uint MotionTick => Motion.Tick;
+    /// <summary>The player's own movement. The host advances it once per frame.</summary>
+    public OwnMotion Player { get; }
 
     internal IClientCoreHost Host { get; }
 
     internal ClientCoreOptions Options { get; }
 
-    internal IMotionRules Rules { get; }
+    internal IMotion Rules { get; }
 
     /// <summary>The host's clock at its latest call, for callbacks that get no time.</summary>
     internal long NowMs { get; set; }
@@ -182,6 +186,8 @@ public sealed class ClientCore
 
     internal Signalling Signalling { get; }
 
+    internal LinkPermissions Permissions { get; }
+
     internal ServerRelay Relay { get; }
 
     internal LinkProbes Probes { get; }
@@ -192,13 +198,15 @@ public sealed class ClientCore
 
     internal PositionDigests Digests { get; }
 
+    internal InputSender Inputs { get; }
+
     internal MotionSender Motion { get; }
+
+    internal ReceiptSampler Receipts { get; }
 
     internal MotionJudge Judge { get; }
 
     internal SignedAccounts Accounts { get; }
-
-    internal WitnessDuty Witness { get; }
 
     internal Chat Chat { get; }
 
@@ -207,7 +215,11 @@ public sealed class ClientCore
     {
         NowMs = nowMs;
         Rules.BeginTick(nowMs + TruthOffsetMs);
-        var isNewSecond = Motion.AwaitTurn(nowMs);
+        var second = (nowMs + TruthOffsetMs) / ProtocolLimits.BatchMs;
+        var isNewSecond = second != _second;
+        _second = second;
+        Permissions.Tick(nowMs);
+        Chat.SendWaiting();
         Mesh.Tick(nowMs);
         Relay.OpenRelays(nowMs);
         Signalling.FailDials(nowMs);
@@ -221,6 +233,7 @@ public sealed class ClientCore
         {
             Probes.Probe(nowMs);
             Digests.PassOn(nowMs);
+            Receipts.Sample(nowMs);
         }
 
         if (!isNewSecond)
@@ -234,7 +247,6 @@ public sealed class ClientCore
     public void TruthOpened(string ticket, long nowMs)
     {
         NowMs = nowMs;
-        Witness.SaltWith(ticket);
         Server.OnOpened(ticket, nowMs);
     }
 
@@ -245,7 +257,6 @@ public sealed class ClientCore
     public void TruthClosed(long nowMs)
     {
         NowMs = nowMs;
-        Motion.OnServerClosed();
         Server.OnClosed();
         Interest.LoseSight(nowMs);
         Relay.CloseAll(nowMs);
@@ -283,35 +294,40 @@ public sealed class ClientCore
     /// <returns>False if too many calls wait already.</returns>
     public bool Act<TArgs>(string reducer, TArgs arguments, long nowMs)
         where TArgs : class, IFlatTable<TArgs> =>
-        Send(Cache.Act(reducer, arguments, nowMs + TruthOffsetMs, Motion.Tick)) != 0;
+        Send(Cache.Act(reducer, arguments, nowMs + TruthOffsetMs, (uint)Player.Tick)) != 0;
 
     /// <summary>The same for a generated call, or one whose arguments are bytes already.</summary>
     /// <returns>The request's number, which <see cref="ClientCache.Settled"/> names; 0 if too many wait.</returns>
     /// <exception cref="ArgumentException">The game has no such reducer with such arguments.</exception>
-    public uint Act(ReducerCall call, long nowMs) => Send(Cache.Act(call, nowMs + TruthOffsetMs, Motion.Tick));
+    public uint Act(ReducerCall call, long nowMs) =>
+        Send(Cache.Act(call, nowMs + TruthOffsetMs, (uint)Player.Tick, DrawnPlayers(call, nowMs)));
 
     /// <summary>Subscribes to rows, also across reconnects. It replaces a subscription with the same id.</summary>
     public void Subscribe(Subscribe subscription) => Pacer.Send(Cache.Subscribed(subscription));
 
-    /// <summary>
-    /// Sends the player's next motion state. Depending on <see cref="Authority"/>, the server gets every state, or
-    /// peers get every state and the server a sample.
-    /// </summary>
-    /// <param name="state">One state, of the size that the game's rules give.</param>
-    /// <param name="nowMs">The host's clock.</param>
-    /// <param name="mayWait">Whether peers extrapolate this state well, so it may travel with the next ones.</param>
-    /// <exception cref="ArgumentException">The state has another size.</exception>
-    public void SendMotion(ReadOnlySpan<byte> state, long nowMs, bool mayWait = false) =>
-        Motion.Send(state, nowMs, mayWait);
-
     /// <summary>The neighbour with that id, or null.</summary>
     public Neighbour? FindNeighbour(PeerId peer) => Nearby.Find(peer);
+
+    /// <summary>Where to draw a neighbour in this frame.</summary>
+    /// <param name="neighbour">One of <see cref="Neighbours"/>.</param>
+    /// <param name="nowMs">The host's clock, with fractions where it has them.</param>
+    /// <param name="place">The position.</param>
+    /// <param name="state">The state that it is moving towards; valid until the next call.</param>
+    /// <returns>False while its position is unknown.</returns>
+    public bool TryShow(Neighbour neighbour, double nowMs, out ShownPosition place, out ReadOnlySpan<byte> state)
+    {
+        neighbour.Interpolation ??= new Interpolation(Rules, neighbour.Track, Cache.Db, neighbour.Peer);
+        if (!neighbour.Interpolation.TryShow(nowMs, LagMs(neighbour), Player.Tick, out place, out state))
+            return false;
+        neighbour.Drawn = (place, nowMs);
+        return true;
+    }
 
     /// <summary>
     /// The one-way delay of a neighbour's states, in milliseconds; 0 if unknown. For a route through the server, it
     /// assumes that both legs take equally long.
     /// </summary>
-    public double LagMs(Neighbour neighbour) =>
+    internal double LagMs(Neighbour neighbour) =>
         neighbour.Path switch
         {
             NeighbourPath.Direct => Math.Max(0, neighbour.DirectRttMs / 2),
@@ -319,7 +335,7 @@ public sealed class ClientCore
             _ => 0,
         };
 
-    /// <summary>Reports a cheater. The server then asks other players who see it.</summary>
+    /// <summary>Reports a cheater to the operator. A report never leads to a sanction by itself.</summary>
     /// <param name="peer">The player.</param>
     /// <param name="reason">1 to 200 bytes of UTF-8.</param>
     /// <returns>False if there is no session, the player is not near, or the reason is empty or too long.</returns>
@@ -365,7 +381,9 @@ public sealed class ClientCore
     /// Enters another player's <see cref="MeetingCode"/>. Three codes within five minutes open a link without a
     /// server: one player's id, the other's offer, and the answer.
     /// </summary>
-    /// <returns>False if the code is malformed, is this player's own, or its player is linked already.</returns>
+    /// <returns>
+    /// False if the code is malformed or this player's own, its player is linked already, or the game allows no link.
+    /// </returns>
     public bool Meet(ReadOnlySpan<byte> code, long nowMs)
     {
         NowMs = nowMs;
@@ -392,9 +410,12 @@ public sealed class ClientCore
         Modules.Crypto.OnVerified(request, valid);
     }
 
-    /// <summary>Sends a chat message to all players. It is not stored, so later players do not get it.</summary>
+    /// <summary>
+    /// Sends a chat message to all players: through the server, or over the mesh while it is down. It is not stored.
+    /// </summary>
     /// <returns>
-    /// False if it is empty, longer than <see cref="ClientCoreOptions.SayBytesMax"/>, or over the rate limit.
+    /// False if it is empty, longer than <see cref="ClientCoreOptions.SayBytesMax"/>, over the rate limit, or there is
+    /// neither a server nor a mesh.
     /// </returns>
     public bool Say(string text, long nowMs)
     {
@@ -402,9 +423,10 @@ public sealed class ClientCore
         return Chat.Say(text);
     }
 
-    /// <summary>Sends a text to all other players. It is not stored.</summary>
+    /// <summary>Sends a text to all other players, over the mesh. It is not stored.</summary>
     /// <returns>
-    /// False if it is empty, longer than <see cref="ClientCoreOptions.SayBytesMax"/>, or over the rate limit.
+    /// False if it is empty, longer than <see cref="ClientCoreOptions.SayBytesMax"/>, over the rate limit, or there is
+    /// no mesh (see <see cref="Game.NeedsMesh"/>).
     /// </returns>
     public bool Broadcast(string text, long nowMs)
     {
@@ -421,7 +443,7 @@ public sealed class ClientCore
     /// </summary>
     /// <returns>
     /// False if the key is empty or longer than 256 bytes, the value is longer than
-    /// <see cref="MeshOptions.StateValueBytesMax"/>, the map is full, or the rate limit is reached.
+    /// <see cref="MeshOptions.StateValueBytesMax"/>, the map is full, the rate limit is reached, or there is no mesh.
     /// </returns>
     public bool Share(string key, string? value, long nowMs)
     {
@@ -435,28 +457,24 @@ public sealed class ClientCore
     internal void OnWelcome(Welcome welcome)
     {
         var isSameSession = Server.OnWelcome(welcome, NowMs);
-        Motion.OnWelcome();
+        if (welcome.State.Length == Rules.StateSizeBytes)
+        {
+            Stats.Corrections += Player.Reconcile(welcome.StateTick, welcome.State.Span) ? 1 : 0;
+            Inputs.OnWelcome(welcome.StateTick);
+        }
+
         Interest.OnWelcome(NowMs);
         Digests.OnWelcome(welcome);
-        Witness.SetWitnesses(null);
         Pacer.OnWelcome(welcome, isSameSession, NowMs);
         Modules.AskForTrust();
-        RaiseIceServers(
-            new IceServers
-            {
-                Urls = welcome.IceServers,
-                TurnUsername = welcome.TurnUsername,
-                TurnPassword = welcome.TurnPassword,
-            }
-        );
+        RaiseIceServers(Permissions.OnWelcome(welcome));
         Welcomed?.Invoke(welcome);
     }
 
-    internal void OnCorrection(ReadOnlySpan<byte> state)
+    internal void OnCorrection(uint tick, ReadOnlySpan<byte> state)
     {
-        Stats.Corrections++;
-        Cache.States.Set(Self, state);
-        Corrected?.Invoke(state.ToArray());
+        Stats.Corrections += Player.Reconcile(MotionClock.Expand(tick, Player.Tick), state) ? 1 : 0;
+        Server.DoubtClock();
     }
 
     internal void RaiseIceServers(IceServers servers) => IceServersTold?.Invoke(servers);
@@ -468,6 +486,44 @@ public sealed class ClientCore
     internal void RaiseBroadcastHeard(PeerId player, string text) => BroadcastHeard?.Invoke(player, text);
 
     internal void RaiseSharedChanged(string key) => SharedChanged?.Invoke(key);
+
+    /// <summary>
+    /// For lag compensation: where the last frame showed the players that a call names, and the nearest.
+    /// </summary>
+    private ImmutableArray<SeenPlayer> DrawnPlayers(ReducerCall call, long nowMs)
+    {
+        const int FrameMsMax = 100;
+        if (Rules.RewindMs == 0)
+            return [];
+        var seen = ImmutableArray.CreateBuilder<SeenPlayer>();
+        var (here, named) = (Player.Place(nowMs), 0);
+        foreach (var neighbour in Nearby.All)
+        {
+            if (
+                neighbour.Handle == 0
+                || (nowMs - neighbour.Drawn.AtMs > FrameMsMax && !TryShow(neighbour, nowMs, out _, out _))
+            )
+            {
+                continue;
+            }
+            // A crowd must not push the target out of the list.
+            var isNamed = call.Arguments.Span.IndexOf(MemoryMarshal.AsBytes([neighbour.Peer.Low])) >= 0;
+            var (place, index) = (neighbour.Drawn.Place, isNamed ? 0 : seen.Count);
+            named += isNamed ? 1 : 0;
+            while (
+                index > named
+                && seen[index - 1] is var other
+                && (new ShownPosition(other.X, other.Y, other.Z) - here).Length > (place - here).Length
+            )
+            {
+                index--;
+            }
+            seen.Insert(index, new SeenPlayer((int)place.X, (int)place.Y, (int)place.Z, neighbour.Handle));
+            seen.Count = Math.Min(seen.Count, ProtocolLimits.SeenPlayersMax);
+        }
+
+        return seen.ToImmutable();
+    }
 
     private uint Send(ActionRequest? action)
     {

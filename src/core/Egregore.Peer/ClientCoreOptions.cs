@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Mesh;
+using Egregore.Wire;
 using Egregore.World.Client;
 
 namespace Egregore.Peer;
@@ -22,7 +23,7 @@ public sealed record ClientCoreOptions
     /// </summary>
     public ImmutableArray<ulong> Schemas { get; init; } = [];
 
-    /// <summary>How often truth is pinged, with the next place it is told. Milliseconds, default 5,000.</summary>
+    /// <summary>The interval between pings to the server, in milliseconds. Default 5,000.</summary>
     public int PingMs { get; init; } = 5_000;
 
     /// <summary>
@@ -32,10 +33,10 @@ public sealed record ClientCoreOptions
     public int TruthSilenceMs { get; init; } = 5_000;
 
     /// <summary>
-    /// Where peers carry movement, how often truth is told where the player is; truth may ask for more. Milliseconds,
-    /// default 5,000.
+    /// After so long without a session, chat goes over the mesh, and the client links to players that the server has
+    /// not introduced. Milliseconds, default 2,000.
     /// </summary>
-    public int PlaceMs { get; init; } = 5_000;
+    public int OutageMs { get; init; } = 2_000;
 
     /// <summary>
     /// How often truth is told of links, for its dashboard. Milliseconds, default 30,000.
@@ -55,9 +56,6 @@ public sealed record ClientCoreOptions
 
     /// <summary>States that a signed checkpoint covers at 20 Hz; scaled at other rates. Default 40 (2 s).</summary>
     public int CheckpointStates { get; init; } = 40;
-
-    /// <summary>Accounts that a witness checks between two pings; truth checks the rest. Default 48.</summary>
-    public int WitnessedMax { get; init; } = 48;
 
     /// <summary>Neighbours whose states are kept. Default 256.</summary>
     public int NeighboursMax { get; init; } = 256;
@@ -114,10 +112,10 @@ public sealed record ClientCoreOptions
     public int RelayedPeersMax { get; init; } = 256;
 
     /// <summary>Longest text that a player may say, bytes in UTF-8. Default 1,024.</summary>
-    public int SayBytesMax { get; init; } = 1_024;
+    public int SayBytesMax { get; init; } = ProtocolLimits.ChatBytesMax;
 
     /// <summary>How often a player may say something, a second, averaged. Default 2.</summary>
-    public int SaysPerSecond { get; init; } = 2;
+    public int SaysPerSecond { get; init; } = ProtocolLimits.ChatPerSecond;
 
     /// <summary>
     /// How often a player's page may broadcast something, or write to the shared map, a second, averaged. Default 10;
@@ -135,7 +133,7 @@ public sealed record ClientCoreOptions
     public int ModuleMessagesPerSecondMax { get; init; } = 500;
 
     /// <summary>Texts of one player that are heard at once. Default 8; this player says half as many at once.</summary>
-    public int SayBurst { get; init; } = 8;
+    public int SayBurst { get; init; } = ProtocolLimits.ChatBurst;
 
     /// <summary>How long a player who says more is neither heard nor passed on. Default 10,000 ms.</summary>
     public int MuteMs { get; init; } = 10_000;

@@ -21,6 +21,9 @@ public sealed class ClientCoreStats
     /// <summary>Signals that are malformed, unsigned, of another attempt or over the bound.</summary>
     public long SignalsRefused { get; internal set; }
 
+    /// <summary>Offers from players that the server has not introduced, or that the game does not allow.</summary>
+    public long OffersForbidden { get; internal set; }
+
     /// <summary>Messages that truth relayed from a peer, over its rate or over that of all.</summary>
     public long RelayedRefused { get; internal set; }
 
@@ -45,7 +48,7 @@ public sealed class ClientCoreStats
     /// <summary>Votes and proofs that were not sent, because neighbours provoked more than 3 a second.</summary>
     public long ReportsDropped { get; internal set; }
 
-    /// <summary>Own states that truth found against the rules.</summary>
+    /// <summary>Corrections from the server that changed the player's predicted state.</summary>
     public long Corrections { get; internal set; }
 
     /// <summary>Bytes from truth.</summary>

@@ -77,7 +77,7 @@ public sealed class RelevantRows
     }
 
     /// <summary>A moving player waits for the next interval at which non-urgent messages go to the server.</summary>
-    private bool IsFar(long cells) => cells > SlackCells || (cells == SlackCells && _core.Motion.IsTurn);
+    private bool IsFar(long cells) => cells > SlackCells || (cells == SlackCells && _core.Inputs.IsNewSecond);
 
     /// <summary>Without one of its tables the game cannot run, and joining would never end.</summary>
     private void Refused(Refusal refusal)

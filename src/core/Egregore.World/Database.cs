@@ -43,6 +43,9 @@ public sealed class Database
     /// <summary>The world time of the reducer that runs.</summary>
     internal long ReducerTimeMs { get; set; }
 
+    /// <summary>The caller of the reducer that runs.</summary>
+    internal PeerId ReducerSender { get; set; }
+
     /// <summary>Creates the definition's tables, all empty.</summary>
     public Database(WorldDefinition definition)
     {

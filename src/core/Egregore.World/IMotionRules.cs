@@ -3,15 +3,17 @@ using System.ComponentModel;
 namespace Egregore.World;
 
 /// <summary>
-/// The rules of a game's motion states (position, aim: what its owner decides and every neighbour re-runs). States are
-/// the game's own fixed-size struct as raw bytes. Implementations are pure, allocate nothing and use integers only, so
-/// that truth, peers and tabs agree.
+/// What reducers and peers need to know of a game's motion. A state is the game's own fixed-size struct, as raw bytes.
+/// Implementations are pure, allocate nothing and use only integers, so that all machines agree.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IMotionRules
 {
     /// <summary>Bytes of one state; constant.</summary>
     int StateSizeBytes { get; }
+
+    /// <summary>The struct at the start of a state, for <see cref="ReducerContext.State{TState}"/>.</summary>
+    Type? StateType => null;
 
     /// <summary>Movement ticks a second.</summary>
     int TickRateHz { get; }
@@ -30,6 +32,29 @@ public interface IMotionRules
     ushort Fingerprint => 0;
 
     /// <summary>
+    /// The limit of lag compensation, in milliseconds, 0 to 1,000; see <see cref="ReducerContext.SeenBySender"/>.
+    /// Default 0: none.
+    /// </summary>
+    int RewindMs => 0;
+
+    /// <summary>
+    /// An upper bound of the distance that a player in this state moves in a tick, in 1/256 unit. The state is
+    /// untrusted.
+    /// </summary>
+    int Reach(ReadOnlySpan<byte> state);
+
+    /// <summary>Changes a state for <see cref="ReducerContext.Teleport"/>.</summary>
+    void Teleport(Span<byte> state, Position destination) => throw Unsupported(this, nameof(Teleport));
+
+    /// <summary>
+    /// Changes a state for <see cref="ReducerContext.Push"/>. The velocity is in 1/256 unit a second.
+    /// </summary>
+    void Push(Span<byte> state, Position velocity) => throw Unsupported(this, nameof(Push));
+
+    internal static NotSupportedException Unsupported(IMotionRules rules, string method) =>
+        new($"A reducer called ctx.{method}, but {rules.GetType().Name} does not override {method}.");
+
+    /// <summary>
     /// A tick begins: states are judged at this world time, milliseconds. For rules that forgive what others may not
     /// have heard yet.
     /// </summary>
@@ -46,9 +71,8 @@ public interface IMotionRules
     /// </summary>
     /// <param name="previous">The last state judged.</param>
     /// <param name="next">The state to judge.</param>
-    /// <param name="ticks">Movement ticks from one to the other, at least 1: states get lost, and truth sees a thinned
-    /// stream.</param>
-    /// <param name="world">The tables as this node knows them (truth's own, or a client's cache).</param>
+    /// <param name="ticks">Movement ticks from one to the other, at least 1: states get lost.</param>
+    /// <param name="world">The tables in this client's cache.</param>
     Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world);
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.ComponentModel;
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 
 namespace Egregore.World;
@@ -10,25 +11,30 @@ namespace Egregore.World;
 /// <see cref="ReducerContext.Here"/>, <see cref="ReducerContext.State"/> and <see cref="ReducerContext.PeersNear"/>.
 /// </summary>
 /// <remarks>
-/// One thread. Truth's host puts in states that it has judged, and nothing that a peer merely claims; a client puts in
-/// its own state and those of its neighbours, for its predictions.
+/// One thread. The server puts in the states that it has computed. A client puts in its own state and those of its
+/// neighbours, for its predictions.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerStates
 {
-    // In a journal: u64, u64 peer | u16 bytes of the state, 0: not known | state.
+    // In a journal: u64, u64 peer | u16 bytes of the state, 0: not known | state. With SeenFlag in the length, the
+    // bytes are the Position at which the sender saw the peer.
     private const int HeaderBytes = 18;
+    private const int SeenFlag = 0x8000;
+
+    // A player whose inputs come in batches may have moved for this long since its newest state.
+    private const int StaleSecondsMax = 2;
 
     private readonly Dictionary<PeerId, byte[]> _states = [];
+    private readonly Dictionary<PeerId, Position> _seen = [];
     private readonly IMotionRules? _rules;
 
     internal PeerStates(IMotionRules? rules) => _rules = rules;
 
-    /// <summary>
-    /// Told of each peer whose state another one's reducer asks for: where states come seldom, a host sees to it that
-    /// the next answers are fresh.
-    /// </summary>
-    public Action<PeerId>? Asked { get; set; }
+    /// <summary>The server's simulation; null on a client and in a replay.</summary>
+    internal IPlayerSimulation? Simulation { get; set; }
+
+    internal IMotionRules Rules => _rules!;
 
     /// <summary>Peers whose state is known.</summary>
     public int Count => _states.Count;
@@ -65,34 +71,58 @@ public sealed class PeerStates
         var near = new List<PeerId>();
         foreach ((var peer, var state) in _states)
         {
-            if (PositionOf(state).IsWithin(distance, middle))
+            var position = PositionOf(state);
+            var reach = (long)Rules.Reach(state) * Rules.TickRateHz * StaleSecondsMax;
+            if (position.IsWithin(distance, middle))
             {
                 near.Add(peer);
+            }
+            else if (position.IsWithin((int)Math.Min(distance + reach, int.MaxValue), middle))
+            {
+                Simulation?.OnRead(peer);
             }
         }
         near.Sort();
         return [.. near];
     }
 
+    /// <summary>
+    /// Where the sender saw a player: as the server computes it, as it was loaded, or else the newest.
+    /// </summary>
+    internal Position Seen(PeerId sender, PeerId target, ReadOnlySpan<byte> state) =>
+        Simulation?.SeenBy(sender, target) ?? (_seen.TryGetValue(target, out var seen) ? seen : PositionOf(state));
+
     /// <summary>Makes these the states that a transaction asked for, as <see cref="Write"/> wrote them.</summary>
     internal void Load(ReadOnlySpan<byte> asked)
     {
         _states.Clear();
-        while (TryRead(ref asked, out var peer, out var state))
+        _seen.Clear();
+        for (var entry = asked; TryRead(ref asked, out var peer, out var state); entry = asked)
         {
-            if (state.Length > 0 && state.Length == _rules?.StateSizeBytes)
+            if ((BinaryPrimitives.ReadUInt16LittleEndian(entry[16..]) & SeenFlag) != 0)
             {
-                _states[peer] = state.ToArray();
+                if (MemoryMarshal.TryRead<Position>(state, out var seen))
+                {
+                    _seen[peer] = seen;
+                }
+            }
+            // A shorter state is from before the motion got more fields at its end.
+            else if (state.Length > 0 && state.Length <= _rules?.StateSizeBytes)
+            {
+                state.CopyTo(_states[peer] = new byte[_rules.StateSizeBytes]);
             }
         }
     }
 
-    internal static void Write(ArrayBufferWriter<byte> to, PeerId peer, ReadOnlySpan<byte> state)
+    internal static void WriteSeen(ArrayBufferWriter<byte> to, PeerId peer, Position seen) =>
+        Write(to, peer, MemoryMarshal.AsBytes(new ReadOnlySpan<Position>(in seen)), SeenFlag);
+
+    internal static void Write(ArrayBufferWriter<byte> to, PeerId peer, ReadOnlySpan<byte> state, int flags = 0)
     {
         var bytes = to.GetSpan(HeaderBytes + state.Length);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, peer.High);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[8..], peer.Low);
-        BinaryPrimitives.WriteUInt16LittleEndian(bytes[16..], checked((ushort)state.Length));
+        BinaryPrimitives.WriteUInt16LittleEndian(bytes[16..], checked((ushort)(state.Length | flags)));
         state.CopyTo(bytes[HeaderBytes..]);
         to.Advance(HeaderBytes + state.Length);
     }
@@ -106,7 +136,7 @@ public sealed class PeerStates
         {
             return false;
         }
-        int length = BinaryPrimitives.ReadUInt16LittleEndian(bytes[16..]);
+        var length = BinaryPrimitives.ReadUInt16LittleEndian(bytes[16..]) & ~SeenFlag;
         if (length > bytes.Length - HeaderBytes)
         {
             return false;

@@ -3,6 +3,10 @@ namespace Egregore;
 /// <summary>A fixed-point position, in 1/256 unit. All movement uses this scale.</summary>
 public readonly record struct Position(int X, int Y, int Z)
 {
+    /// <summary>The position at coordinates in whole units, rounded to the nearest 1/256 unit.</summary>
+    public static Position At(double x, double y, double z = 0) =>
+        new((int)Math.Round(x * 256), (int)Math.Round(y * 256), (int)Math.Round(z * 256));
+
     /// <summary>Whether another position is within the given distance, in 1/256 unit.</summary>
     public bool IsWithin(int distance, Position other)
     {

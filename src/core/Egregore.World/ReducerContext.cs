@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using Egregore.Wire;
 using Egregore.World;
@@ -23,10 +22,6 @@ public sealed partial class ReducerContext
     private bool _seeded;
     private int _scheduled;
     private int _scheduledMax;
-    private readonly ArrayBufferWriter<byte> _asked = new();
-    private readonly List<PeerId> _askedPeers = [];
-    private PeerStates _states;
-    private int _statesMax;
 
     internal ReducerContext(Database db)
     {
@@ -64,60 +59,6 @@ public sealed partial class ReducerContext
     /// Whether this is a client-side prediction, which runs on the client's cache ahead of the server.
     /// </summary>
     public bool IsPrediction { get; private set; }
-
-    /// <summary>
-    /// The sender's position when the call arrived, validated by the game's movement rules. It is stored with the
-    /// transaction.
-    /// </summary>
-    /// <exception cref="ReducerRejectedException">
-    /// The position is unknown: the sender has not moved yet, or is not a player.
-    /// </exception>
-    public Position Here =>
-        State(Sender) is { IsEmpty: false } state
-            ? _states.PositionOf(state)
-            : throw new ReducerRejectedException("You are not in the world yet.");
-
-    /// <summary>
-    /// Returns a player's motion state on the server when the transaction ran; empty if the player is absent. The
-    /// journal stores the states that were read, so a replay gets the same bytes. Reading more players' states than the
-    /// limit per transaction rejects the call.
-    /// </summary>
-    public ReadOnlySpan<byte> State(PeerId peer)
-    {
-        var state = _states.Find(peer);
-        AskedForStates = true;
-        if (_askedPeers.Contains(peer))
-        {
-            return state;
-        }
-        if (_askedPeers.Count >= _statesMax)
-        {
-            throw new ReducerRejectedException($"more than {_statesMax} players' places in one transaction");
-        }
-        _askedPeers.Add(peer);
-        if (peer != Sender)
-        {
-            _states.Asked?.Invoke(peer);
-        }
-        PeerStates.Write(_asked, peer, state);
-        return state;
-    }
-
-    /// <summary>
-    /// Returns the players within <paramref name="distance"/> of a position, in ascending order of id.
-    /// </summary>
-    /// <param name="place">The centre of the search.</param>
-    /// <param name="distance">The radius, in 1/256 unit.</param>
-    public IReadOnlyList<PeerId> PeersNear(Position place, int distance)
-    {
-        AskedForStates = true;
-        var near = _states.Near(place, distance);
-        foreach (var peer in near)
-        {
-            State(peer);
-        }
-        return near;
-    }
 
     /// <summary>
     /// Cryptographic random numbers: players cannot predict them, and a replay draws the same ones. A client-side
@@ -224,15 +165,6 @@ public sealed partial class ReducerContext
 
     internal bool? CouldKnow { get; private set; }
 
-    /// <summary>Whether the reducer asked where anybody is.</summary>
-    internal bool AskedForStates { get; private set; }
-
-    /// <summary>How many peers' states it was given.</summary>
-    internal int AskedCount => _askedPeers.Count;
-
-    /// <summary>These, as <see cref="PeerStates.Load"/> reads them.</summary>
-    internal ReadOnlySpan<byte> AskedStates => _asked.WrittenSpan;
-
     /// <summary>Makes a context the current one; gives the one before.</summary>
     internal static ReducerContext? Enter(ReducerContext? context)
     {
@@ -252,13 +184,9 @@ public sealed partial class ReducerContext
         bool prediction
     )
     {
-        _states = states;
-        _statesMax = statesMax;
-        _asked.ResetWrittenCount();
-        _askedPeers.Clear();
-        AskedForStates = false;
+        BeginPlayers(states, statesMax);
         (HitAfterMs, CouldKnow) = (null, null);
-        Sender = sender;
+        Sender = Db.ReducerSender = sender;
         WorldTimeMs = Db.ReducerTimeMs = worldTimeMs;
         Transaction = transaction;
         IsPrediction = prediction;

@@ -17,7 +17,6 @@ public sealed class Table<TRow, TKey> : Table
 {
     private readonly OrderedMap<TKey, TRow> _rows = new();
     private readonly TableIndex<TRow, TKey>[] _indexes;
-    private RecentDeletes<TKey>? _deletes;
     private readonly TableIndex<TRow, TKey, Cell>? _cells;
     private readonly Func<TRow, TKey> _key;
 
@@ -171,10 +170,8 @@ public sealed class Table<TRow, TKey> : Table
         return rows;
     }
 
-    /// <summary>
-    /// Returns the table's recent deletions, for movement validation. Tracking starts with the first call.
-    /// </summary>
-    public RecentDeletes<TKey> TrackDeletes() => _deletes ??= new RecentDeletes<TKey>();
+    /// <summary>Null until a step on the server reads the table.</summary>
+    internal RowHistory<TRow, TKey>? History { get; set; }
 
     internal override void Undo(in RowChange change) =>
         SetRow(_key((TRow)(change.Before ?? change.After)!), (TRow?)change.After, (TRow?)change.Before);
@@ -340,10 +337,7 @@ public sealed class Table<TRow, TKey> : Table
             guard(this, before ?? after!);
             guard(this, after ?? before!);
         }
-        if (after is null)
-        {
-            _deletes?.Add(key, Database.ReducerTimeMs);
-        }
+        History?.Add(key, before, Database.ReducerTimeMs, Database.ReducerSender);
         SetRow(key, before, after);
         Database.Log(new RowChange(this, before, after));
     }

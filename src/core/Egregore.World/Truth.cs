@@ -380,6 +380,7 @@ public sealed partial class Truth
         Transaction = transaction;
         Release(call, unjournaledBytes);
         Counters.Executed++;
+        _context.CommitMoves();
         if (call.Kind != RecordKind.Border)
         {
             _executed?.Invoke(call.Sender, call.Scheduled);

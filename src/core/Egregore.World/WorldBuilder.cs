@@ -117,11 +117,15 @@ public sealed class WorldBuilder
     {
         if (_motion is not null)
         {
-            throw new InvalidOperationException("A game has one set of reflex rules.");
+            throw new InvalidOperationException("A game has one motion.");
         }
         if (rules.TickRateHz is < 10 or > 60)
         {
             throw new InvalidOperationException($"The motion's TickRateHz is {rules.TickRateHz}; it must be 10 to 60.");
+        }
+        if (rules.RewindMs is < 0 or > 1_000)
+        {
+            throw new InvalidOperationException($"The motion's RewindMs is {rules.RewindMs}; it must be 0 to 1,000.");
         }
         _motion = rules;
     }

@@ -36,7 +36,7 @@ public sealed class DirectLinks(RtcHost host, RtcCertificate certificate) : IDis
     public IReadOnlyList<RtcIceServer> IceServers { get; set; } = [];
 
     /// <summary>Whether peers see only a TURN server's address. It applies to new links.</summary>
-    public bool HidesAddress { get; init; }
+    public bool HidesAddress { get; set; }
 
     /// <summary>Returns the messages and bytes received over links since the last call.</summary>
     public (long Messages, long Bytes) TakeMetrics()

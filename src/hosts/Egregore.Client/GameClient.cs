@@ -85,11 +85,9 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         ClientCore.Modules.Failed += OnModuleFailed;
         ClientCore.Modules.Start(game);
         _store = options.ModulesFolder is { } folder ? new ModuleStore(folder) : null;
-        _own = new OwnMotion(_motion, ClientCore);
-        _views = new PlayerViews(_motion, ClientCore, _own);
+        _own = ClientCore.Player;
+        _views = new PlayerViews(ClientCore);
         ClientCore.IceServersTold += _host.UseIce;
-        ClientCore.Welcomed += Welcomed;
-        ClientCore.Corrected += state => _own.Begin(state.Span);
         ClientCore.Cache.Settled = Settled;
         ClientCore.Heard += (speaker, text) => Said?.Invoke(speaker, text);
         _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
@@ -304,7 +302,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         ClientCore.Tick((long)now);
         _own.Advance(now, _input);
         if (_own.HasBegun)
-            _rows.Follow(_motion.Position(_own.Now));
+            _rows.Follow(_own.Position);
         _host.Flush();
         Players = [.. _views.At(now)];
         _clock.Advance(now);
@@ -406,12 +404,6 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
                 )
             );
         }
-    }
-
-    private void Welcomed(Welcome welcome)
-    {
-        if (!_own.HasBegun)
-            _own.Begin(welcome.State.Span);
     }
 
     private void OnModuleFailed(string module, Exception exception)

@@ -67,11 +67,13 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     {
         if (links is null)
             return;
+        links.HidesAddress |= servers.RelayOnly;
         links.IceServers =
         [
             new RtcIceServer
             {
-                Urls = servers.Urls,
+                Urls =
+                    servers.StunPort == 0 ? servers.Urls : [$"stun:{login.Host}:{servers.StunPort}", .. servers.Urls],
                 Username = servers.TurnUsername,
                 Credential = servers.TurnPassword,
             },

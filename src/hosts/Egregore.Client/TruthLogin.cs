@@ -22,6 +22,9 @@ public sealed class TruthLogin(HttpClient http)
     private Uri _node = Folder(http.BaseAddress!);
     private Uri[] _nodes = [Folder(http.BaseAddress!)];
 
+    /// <summary>The host name of the current node, or its IP address as a URL has it.</summary>
+    internal string Host => _node.HostNameType == UriHostNameType.Dns ? _node.IdnHost : _node.Host;
+
     /// <summary>
     /// Asks all known nodes where a world runs, and uses the first answer. Later tickets come from that node.
     /// </summary>

@@ -35,6 +35,27 @@ public sealed record ServerOptions : AuthorityOptions
     [Range(0, ushort.MaxValue)]
     public int? LanPort { get; init; }
 
+    /// <summary>
+    /// Whether the server answers STUN requests, so that players behind NATs can link directly. It listens on all
+    /// interfaces, unless <see cref="Url"/> names one that is not loopback.
+    /// </summary>
+    public bool Stun { get; init; } = true;
+
+    /// <summary>
+    /// The UDP port for STUN; 0 picks a free port. If it is set and taken, the server does not start. The default port
+    /// opens when the first player joins from another machine, and is replaced by a free one if it is taken.
+    /// </summary>
+    /// <value>the number of the HTTP port</value>
+    [Range(0, ushort.MaxValue)]
+    public int? StunPort { get; init; }
+
+    /// <summary>
+    /// The rate limit for STUN requests from one IP address. Each attempt at a link needs about one. It allows bursts
+    /// of four seconds' worth.
+    /// </summary>
+    [Range(1, 100_000)]
+    public int StunRequestsPerSecond { get; init; } = 50;
+
     /// <summary>The folder for journals and keys. It is created if it is missing.</summary>
     [MinLength(1)]
     public string DataFolder { get; init; } = "data";

@@ -19,7 +19,6 @@ internal sealed class GameTab
     private readonly FrameRecords _records = new();
     private readonly OwnMotion _own;
     private readonly PlayerFeed _players;
-    private readonly IMotion _motion;
     private readonly RelevantRows _rows;
     private readonly Game _game;
     private readonly string[] _modules;
@@ -33,7 +32,6 @@ internal sealed class GameTab
         _game = game;
         _modules = modules;
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed });
-        _motion = (IMotion)world.Motion!;
         _nowMs = nowMs;
         _host = new TabHost(socket);
         _core = new ClientCore(
@@ -46,12 +44,13 @@ internal sealed class GameTab
             nowMs
         );
         _host.ClientCore = _core;
-        _own = new OwnMotion(_motion, _core);
+        _own = _core.Player;
         Links = new LinkMetrics(_core);
-        _players = new PlayerFeed(_motion, _core, _own, Links, _records);
-        _core.IceServersTold += ice => Rtc.Configure(string.Join('\n', ice.Urls), ice.TurnUsername, ice.TurnPassword);
-        _core.Welcomed += OnWelcome;
-        _core.Corrected += state => _own.Begin(state.Span);
+        _players = new PlayerFeed(_core, Links, _records);
+        // A meeting code can open a link before any server has spoken.
+        Rtc.Configure("", "", "", 0, game.HidesAddresses);
+        _core.IceServersTold += ice =>
+            Rtc.Configure(string.Join('\n', ice.Urls), ice.TurnUsername, ice.TurnPassword, ice.StunPort, ice.RelayOnly);
         _core.Heard += (peer, text) => _records.Add(RecordType.Said, new SenderHead { Id = peer }, text);
         _core.BroadcastHeard += (peer, text) => _records.Add(RecordType.Broadcast, new SenderHead { Id = peer }, text);
         _core.SharedChanged += OnShared;
@@ -83,11 +82,11 @@ internal sealed class GameTab
     {
         Take(nowMs, queues);
         _core.Tick(_nowMs);
-        var tick = _core.MotionTick;
+        var tick = _own.Tick;
         _own.Advance(nowMs, input);
-        _trace?.Left(tick, _core.MotionTick, nowMs);
+        _trace?.Left((uint)tick, (uint)_own.Tick, nowMs);
         if (_own.HasBegun)
-            _rows.Follow(_motion.Position(_own.Now), View);
+            _rows.Follow(_own.Position, View);
         _host.Flush();
         TellClock(nowMs);
         TellStatus();
@@ -232,12 +231,6 @@ internal sealed class GameTab
             DelayMs = _clock.DelayMs,
         };
         _records.Add(RecordType.Clock, head, "");
-    }
-
-    private void OnWelcome(Welcome welcome)
-    {
-        if (!_own.HasBegun)
-            _own.Begin(welcome.State.Span);
     }
 
     private void OnSettled(ActionResult result) =>

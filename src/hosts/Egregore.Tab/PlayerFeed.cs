@@ -7,13 +7,7 @@ using Egregore.World;
 namespace Egregore.Tab;
 
 /// <summary>Tells the page who is there and where, played back smoothly.</summary>
-internal sealed class PlayerFeed(
-    IMotion motion,
-    ClientCore core,
-    OwnMotion own,
-    LinkMetrics links,
-    FrameRecords records
-)
+internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecords records)
 {
     private const double Unit = 256;
 
@@ -30,6 +24,7 @@ internal sealed class PlayerFeed(
     /// <summary>A record of all players, the own one first.</summary>
     public void Tell(double nowMs)
     {
+        var own = core.Player;
         if (!own.HasBegun)
             return;
         foreach (var neighbour in core.Neighbours)
@@ -37,13 +32,13 @@ internal sealed class PlayerFeed(
         ForgetGone();
         links.Read(nowMs);
 
-        var size = Unsafe.SizeOf<PlayerHead>() + motion.StateSizeBytes;
+        var size = Unsafe.SizeOf<PlayerHead>() + own.Now.Length;
         var body = records.Add(RecordType.Players, 0, size * (1 + _shown.Count));
         Write(body, default, own.Place(nowMs), own.Now);
         foreach ((var neighbour, var shown) in _shown)
         {
             body = body[size..];
-            shown.Interpolation.TryShow(nowMs, core.LagMs(neighbour), out var place, out var state);
+            core.TryShow(neighbour, nowMs, out var place, out var state);
             Write(body, HeadOf(neighbour, shown.Handle, nowMs), place, state);
         }
     }
@@ -75,11 +70,7 @@ internal sealed class PlayerFeed(
         if (neighbour.Track.IsEmpty || (neighbour.Name.Length == 0 && !neighbour.IsInSight))
             return;
         if (!_shown.TryGetValue(neighbour, out var shown))
-        {
-            var playback = new Interpolation(motion, neighbour.Track, core.Cache.Db);
-            _shown[neighbour] = shown = new Shown(++_handle, playback);
-        }
-
+            _shown[neighbour] = shown = new Shown(++_handle);
         if (shown.Name == neighbour.Name)
             return;
         shown.Name = neighbour.Name;
@@ -100,11 +91,9 @@ internal sealed class PlayerFeed(
     }
 
     /// <summary>A neighbour as the page knows it.</summary>
-    private sealed class Shown(uint handle, Interpolation playback)
+    private sealed class Shown(uint handle)
     {
         public uint Handle => handle;
-
-        public Interpolation Interpolation => playback;
 
         /// <summary>As the page knows it; null: it does not know the player.</summary>
         public string? Name { get; set; }

@@ -10,5 +10,8 @@ namespace Egregore.Content;
 public sealed class ContentModule(ContentOptions? options = null) : Module
 {
     /// <inheritdoc/>
+    public override bool NeedsMesh => true;
+
+    /// <inheritdoc/>
     public override ClientModule CreateClient() => new ContentClient(options);
 }

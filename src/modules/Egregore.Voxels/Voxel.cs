@@ -15,6 +15,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     where TVoxels : IVoxelSource
 {
     private const int FlagsOffset = 22;
+    private const int ButtonsOffset = 3;
 
     /// <inheritdoc/>
     public int TickRateHz => Limits.TickRateHz;
@@ -30,7 +31,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     [
         new(nameof(VoxelInput.Yaw), "ushort", 0),
         new(nameof(VoxelInput.Pitch), "byte", 2),
-        new(nameof(VoxelInput.Buttons), "ubyte", 3),
+        new(nameof(VoxelInput.Buttons), "ubyte", ButtonsOffset),
     ];
 
     /// <inheritdoc/>
@@ -45,6 +46,12 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     /// <inheritdoc/>
     public int LookBytes => 6;
 
+    /// <inheritdoc/>
+    public Type StateType => typeof(MoveState);
+
+    /// <inheritdoc/>
+    public int RewindMs { get; init; }
+
     /// <summary>The tick rate, and the speeds that follow from it. It must not change. Default: 20 Hz.</summary>
     protected virtual MovementLimits Limits => MovementLimits.Default;
 
@@ -54,9 +61,11 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     protected long NowMs { get; private set; }
 
     /// <summary>Returns the blocks that players collide with.</summary>
-    /// <param name="world">This machine's copy of the tables.</param>
-    /// <param name="sinceMs">The milliseconds since the player's previous state; 0 for the local player.</param>
-    protected abstract TVoxels Voxels(Database world, long sinceMs);
+    /// <param name="step">The tables at the step's tick.</param>
+    /// <param name="sinceMs">
+    /// When a neighbour's move is validated: the milliseconds since its previous state. 0 for a step.
+    /// </param>
+    protected abstract TVoxels Voxels(in StepContext step, long sinceMs);
 
     /// <summary>Returns the spawn state of a new player.</summary>
     protected abstract MoveState Start(PeerId peer);
@@ -74,7 +83,13 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     /// <inheritdoc/>
     public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
         MoveState.TryRead(previous, out var before) && MoveState.TryRead(next, out var after)
-            ? VoxelMovement.Check(before, after, ticks, Voxels(world, ticks * 1000L / TickRateHz), Limits)
+            ? VoxelMovement.Check(
+                before,
+                after,
+                ticks,
+                Voxels(new StepContext(world, default, NowMs), ticks * 1000L / TickRateHz),
+                Limits
+            )
             : Verdict.Reject("not a state");
 
     /// <inheritdoc/>
@@ -87,7 +102,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     void IMotion.Start(PeerId peer, Span<byte> state) => Start(peer).Write(state);
 
     /// <inheritdoc/>
-    public void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next)
+    public void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next)
     {
         MoveState.TryRead(state, out var body);
         var held = MemoryMarshal.Read<VoxelInput>(input);
@@ -96,7 +111,51 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
             held.Yaw,
             Math.Max(held.Pitch, (sbyte)-sbyte.MaxValue)
         );
-        VoxelMovement.Step(body, wish, Voxels(world, 0), Limits).Write(next);
+        VoxelMovement.Step(body, wish, Voxels(step, 0), Limits).Write(next);
+    }
+
+    /// <summary>Releases the buttons, and keeps the direction of view.</summary>
+    public void Release(ReadOnlySpan<byte> state, Span<byte> input)
+    {
+        state[^InputSizeBytes..].CopyTo(input);
+        input[ButtonsOffset..].Clear();
+    }
+
+    /// <inheritdoc/>
+    public int Reach(ReadOnlySpan<byte> state) => ((Limits.SpeedMax + Math.Max(Limits.Terminal, Limits.Jump)) >> 4) + 1;
+
+    /// <summary>Puts the player's feet at a position, at rest.</summary>
+    public void Teleport(Span<byte> state, Position destination)
+    {
+        MoveState.TryRead(state, out var body);
+        var (border, height) = (Limits.BorderUnits >> 4, Limits.HeightUnitsMax >> 4);
+        var moved = default(MoveState) with
+        {
+            X = Math.Clamp(destination.X, -border, border) << 4,
+            Y = Math.Clamp(destination.Y, -height, height) << 4,
+            Z = Math.Clamp(destination.Z, -border, border) << 4,
+            Yaw = body.Yaw,
+            Pitch = body.Pitch,
+        };
+        moved.Write(state);
+    }
+
+    /// <summary>Adds a velocity, up to the speeds of a sprint, a jump and a fall.</summary>
+    public void Push(Span<byte> state, Position velocity)
+    {
+        MoveState.TryRead(state, out var body);
+        var (x, z) = (Add(body.VelocityX, velocity.X), Add(body.VelocityZ, velocity.Z));
+        var speed = Math.Max(IntegerMath.Sqrt((ulong)((x * x) + (z * z))) + 1L, Limits.Sprint);
+        var pushed = body with
+        {
+            VelocityX = (short)(x * Limits.Sprint / speed),
+            VelocityY = (short)Math.Clamp(Add(body.VelocityY, velocity.Y), -Limits.Terminal, Limits.Jump),
+            VelocityZ = (short)(z * Limits.Sprint / speed),
+        };
+        pushed.Write(state);
+
+        long Add(short perTick, int perSecond) =>
+            perTick + (Math.Clamp(perSecond, -(1 << 24), 1 << 24) * 16L / TickRateHz);
     }
 
     /// <inheritdoc/>
@@ -132,15 +191,12 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
         ).Write(state);
 
     /// <inheritdoc/>
-    public virtual bool TryStart(PeerId peer, Database world, Span<byte> state)
-    {
-        StoredPositions.Begin(this, peer, world, state);
-        return true;
-    }
+    public virtual long Restore(PeerId peer, Database world, Span<byte> state) =>
+        StoredPositions.Restore(this, peer, world, state);
 
     /// <inheritdoc/>
-    public virtual void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
-        StoredPositions.Keep(this, truth, peer, state, nowMs);
+    public virtual void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
+        StoredPositions.Keep(this, truth, peer, state, timeMs);
 
     // In a look, in this order behind the flags.
     private const MoveButtons Going = MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;

@@ -11,6 +11,7 @@ public abstract class Game
 {
     private IMotion? _motion;
     private IReadOnlyList<Module>? _modules;
+    private IReadOnlyList<Area>? _areas;
 
     /// <summary>The class's name in lower case, as in <c>coin-rush</c>.</summary>
     public virtual string Name => Lower(GetType().Name);
@@ -50,12 +51,44 @@ public abstract class Game
     public virtual int SmoothDelayMs => 150;
 
     /// <summary>
+    /// Whether players link to each other although they do not move. A page's <c>broadcast</c> and <c>shared</c> need
+    /// that. Default false: a game without motion makes links only for a <see cref="Module.NeedsMesh">module</see>.
+    /// </summary>
+    public virtual bool NeedsMesh => false;
+
+    /// <summary>
+    /// Whether players must not learn each other's IP addresses. Links then go through a TURN server, or through the
+    /// game's server if none is configured. Default false: each player decides when it joins.
+    /// </summary>
+    public virtual bool HidesAddresses => false;
+
+    /// <summary>
     /// The world's options from the host. They are set before the game's tables and motion are created.
     /// </summary>
     protected WorldOptions Options { get; private set; } = new();
 
     /// <summary>How players move. Default: they do not.</summary>
     protected virtual IMotion Motion => new Still();
+
+    /// <summary>
+    /// The triggers for <see cref="OnEnter"/> and <see cref="OnExit"/>, at most 1,024. Read once for each world.
+    /// Default: none.
+    /// </summary>
+    protected virtual IReadOnlyList<Area> Areas => [];
+
+    internal IReadOnlyList<Area> ActiveAreas => _areas ??= Areas;
+
+    /// <summary>
+    /// Fog of war: the server sends a viewer only the players for which this rule is true. It may read tables, and runs
+    /// ten times a second for each pair of players in sight. Default null: players in sight are visible.
+    /// </summary>
+    /// <remarks>
+    /// The mesh cannot hide positions, so a game with such a rule always runs under server authority. If the rule
+    /// throws, the target is hidden.
+    /// </remarks>
+    protected virtual VisibilityRule? Visibility => null;
+
+    internal VisibilityRule? ActiveVisibility => Visibility;
 
     /// <summary>
     /// The optional features that the game uses, such as chat or a leaderboard. Read once for each world, on the
@@ -82,6 +115,24 @@ public abstract class Game
     /// <summary>Runs as a reducer when a player has left and its session has ended.</summary>
     protected virtual void OnLeave(ReducerContext ctx) { }
 
+    /// <summary>
+    /// Runs as a reducer on the server when a player has entered one of the <see cref="Areas"/>, or has joined inside
+    /// it. <c>ctx.Sender</c> is the player. If several players cross areas, it runs in the order in which they did.
+    /// </summary>
+    protected virtual void OnEnter(ReducerContext ctx, Area area) { }
+
+    /// <summary>
+    /// Runs as a reducer on the server when a player has moved out of one of the <see cref="Areas"/>. It does not run
+    /// for a player who leaves the game.
+    /// </summary>
+    protected virtual void OnExit(ReducerContext ctx, Area area) { }
+
+    /// <summary>
+    /// Runs as a reducer within two seconds after the anti-cheat has sanctioned a player, and when a sanctioned player
+    /// joins. <c>ctx.Sender</c> is the player. Use <c>ctx.Kick</c> or <c>ctx.Ban</c> to go further than the engine.
+    /// </summary>
+    protected virtual void OnSanction(ReducerContext ctx, Sanction sanction) { }
+
     internal void Define(WorldBuilder world)
     {
         Options = world.Options;
@@ -89,6 +140,14 @@ public abstract class Game
         StoredPositions.Register(world, StoredPositionsMax);
         StoredNames.Register(world);
         Matchmaking.Register(world);
+        Sanctions.Register(world, OnSanction);
+        Area.Register(world, ActiveAreas, (ctx, area, isExit) =>
+        {
+            if (isExit)
+                OnExit(ctx, area);
+            else
+                OnEnter(ctx, area);
+        });
         world.Zones(ZoneCells);
         foreach (var module in ActiveModules)
             module.Define(world);

@@ -5,8 +5,8 @@ using Egregore.World.Interest;
 namespace Egregore;
 
 /// <summary>
-/// A game's movement rules. The player's client runs them for client-side prediction; nearby peers and the server run
-/// them again for validation. Derive from <see cref="Motion{TState, TInput}"/> instead of implementing this.
+/// A game's movement rules. The server computes every step with them, and clients run them for prediction. Derive from
+/// <see cref="Motion{TState, TInput}"/> instead of implementing this.
 /// </summary>
 public interface IMotion : IMotionRules, IMotionStore
 {
@@ -29,9 +29,17 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <summary>Simulates one tick.</summary>
     /// <param name="state">The previous state. It is untrusted and may have any content.</param>
     /// <param name="input">The player's input: <see cref="InputSizeBytes"/> untrusted bytes.</param>
-    /// <param name="world">This machine's copy of the tables.</param>
+    /// <param name="step">The tables, the player and the time.</param>
     /// <param name="next">Receives the next state.</param>
-    void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next);
+    void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next);
+
+    /// <summary>
+    /// Writes the input of a player who holds nothing down. The server uses it for ticks whose input is missing or
+    /// late. Default: zeros.
+    /// </summary>
+    /// <param name="state">The previous state, for inputs that persist, such as a heading.</param>
+    /// <param name="input">Receives <see cref="InputSizeBytes"/> bytes.</param>
+    void Release(ReadOnlySpan<byte> state, Span<byte> input) => input.Clear();
 }
 
 /// <summary>An integer field of a motion's state or input.</summary>

@@ -26,6 +26,12 @@ public abstract class Module
     /// </summary>
     public virtual string Name => Game.Lower(GetType().Name, suffix: "Module");
 
+    /// <summary>
+    /// Whether its <see cref="ClientModule"/> exchanges messages with other players. A game without motion makes no
+    /// links unless it or a module asks for them. Default false.
+    /// </summary>
+    public virtual bool NeedsMesh => false;
+
     /// <summary>Creates the part that runs on a client, once for each client. Default: there is none.</summary>
     public virtual ClientModule? CreateClient() => null;
 

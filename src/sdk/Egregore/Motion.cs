@@ -9,7 +9,7 @@ namespace Egregore;
 
 /// <summary>
 /// Movement rules over two structs of integers. They must be deterministic: use only integer arithmetic and the
-/// arguments, so that every machine computes the same result.
+/// arguments, so that clients predict what the server computes. Override one of the two <c>Step</c> methods.
 /// </summary>
 /// <typeparam name="TState">A player's position and velocity: integers and enums, without padding.</typeparam>
 /// <typeparam name="TInput">A player's input for one tick: integers and enums, without padding.</typeparam>
@@ -39,8 +39,18 @@ public abstract class Motion<TState, TInput> : IMotion
     /// <summary>The tick rate in Hz, 10 to 60. Default 20.</summary>
     public virtual int TickRateHz { get; init; } = 20;
 
+    /// <summary>
+    /// The limit of lag compensation, in milliseconds, 0 to 1,000; 250 is usual. Above 0,
+    /// <see cref="ReducerContext.SeenBySender"/> works, and players who see each other send their inputs at every tick.
+    /// Default 0.
+    /// </summary>
+    public int RewindMs { get; init; }
+
     /// <inheritdoc/>
     public virtual bool IsFlat => true;
+
+    /// <inheritdoc/>
+    Type IMotionRules.StateType => typeof(TState);
 
     /// <summary>
     /// See <see cref="IMotionRules.Fingerprint"/>. The default is the hash of 512 simulated ticks. Override it to
@@ -55,7 +65,30 @@ public abstract class Motion<TState, TInput> : IMotion
     protected abstract TState Start(PeerId peer);
 
     /// <summary>Simulates one tick. Both arguments are untrusted: return a legal state for any values.</summary>
-    protected abstract TState Step(TState state, TInput input);
+    protected virtual TState Step(TState state, TInput input) =>
+        throw new NotSupportedException($"{GetType().Name} has to override one of the two Step methods.");
+
+    /// <summary>Simulates one tick that depends on rows or on the time, as for doors and moving platforms.</summary>
+    protected virtual TState Step(TState state, TInput input, in StepContext step) => Step(state, input);
+
+    /// <summary>
+    /// The maximum distance in one tick from a state, for motions in which a push or a power-up exceeds
+    /// <see cref="ReachPerTick"/>. In 1/256 unit.
+    /// </summary>
+    protected virtual int Reach(in TState state) => ReachPerTick;
+
+    /// <summary>The input for a tick whose input is missing or late. Default: all fields are 0.</summary>
+    protected virtual TInput Release(in TState state) => default;
+
+    /// <summary>Returns the state after <see cref="ReducerContext.Teleport"/>. By default, it throws.</summary>
+    protected virtual TState Teleport(TState state, Position destination) =>
+        throw IMotionRules.Unsupported(this, nameof(Teleport));
+
+    /// <summary>Returns the state after <see cref="ReducerContext.Push"/>. By default, it throws.</summary>
+    /// <param name="state">The current state.</param>
+    /// <param name="velocity">The velocity to add, in 1/256 unit per second.</param>
+    protected virtual TState Push(TState state, Position velocity) =>
+        throw IMotionRules.Unsupported(this, nameof(Push));
 
     /// <summary>Returns a state's position, in 1/256 unit.</summary>
     protected abstract Position Position(in TState state);
@@ -68,18 +101,33 @@ public abstract class Motion<TState, TInput> : IMotion
     }
 
     /// <inheritdoc/>
-    void IMotion.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next)
+    void IMotion.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next)
     {
-        MemoryMarshal.Write(next, Step(MemoryMarshal.Read<TState>(state), MemoryMarshal.Read<TInput>(input)));
+        MemoryMarshal.Write(next, Step(Read(state), MemoryMarshal.Read<TInput>(input), step));
         input[..InputSizeBytes].CopyTo(next[StateBytes..]);
     }
 
     /// <inheritdoc/>
-    Position IMotionRules.Position(ReadOnlySpan<byte> state) => Position(MemoryMarshal.Read<TState>(state));
+    void IMotion.Release(ReadOnlySpan<byte> state, Span<byte> input) =>
+        MemoryMarshal.Write(input, Release(Read(state)));
+
+    /// <inheritdoc/>
+    Position IMotionRules.Position(ReadOnlySpan<byte> state) => Position(Read(state));
+
+    /// <inheritdoc/>
+    int IMotionRules.Reach(ReadOnlySpan<byte> state) => Reach(Read(state));
+
+    /// <inheritdoc/>
+    void IMotionRules.Teleport(Span<byte> state, Position destination) =>
+        MemoryMarshal.Write(state, Teleport(Read(state), destination));
+
+    /// <inheritdoc/>
+    void IMotionRules.Push(Span<byte> state, Position velocity) =>
+        MemoryMarshal.Write(state, Push(Read(state), velocity));
 
     /// <summary>
-    /// Validates a move. After one tick, the new state must equal the result of <see cref="Step"/>. After more ticks,
-    /// it must be within <see cref="ReachPerTick"/> per tick of the previous state.
+    /// Validates a neighbour's move on the mesh. After one tick, the new state must equal the result of the step. After
+    /// more ticks, or if the step reads its <see cref="StepContext"/>, it must be within <see cref="Reach"/> per tick.
     /// </summary>
     public virtual Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
         ticks < 1 ? Verdict.Ignore : CheckAnywhere(previous, next, ticks);
@@ -87,31 +135,44 @@ public abstract class Motion<TState, TInput> : IMotion
     /// <inheritdoc/>
     public Verdict CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks)
     {
-        if (ticks == 1)
+        var (from, to) = (Read(previous), Read(next));
+        Span<bool> wasRead = [false];
+        if (ticks == 1 && TryStep(from, MemoryMarshal.Read<TInput>(next[StateBytes..]), wasRead, out var expected))
         {
-            var expected = Step(MemoryMarshal.Read<TState>(previous), MemoryMarshal.Read<TInput>(next[StateBytes..]));
-            return MemoryMarshal.AsBytes(new ReadOnlySpan<TState>(in expected)).SequenceEqual(next[..StateBytes])
-                ? Verdict.Accept
-                : Verdict.Reject("does not follow from its input");
+            if (MemoryMarshal.AsBytes(new ReadOnlySpan<TState>(in expected)).SequenceEqual(next[..StateBytes]))
+                return Verdict.Accept;
+            if (!wasRead[0])
+                return Verdict.Reject("does not follow from its input");
         }
 
-        var reach = (int)Math.Min((long)ReachPerTick * ticks, int.MaxValue);
-        var from = Position(MemoryMarshal.Read<TState>(previous));
-        return from.IsWithin(reach, Position(MemoryMarshal.Read<TState>(next)))
-            ? Verdict.Accept
-            : Verdict.Reject("too far for the time");
+        var reach = (int)Math.Min((long)Reach(from) * ticks, int.MaxValue);
+        return Position(from).IsWithin(reach, Position(to)) ? Verdict.Accept : Verdict.Reject("too far for the time");
     }
 
     /// <inheritdoc/>
-    bool IMotionStore.TryStart(PeerId peer, Database world, Span<byte> state)
+    long IMotionStore.Restore(PeerId peer, Database world, Span<byte> state) =>
+        StoredPositions.Restore(this, peer, world, state);
+
+    /// <inheritdoc/>
+    void IMotionStore.Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
+        StoredPositions.Keep(this, truth, peer, state, timeMs);
+
+    private static TState Read(ReadOnlySpan<byte> state) => MemoryMarshal.Read<TState>(state);
+
+    /// <summary>A step without a world, on a stranger's bytes. An exception proves nothing, and stops nobody.</summary>
+    private bool TryStep(TState state, TInput input, Span<bool> wasRead, out TState next)
     {
-        StoredPositions.Begin(this, peer, world, state);
-        return true;
+        try
+        {
+            next = Step(state, input, new StepContext(wasRead));
+            return true;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            next = state;
+            return false;
+        }
     }
-
-    /// <inheritdoc/>
-    void IMotionStore.Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
-        StoredPositions.Keep(this, truth, peer, state, nowMs);
 
     /// <summary>FNV-1a of all states of a walk whose inputs are drawn from that same hash.</summary>
     private ushort HashTrialWalk()
@@ -123,7 +184,7 @@ public abstract class Motion<TState, TInput> : IMotion
         {
             for (var i = 0; tick % TrialHoldTicks == 0 && i < input.Length; i++)
                 input[i] = (byte)((hash *= 16777619) >> 24);
-            state = Step(state, MemoryMarshal.Read<TInput>(input));
+            state = Step(state, MemoryMarshal.Read<TInput>(input), new StepContext([]));
             foreach (var one in MemoryMarshal.AsBytes(new ReadOnlySpan<TState>(in state)))
                 hash = (hash ^ one) * 16777619;
         }

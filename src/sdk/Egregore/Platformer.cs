@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Wire;
-using Egregore.World;
+using static Egregore.MotionEffects;
 
 namespace Egregore;
 
@@ -12,6 +12,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
 {
     private const int Unit = 256;
     private const int FallSecondsMax = 1;
+    private const int BodyHeight = 224;
 
     /// <summary>The horizontal speed in units per second, 1 to 100. Default 8.</summary>
     public int Speed { get; init; } = 8;
@@ -22,11 +23,26 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     /// <summary>The downward acceleration in units per second squared, 2 to 1,000. Default 40.</summary>
     public int Gravity { get; init; } = 40;
 
-    /// <summary>The world's width in units, 1 to 10,000. Default 100.</summary>
-    public int Width { get; init; } = 100;
+    /// <summary>The world's width in units, 1 to 10,000. Default 100. A <see cref="Map"/> replaces it.</summary>
+    public int Width
+    {
+        get => Map?.Width ?? field;
+        init;
+    } = 100;
 
-    /// <summary>The distance from the top edge to the ground in units, 1 to 10,000. Default 20.</summary>
-    public int Height { get; init; } = 20;
+    /// <summary>
+    /// The distance from the top edge to the ground in units, 1 to 10,000. Default 20. A <see cref="Map"/> replaces it.
+    /// </summary>
+    public int Height
+    {
+        get => Map?.Height ?? field;
+        init;
+    } = 20;
+
+    /// <summary>
+    /// Walls, doors, platforms and spawn points. A player is 3/4 unit wide and 7/8 unit high. Default null: none.
+    /// </summary>
+    public TileMap? Map { get; init; }
 
     /// <summary>The platforms that players can stand on, besides the ground. Default: none.</summary>
     public ImmutableArray<Platform> Platforms { get; init; } = [];
@@ -39,12 +55,12 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
             int hash = base.Fingerprint;
             foreach (var (x, y, width) in Platforms)
                 hash = (((((hash * 251) + x) * 251) + y) * 251) + width;
-            return (ushort)hash;
+            return Map?.Hash(hash) ?? (ushort)hash;
         }
     }
 
     /// <inheritdoc/>
-    protected override int ReachPerTick => (Speed * Unit / TickRateHz) + Math.Max(JumpSpeed, FallSpeedMax) + 1;
+    protected override int ReachPerTick => Reach(default);
 
     // All speeds are in 1/256 unit a tick.
     private int GravityPerTick => Math.Max(1, Gravity * Unit / (TickRateHz * TickRateHz));
@@ -56,31 +72,87 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
 
     private int FallSpeedMax => GravityPerTick * TickRateHz * FallSecondsMax;
 
-    /// <summary>Spawns a player on the ground in the middle third, at a position derived from its id.</summary>
-    protected override PlatformerState Start(PeerId peer) =>
-        new((Width * Unit / 3) + (int)((uint)peer.Low % (uint)Math.Max(1, Width * Unit / 3)), Height * Unit, 0);
+    private int RiseSpeedMax => Math.Max(JumpSpeed, short.MaxValue / TickRateHz);
 
     /// <inheritdoc/>
-    protected override PlatformerState Step(PlatformerState state, PlatformerInput input)
+    protected override int Reach(in PlatformerState state) =>
+        ((Boosted(Speed, state.BoostPercent) + Math.Abs((int)Added(state.PushX, 0))) / TickRateHz)
+        + Math.Max(Math.Max(JumpSpeed, FallSpeedMax), -Math.Max(state.Fall, -RiseSpeedMax))
+        + 1;
+
+    /// <summary>
+    /// Spawns a player at one of the map's spawn points, or else on the ground in the middle third. Its id chooses
+    /// where.
+    /// </summary>
+    protected override PlatformerState Start(PeerId peer) =>
+        Map?.Spawns is { } spawns && spawns[(int)((uint)peer.Low % (uint)spawns.Count)] is var spawn
+            ? new(spawn.X, spawn.Y + (Unit / 2), 0)
+            : new((Width * Unit / 3) + (int)((uint)peer.Low % (uint)Math.Max(1, Width * Unit / 3)), Height * Unit, 0);
+
+    /// <inheritdoc/>
+    protected override PlatformerState Step(PlatformerState state, PlatformerInput input, in StepContext step)
     {
         var x = Math.Clamp(state.X, 0, Width * Unit);
         var y = Math.Clamp(state.Y, 0, Height * Unit);
-        var fall = Math.Clamp(state.Fall, -JumpSpeed, FallSpeedMax);
-        if (fall < 0 || Ground(x, y) != y)
+        var fall = Math.Clamp(state.Fall, -RiseSpeedMax, FallSpeedMax);
+        var push = Added(state.PushX, 0);
+        if (state.StunMs > 0)
+            input = default;
+        if (fall < 0 || MoveVertically(step, x, y, 1) != 0)
             fall = Math.Min(fall + GravityPerTick, FallSpeedMax);
         else
             fall = input.Jump == 0 ? 0 : -JumpSpeed;
 
         var wish = Math.Max(input.X, (sbyte)-sbyte.MaxValue);
-        x = Math.Clamp(x + (wish * Speed * Unit / (sbyte.MaxValue * TickRateHz)), 0, Width * Unit);
-        var ground = Ground(x, y);
-        if (fall < 0 || y + fall < ground)
-            return new PlatformerState(x, Math.Max(0, y + fall), y + fall < 0 ? 0 : fall);
-        return new PlatformerState(x, ground, 0);
+        var dx = (wish * Boosted(Speed, state.BoostPercent) / (sbyte.MaxValue * TickRateHz)) + (push / TickRateHz);
+        dx = Map?.Sweep(step, (x - HalfWidth, x + HalfWidth), (y - BodyHeight, y), dx, isVertical: false) ?? dx;
+        x = Math.Clamp(x + dx, 0, Width * Unit);
+        var dy = MoveVertically(step, x, y, fall);
+        var isStopped = dy != fall || (fall > 0 && MoveVertically(step, x, y + dy, 1) == 0);
+        return state with
+        {
+            X = x,
+            Y = y + dy,
+            Fall = isStopped ? 0 : fall,
+            PushX = Slowed(push, TickRateHz),
+            StunMs = Elapsed(state.StunMs, TickRateHz),
+        };
     }
+
+    /// <summary>Ends a fall and a push; a stun and a boost continue.</summary>
+    protected override PlatformerState Teleport(PlatformerState state, Position destination) =>
+        state with
+        {
+            X = Math.Clamp(destination.X, 0, Width * Unit),
+            Y = Math.Clamp(destination.Y, 0, Height * Unit),
+            Fall = 0,
+            PushX = 0,
+        };
+
+    /// <summary>A vertical push replaces the speed of a fall, so that a jump pad always has the same effect.</summary>
+    protected override PlatformerState Push(PlatformerState state, Position velocity) =>
+        state with
+        {
+            PushX = Added(state.PushX, velocity.X),
+            Fall = velocity.Y == 0 ? state.Fall : Added(0, velocity.Y) / TickRateHz,
+        };
 
     /// <inheritdoc/>
     protected override Position Position(in PlatformerState state) => new(state.X, state.Y, 0);
+
+    /// <summary>How far feet at a position can rise (negative) or fall, at most that distance.</summary>
+    private int MoveVertically(in StepContext step, int x, int y, int distance)
+    {
+        distance = Math.Clamp(distance, -y, Ground(x, y) - y);
+        return Map?.Sweep(
+            step,
+            (y - BodyHeight, y),
+            (x - HalfWidth, x + HalfWidth),
+            distance,
+            isVertical: true,
+            distance > 0
+        ) ?? distance;
+    }
 
     /// <summary>The Y of the first platform or ground at or below a position.</summary>
     private int Ground(int x, int y)
@@ -103,11 +175,21 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
 /// <param name="Width">Its width.</param>
 public readonly record struct Platform(int X, int Y, int Width);
 
-/// <summary>
-/// The position of a player's feet, in 1/256 unit from the top left corner, and the downward velocity, in 1/256 unit
-/// per tick. The velocity is negative while the player rises.
-/// </summary>
-public readonly record struct PlatformerState(int X, int Y, int Fall);
+/// <summary>The state of a player in a <see cref="Platformer"/>.</summary>
+/// <param name="X">The distance of the feet from the left edge, in 1/256 unit.</param>
+/// <param name="Y">The distance of the feet from the top edge, in 1/256 unit.</param>
+/// <param name="Fall">The downward velocity, in 1/256 unit per tick. It is negative while the player rises.</param>
+/// <param name="PushX">What is left of horizontal pushes, in 1/256 unit per second.</param>
+/// <param name="StunMs">For this many more milliseconds, input has no effect.</param>
+/// <param name="BoostPercent">The change of speed, -100 to 400 percent. It lasts until a reducer resets it.</param>
+public readonly record struct PlatformerState(
+    int X,
+    int Y,
+    int Fall,
+    int PushX = 0,
+    ushort StunMs = 0,
+    short BoostPercent = 0
+);
 
 /// <summary>A player's input. X is -127 (left) to 127 (right); set Jump to 1 to jump.</summary>
 public readonly record struct PlatformerInput(sbyte X, byte Jump);

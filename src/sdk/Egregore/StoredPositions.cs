@@ -23,38 +23,57 @@ public static class StoredPositions
         world.Reducer<KeptPlace>(ReducerName, (ctx, place) => Put(ctx.Table(places), place, placesMax)).Internal();
     }
 
-    /// <summary>Writes where a player was seen last, or else where the game lets players begin.</summary>
-    public static void Begin(IMotion motion, PeerId player, Database world, Span<byte> state)
+    /// <summary>
+    /// Writes a player's stored state and returns its time, or writes the spawn state and returns 0. Fields that were
+    /// added at the end of the state since then are 0.
+    /// </summary>
+    public static long Restore(IMotion motion, PeerId player, Database world, Span<byte> state)
     {
         var kept = world.Table<KeptPlace, PeerId>().Find(player);
-        if (kept?.State.Length == motion.StateSizeBytes && (kept.Layout == 0 || kept.Layout == LayoutOf(motion)))
+        var fields = motion.StateFields;
+        if (kept?.State.Length == state.Length && (kept.Layout == 0 || kept.Layout == LayoutOf(motion, fields.Count)))
+        {
             kept.State.Span.CopyTo(state);
-        else
-            motion.Start(player, state);
+            return kept.Seen;
+        }
+
+        for (var count = 1; kept is not null && count < fields.Count; count++)
+        {
+            var bytes = fields[count].Offset;
+            var isPrefix = kept.Layout == 0 || kept.Layout == LayoutOf(motion, count);
+            if (!isPrefix || kept.State.Length != bytes + motion.InputSizeBytes)
+                continue;
+            state.Clear();
+            kept.State.Span[..bytes].CopyTo(state);
+            return kept.Seen;
+        }
+
+        motion.Start(player, state);
+        return 0;
     }
 
     /// <summary>Stores a player's motion state, in a transaction of its own.</summary>
-    public static void Keep(IMotion motion, Truth truth, PeerId player, ReadOnlySpan<byte> state, long nowMs) =>
+    public static void Keep(IMotion motion, Truth truth, PeerId player, ReadOnlySpan<byte> state, long timeMs) =>
         truth.Run(
             ReducerName,
             new KeptPlace
             {
                 Player = new PlayerRef(player.High, player.Low),
                 State = state.ToArray(),
-                Seen = nowMs,
-                Layout = LayoutOf(motion),
+                Seen = timeMs,
+                Layout = LayoutOf(motion, motion.StateFields.Count),
             },
             player,
-            nowMs
+            timeMs
         );
 
     /// <summary>A state is stored as bytes, which mean something else after its fields have changed.</summary>
-    private static uint LayoutOf(IMotion motion)
+    private static uint LayoutOf(IMotion motion, int fields)
     {
         var hash = 2166136261;
-        foreach (var field in motion.StateFields)
+        for (var i = 0; i < fields; i++)
         {
-            foreach (var letter in field.Name + field.Type)
+            foreach (var letter in motion.StateFields[i].Name + motion.StateFields[i].Type)
                 hash = (hash ^ letter) * 16777619;
         }
         return hash;

@@ -1,9 +1,10 @@
 using Egregore.Wire;
-using Egregore.World;
+using static Egregore.MotionEffects;
 
 namespace Egregore;
 
 /// <summary>Players walk on a plane seen from above, in any direction, at one speed.</summary>
+/// <remarks>A push carries a player about a sixth of its velocity per second.</remarks>
 public sealed class TopDown : Motion<TopDownState, TopDownInput>
 {
     private const int Unit = 256;
@@ -11,44 +12,109 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
     /// <summary>The speed in units per second, 1 to 100. Default 6.</summary>
     public int Speed { get; init; } = 6;
 
-    /// <summary>The world's width in units, 1 to 10,000. Default 100.</summary>
-    public int Width { get; init; } = 100;
+    /// <summary>The world's width in units, 1 to 10,000. Default 100. A <see cref="Map"/> replaces it.</summary>
+    public int Width
+    {
+        get => Map?.Width ?? field;
+        init;
+    } = 100;
 
-    /// <summary>The world's height in units, 1 to 10,000. Default 100.</summary>
-    public int Height { get; init; } = 100;
+    /// <summary>The world's height in units, 1 to 10,000. Default 100. A <see cref="Map"/> replaces it.</summary>
+    public int Height
+    {
+        get => Map?.Height ?? field;
+        init;
+    } = 100;
+
+    /// <summary>Walls, doors and spawn points. A player is a square of 3/4 unit. Default null: none.</summary>
+    public TileMap? Map { get; init; }
+
+    /// <inheritdoc/>
+    public override ushort Fingerprint => Map?.Hash(base.Fingerprint) ?? base.Fingerprint;
+
+    /// <inheritdoc/>
+    protected override int ReachPerTick => Reach(default);
 
     /// <inheritdoc/>
     /// <remarks>A step rounds the input's length down, which makes some directions up to 1/127 faster.</remarks>
-    protected override int ReachPerTick => (Speed * Unit * 128 / (127 * TickRateHz)) + 1;
+    protected override int Reach(in TopDownState state) =>
+        (Boosted(Speed, state.BoostPercent) * 128 / (127 * TickRateHz))
+        + ((Math.Abs((int)state.PushX) + Math.Abs((int)state.PushY)) / TickRateHz)
+        + 1;
 
-    /// <summary>Spawns a player in the middle third of the world, at a position derived from its id.</summary>
+    /// <summary>
+    /// Spawns a player at one of the map's spawn points, or else in the middle third of the world. Its id chooses
+    /// where.
+    /// </summary>
     protected override TopDownState Start(PeerId peer) =>
-        new(Middle(Width, (uint)peer.Low), Middle(Height, (uint)(peer.Low >> 32)));
+        Map?.Spawns is { } spawns
+            ? Teleport(default, spawns[(int)((uint)peer.Low % (uint)spawns.Count)])
+            : new(Middle(Width, (uint)peer.Low), Middle(Height, (uint)(peer.Low >> 32)));
 
     /// <inheritdoc/>
-    protected override TopDownState Step(TopDownState state, TopDownInput input)
+    protected override TopDownState Step(TopDownState state, TopDownInput input, in StepContext step)
     {
         // A key gives 127 in one direction; two keys are no faster than one.
         var length = (int)IntegerMath.Sqrt((ulong)((input.X * input.X) + (input.Y * input.Y)));
         var full = Math.Max(length, sbyte.MaxValue) * TickRateHz;
-        return new TopDownState(
-            Math.Clamp(state.X, 0, Width * Unit) + (input.X * Speed * Unit / full),
-            Math.Clamp(state.Y, 0, Height * Unit) + (input.Y * Speed * Unit / full)
-        ).Within(Width * Unit, Height * Unit);
+        var speed = state.StunMs > 0 ? 0 : Boosted(Speed, state.BoostPercent);
+        var (x, y) = Within(state.X, state.Y);
+        var dx = (input.X * speed / full) + (state.PushX / TickRateHz);
+        var dy = (input.Y * speed / full) + (state.PushY / TickRateHz);
+        x += Map?.Sweep(step, Around(x), Around(y), dx, isVertical: false) ?? dx;
+        y += Map?.Sweep(step, Around(y), Around(Within(x, y).X), dy, isVertical: true) ?? dy;
+        (x, y) = Within(x, y);
+        return state with
+        {
+            X = x,
+            Y = y,
+            PushX = Slowed(state.PushX, TickRateHz),
+            PushY = Slowed(state.PushY, TickRateHz),
+            StunMs = Elapsed(state.StunMs, TickRateHz),
+        };
+
+        static (int, int) Around(int centre) => (centre - HalfWidth, centre + HalfWidth);
+    }
+
+    /// <summary>Ends a push; a stun and a boost continue.</summary>
+    protected override TopDownState Teleport(TopDownState state, Position destination)
+    {
+        var (x, y) = Within(destination.X, destination.Y);
+        return new TopDownState(x, y, StunMs: state.StunMs, BoostPercent: state.BoostPercent);
     }
 
     /// <inheritdoc/>
+    protected override TopDownState Push(TopDownState state, Position velocity) =>
+        state with
+        {
+            PushX = Added(state.PushX, velocity.X),
+            PushY = Added(state.PushY, velocity.Y),
+        };
+
+    /// <inheritdoc/>
     protected override Position Position(in TopDownState state) => new(state.X, state.Y, 0);
+
+    private (int X, int Y) Within(int x, int y) => (Math.Clamp(x, 0, Width * Unit), Math.Clamp(y, 0, Height * Unit));
 
     private static int Middle(int size, uint random) =>
         (size * Unit / 3) + (int)(random % (uint)Math.Max(1, size * Unit / 3));
 }
 
-/// <summary>A player's position, in 1/256 unit from the top left corner.</summary>
-public readonly record struct TopDownState(int X, int Y)
-{
-    internal TopDownState Within(int width, int height) => new(Math.Clamp(X, 0, width), Math.Clamp(Y, 0, height));
-}
+/// <summary>The state of a player in a <see cref="TopDown"/> game.</summary>
+/// <param name="X">The distance from the left edge, in 1/256 unit.</param>
+/// <param name="Y">The distance from the top edge, in 1/256 unit.</param>
+/// <param name="PushX">What is left of pushes, in 1/256 unit per second.</param>
+/// <param name="PushY">What is left of pushes, in 1/256 unit per second.</param>
+/// <param name="StunMs">For this many more milliseconds, input has no effect.</param>
+/// <param name="BoostPercent">The change of speed, -100 to 400 percent. It lasts until a reducer resets it.</param>
+public readonly record struct TopDownState(
+    int X,
+    int Y,
+    short PushX = 0,
+    short PushY = 0,
+    ushort StunMs = 0,
+    short BoostPercent = 0
+);
 
 /// <summary>A player's direction of movement. Each axis is -127 to 127; positive is right and down.</summary>
 public readonly record struct TopDownInput(sbyte X, sbyte Y);

@@ -37,9 +37,7 @@ public sealed partial class TestPlayer
         );
         ClientCore.Modules.Start(game);
 
-        _own = new OwnMotion(_motion, ClientCore);
-        ClientCore.Welcomed += OnWelcome;
-        ClientCore.Corrected += state => _own.Begin(state.Span);
+        _own = ClientCore.Player;
         ClientCore.Cache.Settled = OnSettled;
         _rows = new RelevantRows(ClientCore, definition.Tables.Where(table => !table.IsHidden));
         _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
@@ -61,7 +59,7 @@ public sealed partial class TestPlayer
     public string? Refusal => ClientCore.TruthState == TruthState.Refused ? ClientCore.TruthRefusal?.Text ?? "" : null;
 
     /// <summary>Where the player sees itself.</summary>
-    public Position Position => _motion.Position(_own.Now);
+    public Position Position => _own.Position;
 
     /// <summary>How often the server has corrected the player's position.</summary>
     public long Corrections => ClientCore.Stats.Corrections;
@@ -163,6 +161,15 @@ public sealed partial class TestPlayer
             ? _motion.Position(neighbour.Track.Newest)
             : null;
 
+    /// <summary>
+    /// Where this player's screen shows another one now, after interpolation and extrapolation; null if it shows none.
+    /// </summary>
+    public Position? Draws(TestPlayer other) =>
+        ClientCore.FindNeighbour(other.Id) is { } neighbour
+        && ClientCore.TryShow(neighbour, Client.NowMs, out var at, out _)
+            ? new Position((int)at.X, (int)at.Y, (int)at.Z)
+            : null;
+
     /// <summary>Leaves for good. The game's <c>OnLeave</c> runs when the goodbye has reached the server.</summary>
     public void Leave() => End(mayReturn: false);
 
@@ -217,12 +224,6 @@ public sealed partial class TestPlayer
         foreach (var call in _calls.Values)
             call.Settle(code, text);
         _calls.Clear();
-    }
-
-    private void OnWelcome(Welcome welcome)
-    {
-        if (!_own.HasBegun)
-            _own.Begin(welcome.State.Span);
     }
 
     private void OnSettled(ActionResult result)

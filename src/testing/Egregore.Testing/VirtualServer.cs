@@ -28,7 +28,7 @@ internal sealed class VirtualServer : IZoneTransport
         Scheduler = new VirtualScheduler(test.Clock, delayMs: 0);
         _journal = new VirtualScheduler(test.Clock, CommitMs);
         var options = test.Options.Server;
-        var conduct = new Conduct(options, test.Random);
+        var conduct = new Conduct(options);
         if (reputations is not null)
             conduct.Import(reputations);
         Services = new AuthorityServices(

@@ -10,6 +10,8 @@ internal sealed class FastMotion(Game honest) : Motion<TopDownState, TopDownInpu
 
     public override ushort Fingerprint { get; } = WorldDefinition.Of(honest).Motion!.Fingerprint;
 
+    public override int TickRateHz { get; init; } = WorldDefinition.Of(honest).Motion!.TickRateHz;
+
     protected override int ReachPerTick => 24 * 256 / TickRateHz;
 
     protected override TopDownState Start(PeerId peer) => new(Side / 2, Side / 2);

@@ -8,24 +8,42 @@ namespace Egregore.Authority.Tests.Support;
 internal static class LineWorld
 {
     /// <summary>Starts a world whose network has no delay.</summary>
-    /// <param name="options">Null: the server sees every step.</param>
+    /// <param name="options">Null: <see cref="Streaming"/>.</param>
     /// <param name="game">Null: <see cref="LineGame"/>.</param>
-    public static TestWorld Start(AuthorityOptions? options = null, Func<Game>? game = null) =>
-        new(
+    /// <param name="repeatInputMs">With 0, a player takes exactly the steps that its client sends.</param>
+    public static TestWorld Start(AuthorityOptions? options = null, Func<Game>? game = null, int repeatInputMs = 0)
+    {
+        options ??= Streaming;
+        return new(
             game ?? (() => new LineGame()),
             options: new()
             {
-                Server = options ?? Streaming,
+                Server = options with { Movement = options.Movement with { RepeatInputMs = repeatInputMs } },
                 Network = new() { LatencyMs = 0 },
             }
         );
+    }
 
     /// <summary>The options of a server to which clients stream every step.</summary>
     public static AuthorityOptions Streaming { get; } = new() { Authority = AuthorityMode.Server };
+
+    public static AuthorityOptions Hybrid { get; } = new() { Authority = AuthorityMode.Hybrid };
 
     public static Conduct Conduct(this TestWorld world) => world.Server!.Services.Conduct;
 
     public static SessionTable Sessions(this TestWorld world) => world.World(null).Sessions;
 
-    public static long StatesAccepted(this TestWorld world) => world.World(null).Crowd!.Accepted;
+    /// <summary>Advances time to the start of the next tick of a <see cref="LineGame"/>.</summary>
+    public static void NextTick(this TestWorld world) =>
+        world.Advance((LineGame.Clock.TimeOf(LineGame.Clock.TickAt(world.NowMs) + 1) - world.NowMs + 0.001) / 1_000);
+
+    /// <summary>Gives players the reputation of so many hours of play without an offence.</summary>
+    public static void Praise(this TestWorld world, int hours, IEnumerable<PeerId> players)
+    {
+        foreach (var player in players)
+        {
+            for (var minute = hours * 60; minute > 0; minute--)
+                world.Conduct().Saw(player, world.NowMs - (minute * 60_000L));
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using Egregore.Testing;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Tests.Support;
 
@@ -11,6 +12,7 @@ internal sealed class RawClient : IVirtualClient
     private readonly TestWorld _world;
     private readonly Queue<Received> _inbox = [];
     private uint _sequence;
+    private uint _request;
     private bool _isClosed;
 
     /// <summary>Connects to the main world, and sends nothing yet.</summary>
@@ -30,6 +32,21 @@ internal sealed class RawClient : IVirtualClient
 
     public Welcome Welcome { get; private set; } = new();
 
+    /// <summary>Whether the server's last word was that it may batch its inputs.</summary>
+    public bool MayBatch { get; private set; }
+
+    /// <summary>The newest tick of a <see cref="LineGame"/> that is due.</summary>
+    public long Tick => LineGame.Clock.TickAt(_world.NowMs);
+
+    /// <summary>The player's handle on the server.</summary>
+    public ushort Handle => _world.Sessions().Find(Id)!.Handle;
+
+    /// <summary>The player's position on the server.</summary>
+    public Position Position => _world.World(null).Definition.Motion!.Position(State);
+
+    /// <summary>The player's state on the server.</summary>
+    public byte[] State => _world.Sessions().Find(Id)!.LastState;
+
     /// <summary>Connects, says hello and waits for the welcome.</summary>
     public static RawClient Join(
         TestWorld world,
@@ -45,7 +62,7 @@ internal sealed class RawClient : IVirtualClient
             new Hello
             {
                 Ticket = client.Ticket(),
-                Protocol = 1,
+                Protocol = ProtocolLimits.Version,
                 Session = session,
                 Name = name,
                 LastTransaction = lastTransaction,
@@ -68,18 +85,56 @@ internal sealed class RawClient : IVirtualClient
         Connection.SendToServer(bytes[..length]);
     }
 
-    public void Act(uint request, string reducer, byte[] arguments, byte[]? state = null, uint tick = 0) =>
+    /// <summary>Calls a reducer at a tick; by default at the present one.</summary>
+    public void Act(uint request, string reducer, byte[] arguments, long? tick = null) =>
         Send(
             Kind.Action,
             new ActionRequest
             {
-                Request = request,
+                Request = _request = request,
                 Reducer = reducer,
                 Arguments = arguments,
-                State = state,
-                Tick = tick,
+                Tick = (uint)(tick ?? Tick),
             }
         );
+
+    /// <summary>Sends one input for the <paramref name="ticks"/> ticks that end with <paramref name="last"/>.</summary>
+    public void SendInputs(long last, LineInput input, int ticks = 1, uint checksum = 0) =>
+        Send(Kind.Inputs, LineGame.Inputs(input, ticks, checksum), sequence: (uint)last);
+
+    /// <summary>Holds an input for some ticks, and sends each one on time.</summary>
+    public void Walk(LineInput input, int ticks = 1)
+    {
+        for (var i = 0; i < ticks; i++)
+        {
+            _world.NextTick();
+            SendInputs(Tick, input);
+        }
+    }
+
+    /// <summary>Has a reducer move the player, with the next request number, and waits for the answer.</summary>
+    public void Teleport(int x, int z = 0)
+    {
+        Act(_request + 1, "teleport", new Teleport { X = x, Z = z }.ToArray());
+        Assert.Equal(RefusalCode.None, Receive(Kind.ActionResult).As<ActionResult>().Code);
+    }
+
+    /// <summary>
+    /// Says that the mesh shows players who stand still on time, and at their position plus an error.
+    /// </summary>
+    public void SendReceipts(IEnumerable<RawClient> players, int errorX = 0)
+    {
+        var items = players.Select(player => new MotionReceipt(
+            player.Handle,
+            0,
+            (ushort)((player.Position.X + errorX) >> 4),
+            0,
+            (ushort)(player.Position.Z >> 4),
+            0,
+            InputRuns.SaltedHash(player.State, salt: 0)
+        ));
+        Send(Kind.Receipts, new Receipts { Tick = (uint)Tick, Items = [.. items] });
+    }
 
     /// <summary>The next message; null once the server has closed the connection.</summary>
     public Received? Receive()
@@ -132,7 +187,13 @@ internal sealed class RawClient : IVirtualClient
     /// <summary>The connection is lost without a goodbye.</summary>
     public void Abort() => Connection.Break();
 
-    void IVirtualClient.Received(VirtualConnection connection, byte[] message) => _inbox.Enqueue(Received.Of(message));
+    void IVirtualClient.Received(VirtualConnection connection, byte[] message)
+    {
+        var received = Received.Of(message);
+        if (received.Kind == Kind.InputMode)
+            MayBatch = received.As<InputMode>().MayBatch;
+        _inbox.Enqueue(received);
+    }
 
     void IVirtualClient.Closed(VirtualConnection connection) => _isClosed = true;
 }

@@ -16,9 +16,6 @@ internal sealed class Arena
 
     public long NowMs => World.NowMs;
 
-    /// <summary>The size of a zone in the clients' definition of the game; 0: it has no zones.</summary>
-    public int ZoneCells { get; init; }
-
     /// <summary>Whether clients relay only signals through the server, as those with enough direct links do.</summary>
     public bool RelaysSignalsOnly { get; init; }
 
@@ -30,13 +27,12 @@ internal sealed class Arena
     /// <summary>Adds a player that stays offline until it joins.</summary>
     /// <param name="name">The name that others see.</param>
     /// <param name="clockAheadMs">The error of its clock.</param>
-    /// <param name="isLawless">Whether it is a modified client that signs any movement.</param>
     /// <param name="key">Null: a new one.</param>
-    public Puppet Add(string name, long clockAheadMs = 0, bool isLawless = false, EcdsaP256? key = null)
+    public Puppet Add(string name, long clockAheadMs = 0, EcdsaP256? key = null)
     {
         var client = World.NewClient(key ?? World.Random.NextKey(), "");
         (client.IsOffline, client.ClockAheadMs) = (true, clockAheadMs);
-        _puppets.Add(new Puppet(this, client, name, isLawless));
+        _puppets.Add(new Puppet(this, client, name));
         return _puppets[^1];
     }
 

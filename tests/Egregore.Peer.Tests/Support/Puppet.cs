@@ -15,15 +15,14 @@ internal sealed class Puppet : IClientCoreHost
 
     private readonly Arena _arena;
 
-    public Puppet(Arena arena, VirtualClient client, string name, bool isLawless)
+    public Puppet(Arena arena, VirtualClient client, string name)
     {
-        (_arena, Client, Game) = (arena, client, new ZonedArena(arena.ZoneCells));
+        (_arena, Client, Game) = (arena, client, new VoxelArenaGame());
         var options = new WorldOptions { Seed = arena.World.Options.Server.Seed };
-        var world = WorldDefinition.Of(Game, options);
         client.ClientCore = new ClientCore(
             Key.PublicKey,
             name,
-            isLawless ? world.With(new Lawless(world.Motion!)) : world,
+            WorldDefinition.Of(Game, options),
             new ClientCoreOptions { CheckpointStates = 10 },
             Id.Low,
             this,
@@ -63,8 +62,8 @@ internal sealed class Puppet : IClientCoreHost
     /// <summary>Its messages that the server is to relay.</summary>
     public List<(Kind Kind, byte[] Payload)> Relayed { get; } = [];
 
-    /// <summary>Its motion states for the server: the last tick, and one or more states.</summary>
-    public List<(uint Tick, byte[] States)> StatesTold { get; } = [];
+    /// <summary>Its messages of inputs: the last tick, the number of ticks, and when it was sent.</summary>
+    public List<(uint Tick, int Count, long AtMs)> InputsSent { get; } = [];
 
     /// <summary>The handles of the players whose positions it has requested from the server.</summary>
     public List<ushort[]> AskedFor =>
@@ -95,8 +94,12 @@ internal sealed class Puppet : IClientCoreHost
     {
         Assert.Equal(VerifyError.None, EnvelopeCodec.TryRead(message, out var view));
         (view.HasTarget ? Relayed : Told).Add((view.Header.Kind, view.Payload.ToArray()));
-        if (view is { Header.Kind: Kind.Motion, HasTarget: false })
-            StatesTold.Add((view.Header.Sequence, view.Payload.ToArray()));
+        if (view.Header.Kind == Kind.Inputs)
+        {
+            InputsSent.Add(
+                (view.Header.Sequence, InputRuns.CountTicks(view.Payload, ClientCore.Rules.InputSizeBytes), NowMs)
+            );
+        }
         if (!view.HasTarget || !_arena.RelaysSignalsOnly || view.Header.Kind == Kind.Signal)
             Client.SendTruth(message);
     }
@@ -143,17 +146,4 @@ internal sealed class Puppet : IClientCoreHost
                 );
                 return value!;
             });
-}
-
-/// <summary>The game's rules as a changed client has them: nothing looks wrong to it.</summary>
-internal sealed class Lawless(IMotionRules rules) : IMotionRules
-{
-    public int StateSizeBytes => rules.StateSizeBytes;
-
-    public int TickRateHz => rules.TickRateHz;
-
-    public Position Position(ReadOnlySpan<byte> state) => rules.Position(state);
-
-    public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
-        Verdict.Ignore;
 }

@@ -19,7 +19,7 @@ public sealed class PhotoTests
     public async Task A_picture_comes_whole_tile_by_tile_each_at_its_place_also_where_a_helper_lies()
     {
         await using var server = await StartAsync();
-        await using var player = await StandAsync(server);
+        await using var player = await TestClient.JoinAsync(server);
         await using var liar = await TestHelper.JoinAsync(server, name: "Liar");
         liar.Lie = (_, output) => [.. output.Select((b, i) => i % 4 == 1 ? (byte)(b ^ 64) : b)];
         liar.Start();
@@ -73,7 +73,7 @@ public sealed class PhotoTests
                 },
             game: new PhotoGame { Cells = 32 }
         );
-        await using var player = await StandAsync(server);
+        await using var player = await TestClient.JoinAsync(server);
         await server.WaitAsync(report => report.Zones is [{ Step: not "Normal" }]);
 
         Assert.Equal("the world is too busy for pictures", await RefusedAsync(player, Request(1)));
@@ -100,7 +100,7 @@ public sealed class PhotoTests
     public async Task Without_a_helper_the_picture_stays_unfinished_and_says_so()
     {
         await using var server = await StartAsync(photos => photos with { TileMs = 300, TriesMax = 2 });
-        await using var player = await StandAsync(server);
+        await using var player = await TestClient.JoinAsync(server);
         var shown = await TakeAsync(player, Request(1));
         Assert.Equal(
             (PhotoEnd.Unfinished, "there is no helper", 0),
@@ -115,7 +115,7 @@ public sealed class PhotoTests
     public async Task A_helper_that_comes_late_finishes_it()
     {
         await using var server = await StartAsync();
-        await using var player = await StandAsync(server);
+        await using var player = await TestClient.JoinAsync(server);
         await SendAsync(player, Request(1));
         var told = await StateAsync(player, _ => true);
         Assert.Equal((PhotoEnd.None, (ushort)0, (ushort)0), (told.End, told.Done, told.Helpers));
@@ -131,7 +131,7 @@ public sealed class PhotoTests
         helper.Answers = _ => false;
         helper.Start();
         await server.WaitAsync(report => report.Work().Stats.Parked == 1);
-        var player = await StandAsync(server);
+        var player = await TestClient.JoinAsync(server);
         await SendAsync(player, Request(1));
         await server.WaitAsync(report => report.Work().Stats.Tasks > 0);
 
@@ -161,7 +161,7 @@ public sealed class PhotoTests
     public async Task Sizes_out_of_bounds_are_refused_with_the_reason(string reason, int width, int height, int samples)
     {
         await using var server = await StartAsync();
-        await using var player = await StandAsync(server);
+        await using var player = await TestClient.JoinAsync(server);
         Assert.Contains(
             reason,
             await RefusedAsync(player, Request(1, width, height, samples)),
@@ -174,8 +174,6 @@ public sealed class PhotoTests
     {
         await using var server = await StartAsync(photos => photos with { TileMs = 100, TriesMax = 1 });
         await using var player = await TestClient.JoinAsync(server);
-        Assert.Contains("where you stand", await RefusedAsync(player, Request(1)), StringComparison.Ordinal);
-        await StandAsync(server, player);
         foreach (
             var angles in (PhotoRequest[])
                 [
@@ -232,8 +230,8 @@ public sealed class PhotoTests
     public async Task Only_so_many_pictures_are_traced_at_one_time()
     {
         await using var server = await StartAsync(photos => photos with { PhotosMax = 1 });
-        await using var ada = await StandAsync(server);
-        await using var bob = await StandAsync(server);
+        await using var ada = await TestClient.JoinAsync(server);
+        await using var bob = await TestClient.JoinAsync(server);
         await SendAsync(ada, Request(1));
         await server.WaitAsync(report => report.Work().Stats.Tasks > 0);
         Assert.Contains("too many pictures", await RefusedAsync(bob, Request(1)), StringComparison.Ordinal);
@@ -288,17 +286,6 @@ public sealed class PhotoTests
             Height = (ushort)height,
             Samples = (byte)samples,
         };
-
-    private static async Task<TestClient> StandAsync(TestServer server, TestClient? client = null)
-    {
-        client ??= await TestClient.JoinAsync(server);
-        var state = LineGame.State(0, 0);
-        System.Buffers.Binary.BinaryPrimitives.WriteInt32LittleEndian(state.AsSpan(4), PhotoGame.FloorY << 8);
-        var before = server.Report.Stats.Bodies;
-        await client.SendAsync(Kind.Motion, state, sequence: 1);
-        await server.WaitAsync(report => report.Stats.Bodies > before);
-        return client;
-    }
 
     private static async Task<string> RefusedAsync(TestClient client, PhotoRequest request)
     {

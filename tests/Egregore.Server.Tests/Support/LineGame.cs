@@ -1,39 +1,35 @@
-using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Interest;
 
 namespace Egregore.Server.Tests.Support;
 
-/// <summary>
-/// A game with one table, one reducer and walkers whose state is 20 bytes: x, y, z (1/256 block), then eight bytes of
-/// looks.
-/// </summary>
+/// <summary>A game with one table, and players who start at the origin and walk on a plane without walls.</summary>
 internal sealed class LineGame : Game
 {
     public const int IdMax = 1000;
-    public const int StateBytes = 20;
 
-    /// <summary>Furthest step of one tick, in 1/256 block.</summary>
+    /// <summary>The longest step of one tick along each axis, in 1/256 unit.</summary>
     public const int StepMax = 256;
 
-    /// <summary>A step along z that is forbidden in every world.</summary>
-    public const int ProvableLeap = 100_000;
+    public static readonly MotionClock Clock = new(20);
 
     public override string Name => "line";
 
     public override int PlayersMax => 0;
 
-    protected override IMotion Motion => new Rules();
+    public Rules Moves { get; init; } = new();
 
-    public static byte[] State(int x, int z, byte look = 0)
-    {
-        var state = new byte[StateBytes];
-        BinaryPrimitives.WriteInt32LittleEndian(state, x);
-        BinaryPrimitives.WriteInt32LittleEndian(state.AsSpan(8), z);
-        state[12] = look;
-        return state;
-    }
+    protected override IMotion Motion => Moves;
+
+    /// <summary>The bytes of a state, with the input that produced it.</summary>
+    public static byte[] State(int x, int z, LineInput input = default) =>
+        [.. MemoryMarshal.AsBytes([new LineState(x, 0, z, input.Look)]), .. MemoryMarshal.AsBytes([input])];
+
+    /// <summary>The payload of <see cref="Kind.Inputs"/> for one input that is held for 1 to 255 ticks.</summary>
+    public static byte[] Inputs(LineInput input, int ticks = 1, uint checksum = 0) =>
+        [.. BitConverter.GetBytes(checksum), checked((byte)ticks), .. MemoryMarshal.AsBytes([input])];
 
     protected override void Register(WorldBuilder world)
     {
@@ -52,65 +48,61 @@ internal sealed class LineGame : Game
                 .Db.Table(marks)
                 .Put(new Mark { Id = arguments.Id, Text = $"{context.PeersNear(context.Here, 2560).Count}" })
         );
+        world.Reducer<Teleport>("teleport", (context, to) =>
+            context.Teleport(context.Sender, new Position(to.X, 0, to.Z))
+        );
         world.Reducer<SetMark>("hit", (context, arguments) => context.NoteHit((int)arguments.Id));
         world.Reducer<SetMark>("dig", (context, arguments) => context.NoteKnowledge(arguments.Id == 1));
         world.Reducer<SetMark>("fail", (_, _) => throw new InvalidOperationException("a bug of the game"));
     }
 
-    /// <summary>Tests send states of their own: there is no input, and the server believes the first state.</summary>
-    public sealed class Rules : IMotion, IStateCompression
+    [System.Diagnostics.CodeAnalysis.SuppressMessage(
+        "Performance",
+        "CA1852",
+        Justification = "Other tests derive from it."
+    )]
+    public class Rules : Motion<LineState, LineInput>, IStateCompression
     {
-        public int StateSizeBytes => StateBytes;
+        /// <summary>The y of the plane, in 1/256 unit.</summary>
+        public int Height { get; init; }
 
-        public int TickRateHz => 20;
+        public override bool IsFlat => false;
 
         public int LookBytes => 6;
 
-        public int InputSizeBytes => 0;
+        protected override int ReachPerTick => 3 * StepMax / 2;
 
-        public IReadOnlyList<MotionField> InputFields => [];
-
-        public IReadOnlyList<MotionField> StateFields => [];
-
-        public void Start(PeerId peer, Span<byte> state) => state.Clear();
-
-        public void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next) =>
-            state.CopyTo(next);
-
-        public bool TryStart(PeerId peer, Database world, Span<byte> state) => false;
-
-        public void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) { }
-
-        public Position Position(ReadOnlySpan<byte> state) =>
-            new(
-                BinaryPrimitives.ReadInt32LittleEndian(state),
-                BinaryPrimitives.ReadInt32LittleEndian(state[4..]),
-                BinaryPrimitives.ReadInt32LittleEndian(state[8..])
-            );
-
-        public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world)
-        {
-            var (from, to) = (Position(previous), Position(next));
-            return
-                Math.Abs((long)to.X - from.X) > (long)StepMax * ticks
-                || Math.Abs((long)to.Z - from.Z) > (long)StepMax * ticks
-                ? Verdict.Reject("too fast")
-                : Verdict.Accept;
-        }
-
-        public Verdict CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks) =>
-            Math.Abs((long)Position(next).Z - Position(previous).Z) >= (long)ProvableLeap * ticks
-                ? Verdict.Reject("a leap")
-                : Verdict.Ignore;
-
-        public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => state.Slice(12, 6).CopyTo(look);
+        public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => state.Slice(12, LookBytes).CopyTo(look);
 
         public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state)
         {
-            BinaryPrimitives.WriteInt32LittleEndian(state, position.X);
-            BinaryPrimitives.WriteInt32LittleEndian(state[4..], position.Y);
-            BinaryPrimitives.WriteInt32LittleEndian(state[8..], position.Z);
+            state.Clear();
+            MemoryMarshal.Write(state, new LineState(position.X, position.Y, position.Z, 0));
             look.CopyTo(state[12..]);
         }
+
+        protected override LineState Start(PeerId peer) => new(0, Height, 0, 0);
+
+        protected override LineState Step(LineState state, LineInput input) =>
+            state with
+            {
+                X = state.X + Math.Clamp((int)input.X, -StepMax, StepMax),
+                Z = state.Z + Math.Clamp((int)input.Z, -StepMax, StepMax),
+                Look = input.Look == 0 ? state.Look : input.Look,
+            };
+
+        protected override LineState Teleport(LineState state, Position destination) =>
+            state with
+            {
+                X = destination.X,
+                Z = destination.Z,
+            };
+
+        protected override Position Position(in LineState state) => new(state.X, state.Y, state.Z);
     }
 }
+
+internal readonly record struct LineState(int X, int Y, int Z, int Look);
+
+/// <summary>A step in 1/256 unit, and a new look unless that is 0.</summary>
+internal readonly record struct LineInput(short X, short Z = 0, short Look = 0);

@@ -40,7 +40,7 @@ internal sealed partial class PhotoGame : Game, IPhotoSource
 
     public override int ZoneCells => Cells;
 
-    protected override IMotion Motion => new LineGame.Rules();
+    protected override IMotion Motion => new LineGame.Rules { Height = FloorY << 8 };
 
     public void Copy(Database world, in PhotoBounds bounds, Span<byte> kinds)
     {

@@ -47,7 +47,7 @@ internal sealed class TestClient : IAsyncDisposable
             new Hello
             {
                 Ticket = await client.TicketAsync(server),
-                Protocol = 1,
+                Protocol = ProtocolLimits.Version,
                 Session = session,
                 Name = name,
                 LastTransaction = lastTransaction,
@@ -148,7 +148,7 @@ internal sealed class TestClient : IAsyncDisposable
         bool final = true
     ) => _socket.SendAsync(message, type, final, CancellationToken.None).AsTask().WaitAsync(Patience);
 
-    public Task ActAsync(uint request, string reducer, byte[] arguments, byte[]? state = null, uint tick = 0) =>
+    public Task ActAsync(uint request, string reducer, byte[] arguments) =>
         SendAsync(
             Kind.Action,
             new ActionRequest
@@ -156,10 +156,28 @@ internal sealed class TestClient : IAsyncDisposable
                 Request = request,
                 Reducer = reducer,
                 Arguments = arguments,
-                State = state,
-                Tick = tick,
             }
         );
+
+    /// <summary>Moves the player of a <see cref="LineGame"/>, with the session's first request.</summary>
+    public async Task TeleportAsync(int x, int z = 0)
+    {
+        await ActAsync(1, "teleport", new Teleport { X = x, Z = z }.ToArray());
+        Assert.Equal(RefusalCode.None, (await ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
+    }
+
+    /// <summary>
+    /// Holds an input of a <see cref="LineGame"/> until a task ends. On a busy machine, some ticks' inputs are late.
+    /// </summary>
+    public async Task HoldAsync(TestServer server, LineInput input, Task until)
+    {
+        do
+        {
+            var tick = LineGame.Clock.TickAt(server.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            await SendAsync(Kind.Inputs, LineGame.Inputs(input), sequence: (uint)tick);
+        } while (await Task.WhenAny(until, Task.Delay(50)) != until);
+        await until;
+    }
 
     /// <summary>Puts a mark into the world of a <see cref="MarkGame"/>.</summary>
     public async Task MarkAsync(uint id, string text)

@@ -205,6 +205,10 @@ public sealed class GoldenTests
         );
     }
 
+    [Fact]
+    public void The_value_of_the_removed_authority_mode_is_not_reused() =>
+        Assert.False(Enum.IsDefined((AuthorityMode)2));
+
     private static IEnumerable<string> Enums() =>
         from type in typeof(Envelope).Assembly.GetTypes().Append(typeof(PhotoEnd))
         where

@@ -24,12 +24,14 @@ internal static class Corpus
     public static Specimen? Of(Kind kind) =>
         kind switch
         {
-            Kind.None or Kind.Motion or Kind.Batch => null,
+            Kind.None or Kind.Motion or Kind.Inputs or Kind.Chat or Kind.Batch => null,
             Kind.Reserved14 or Kind.Reserved15 or Kind.Reserved16 => null,
+            Kind.Reserved19 or Kind.Reserved45 or Kind.Reserved46 => null,
             Kind.Action => Of(typeof(ActionRequest)),
             Kind.Snapshot or Kind.Digest => Of(typeof(MotionSnapshot)),
             Kind.Account => Of(typeof(Accusation)),
-            Kind.Module => Of(typeof(ModuleMessage)),
+            Kind.Introductions => Of(typeof(Neighbours)),
+            Kind.Module or Kind.Event => Of(typeof(ModuleMessage)),
             Kind.Trust => Of(typeof(TrustSnapshot)),
             Kind.GossipHave or Kind.GossipWant => Of(typeof(GossipIds)),
             _ => Of(

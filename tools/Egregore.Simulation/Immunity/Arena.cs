@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Egregore.Voxels;
 using Egregore.Wire;
-using Egregore.World;
 
 namespace Egregore.Simulation.Immunity;
 
@@ -30,7 +29,7 @@ internal class ArenaMotion(int tickRateHz) : Voxel<ArenaBlocks>
 
     protected override MovementLimits Limits { get; } = MovementLimits.For(tickRateHz);
 
-    protected override ArenaBlocks Voxels(Database world, long sinceMs) => new(HasWalls: true);
+    protected override ArenaBlocks Voxels(in StepContext step, long sinceMs) => new(HasWalls: true);
 
     protected override MoveState Start(PeerId peer) =>
         MoveState.AtBlock(((int)(peer.Low % 8) * 8) + 4 - Radius, 0, (int)(peer.High % 64) - Radius);

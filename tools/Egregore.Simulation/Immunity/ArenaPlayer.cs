@@ -36,9 +36,12 @@ internal sealed class ArenaPlayer
         IsColluder = key is not null && isColluder(key.Peer);
         _motion = IsHonest ? null : new ModifiedMotion(settings.TickRateHz);
         Test = swarm.Join(key, _motion is null ? null : new Arena { Rules = _motion });
+        _motion?.Self = Test.Id;
         Test.Client.Filter = IsHonest ? null : Send;
+        Test.Client.Drops = IsHonest ? null : IsIgnored;
         if (settings.Server == 0)
             Test.ClientCore.Modules.Add("judges", Judge = new JudgePart());
+        Path = new ServerPath(swarm.World, new ArenaMotion(settings.TickRateHz));
         _joinedMs = swarm.NowMs;
         _plays = swarm.Next(100);
     }
@@ -66,6 +69,9 @@ internal sealed class ArenaPlayer
     public bool IsFlagged { get; set; }
 
     public bool IsProved { get; set; }
+
+    /// <summary>What the server has computed for it, and where honest players drew it.</summary>
+    public ServerPath Path { get; }
 
     public double PlayedMs { get; private set; }
 
@@ -131,8 +137,8 @@ internal sealed class ArenaPlayer
         var receiver = isLink ? to : envelope.Target;
         if (kind == Kind.Vote && IsColluder && Vote.TryRead(envelope.Payload, out var vote) == VerifyError.None)
         {
-            if (!_isColluder(vote!.Peer) || vote.Offence == (byte)Offence.Reported)
-                send(Envelopes.Write(kind, 0, (vote with { IsInnocent = _isColluder(vote.Peer) }).ToArray()));
+            if (!_isColluder(vote!.Peer))
+                send(message);
         }
         else if (kind == Kind.Action && Doing == Cheat.Spam)
         {
@@ -144,7 +150,7 @@ internal sealed class ArenaPlayer
         {
             send(message);
         }
-        else if (IsWithheld(kind, receiver, isRouted: envelope.HasTarget))
+        else if (IsWithheld(kind, receiver))
         {
             return;
         }
@@ -162,13 +168,20 @@ internal sealed class ArenaPlayer
         }
     }
 
-    private bool IsWithheld(Kind kind, PeerId receiver, bool isRouted) =>
+    private bool IsWithheld(Kind kind, PeerId receiver) =>
         (Doing == Cheat.Withhold && kind != Kind.Motion)
-        || (
-            kind == Kind.Account && isRouted
-                ? _settings.Witnesses == 0
-                : _settings.Surrounded != 0 && !receiver.IsNone && !_isColluder(receiver)
-        );
+        || (_settings.Surrounded != 0 && !receiver.IsNone && !_isColluder(receiver));
+
+    /// <summary>A correction would end an illegal path, and a pong would set a fast clock right.</summary>
+    private bool IsIgnored(byte[] message) =>
+        EnvelopeCodec.TryRead(message, out var envelope) == VerifyError.None
+        && !envelope.HasSender
+        && envelope.Header.Kind switch
+        {
+            Kind.Motion => Doing is > Cheat.None and <= Cheat.Pace,
+            Kind.Pong => Doing == Cheat.Pace,
+            _ => false,
+        };
 
     /// <summary>Every second honest neighbour does.</summary>
     private bool HearsOtherStory(PeerId peer)
@@ -185,8 +198,8 @@ internal sealed class ArenaPlayer
         if (envelope.Header.Kind == Kind.Motion)
         {
             var count = envelope.Payload.Length / MoveState.SizeBytes;
-            var ticks = Enumerable.Range((int)envelope.Header.Sequence + 1 - count, count);
-            return [.. ticks.SelectMany(tick => _motion!.OtherStory((uint)tick))];
+            var first = envelope.Header.Sequence + 1 - (uint)count;
+            return [.. Enumerable.Range(0, count).SelectMany(index => _motion!.OtherStory(first + (uint)index))];
         }
 
         var table = envelope.Payload;
@@ -197,12 +210,7 @@ internal sealed class ArenaPlayer
         var past = new SignedPast(Test.Id, real.Chain >> 16, _motion!);
         for (var tick = real.First; tick < real.End; tick++)
             past.TryAppend(tick, _motion!.OtherStory(tick));
-        past.TryCheckpoint(out var checkpoint);
-        var (bytes, signed) = (new byte[ChainCheckpoint.SigningBytes], new byte[ChainCheckpoint.TableBytesMax]);
-        checkpoint.WriteSigningBytes(bytes);
-        var key = Test.Client.Key;
-        signed = signed[..checkpoint.WriteTable(signed, _swarm.World.Signatures.Sign(key, bytes), key.PublicKey.Span)];
-        past.Sign(checkpoint, signed);
-        return envelope.Header.Kind == Kind.Checkpoint ? signed : past.Find(real.First)!.ToArray();
+        var signed = Forgery.Sign(past, Test.Client.Key, _swarm.World);
+        return envelope.Header.Kind == Kind.Checkpoint ? signed.Checkpoint : signed.Account;
     }
 }

@@ -27,8 +27,11 @@ public sealed record ImmunityReport
     /// <summary>Honest players that were removed: a number.</summary>
     public int HonestRemoved { get; init; }
 
-    /// <summary>Flight, walls and withheld signatures: 99th percentile until a conviction, milliseconds.</summary>
-    public double? WitnessedP99Ms { get; init; }
+    /// <summary>Steps on the server that break the rules or are ahead of its clock: a number.</summary>
+    public int IllegalSteps { get; init; }
+
+    /// <summary>The same as <see cref="CheatFigures.ErrorP90Blocks"/>, for honest players.</summary>
+    public double? HonestErrorP90Blocks { get; init; }
 
     /// <summary>Of each kind of cheat: caught, all, and the median time, milliseconds.</summary>
     public IReadOnlyList<CheatFigures> Kinds { get; init; } = [];
@@ -56,11 +59,14 @@ public sealed record ImmunityReport
         var lines = Kinds
             .Select(kind =>
                 $"  {kind.Cheat, -12} {kind.Caught} of {kind.All} caught, median {kind.P50Ms} ms; "
-                + $"{kind.Proved} proved, {kind.Flagged} flagged"
+                + $"{kind.Proved} proved, {kind.Flagged} flagged; drawn {kind.ErrorP90Blocks} blocks off"
             )
             .Prepend($"immunity, {Runs} runs, {HonestHours:0.#} hours of honest play")
             .Append($"  provable     {ProvableCaught:P1} caught, p50 {ProvableP50Ms} ms, p99 {ProvableP99Ms} ms")
-            .Append($"  other        {OtherCaught:P1} caught; flight, walls, signatures p99 {WitnessedP99Ms} ms")
+            .Append($"  other        {OtherCaught:P1} caught")
+            .Append(
+                $"  server       {IllegalSteps} illegal steps; honest players drawn {HonestErrorP90Blocks} blocks off"
+            )
             .Append(
                 $"  honest       {HonestAccused:P2} accused, {HonestPenalised:P2} penalised, {HonestRemoved} removed"
             )
@@ -76,7 +82,19 @@ public sealed record ImmunityReport
 /// <param name="Flagged">About how many the server opened an incident, or closed the connection.</param>
 /// <param name="All">How many there were.</param>
 /// <param name="P50Ms">Median time from the first offence, milliseconds.</param>
-public sealed record CheatFigures(string Cheat, int Caught, int Proved, int Flagged, int All, double P50Ms);
+/// <param name="ErrorP90Blocks">
+/// The distance from the server's position to where honest players within 16 blocks draw the cheater, from three
+/// seconds after its first offence; 90th percentile. Null if it was caught earlier, or there is no server.
+/// </param>
+public sealed record CheatFigures(
+    string Cheat,
+    int Caught,
+    int Proved,
+    int Flagged,
+    int All,
+    double P50Ms,
+    double? ErrorP90Blocks
+);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(ImmunityReport))]

@@ -1,12 +1,20 @@
 namespace Egregore.Simulation.Immunity;
 
 /// <summary>What became of one cheater.</summary>
-internal sealed record Outcome(Cheat Cheat, double? CaughtMs, bool IsProved, bool IsFlagged);
+internal sealed record Outcome(Cheat Cheat, double? CaughtMs, bool IsProved, bool IsFlagged)
+{
+    /// <summary>See <see cref="ServerPath.Errors"/>.</summary>
+    public required List<float> Errors { get; init; }
+}
 
 /// <summary>What one run saw, to be put together with others.</summary>
 public sealed class ImmunityResult
 {
     internal List<Outcome> Cheats { get; } = [];
+
+    internal List<float> HonestErrors { get; } = [];
+
+    internal int IllegalSteps { get; set; }
 
     internal int Honest { get; set; }
 
@@ -28,7 +36,6 @@ public sealed class ImmunityResult
         var cheats = results.SelectMany(result => result.Cheats).ToList();
         var provable = cheats.Where(cheat => cheat.Cheat <= Cheat.Equivocate).ToList();
         var others = cheats.Where(cheat => cheat.Cheat > Cheat.Equivocate).ToList();
-        var witnessed = cheats.Where(cheat => cheat.Cheat is Cheat.Fly or Cheat.NoClip or Cheat.Withhold);
         double honest = Math.Max(1, results.Sum(result => result.Honest));
         return new ImmunityReport
         {
@@ -39,7 +46,8 @@ public sealed class ImmunityResult
             HonestPenalised = results.Sum(result => result.HonestPenalised) / honest,
             HonestAccused = results.Sum(result => result.HonestAccused) / honest,
             HonestRemoved = results.Sum(result => result.HonestRemoved),
-            WitnessedP99Ms = Percentile(witnessed, 0.99),
+            IllegalSteps = results.Sum(result => result.IllegalSteps),
+            HonestErrorP90Blocks = ErrorP90(results.SelectMany(result => result.HonestErrors)),
             Kinds =
             [
                 .. cheats
@@ -51,7 +59,8 @@ public sealed class ImmunityResult
                         kind.Count(cheat => cheat.IsProved),
                         kind.Count(cheat => cheat.IsFlagged),
                         kind.Count(),
-                        Percentile(kind, 0.5) ?? 0
+                        Percentile(kind, 0.5) ?? 0,
+                        ErrorP90(kind.SelectMany(cheat => cheat.Errors))
                     )),
             ],
             HonestHours = results.Sum(result => result.HonestHours),
@@ -64,6 +73,9 @@ public sealed class ImmunityResult
             Command = command,
         };
     }
+
+    private static double? ErrorP90(IEnumerable<float> errors) =>
+        errors.Order().ToList() is { Count: > 0 } sorted ? Measures.Percentile(sorted, 0.9) : null;
 
     private static double? Caught(List<Outcome> cheats) =>
         cheats.Count == 0 ? null : cheats.Count(cheat => cheat.CaughtMs is not null) / (double)cheats.Count;

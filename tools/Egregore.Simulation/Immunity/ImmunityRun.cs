@@ -13,6 +13,10 @@ public sealed class ImmunityRun
     private const int WarmupMs = 10_000;
     private const int SlanderMs = 5_000;
 
+    // The mesh may show a cheat for this long, until receipts have reached the server.
+    private const int DecoyGraceMs = 3_000;
+    private const int ViewBlocks = 16;
+
     private readonly ImmunitySettings _settings;
     private readonly Swarm _swarm;
     private readonly HashSet<PeerId> _colluders = [];
@@ -48,6 +52,7 @@ public sealed class ImmunityRun
     {
         _swarm.Every(ArenaPlayer.PlayMs, Play);
         _swarm.Every(1_000, Observe);
+        _swarm.Every(330, MeasureHarm);
         Populate();
         var result = new ImmunityResult { ColluderWeightBefore = ColluderWeight() };
         _swarm.Advance(WarmupMs - 2_000);
@@ -63,10 +68,16 @@ public sealed class ImmunityRun
         {
             result.Cheats.Add(
                 new(player.Cheat, player.PenalisedMs - player.OffendedMs, player.IsProved, player.IsFlagged)
+                {
+                    Errors = player.Path.Errors,
+                }
             );
         }
+
+        result.IllegalSteps = _all.Sum(player => player.Path.IllegalSteps);
         var honest = _all.FindAll(player => player.IsHonest);
         result.Honest = honest.Count;
+        result.HonestErrors.AddRange(honest.SelectMany(player => player.Path.Errors));
         result.HonestAccused = honest.Count(player => player.IsFlagged);
         result.HonestPenalised = honest.Count(player => player.PenalisedMs is not null);
         result.HonestRemoved = honest.Count(player => player.IsRemoved);
@@ -152,6 +163,21 @@ public sealed class ImmunityRun
             _present.Remove(player);
             if (player.IsHonest)
                 Join(null, Cheat.None);
+        }
+    }
+
+    /// <summary>Checks the server's steps, and compares them with what honest players nearby draw.</summary>
+    private void MeasureHarm()
+    {
+        if (_swarm.World.Server is null)
+            return;
+        foreach (var player in _present)
+        {
+            player.Path.Follow(player.Test.Id);
+            if (!(_swarm.NowMs > (player.IsHonest ? WarmupMs : player.OffendedMs + DecoyGraceMs)))
+                continue;
+            foreach (var viewer in _present.Where(other => other != player && other.IsHonest))
+                player.Path.Sample(viewer.Test, player.Test, ViewBlocks);
         }
     }
 

@@ -24,7 +24,7 @@ public sealed record ImmunitySettings
     public double Cheats { get; init; } = 0.25;
 
     /// <summary>
-    /// Share of the weight that works together, cheats included: accuses the honest, and clears its own.
+    /// Share of the weight that works together, cheats included: accuses honest players, and never its own.
     /// Below a third. Default 0.32.
     /// </summary>
     public double Colluders { get; init; } = 0.32;
@@ -40,9 +40,6 @@ public sealed record ImmunitySettings
 
     /// <summary>1: a cheater sends its motion states to colluders only. Default 0.</summary>
     public int Surrounded { get; init; }
-
-    /// <summary>0: a cheater sends no signed history to its witnesses. Default 1.</summary>
-    public int Witnesses { get; init; } = 1;
 
     /// <summary>0: the server stops before the cheating begins, and players judge each other. Default 1.</summary>
     public int Server { get; init; } = 1;
@@ -83,7 +80,6 @@ public sealed record ImmunitySettings
         new("jitter", s => s.JitterMs, (s, v) => s with { JitterMs = (int)v }),
         new("churn", s => s.Churn, (s, v) => s with { Churn = v }),
         new("tick-rate", s => s.TickRateHz, (s, v) => s with { TickRateHz = (int)v }),
-        new("witnesses", s => s.Witnesses, (s, v) => s with { Witnesses = (int)v }),
         new("surrounded", s => s.Surrounded, (s, v) => s with { Surrounded = (int)v }),
         new("server", s => s.Server, (s, v) => s with { Server = (int)v })
     );

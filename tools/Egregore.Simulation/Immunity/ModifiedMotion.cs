@@ -1,19 +1,22 @@
 using Egregore.Voxels;
+using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Simulation.Immunity;
 
 /// <summary>
-/// The motion of a modified client. It accepts every state, so the client signs its own illegal steps and attests
-/// those of others.
+/// The motion of a modified client. It accepts every state, so the client shows and signs its own illegal steps,
+/// and accuses nobody.
 /// </summary>
 internal sealed class ModifiedMotion(int tickRateHz) : ArenaMotion(tickRateHz), IMotion
 {
     private const int Block = MoveState.BlockUnits;
 
-    private readonly List<byte[]> _otherStory = [];
-    private uint _tick;
-    private long _calls;
+    private readonly Dictionary<uint, byte[]> _otherStory = [];
+    private long _tick;
+
+    /// <summary>The player whose steps it changes.</summary>
+    public PeerId Self { get; set; }
 
     /// <summary>What it does now.</summary>
     public Cheat Cheat { get; set; }
@@ -22,7 +25,7 @@ internal sealed class ModifiedMotion(int tickRateHz) : ArenaMotion(tickRateHz), 
     public bool HasOffended { get; private set; }
 
     /// <summary>The state that an equivocating client shows to half of its neighbours.</summary>
-    public byte[] OtherStory(uint tick) => _otherStory[(int)tick - 1];
+    public byte[] OtherStory(uint tick) => _otherStory[tick];
 
     Verdict IMotionRules.Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
         Verdict.Accept;
@@ -30,25 +33,31 @@ internal sealed class ModifiedMotion(int tickRateHz) : ArenaMotion(tickRateHz), 
     Verdict IMotionRules.CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks) =>
         Verdict.Accept;
 
-    void IMotion.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next)
+    void IMotion.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next)
     {
-        Step(state, input, world, next);
-        // The client calls it twice in each tick: for the real step, and then to extrapolate.
-        if (++_calls % 2 == 0)
+        Step(state, input, step, next);
+        // Other calls extrapolate, or repeat a tick.
+        var tick = new MotionClock(TickRateHz).TickAt(step.TimeMs);
+        if (step.Player != Self || tick <= _tick)
             return;
-        _tick++;
+        _tick = tick;
         MoveState.TryRead(state, out var before);
         MoveState.TryRead(next, out var legal);
         Bend(before, legal).Write(next);
-        var verdict = Cheat < Cheat.Equivocate ? CheckAnywhere(state, next, 1) : Check(state, next, 1, world);
+        var verdict =
+            Cheat < Cheat.Equivocate
+                ? CheckAnywhere(state, next, 1)
+                : VoxelMovement.Check(before, Read(next), 1, Voxels(step, 0), Limits);
         HasOffended |= Cheat != Cheat.None && verdict.Kind == VerdictKind.Reject;
-        _otherStory.Add(next.ToArray());
-        if (Cheat != Cheat.Equivocate || _tick == 1)
+        _otherStory[(uint)tick] = next.ToArray();
+        if (Cheat != Cheat.Equivocate || !_otherStory.TryGetValue((uint)tick - 1, out var other))
             return;
-        MoveState.TryRead(OtherStory(_tick - 1), out var other);
         var turned = legal.Input with { Yaw = (ushort)(legal.Yaw + 20_000) };
-        VoxelMovement.Step(other, turned, Voxels(world, 0), Limits).Write(OtherStory(_tick));
+        VoxelMovement.Step(Read(other), turned, Voxels(step, 0), Limits).Write(OtherStory((uint)tick));
     }
+
+    private static MoveState Read(ReadOnlySpan<byte> bytes) =>
+        MoveState.TryRead(bytes, out var state) ? state : default;
 
     private MoveState Bend(in MoveState before, MoveState next) =>
         Cheat switch

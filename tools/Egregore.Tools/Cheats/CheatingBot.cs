@@ -3,6 +3,7 @@ using Egregore.Cli.Bots;
 using Egregore.Cli.Commands;
 using Egregore.Peer;
 using Egregore.Server;
+using Egregore.Wire;
 
 namespace Egregore.Tools;
 
@@ -26,13 +27,13 @@ internal sealed class CheatingBot(Cheat cheat) : IBotHooks
         return bots;
     }
 
-    public (IMotion Motion, IClientCoreHost Host) Wrap(IMotion motion, IClientCoreHost host, long nowMs)
+    public (IMotion Motion, IClientCoreHost Host) Wrap(IMotion motion, IClientCoreHost host, PeerId self, long nowMs)
     {
         if (!CheatingMotion.Knows(motion, cheat))
             throw new EgregoreEnvironmentException("this game has nothing to fly over or walk through");
         _startMs = nowMs;
         _host = new CheatingHost(host, cheat, motion);
-        return (new CheatingMotion(motion, cheat), _host);
+        return (new CheatingMotion(motion, cheat, self), _host);
     }
 
     public long MotionTimeMs(long nowMs) => cheat == Cheat.Pace ? nowMs + ((nowMs - _startMs) / 4) : nowMs;

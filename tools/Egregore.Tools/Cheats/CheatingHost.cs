@@ -1,5 +1,6 @@
 using Egregore.Peer;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Tools;
 
@@ -53,10 +54,18 @@ internal sealed class CheatingHost(IClientCoreHost host, Cheat cheat, IMotion ru
 
     public void SendTruth(ReadOnlySpan<byte> message)
     {
-        var isRepeated =
-            cheat == Cheat.Spam
-            && EnvelopeCodec.TryRead(message, out var view) == VerifyError.None
-            && view.Header.Kind == Kind.Action;
+        EnvelopeCodec.TryRead(message, out var view);
+        if (view.Header.Kind == Kind.Inputs && cheat is >= Cheat.Speed and <= Cheat.NoClip)
+        {
+            // Without the checksum of its illegal state, the server sends no correction.
+            var runs = view.Payload.ToArray();
+            InputRuns.Begin(runs, checksum: 0);
+            var bytes = new byte[EnvelopeCodec.SizeMax(runs.Length)];
+            host.SendTruth(bytes.AsSpan(0, EnvelopeCodec.Write(bytes, Kind.Inputs, view.Header.Sequence, runs)));
+            return;
+        }
+
+        var isRepeated = cheat == Cheat.Spam && view.Header.Kind == Kind.Action;
         for (var times = isRepeated ? SpamTimes : 1; times > 0; times--)
             host.SendTruth(message);
     }

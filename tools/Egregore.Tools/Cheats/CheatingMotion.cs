@@ -6,9 +6,10 @@ using Egregore.World.Interest;
 namespace Egregore.Tools;
 
 /// <summary>
-/// A game's movement as a changed client has it: it does what the rules forbid, and signs it like any other step.
+/// The motion of a modified client: it shows illegal steps on the mesh, and signs them like any other. The server
+/// computes the legal steps from its inputs.
 /// </summary>
-internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, IStateCompression
+internal sealed class CheatingMotion(IMotion rules, Cheat cheat, PeerId self) : IMotion, IStateCompression
 {
     private const int JumpEvery = 40;
     private const int RiseUnits = MoveState.BlockUnits / 8;
@@ -16,6 +17,7 @@ internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ISta
 
     private readonly IStateCompression _crowd = UncompressedStates.Of(rules);
     private readonly byte[] _between = new byte[rules.StateSizeBytes];
+    private long _newestMs;
     private int _steps;
     private int? _ground;
 
@@ -37,11 +39,23 @@ internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ISta
 
     public IReadOnlyList<MotionField> StateFields => rules.StateFields;
 
+    public Type? StateType => rules.StateType;
+
+    public int RewindMs => rules.RewindMs;
+
     public int LookBytes => _crowd.LookBytes;
 
     public void BeginTick(long worldTimeMs) => rules.BeginTick(worldTimeMs);
 
     public Position Position(ReadOnlySpan<byte> state) => rules.Position(state);
+
+    public int Reach(ReadOnlySpan<byte> state) => rules.Reach(state);
+
+    public void Release(ReadOnlySpan<byte> state, Span<byte> input) => rules.Release(state, input);
+
+    public void Teleport(Span<byte> state, Position destination) => rules.Teleport(state, destination);
+
+    public void Push(Span<byte> state, Position velocity) => rules.Push(state, velocity);
 
     public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
         rules.Check(previous, next, ticks, world);
@@ -51,9 +65,13 @@ internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ISta
 
     public void Start(PeerId peer, Span<byte> state) => rules.Start(peer, state);
 
-    public void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Database world, Span<byte> next)
+    public void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next)
     {
-        rules.Step(state, input, world, next);
+        rules.Step(state, input, step, next);
+        // Other calls extrapolate a neighbour, or repeat a tick.
+        if (step.Player != self || step.TimeMs <= _newestMs)
+            return;
+        _newestMs = step.TimeMs;
         _steps++;
         var more =
             cheat == Cheat.Speed ? 1
@@ -62,7 +80,7 @@ internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ISta
         for (; more > 0; more--)
         {
             next.CopyTo(_between);
-            rules.Step(_between, input, world, next);
+            rules.Step(_between, input, step, next);
         }
 
         if (
@@ -101,8 +119,8 @@ internal sealed class CheatingMotion(IMotion rules, Cheat cheat) : IMotion, ISta
     public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state) =>
         _crowd.Unpack(position, look, state);
 
-    public bool TryStart(PeerId peer, Database world, Span<byte> state) => rules.TryStart(peer, world, state);
+    public long Restore(PeerId peer, Database world, Span<byte> state) => rules.Restore(peer, world, state);
 
-    public void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long nowMs) =>
-        rules.Keep(truth, peer, state, nowMs);
+    public void Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
+        rules.Keep(truth, peer, state, timeMs);
 }

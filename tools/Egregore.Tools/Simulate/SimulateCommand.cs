@@ -58,6 +58,7 @@ internal sealed class SimulateCommand : Command
             Add(option);
         Add(new SimulateWorkCommand());
         Add(new SimulateImmunityCommand());
+        Add(new SimulateCheatsCommand());
         Add(new SimulateContentCommand());
         Add(new SimulateClusterCommand());
         // The rarer knobs (--jitter, --duplicate, --reorder, --replay, --liars, ...) are read by the simulator itself.

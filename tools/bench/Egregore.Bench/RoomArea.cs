@@ -103,22 +103,19 @@ public sealed class RoomArea : IBenchArea
         yield return Cpu("room.attention_cpu", attention, name, peer, Policy);
         yield return Bytes("room.attention_bytes", attention, name, peer, Policy);
         var hybrid = await OursAsync(context, "hybrid", [], Clients, SideBlocks, cancellation).ConfigureAwait(false);
-        foreach (var measure in Savings("hybrid", hybrid, attention))
-            yield return measure;
-        var mesh = await OursAsync(context, "mesh", [], Clients, SideBlocks, cancellation).ConfigureAwait(false);
-        foreach (var measure in Savings("mesh", mesh, attention))
+        foreach (var measure in Savings(hybrid, attention))
             yield return measure;
     }
 
     /// <summary>What the server saves where peers carry the crowd, beside the same load without them.</summary>
-    private static IEnumerable<Measure> Savings(string authority, List<Window> ours, List<Window> server)
+    private static IEnumerable<Measure> Savings(List<Window> ours, List<Window> server)
     {
         const string Peer = "the same under server authority";
         var note =
             $"{Clients} bots with direct links, {Others(ours):0.0} others in view; clients' process "
             + $"{Median(ours).ClientsCpu:0.00} CPU s/s";
         yield return Measure.LessIsBetter(
-            $"room.{authority}_cpu",
+            "room.hybrid_cpu",
             "CPU s/s",
             Figure.Of(ours.Select(window => window.Cpu)),
             Peer,
@@ -126,7 +123,7 @@ public sealed class RoomArea : IBenchArea
             note
         );
         yield return Measure.LessIsBetter(
-            $"room.{authority}_bytes",
+            "room.hybrid_bytes",
             "bytes/s",
             Figure.Of(ours.Select(window => window.Bytes)),
             Peer,
@@ -134,7 +131,7 @@ public sealed class RoomArea : IBenchArea
             "down to all clients"
         );
         yield return Measure.MoreIsBetter(
-            $"room.{authority}_players",
+            "room.hybrid_players",
             "players",
             Figure.Of(ours.Select(window => Clients / window.Cpu)),
             Peer,
@@ -142,19 +139,19 @@ public sealed class RoomArea : IBenchArea
             $"that one core would carry if each costs as much as one of {Clients}; not tried"
         );
         yield return Measure.Alone(
-            $"room.{authority}_error_near",
+            "room.hybrid_error_near",
             "blocks",
             Figure.Of(ours.Select(window => window.Error.Near)),
             "from where a player sees itself to where others draw it, the ten nearest, median"
         );
         yield return Measure.Alone(
-            $"room.{authority}_error_far",
+            "room.hybrid_error_far",
             "blocks",
             Figure.Of(ours.Select(window => window.Error.Far)),
             "the rest of those in view"
         );
         yield return Measure.Alone(
-            $"room.{authority}_up_bytes",
+            "room.hybrid_up_bytes",
             "bytes/s",
             Figure.Of(ours.Select(window => window.UpBytes)),
             "that a player sends, to the server and to others"

@@ -52,7 +52,7 @@ export interface LinkMetrics {
   /** Movement ticks since the player came. */
   tick: number;
   /** Who decides movement. */
-  authority: 'Server' | 'Hybrid' | 'Mesh';
+  authority: 'Server' | 'Hybrid';
   /** Players with a direct link, and those whom the server relays. */
   direct: number;
   relayed: number;

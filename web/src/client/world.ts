@@ -369,8 +369,8 @@ export class World {
   }
 
   /**
-   * Tells all other pages something that JSON can hold, at most 1 KiB. Nobody keeps it. False: too long, or more than
-   * ten a second.
+   * Tells all other pages something that JSON can hold, at most 1 KiB. Nobody keeps it. False: too long, more than
+   * ten a second, or the game has no mesh.
    */
   broadcast(value: unknown): boolean {
     const text = JSON.stringify(value);

@@ -101,6 +101,8 @@ function show(report: WorldReport): void {
       .filter(Boolean)
       .join(' · '),
   );
+  document.getElementById('relay-warning')!.hidden = stats.relayedPercent <= 50;
+  text('relayed', `${stats.relayedPercent} %`);
   text('tick', `${stats.ticksPerSecond.toFixed(1)}`);
   text(
     'tick-note',
@@ -130,7 +132,7 @@ function show(report: WorldReport): void {
     'refusals-note',
     [
       ...refusals.slice(0, 3).map((r) => `${r.code} ${formatCount(r.count)}`),
-      `movement states ${formatCount(stats.statesRejected)}`,
+      `movement corrections ${formatCount(stats.motionCorrections)}`,
     ].join(' · '),
   );
   text('mesh-empty', mesh.nodes.length === 0 ? 'Nobody is in the main world. For rooms, open /inspect.' : '');
@@ -160,7 +162,7 @@ function showSessions(report: WorldReport): void {
       formatMs(session.rttMs),
       perSecond(session.inPerS),
       perSecond(session.outPerS),
-      formatCount(session.rejected),
+      formatCount(session.corrections),
     ];
     cells.forEach((value, c) => {
       const cell = row.cells[c] ?? row.insertCell();

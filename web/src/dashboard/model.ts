@@ -97,8 +97,8 @@ const SHAPE: WorldReport = {
     bytesInPerSecond: 0,
     bytesOutPerSecond: 0,
     callsPerSecond: 0,
-    statesAccepted: 0,
-    statesRejected: 0,
+    motionSteps: 0,
+    motionCorrections: 0,
     commandsWaiting: 0,
     transaction: 0,
     durableTransaction: 0,
@@ -109,6 +109,7 @@ const SHAPE: WorldReport = {
     journalCommitMs: 0,
     memoryMb: 0,
     refusals: [{ code: '', count: 0 }],
+    relayedPercent: 0,
   },
   sessions: [
     {
@@ -124,7 +125,7 @@ const SHAPE: WorldReport = {
       messagesOut: 0,
       bytesIn: 0,
       bytesOut: 0,
-      rejectedStates: 0,
+      corrections: 0,
     },
   ],
   mesh: {
@@ -183,7 +184,7 @@ export interface SessionRow {
   /** From the client, bytes a second. */
   inPerS: number | null;
   outPerS: number | null;
-  rejected: number;
+  corrections: number;
 }
 
 export function sessionRows(report: WorldReport, before: WorldReport | null): SessionRow[] {
@@ -201,7 +202,7 @@ export function sessionRows(report: WorldReport, before: WorldReport | null): Se
   const now = new Map(report.sessions.map((s) => [s.peer, s]));
   const then = new Map(before?.sessions.map((s) => [s.peer, s]));
   const of = (r: WorldReport, peer: string) => (r === report ? now : then).get(peer);
-  return report.sessions.map(({ peer, name, connected, sinceMs, x, z, rejectedStates }) => ({
+  return report.sessions.map(({ peer, name, connected, sinceMs, x, z, corrections }) => ({
     peer,
     name,
     state: connected ? 'connected' : 'away',
@@ -213,7 +214,7 @@ export function sessionRows(report: WorldReport, before: WorldReport | null): Se
     rttMs: median(links.get(peer)?.rtts ?? []),
     inPerS: rate(report, before, (r) => of(r, peer)?.bytesIn),
     outPerS: rate(report, before, (r) => of(r, peer)?.bytesOut),
-    rejected: rejectedStates,
+    corrections,
   }));
 }
 

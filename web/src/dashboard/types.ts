@@ -38,7 +38,7 @@ export interface IncidentInfo {
 
 export interface IncidentStep {
   timeMs: number;
-  type: 'Seen' | 'Proved' | 'Corrected' | 'Penalty' | 'Removed' | 'Reported' | 'Examined' | 'Appealed';
+  type: 'Seen' | 'Proved' | 'Corrected' | 'Penalty' | 'Removed' | 'Reported' | 'Appealed';
   text: string;
 }
 
@@ -72,8 +72,8 @@ export interface WorldStats {
   bytesInPerSecond: number;
   bytesOutPerSecond: number;
   callsPerSecond: number;
-  statesAccepted: number;
-  statesRejected: number;
+  motionSteps: number;
+  motionCorrections: number;
   commandsWaiting: number;
   transaction: number;
   durableTransaction: number;
@@ -85,6 +85,8 @@ export interface WorldStats {
   journalCommitMs: number;
   memoryMb: number;
   refusals: RefusalCount[];
+  /** Of the traffic between players, in the last full minute, over all worlds of the server. */
+  relayedPercent: number;
 }
 
 export interface RefusalCount {
@@ -106,7 +108,7 @@ export interface SessionInfo {
   messagesOut: number;
   bytesIn: number;
   bytesOut: number;
-  rejectedStates: number;
+  corrections: number;
 }
 
 export interface MeshInfo {

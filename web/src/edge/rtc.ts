@@ -2,6 +2,7 @@ import type { ByteView } from './bytes';
 import { carry } from './carry';
 import { nextTask } from './clock';
 import { RecordQueue, readRecords } from './queue';
+import { socketHost } from './socket';
 
 /**
  * Direct links: one RTCPeerConnection for each neighbour, with two negotiated data channels: id 0 `reliable` (ordered)
@@ -379,13 +380,15 @@ export function rtcHideAddress(): void {
   links.hidesAddress = true;
 }
 
-/** `urls`: ICE servers, separated by line feeds; empty for none. See {@link RtcLinks.configure}. */
-export function rtcConfigure(urls: string, turnUsername: string, turnPassword: string): void {
-  links.configure(
-    urls.split('\n').filter((u) => u.length > 0),
-    turnUsername,
-    turnPassword,
-  );
+/**
+ * `urls`: ICE servers, separated by line feeds; empty for none. See {@link RtcLinks.configure}. `stunPort`: where the
+ * host of the WebSocket answers STUN, or 0. `relayOnly`: as {@link rtcHideAddress}.
+ */
+export function rtcConfigure(urls: string, user: string, password: string, stunPort: number, relayOnly: boolean): void {
+  const servers = urls.split('\n').filter((url) => url.length > 0);
+  if (stunPort > 0) servers.push(`stun:${socketHost()}:${stunPort}`);
+  if (relayOnly) rtcHideAddress();
+  links.configure(servers, user, password);
 }
 
 /**

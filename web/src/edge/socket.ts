@@ -43,6 +43,7 @@ const queue = new RecordQueue(RECORDS_MAX, BYTES_MAX);
 let socket: WebSocket | null = null;
 let spare: WebSocket | null = null;
 let connection = 0;
+let host = '';
 const counters = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, refusedSends: 0 };
 
 /**
@@ -58,6 +59,7 @@ export function socketOpen(url: string): number {
     const address = addressOf(url);
     opened = spare?.url === address && spare.readyState <= WebSocket.OPEN ? spare : new WebSocket(address);
     spare = null;
+    host = new URL(address).hostname;
   } catch (error) {
     pushClose(mine, SocketClose.BadAddress, String(error));
     return mine;
@@ -117,6 +119,11 @@ export function socketPrepare(url: string): void {
   } catch {
     // `socketOpen` tells of a bad address.
   }
+}
+
+/** The host name under which the newest connection has reached its server. */
+export function socketHost(): string {
+  return host;
 }
 
 function addressOf(url: string): string {

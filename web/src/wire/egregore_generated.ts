@@ -24,7 +24,7 @@ export enum Kind {
   Reserved16 = 16,
   Accusation = 17,
   MissingPlayers = 18,
-  Attend = 19,
+  Reserved19 = 19,
   PeerJoin = 20,
   PeerLeave = 21,
   ContentShare = 22,
@@ -41,8 +41,8 @@ export enum Kind {
   AccountRequest = 42,
   Account = 43,
   IceServers = 44,
-  Witnesses = 45,
-  Attestation = 46,
+  Reserved45 = 45,
+  Reserved46 = 46,
   Trust = 47,
   Module = 48,
   Handoff = 49,
@@ -55,13 +55,24 @@ export enum Kind {
   WorkCancel = 56,
   WorkReceipt = 57,
   WorkStanding = 58,
-  Event = 65
+  Inputs = 59,
+  InputMode = 60,
+  ServerFeed = 61,
+  Chat = 62,
+  Introductions = 63,
+  Event = 65,
+  Receipts = 68
 }
 
 export enum AuthorityMode {
   Server = 0,
-  Hybrid = 1,
-  Mesh = 2
+  Hybrid = 1
+}
+
+export enum LinkPolicy {
+  Direct = 0,
+  Hidden = 1,
+  None = 2
 }
 
 export enum RefusalCode {
@@ -608,8 +619,23 @@ argumentBytesMax():number {
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+links():LinkPolicy {
+  const offset = this.bb!.__offset(this.bb_pos, 42);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : LinkPolicy.Direct;
+}
+
+stunPort():number {
+  const offset = this.bb!.__offset(this.bb_pos, 44);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
+stateTick():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 46);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(19);
+  builder.startObject(22);
 }
 
 static addSession(builder:flatbuffers.Builder, session:bigint) {
@@ -712,6 +738,18 @@ static addArgumentBytesMax(builder:flatbuffers.Builder, argumentBytesMax:number)
   builder.addFieldInt32(18, argumentBytesMax, 0);
 }
 
+static addLinks(builder:flatbuffers.Builder, links:LinkPolicy) {
+  builder.addFieldInt8(19, links, LinkPolicy.Direct);
+}
+
+static addStunPort(builder:flatbuffers.Builder, stunPort:number) {
+  builder.addFieldInt16(20, stunPort, 0);
+}
+
+static addStateTick(builder:flatbuffers.Builder, stateTick:bigint) {
+  builder.addFieldInt64(21, stateTick, BigInt('0'));
+}
+
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
@@ -763,8 +801,18 @@ turnPassword(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+stunPort():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
+relayOnly():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startIceServers(builder:flatbuffers.Builder) {
-  builder.startObject(3);
+  builder.startObject(5);
 }
 
 static addUrls(builder:flatbuffers.Builder, urlsOffset:flatbuffers.Offset) {
@@ -791,16 +839,26 @@ static addTurnPassword(builder:flatbuffers.Builder, turnPasswordOffset:flatbuffe
   builder.addFieldOffset(2, turnPasswordOffset, 0);
 }
 
+static addStunPort(builder:flatbuffers.Builder, stunPort:number) {
+  builder.addFieldInt16(3, stunPort, 0);
+}
+
+static addRelayOnly(builder:flatbuffers.Builder, relayOnly:boolean) {
+  builder.addFieldInt8(4, +relayOnly, +false);
+}
+
 static endIceServers(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createIceServers(builder:flatbuffers.Builder, urlsOffset:flatbuffers.Offset, turnUsernameOffset:flatbuffers.Offset, turnPasswordOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createIceServers(builder:flatbuffers.Builder, urlsOffset:flatbuffers.Offset, turnUsernameOffset:flatbuffers.Offset, turnPasswordOffset:flatbuffers.Offset, stunPort:number, relayOnly:boolean):flatbuffers.Offset {
   IceServers.startIceServers(builder);
   IceServers.addUrls(builder, urlsOffset);
   IceServers.addTurnUsername(builder, turnUsernameOffset);
   IceServers.addTurnPassword(builder, turnPasswordOffset);
+  IceServers.addStunPort(builder, stunPort);
+  IceServers.addRelayOnly(builder, relayOnly);
   return IceServers.endIceServers(builder);
 }
 }
@@ -1548,28 +1606,23 @@ argumentsArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-state(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
-}
-
-stateLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-stateArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
 tick():number {
   const offset = this.bb!.__offset(this.bb_pos, 12);
   return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
 }
 
+seen(index: number, obj?:SeenPlayer):SeenPlayer|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? (obj || new SeenPlayer()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 16, this.bb!) : null;
+}
+
+seenLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
 static startActionRequest(builder:flatbuffers.Builder) {
-  builder.startObject(5);
+  builder.startObject(6);
 }
 
 static addRequest(builder:flatbuffers.Builder, request:number) {
@@ -1596,24 +1649,16 @@ static startArgumentsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static addState(builder:flatbuffers.Builder, stateOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(3, stateOffset, 0);
-}
-
-static createStateVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startStateVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
 static addTick(builder:flatbuffers.Builder, tick:number) {
   builder.addFieldInt32(4, tick, 0);
+}
+
+static addSeen(builder:flatbuffers.Builder, seenOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(5, seenOffset, 0);
+}
+
+static startSeenVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(16, numElems, 4);
 }
 
 static endActionRequest(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -1622,15 +1667,56 @@ static endActionRequest(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createActionRequest(builder:flatbuffers.Builder, request:number, reducerOffset:flatbuffers.Offset, arguments_Offset:flatbuffers.Offset, stateOffset:flatbuffers.Offset, tick:number):flatbuffers.Offset {
+static createActionRequest(builder:flatbuffers.Builder, request:number, reducerOffset:flatbuffers.Offset, arguments_Offset:flatbuffers.Offset, tick:number, seenOffset:flatbuffers.Offset):flatbuffers.Offset {
   ActionRequest.startActionRequest(builder);
   ActionRequest.addRequest(builder, request);
   ActionRequest.addReducer(builder, reducerOffset);
   ActionRequest.addArguments(builder, arguments_Offset);
-  ActionRequest.addState(builder, stateOffset);
   ActionRequest.addTick(builder, tick);
+  ActionRequest.addSeen(builder, seenOffset);
   return ActionRequest.endActionRequest(builder);
 }
+}
+
+export class SeenPlayer {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):SeenPlayer {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+x():number {
+  return this.bb!.readInt32(this.bb_pos);
+}
+
+y():number {
+  return this.bb!.readInt32(this.bb_pos + 4);
+}
+
+z():number {
+  return this.bb!.readInt32(this.bb_pos + 8);
+}
+
+handle():number {
+  return this.bb!.readUint16(this.bb_pos + 12);
+}
+
+static sizeOf():number {
+  return 16;
+}
+
+static createSeenPlayer(builder:flatbuffers.Builder, x: number, y: number, z: number, handle: number):flatbuffers.Offset {
+  builder.prep(4, 16);
+  builder.pad(2);
+  builder.writeInt16(handle);
+  builder.writeInt32(z);
+  builder.writeInt32(y);
+  builder.writeInt32(x);
+  return builder.offset();
+}
+
 }
 
 export class ActionResult {
@@ -2386,11 +2472,6 @@ reason(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
-isInnocent():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
-}
-
 static startVote(builder:flatbuffers.Builder) {
   builder.startObject(4);
 }
@@ -2407,22 +2488,17 @@ static addReason(builder:flatbuffers.Builder, reasonOffset:flatbuffers.Offset) {
   builder.addFieldOffset(2, reasonOffset, 0);
 }
 
-static addIsInnocent(builder:flatbuffers.Builder, isInnocent:boolean) {
-  builder.addFieldInt8(3, +isInnocent, +false);
-}
-
 static endVote(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // peer
   return offset;
 }
 
-static createVote(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset, offence:number, reasonOffset:flatbuffers.Offset, isInnocent:boolean):flatbuffers.Offset {
+static createVote(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset, offence:number, reasonOffset:flatbuffers.Offset):flatbuffers.Offset {
   Vote.startVote(builder);
   Vote.addPeer(builder, peerOffset);
   Vote.addOffence(builder, offence);
   Vote.addReason(builder, reasonOffset);
-  Vote.addIsInnocent(builder, isInnocent);
   return Vote.endVote(builder);
 }
 }
@@ -2470,194 +2546,237 @@ static createAccountRequest(builder:flatbuffers.Builder, tick:number):flatbuffer
 }
 }
 
-export class Witnesses {
+export class InputMode {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Witnesses {
+  __init(i:number, bb:flatbuffers.ByteBuffer):InputMode {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsWitnesses(bb:flatbuffers.ByteBuffer, obj?:Witnesses):Witnesses {
-  return (obj || new Witnesses()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsInputMode(bb:flatbuffers.ByteBuffer, obj?:InputMode):InputMode {
+  return (obj || new InputMode()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsWitnesses(bb:flatbuffers.ByteBuffer, obj?:Witnesses):Witnesses {
+static getSizePrefixedRootAsInputMode(bb:flatbuffers.ByteBuffer, obj?:InputMode):InputMode {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Witnesses()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new InputMode()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-peers(index: number, obj?:PeerId):PeerId|null {
+mayBatch():boolean {
   const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? (obj || new PeerId()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 16, this.bb!) : null;
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
-peersLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-static startWitnesses(builder:flatbuffers.Builder) {
-  builder.startObject(1);
-}
-
-static addPeers(builder:flatbuffers.Builder, peersOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, peersOffset, 0);
-}
-
-static startPeersVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(16, numElems, 8);
-}
-
-static endWitnesses(builder:flatbuffers.Builder):flatbuffers.Offset {
-  const offset = builder.endObject();
-  return offset;
-}
-
-static createWitnesses(builder:flatbuffers.Builder, peersOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Witnesses.startWitnesses(builder);
-  Witnesses.addPeers(builder, peersOffset);
-  return Witnesses.endWitnesses(builder);
-}
-}
-
-export class Attestation {
-  bb: flatbuffers.ByteBuffer|null = null;
-  bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Attestation {
-  this.bb_pos = i;
-  this.bb = bb;
-  return this;
-}
-
-static getRootAsAttestation(bb:flatbuffers.ByteBuffer, obj?:Attestation):Attestation {
-  return (obj || new Attestation()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-static getSizePrefixedRootAsAttestation(bb:flatbuffers.ByteBuffer, obj?:Attestation):Attestation {
-  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Attestation()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
-}
-
-salt():bigint {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
-}
-
-stretches(index: number):number|null {
+errorMax():number {
   const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
 }
 
-stretchesLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
-}
-
-stretchesArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
-}
-
-static startAttestation(builder:flatbuffers.Builder) {
+static startInputMode(builder:flatbuffers.Builder) {
   builder.startObject(2);
 }
 
-static addSalt(builder:flatbuffers.Builder, salt:bigint) {
-  builder.addFieldInt64(0, salt, BigInt('0'));
+static addMayBatch(builder:flatbuffers.Builder, mayBatch:boolean) {
+  builder.addFieldInt8(0, +mayBatch, +false);
 }
 
-static addStretches(builder:flatbuffers.Builder, stretchesOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, stretchesOffset, 0);
+static addErrorMax(builder:flatbuffers.Builder, errorMax:number) {
+  builder.addFieldInt32(1, errorMax, 0);
 }
 
-static createStretchesVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
-  for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
-  }
-  return builder.endVector();
-}
-
-static startStretchesVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
-}
-
-static endAttestation(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endInputMode(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createAttestation(builder:flatbuffers.Builder, salt:bigint, stretchesOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Attestation.startAttestation(builder);
-  Attestation.addSalt(builder, salt);
-  Attestation.addStretches(builder, stretchesOffset);
-  return Attestation.endAttestation(builder);
+static createInputMode(builder:flatbuffers.Builder, mayBatch:boolean, errorMax:number):flatbuffers.Offset {
+  InputMode.startInputMode(builder);
+  InputMode.addMayBatch(builder, mayBatch);
+  InputMode.addErrorMax(builder, errorMax);
+  return InputMode.endInputMode(builder);
 }
 }
 
-export class Attend {
+export class ServerFeed {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Attend {
+  __init(i:number, bb:flatbuffers.ByteBuffer):ServerFeed {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsAttend(bb:flatbuffers.ByteBuffer, obj?:Attend):Attend {
-  return (obj || new Attend()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsServerFeed(bb:flatbuffers.ByteBuffer, obj?:ServerFeed):ServerFeed {
+  return (obj || new ServerFeed()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsAttend(bb:flatbuffers.ByteBuffer, obj?:Attend):Attend {
+static getSizePrefixedRootAsServerFeed(bb:flatbuffers.ByteBuffer, obj?:ServerFeed):ServerFeed {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Attend()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new ServerFeed()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-every():number {
+handle():number {
   const offset = this.bb!.__offset(this.bb_pos, 4);
   return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
 }
 
-ticks():number {
+ms():number {
   const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
 }
 
-together():number {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
+static startServerFeed(builder:flatbuffers.Builder) {
+  builder.startObject(2);
 }
 
-static startAttend(builder:flatbuffers.Builder) {
-  builder.startObject(3);
+static addHandle(builder:flatbuffers.Builder, handle:number) {
+  builder.addFieldInt16(0, handle, 0);
 }
 
-static addEvery(builder:flatbuffers.Builder, every:number) {
-  builder.addFieldInt16(0, every, 0);
+static addMs(builder:flatbuffers.Builder, ms:number) {
+  builder.addFieldInt16(1, ms, 0);
 }
 
-static addTicks(builder:flatbuffers.Builder, ticks:number) {
-  builder.addFieldInt32(1, ticks, 0);
-}
-
-static addTogether(builder:flatbuffers.Builder, together:number) {
-  builder.addFieldInt8(2, together, 0);
-}
-
-static endAttend(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endServerFeed(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createAttend(builder:flatbuffers.Builder, every:number, ticks:number, together:number):flatbuffers.Offset {
-  Attend.startAttend(builder);
-  Attend.addEvery(builder, every);
-  Attend.addTicks(builder, ticks);
-  Attend.addTogether(builder, together);
-  return Attend.endAttend(builder);
+static createServerFeed(builder:flatbuffers.Builder, handle:number, ms:number):flatbuffers.Offset {
+  ServerFeed.startServerFeed(builder);
+  ServerFeed.addHandle(builder, handle);
+  ServerFeed.addMs(builder, ms);
+  return ServerFeed.endServerFeed(builder);
 }
+}
+
+export class Receipts {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Receipts {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsReceipts(bb:flatbuffers.ByteBuffer, obj?:Receipts):Receipts {
+  return (obj || new Receipts()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsReceipts(bb:flatbuffers.ByteBuffer, obj?:Receipts):Receipts {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Receipts()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+tick():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+items(index: number, obj?:MotionReceipt):MotionReceipt|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? (obj || new MotionReceipt()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 14, this.bb!) : null;
+}
+
+itemsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+salt():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+static startReceipts(builder:flatbuffers.Builder) {
+  builder.startObject(3);
+}
+
+static addTick(builder:flatbuffers.Builder, tick:number) {
+  builder.addFieldInt32(0, tick, 0);
+}
+
+static addItems(builder:flatbuffers.Builder, itemsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, itemsOffset, 0);
+}
+
+static startItemsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(14, numElems, 2);
+}
+
+static addSalt(builder:flatbuffers.Builder, salt:number) {
+  builder.addFieldInt32(2, salt, 0);
+}
+
+static endReceipts(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createReceipts(builder:flatbuffers.Builder, tick:number, itemsOffset:flatbuffers.Offset, salt:number):flatbuffers.Offset {
+  Receipts.startReceipts(builder);
+  Receipts.addTick(builder, tick);
+  Receipts.addItems(builder, itemsOffset);
+  Receipts.addSalt(builder, salt);
+  return Receipts.endReceipts(builder);
+}
+}
+
+export class MotionReceipt {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):MotionReceipt {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+handle():number {
+  return this.bb!.readUint16(this.bb_pos);
+}
+
+ageTicks():number {
+  return this.bb!.readInt16(this.bb_pos + 2);
+}
+
+x():number {
+  return this.bb!.readUint16(this.bb_pos + 4);
+}
+
+y():number {
+  return this.bb!.readUint16(this.bb_pos + 6);
+}
+
+z():number {
+  return this.bb!.readUint16(this.bb_pos + 8);
+}
+
+lateMs():number {
+  return this.bb!.readInt16(this.bb_pos + 10);
+}
+
+hash():number {
+  return this.bb!.readUint16(this.bb_pos + 12);
+}
+
+static sizeOf():number {
+  return 14;
+}
+
+static createMotionReceipt(builder:flatbuffers.Builder, handle: number, age_ticks: number, x: number, y: number, z: number, late_ms: number, hash: number):flatbuffers.Offset {
+  builder.prep(2, 14);
+  builder.writeInt16(hash);
+  builder.writeInt16(late_ms);
+  builder.writeInt16(z);
+  builder.writeInt16(y);
+  builder.writeInt16(x);
+  builder.writeInt16(age_ticks);
+  builder.writeInt16(handle);
+  return builder.offset();
+}
+
 }
 
 export class PeerJoin {

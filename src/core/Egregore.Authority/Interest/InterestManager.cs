@@ -63,6 +63,9 @@ public sealed class InterestManager
         _due = new long[options.AttendedMax];
     }
 
+    /// <summary>Says whether a viewer may see a body that is in sight. Null: it may.</summary>
+    public Func<ushort, ushort, bool>? IsVisible { get; init; }
+
     /// <summary>Bodies in the crowd.</summary>
     public int Count { get; private set; }
 
@@ -157,6 +160,24 @@ public sealed class InterestManager
         var attention = ViewerOf(viewer);
         for (var i = 0; i < attention.Count; i++)
             attention.List[i].IsWanted = others.Contains(attention.List[i].Handle);
+    }
+
+    /// <summary>Whether a body is in a viewer's relevant set. The handle may have any value.</summary>
+    public bool Attends(ushort viewer, ushort handle) => IndexOf(ViewerOf(viewer), handle) >= 0;
+
+    /// <summary>
+    /// Whether a body was among the <see cref="InterestOptions.Focus"/> nearest at the last look around.
+    /// </summary>
+    public bool IsInFocus(ushort viewer, ushort handle) =>
+        IndexOf(ViewerOf(viewer), handle) is >= 0 and var index
+        && ViewerOf(viewer).List[index].Weight == InterestViewer.Due;
+
+    /// <summary>Puts a body into the viewer's next snapshot, even if it has not moved.</summary>
+    public void Resend(ushort viewer, ushort handle)
+    {
+        var attention = ViewerOf(viewer);
+        if (IndexOf(attention, handle) is >= 0 and var index)
+            (attention.List[index].SentVersion, attention.List[index].Credit) = (0, InterestViewer.Due);
     }
 
     /// <summary>
@@ -310,6 +331,19 @@ public sealed class InterestManager
         return chosen;
     }
 
+    private static int IndexOf(InterestViewer attention, ushort handle)
+    {
+        for (var (low, high) = (0, attention.Count - 1); low <= high; )
+        {
+            var middle = (low + high) / 2;
+            if (attention.List[middle].Handle == handle)
+                return middle;
+            (low, high) = attention.List[middle].Handle < handle ? (middle + 1, high) : (low, middle - 1);
+        }
+
+        return -1;
+    }
+
     private bool IsPlaced(ushort handle) => _bodies[handle] is { Latest: not 0 };
 
     private int CountDue(InterestViewer attention)
@@ -351,7 +385,7 @@ public sealed class InterestManager
                     var distance = (dx * dx) + (dz * dz);
                     // Who is in sight stays until an eighth beyond its rim, so that nobody flickers on it.
                     var rim = _mark[other] != 0 && attention.Old[_mark[other] - 1].Life == _life[other] ? outer : inner;
-                    if (other != viewer && distance <= rim * rim)
+                    if (other != viewer && distance <= rim * rim && IsVisible?.Invoke(viewer, other) != false)
                         _scratch[count++] = (distance << 16) | other;
                 }
             }

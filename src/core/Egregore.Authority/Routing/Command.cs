@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 
@@ -15,6 +14,9 @@ internal enum CommandType : byte
 
     /// <summary>A message of <see cref="Command.Kind"/> for truth.</summary>
     Message,
+
+    /// <summary>A player's inputs.</summary>
+    Inputs,
 
     /// <summary>An action beyond the session's rate: its sender waits for an answer all the same.</summary>
     Excess,
@@ -37,6 +39,12 @@ internal readonly record struct Command(
     int Length
 )
 {
+    /// <summary>The sequence in the message's header.</summary>
+    public uint Sequence { get; init; }
+
+    /// <summary>When the message arrived.</summary>
+    public long ReceivedMs { get; init; }
+
     public ReadOnlySpan<byte> Payload => Rented.AsSpan(0, Length);
 
     public static Command Hello(Connection connection, Greeting greeting) =>
@@ -45,14 +53,8 @@ internal readonly record struct Command(
     public static Command Closed(Connection connection) =>
         new(CommandType.Closed, connection, null, null, Kind.None, [], 0);
 
-    /// <param name="connection">The player's.</param>
-    /// <param name="session">The player's.</param>
-    /// <param name="text">What the player reads.</param>
-    public static Command Removal(Connection connection, Session session, string text) =>
-        Message(connection, session, Kind.Refusal, Encoding.UTF8.GetBytes(text)) with
-        {
-            Type = CommandType.Removal,
-        };
+    public static Command Removal(Connection connection, Session session) =>
+        new(CommandType.Removal, connection, session, null, Kind.None, [], 0);
 
     public static Command Message(Connection connection, Session session, Kind kind, ReadOnlySpan<byte> payload)
     {

@@ -37,6 +37,8 @@ internal sealed class CommandQueue(int capacity)
             }
 
             _queue.Enqueue(command);
+            // Inputs pile up while a calm world rests.
+            wakes |= _queue.Count > capacity / 8;
         }
 
         if (wakes)

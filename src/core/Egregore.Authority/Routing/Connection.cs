@@ -36,6 +36,7 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
 
     /// <summary>Votes and accusations. Neighbours provoke them, so they do not count as reducer calls.</summary>
     public TokenBucket Reports = new(ReportsPerSecond, 2 * ReportsPerSecond, nowMs);
+    public TokenBucket Chat = new(ProtocolLimits.ChatPerSecond, ProtocolLimits.ChatBurst, nowMs);
     public TokenBucket Offences = new(1, limits.OffencesMax, nowMs);
     public long RefusedMs;
     public long DroppedMs;
@@ -43,14 +44,23 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>The time of the last snapshot of trust that it was sent.</summary>
     public long TrustMs;
 
+    /// <summary>When a report of its links last counted for the share of relayed traffic.</summary>
+    public long LinksCountedMs = nowMs;
+
     /// <summary>Whether a batch is being read.</summary>
     public bool IsInBatch;
 
-    /// <summary>Whether that batch has held a motion state.</summary>
-    public bool BatchHasState;
+    /// <summary>Whether that batch has held inputs.</summary>
+    public bool BatchHasInputs;
 
     /// <summary>The remote address; for limits only, never shown.</summary>
     public string Address { get; } = address;
+
+    /// <summary>The UDP port on which its host answers STUN for this client; 0: none.</summary>
+    public ushort StunPort { get; init; }
+
+    /// <summary>When it may next be introduced to distant players. For the world's loop only.</summary>
+    public long IntroductionsDueMs { get; set; }
 
     /// <summary>Its key in its world's <see cref="SessionTable"/>.</summary>
     public long Number { get; set; }

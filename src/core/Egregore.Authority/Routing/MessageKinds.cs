@@ -1,3 +1,4 @@
+using System.Text.Unicode;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 
@@ -11,8 +12,10 @@ internal enum Budget : byte
     /// <summary>Reducer calls and modules' messages.</summary>
     Calls,
 
-    /// <summary>Votes and accusations.</summary>
+    /// <summary>Votes, accusations, receipts and lists of missing players.</summary>
     Reports,
+
+    Chat,
 }
 
 /// <summary>Whether a queued message wakes the world's loop, or waits for the next tick.</summary>
@@ -69,10 +72,9 @@ internal static class MessageKinds
 {
     private static readonly MessageKind?[] ByKind = Index(
         new(Kind.Batch, "batch") { OnConnection = MessageRouter.OnBatch },
-        new(Kind.Motion, "motion state") { OnConnection = MessageRouter.OnStates },
+        new(Kind.Inputs, "run of inputs") { OnConnection = MessageRouter.OnInputs },
         new(Kind.Ping, "ping") { OnConnection = MessageRouter.OnPing },
         new(Kind.MeshReport, "link report") { OnConnection = MessageRouter.OnLinkReport },
-        new(Kind.MissingPlayers, "list of missing players") { OnConnection = MessageRouter.OnMissingPlayers },
         new(Kind.Trust, "trust snapshot") { OnConnection = MessageRouter.OnTrustRequest },
         new(Kind.Checkpoint, "checkpoint") { OnConnection = MessageRouter.OnCheckpoint },
         new(Kind.Accusation, "accusation") { Budget = Budget.Reports, OnConnection = MessageRouter.OnAccusation },
@@ -91,6 +93,19 @@ internal static class MessageKinds
             Budget = Budget.Calls,
             OnLoop = WorldAuthority.OnModuleMessage,
         },
+        new(Kind.Chat, "chat message")
+        {
+            IsValid = (_, text) => text.Length is > 0 and <= ProtocolLimits.ChatBytesMax && Utf8.IsValid(text),
+            Budget = Budget.Chat,
+            OnLoop = (world, session, text, nowMs) => world.Chat.Say(session, text, world.Zone?.Ghosts, nowMs),
+        },
+        new(Kind.Introductions, "introduction request")
+        {
+            IsValid = (_, payload) => payload.IsEmpty,
+            Budget = Budget.Reports,
+            OnLoop = (world, session, _, nowMs) => world.Links.Introduce(session, nowMs),
+            Urgency = Urgency.NextTick,
+        },
         new(Kind.PeerLeave, "goodbye")
         {
             IsValid = (session, payload) =>
@@ -103,20 +118,24 @@ internal static class MessageKinds
                 VoteView.TryRead(payload, out var vote) == VerifyError.None
                 && vote.ReasonUtf8.Length <= ProtocolLimits.ReasonBytesMax,
             Budget = Budget.Reports,
-            OnLoop = (world, session, payload, nowMs) => world.Crowd?.TakeVote(session, payload, nowMs),
+            OnLoop = (world, session, payload, nowMs) => world.Moderation?.ReceiveVote(session, payload, nowMs),
         },
-        new(Kind.Attestation, "attestation")
+        new(Kind.MissingPlayers, "list of missing players")
         {
-            IsValid = (session, payload) => AttestationView.TryRead(payload, out _) == VerifyError.None,
-            OnLoop = (world, session, payload, nowMs) =>
-                world.Crowd?.Witnesses?.TakeAttestation(session, payload, nowMs),
+            IsValid = (_, payload) =>
+                MissingPlayersView.TryRead(payload, out var missing) == VerifyError.None
+                && missing.Handles.Count <= ProtocolLimits.MissingPlayersMax,
+            Budget = Budget.Reports,
+            OnLoop = (world, session, payload, nowMs) => world.Crowd?.Feeds?.ReceiveMissing(session, payload, nowMs),
             Urgency = Urgency.NextTick,
         },
-        new(Kind.Account, "signed history")
+        new(Kind.Receipts, "list of receipts")
         {
-            IsValid = (session, payload) => AccusationView.TryRead(payload, out _) == VerifyError.None,
-            OnLoop = (world, session, payload, nowMs) =>
-                world.Crowd?.Witnesses?.TakeAccount(session, payload, world.Truth.Db, nowMs),
+            IsValid = (_, payload) =>
+                ReceiptsView.TryRead(payload, out var receipts) == VerifyError.None
+                && receipts.Items.Count <= ProtocolLimits.ReceiptsMax,
+            Budget = Budget.Reports,
+            OnLoop = (world, session, payload, nowMs) => world.Crowd?.Feeds?.ReceiveReceipts(session, payload, nowMs),
             Urgency = Urgency.NextTick,
         }
     );

@@ -3,6 +3,7 @@ using Egregore.Authority.Telemetry;
 using Egregore.Immunity;
 using Egregore.Judges;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Routing;
 
@@ -28,12 +29,12 @@ internal sealed partial class MessageRouter
         connection.IsInBatch = true;
         while (batch.TryNext(out var envelope))
             router.Route(connection, envelope);
-        connection.IsInBatch = connection.BatchHasState = false;
+        connection.IsInBatch = connection.BatchHasInputs = false;
         return batch.Error == VerifyError.None;
     }
 
-    /// <summary>The states of one or more consecutive ticks. The header names the last tick.</summary>
-    public static bool OnStates(
+    /// <summary>Queues inputs in order with the sender's calls. They do not wake the loop.</summary>
+    public static bool OnInputs(
         MessageRouter router,
         Connection connection,
         Session session,
@@ -41,32 +42,15 @@ internal sealed partial class MessageRouter
         ReadOnlySpan<byte> payload
     )
     {
-        connection.BatchHasState = connection.IsInBatch;
-        var size = router._game.Motion?.StateSizeBytes ?? 0;
-        var count = size == 0 ? 0 : payload.Length / size;
-        if (
-            count is 0 or > ProtocolLimits.StatesTogetherMax
-            || payload.Length % size != 0
-            || header.Sequence < count - 1
-        )
-        {
+        if (router._game.Motion is not IMotion motion || InputRuns.CountTicks(payload, motion.InputSizeBytes) == 0)
             return false;
-        }
-
-        for (var i = 0; i < count; i++)
-        {
-            var tick = header.Sequence - (uint)(count - 1 - i);
-            if (session.MotionStates.TryAdd(tick, payload.Slice(i * size, size)))
-                continue;
-            Refuse(connection, RefusalCode.RateLimited, tick, "too many states");
-            break;
-        }
-
+        connection.BatchHasInputs = connection.IsInBatch;
+        router.Queue(connection, session, header, payload, wakes: false, CommandType.Inputs);
         return true;
     }
 
     /// <summary>
-    /// A ping that came with a motion state is answered with the next tick's messages, which saves a send. The answer
+    /// A ping that came with inputs is answered with the next tick's messages, which saves a send. The answer
     /// says how long it waited.
     /// </summary>
     public static bool OnPing(
@@ -84,7 +68,7 @@ internal sealed partial class MessageRouter
         // At most one waits.
         session.AnswerPing(nowMs);
         session.Ping = new WaitingPing(ping.Id, ping.Sent, nowMs);
-        if (!connection.BatchHasState)
+        if (!connection.BatchHasInputs)
         {
             session.AnswerPing(nowMs);
             session.Flush();
@@ -104,6 +88,7 @@ internal sealed partial class MessageRouter
         if (MeshReport.TryRead(payload, out var report) != VerifyError.None || report!.Links.Length > ReportedLinksMax)
             return false;
         session.Links = [.. report.Links];
+        router._services.Relays.Add(connection, session.Links);
         foreach (var link in session.Links)
         {
             // Invented players would push real ones out of the reputation table.
@@ -111,26 +96,6 @@ internal sealed partial class MessageRouter
                 router._services.Conduct.Heard(session.Peer, link.Peer, connection.LastReceivedMs);
         }
 
-        return true;
-    }
-
-    public static bool OnMissingPlayers(
-        MessageRouter router,
-        Connection connection,
-        Session session,
-        in Header header,
-        ReadOnlySpan<byte> payload
-    )
-    {
-        if (
-            MissingPlayers.TryRead(payload, out var missingPlayers) != VerifyError.None
-            || missingPlayers!.Handles.Length > ProtocolLimits.MissingPlayersMax
-        )
-        {
-            return false;
-        }
-
-        session.MissingPlayers = [.. missingPlayers.Handles];
         return true;
     }
 
@@ -195,7 +160,7 @@ internal sealed partial class MessageRouter
         var accused = router._sessions.Find(proof.Checkpoint.Peer);
         var penalty = conduct.Prove(proof, payload, accused?.Name, nowMs);
         if (penalty?.Step == PenaltyStep.Removal && accused is { Connection: { } theirs })
-            router._commands.TryAdd(Command.Removal(theirs, accused, conduct.TextFor(accused.Peer, nowMs)!));
+            router._commands.TryAdd(Command.Removal(theirs, accused));
         return true;
     }
 }

@@ -9,7 +9,7 @@ namespace Egregore.Authority.Routing;
 
 /// <summary>
 /// Where a client's message goes. Runs on the connection's reading thread: pings are answered and other peers' messages
-/// forwarded at once, what truth has to decide is queued for the world's loop, motion states wait for its next tick.
+/// forwarded at once, what truth has to decide is queued for the world's loop.
 /// </summary>
 internal sealed partial class MessageRouter(
     AuthorityOptions options,
@@ -20,9 +20,6 @@ internal sealed partial class MessageRouter(
     ZoneGhosts? ghosts
 ) : IConnectionHost
 {
-    /// <summary>Version of the protocol that Hello.protocol names; 0 there says nothing.</summary>
-    public const ushort ProtocolVersion = 1;
-
     private const int ComingInMs = 10_000;
 
     private const int RefusalIntervalMs = 100;
@@ -156,6 +153,7 @@ internal sealed partial class MessageRouter(
         {
             Budget.Calls => connection.Actions.TryTake(1, connection.LastReceivedMs),
             Budget.Reports => connection.Reports.TryTake(1, connection.LastReceivedMs),
+            Budget.Chat => connection.Chat.TryTake(1, connection.LastReceivedMs),
             _ => true,
         };
 
@@ -191,13 +189,13 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        if (hello.Protocol > ProtocolVersion || (hello.Game.Length > 0 && hello.Game != _gameId))
+        if (hello.Protocol is not (0 or ProtocolLimits.Version) || (hello.Game.Length > 0 && hello.Game != _gameId))
         {
-            Turn(connection, RefusalCode.VersionMismatch, $"this is {_gameId} with protocol {ProtocolVersion}");
+            Turn(connection, RefusalCode.VersionMismatch, $"this is {_gameId} with protocol {ProtocolLimits.Version}");
             return;
         }
 
-        // Its steps would be taken for cheating.
+        // It would mispredict every step.
         if (hello.Motion != 0 && hello.Motion != _game.Motion?.Fingerprint)
         {
             Turn(connection, RefusalCode.VersionMismatch, $"players of {_gameId} move by other rules now: update it");
@@ -283,14 +281,7 @@ internal sealed partial class MessageRouter(
         Refuse(connection, RefusalCode.Overloaded, sequence, Text, target);
     }
 
-    private bool IsForPeers(Kind kind) =>
-        kind switch
-        {
-            Kind.Signal or (>= Kind.PeerJoin and < Kind.Batch) => true,
-            // In a mesh world truth decides nothing, so that these can only be between peers.
-            Kind.Action or Kind.ActionResult or Kind.Subscribe or Kind.Delta => options.Authority == AuthorityMode.Mesh,
-            _ => false,
-        };
+    private static bool IsForPeers(Kind kind) => kind is Kind.Signal or (>= Kind.PeerJoin and < Kind.Batch);
 
     private void Queue(
         Connection connection,
@@ -301,7 +292,12 @@ internal sealed partial class MessageRouter(
         CommandType type
     )
     {
-        var command = Command.Message(connection, session, header.Kind, payload) with { Type = type };
+        var command = Command.Message(connection, session, header.Kind, payload) with
+        {
+            Type = type,
+            Sequence = header.Sequence,
+            ReceivedMs = connection.LastReceivedMs,
+        };
         if (_commands.TryAdd(command, wakes))
             return;
         command.Return();

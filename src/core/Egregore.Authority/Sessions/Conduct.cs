@@ -18,21 +18,18 @@ internal sealed partial class Conduct
 
     private readonly Lock _lock = new();
     private static readonly TrustOptions Trust = new();
-    private static readonly CourtOptions CourtBounds = new();
     private readonly TrustBook _trust = new(Trust);
     private readonly PenaltyBook _penalties;
     private readonly Court _court;
-    private readonly RandomSource _random;
     private readonly Dictionary<PeerId, (ulong Chain, uint End, long AtMs)> _proved = [];
     private readonly List<Incident> _incidents = [];
     private int _lastIncident;
 
-    public Conduct(AuthorityOptions options, RandomSource random)
+    public Conduct(AuthorityOptions options)
     {
-        _random = random;
         _penalties = new PenaltyBook(new PenaltyOptions { RemovalMinutes = options.RemovalMinutes });
         // Machines accuse by themselves, and a cheat can show its steps to one of them alone: that costs it nothing.
-        _court = new Court(_trust, _penalties, CourtBounds with { LapsedHours = 0 });
+        _court = new Court(_trust, _penalties, new CourtOptions { LapsedHours = 0 });
     }
 
     /// <summary>The newest incidents, the last one first.</summary>
@@ -91,16 +88,6 @@ internal sealed partial class Conduct
         }
     }
 
-    /// <summary>Truth asked a player for its steps, and found fault with them.</summary>
-    public void Examined(Session player, Offence offence, long nowMs)
-    {
-        lock (_lock)
-        {
-            IncidentOf(player.Peer, player.Name, nowMs)
-                .Add(IncidentType.Examined, $"truth has asked for its steps, and finds {TextOf(offence)}", nowMs);
-        }
-    }
-
     /// <summary>Truth suspects what it cannot prove. The operator reads it, and the player bears nothing.</summary>
     public void Suspect(Session player, Offence offence, long nowMs)
     {
@@ -109,45 +96,46 @@ internal sealed partial class Conduct
             IncidentOf(player.Peer, player.Name, nowMs).Add(IncidentType.Seen, text, nowMs);
     }
 
-    /// <summary>Records a neighbour's accusation that a player broke the rules.</summary>
+    /// <summary>Counts a vote or a report against a player. It changes no sanction and no reputation.</summary>
     /// <param name="voter">The accuser.</param>
     /// <param name="accused">The accused player.</param>
-    /// <param name="offence">The alleged offence.</param>
+    /// <param name="vote">The alleged offence, and a person's reason.</param>
     /// <param name="couldSee">All players who could see it.</param>
     /// <param name="nowMs">The host's clock.</param>
-    /// <returns>Whether the server should audit the player itself.</returns>
-    public bool Accuse(Session voter, Session accused, Offence offence, IEnumerable<PeerId> couldSee, long nowMs)
+    /// <returns><see cref="CourtStep.Seconded"/> once a third of their weight agrees.</returns>
+    public CourtStep Accuse(Session voter, Session accused, Vote vote, IEnumerable<PeerId> couldSee, long nowMs)
     {
         lock (_lock)
         {
+            var offence = (Offence)vote.Offence;
             var step = _court.Accuse(voter.Peer, accused.Peer, offence, couldSee, nowMs);
             if (step == CourtStep.Refused || _court.Find(accused.Peer, offence) is not { } round)
-                return false;
+                return CourtStep.Refused;
             var incident = IncidentOf(accused.Peer, accused.Name, nowMs);
-            var votes = round.Voted(yes: true).Count();
-            incident.Add(
-                IncidentType.Seen,
-                $"{voter.Name} sees it ({TextOf(offence)}); {votes} of {round.Count} who are near say so, with "
-                    + Percent(round.YesWeight / (double)round.Weight)
-                    + " of their weight",
-                nowMs
-            );
-            return true;
+            var tally =
+                $"{round.Voted(yes: true).Count()} of {round.Count} who are near say so, with "
+                + $"{Percent(round.YesWeight / (double)round.Weight)} of their weight";
+            // Incidents are public, and a reported player must not learn the reporter's name.
+            if (offence == Offence.Reported)
+                incident.Add(IncidentType.Reported, $"a player reports it: {vote.Reason}; {tally}", nowMs);
+            else
+                incident.Add(IncidentType.Seen, $"{voter.Name} sees it ({TextOf(offence)}); {tally}", nowMs);
+            return step;
         }
     }
 
-    /// <summary>Truth put the player back where the rules allow, while others accuse it.</summary>
-    public void Corrected(PeerId player, string reason, long nowMs)
+    /// <summary>The server has begun to show an accused or sanctioned player's true position to everybody.</summary>
+    public void Corrected(PeerId player, long nowMs)
     {
         lock (_lock)
         {
             if (Latest(player, nowMs) is { } incident && !incident.Has(IncidentType.Corrected))
-                incident.Add(IncidentType.Corrected, $"truth corrects it: {reason}", nowMs);
+                incident.Add(IncidentType.Corrected, "the server shows everybody its true position", nowMs);
         }
     }
 
     /// <summary>Truth has seen it itself, often enough to be sure.</summary>
-    public Penalty Convict(Session player, Offence offence, long nowMs, string? rule = null)
+    public Penalty Convict(Session player, Offence offence, long nowMs)
     {
         lock (_lock)
         {
@@ -155,11 +143,11 @@ internal sealed partial class Conduct
             var incident = IncidentOf(player.Peer, player.Name, nowMs);
             if (!incident.Has(IncidentType.Seen))
                 incident.Add(IncidentType.Seen, $"truth sees it ({TextOf(offence)})", nowMs);
-            return Convict(incident, offence, rule ?? TextOf(offence), nowMs);
+            return Convict(incident, offence, TextOf(offence), nowMs);
         }
     }
 
-    /// <summary>Truth looked at the player, who broke no rule. Counts once a minute.</summary>
+    /// <summary>The player has moved for another minute without a sanction.</summary>
     public void Saw(PeerId player, long nowMs)
     {
         lock (_lock)
@@ -187,11 +175,14 @@ internal sealed partial class Conduct
     }
 
     /// <summary>What a player has to bear now; null: nothing.</summary>
-    public PenaltyStep? PenaltyOf(PeerId player, long nowMs)
+    public Penalty? FindPenalty(PeerId player, long nowMs)
     {
         lock (_lock)
-            return _penalties.Find(player, nowMs)?.Step;
+            return _penalties.Find(player, nowMs);
     }
+
+    /// <summary>The step of <see cref="FindPenalty"/>.</summary>
+    public PenaltyStep? PenaltyOf(PeerId player, long nowMs) => FindPenalty(player, nowMs)?.Step;
 
     /// <summary>What a player reads who is out; null: the player may come in.</summary>
     public string? TextFor(PeerId player, long nowMs)
@@ -270,6 +261,9 @@ internal sealed partial class Conduct
     private Incident? Latest(PeerId peer, long nowMs) =>
         _incidents.FindLast(incident => incident.Peer == peer && incident.IsOpen(nowMs));
 
+    private static IncidentType TypeOf(Penalty penalty) =>
+        penalty.Step == PenaltyStep.Removal ? IncidentType.Removed : IncidentType.Penalty;
+
     private static int MinutesOf(Penalty penalty, long nowMs) => (int)((penalty.UntilMs - nowMs + 59_999) / 60_000);
 
     private static string Percent(double share) =>
@@ -293,7 +287,7 @@ internal sealed partial class Conduct
         step switch
         {
             PenaltyStep.SoftCorrection => "others do not show it",
-            PenaltyStep.TruthCorrection => "truth sees each step",
+            PenaltyStep.TruthCorrection => "others see its true position",
             PenaltyStep.NoVote => "no vote",
             _ => "removed",
         };

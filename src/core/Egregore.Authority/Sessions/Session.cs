@@ -1,3 +1,4 @@
+using Egregore.Authority.Movement;
 using Egregore.Authority.Routing;
 using Egregore.Immunity.Detectors;
 using Egregore.Wire;
@@ -9,10 +10,9 @@ namespace Egregore.Authority.Sessions;
 /// and its place in the world.
 /// </summary>
 /// <remarks>Fields below the line belong to the world's loop; the others are set by connections.</remarks>
-internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes, long openedMs, int motionRateHz = 20)
+internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
 {
     private volatile Connection? _connection;
-    private volatile ushort[]? _missingPlayers;
     private WaitingPing? _ping;
     private uint _sequence;
 
@@ -32,23 +32,11 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
         set => _connection = value;
     }
 
-    /// <summary>Holds 1.6 s of movement, and at least 32 states.</summary>
-    public MotionQueue MotionStates { get; } = new(stateBytes, Math.Max(32, motionRateHz * 8 / 5));
-
     /// <summary>Links as the peer reported them last; shown on the dashboard.</summary>
     public MeshLink[] Links { get; set; } = [];
 
     /// <summary>Round trip to the server as the peer measured it, milliseconds; 0: not yet. For display only.</summary>
     public int RttMs { get; set; }
-
-    /// <summary>
-    /// Players in sight that the peer says only the server can show; null: the loop has consumed the list.
-    /// </summary>
-    public ushort[]? MissingPlayers
-    {
-        get => _missingPlayers;
-        set => _missingPlayers = value;
-    }
 
     /// <summary>A ping that is answered with truth's next words.</summary>
     public WaitingPing Ping
@@ -88,78 +76,37 @@ internal sealed class Session(ulong id, PeerId peer, string name, int stateBytes
     /// <summary>Short id in the crowd; 0: none.</summary>
     public ushort Handle { get; set; }
 
-    /// <summary>The last accepted motion state; empty: none yet.</summary>
+    /// <summary>The newest motion state; empty in a game without motion.</summary>
     public byte[] LastState { get; set; } = [];
 
-    public uint LastTick { get; set; }
+    /// <summary>Null for a player of another zone, and in a game without motion.</summary>
+    public PlayerMotion? Motion { get; set; }
 
-    /// <summary>How many movement ticks the session may take now.</summary>
-    public TickPace Pace;
+    /// <summary>Null until it needs something from <see cref="ServerFeeds"/>.</summary>
+    public ViewerState? Viewer { get; set; }
 
-    /// <summary>Whether the connection is a new one, whose first state may come long after the last one.</summary>
-    public bool WasAway { get; set; }
-
-    /// <summary>When the last state was accepted.</summary>
-    public long AcceptedMs { get; set; }
+    /// <summary>When <see cref="LastState"/> last changed.</summary>
+    public long MovedMs { get; set; }
 
     public bool MovedSinceKept { get; set; }
-
-    /// <summary>When the peer's list of missing players expires, unless the peer sends it again.</summary>
-    public long MissingPlayersUntilMs { get; set; }
-
-    /// <summary>Until when the peer was asked for more of its movement.</summary>
-    public long LookedAtUntilMs { get; set; }
-
-    /// <summary>Until when the peer was asked for each of its steps.</summary>
-    public long WatchedUntilMs { get; set; }
-
-    /// <summary>How many of them it may send at once.</summary>
-    public int StatesTogether { get; set; }
-
-    /// <summary>What its steps look like; null: truth does not see each of them.</summary>
-    public Watch? Watch { get; set; }
 
     /// <summary>The detectors that the game's reducers feed; null: none has.</summary>
     public Watch? ActionWatch { get; set; }
 
-    /// <summary>Who checks its steps while truth does not; null: nobody yet.</summary>
-    public Witnessed? Witnessed { get; set; }
+    /// <summary>How often it has recently sent inputs from the future, and when it last did.</summary>
+    public (double Count, long CountedMs, long LastMs) Haste { get; set; }
 
-    /// <summary>Until when truth wants each step, because the player could not account for earlier ones.</summary>
-    public long SuspectUntilMs { get; set; }
-
-    /// <summary>How often it could not account for its steps since it became a suspect.</summary>
-    public int Lapses { get; set; }
-
-    /// <summary>Answers with forbidden steps that are not forgiven yet, and when the last one came.</summary>
-    public int Strikes { get; set; }
-
-    public long StrikeMs { get; set; }
-
-    /// <summary>How far its ticks are ahead of truth's clock, or behind it.</summary>
-    public TickLead Lead;
-
-    /// <summary>When one of its steps was last held against it.</summary>
-    public long DoubtedMs { get; set; }
-
-    /// <summary>Corrections that are not forgiven yet, and when the last one was.</summary>
-    public double Faults { get; set; }
-
-    public long FaultMs { get; set; }
+    /// <summary>The end of the last sanction that the game has heard of.</summary>
+    public long SanctionedUntilMs { get; set; }
 
     /// <summary>When its good conduct was last held in its favour.</summary>
     public long CreditedMs { get; set; } = openedMs;
 
-    /// <summary>When the last soft correction was sent.</summary>
-    public long CorrectedMs { get; set; }
-
-    /// <summary>Where it was put back to; null: it never was.</summary>
-    public SentCorrections? Corrections { get; set; }
-
     /// <summary>Bytes of the outbox that the crowd's budget has been charged with.</summary>
     public long ChargedBytes { get; set; }
 
-    public long RejectedStates { get; set; }
+    /// <summary>How many corrections it was sent.</summary>
+    public long Corrections { get; set; }
 
     /// <summary>When it last heard who is near; 0: not yet.</summary>
     public long LookedAroundMs { get; set; }

@@ -33,7 +33,7 @@ public enum IncidentType : byte
     /// <summary>The player's own signature proves it.</summary>
     Proved,
 
-    /// <summary>Truth put the player back.</summary>
+    /// <summary>The server shows everybody the player's true position.</summary>
     Corrected,
 
     /// <summary>The player has to bear something, and its word weighs less.</summary>
@@ -44,9 +44,6 @@ public enum IncidentType : byte
 
     /// <summary>A person reports the player, and what came of it.</summary>
     Reported,
-
-    /// <summary>Truth asked the player for its signed steps, and found fault with them.</summary>
-    Examined,
 
     /// <summary>The player objects to a penalty, and what came of it.</summary>
     Appealed,

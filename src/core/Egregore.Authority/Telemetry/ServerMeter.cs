@@ -36,15 +36,15 @@ internal static class ServerMeter
         "{message}",
         "Messages between peers for which the receiver's queue had no room"
     );
-    public static readonly Counter<long> RejectedStates = Meter.CreateCounter<long>(
-        "egregore.reflex.rejected",
-        "{state}",
-        "Motion states that broke the movement rules"
+    public static readonly Counter<long> StunDropped = Meter.CreateCounter<long>(
+        "egregore.stun.dropped",
+        "{datagram}",
+        "Datagrams on the STUN port that were malformed or over the rate limit"
     );
-    public static readonly Counter<long> Examinations = Meter.CreateCounter<long>(
-        "egregore.examinations",
-        "{request}",
-        "Requests for a player's signed steps, because attestations were missing, contradicted or accused"
+    public static readonly Counter<long> Corrections = Meter.CreateCounter<long>(
+        "egregore.motion.corrections",
+        "{correction}",
+        "Corrections of players whose prediction differed from the server's state"
     );
     public static readonly Counter<long> Proofs = Meter.CreateCounter<long>(
         "egregore.proofs",
@@ -118,6 +118,12 @@ internal static class ServerMeter
         () => Gauge(s => (long)s.BytesOutPerSecond),
         "By/s",
         "Bytes a second to clients"
+    );
+    public static readonly ObservableGauge<long> Relayed = Meter.CreateObservableGauge(
+        "egregore.relayed",
+        () => Gauge(s => s.RelayedPercent),
+        "%",
+        "The share of the traffic between players that the server relays"
     );
     public static readonly ObservableGauge<long> JournalBytes = Meter.CreateObservableGauge(
         "egregore.journal.bytes",

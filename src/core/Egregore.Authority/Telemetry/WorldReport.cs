@@ -57,8 +57,8 @@ public sealed record WorldInfo(
 /// <param name="BytesInPerSecond">Bytes from clients, framing included.</param>
 /// <param name="BytesOutPerSecond">Bytes to clients, framing included.</param>
 /// <param name="CallsPerSecond">Actions for truth.</param>
-/// <param name="StatesAccepted">Motion states accepted since start.</param>
-/// <param name="StatesRejected">Motion states refused since start.</param>
+/// <param name="MotionSteps">Players' steps that the server has computed since start.</param>
+/// <param name="MotionCorrections">Corrections sent to players since start, also for teleports and pushes.</param>
 /// <param name="CommandsWaiting">Commands that wait for the loop.</param>
 /// <param name="Transaction">The last transaction executed.</param>
 /// <param name="DurableTransaction">The last transaction in the journal.</param>
@@ -70,6 +70,8 @@ public sealed record WorldInfo(
 /// <param name="MemoryMb">Managed heap, MB.</param>
 /// <param name="Refusals">Refused messages, requests and connections since the process began, by code; codes that did
 /// not occur are left out.</param>
+/// <param name="RelayedPercent">The share of the traffic between players that the server relayed in the last full
+/// minute, over all its worlds, as clients report it.</param>
 public sealed record WorldStats(
     long TimeMs,
     double UptimeSeconds,
@@ -87,8 +89,8 @@ public sealed record WorldStats(
     double BytesInPerSecond,
     double BytesOutPerSecond,
     double CallsPerSecond,
-    long StatesAccepted,
-    long StatesRejected,
+    long MotionSteps,
+    long MotionCorrections,
     int CommandsWaiting,
     ulong Transaction,
     ulong DurableTransaction,
@@ -98,7 +100,8 @@ public sealed record WorldStats(
     long JournalFailures,
     double JournalCommitMs,
     double MemoryMb,
-    IReadOnlyList<RefusalCount> Refusals
+    IReadOnlyList<RefusalCount> Refusals,
+    int RelayedPercent
 );
 
 /// <summary>How often something was refused.</summary>
@@ -119,7 +122,7 @@ public sealed record RefusalCount(string Code, long Count);
 /// <param name="MessagesOut">Messages of this connection to the client.</param>
 /// <param name="BytesIn">Bytes of this connection from the client.</param>
 /// <param name="BytesOut">Bytes of this connection to the client.</param>
-/// <param name="RejectedStates">Its states that broke the rules.</param>
+/// <param name="Corrections">Corrections of its position that the server has sent.</param>
 public sealed record SessionInfo(
     string Peer,
     string Name,
@@ -133,7 +136,7 @@ public sealed record SessionInfo(
     long MessagesOut,
     long BytesIn,
     long BytesOut,
-    long RejectedStates
+    long Corrections
 );
 
 /// <summary>The mesh as its peers report it.</summary>

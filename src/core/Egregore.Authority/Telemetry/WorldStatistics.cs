@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Egregore.Authority.Loop;
+using Egregore.Authority.Movement;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
@@ -101,6 +102,7 @@ internal sealed class WorldStatistics
         MotionHost? crowd,
         IReadOnlyList<ZoneInfo> zones,
         int commands,
+        int relayedPercent,
         long nowMs
     )
     {
@@ -125,8 +127,8 @@ internal sealed class WorldStatistics
             (_total.BytesIn - _totalBefore.BytesIn) / seconds,
             (_total.BytesOut - _totalBefore.BytesOut) / seconds,
             (Actions - _actionsBefore) / seconds,
-            crowd?.Accepted ?? 0,
-            crowd?.Rejected ?? 0,
+            crowd?.Simulation.Steps ?? 0,
+            crowd?.Simulation.Corrections ?? 0,
             commands,
             truth.Transaction,
             truth.DurableTransaction,
@@ -136,7 +138,8 @@ internal sealed class WorldStatistics
             journal.Failures,
             journal.CommitMs,
             GC.GetTotalMemory(false) / 1e6,
-            ServerMeter.RefusalsByCode
+            ServerMeter.RefusalsByCode,
+            relayedPercent
         );
         var isLookedAt = Volatile.Read(ref _looks) > 0;
         if (isLookedAt)
@@ -144,7 +147,7 @@ internal sealed class WorldStatistics
         var infos = isLookedAt
             ? sessions
                 .All.Take(SessionsShownMax)
-                .Select(session => Describe(session, crowd))
+                .Select(session => Describe(session, crowd is { HidesPlayers: true } ? null : crowd))
                 .OrderBy(info => info.Peer, StringComparer.Ordinal)
                 .ToArray()
             : _latest!.Sessions;
@@ -171,13 +174,7 @@ internal sealed class WorldStatistics
             Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult(report);
     }
 
-    public static string NameOf(AuthorityMode authority) =>
-        authority switch
-        {
-            AuthorityMode.Server => "server",
-            AuthorityMode.Hybrid => "hybrid",
-            _ => "mesh",
-        };
+    public static string NameOf(AuthorityMode authority) => authority == AuthorityMode.Server ? "server" : "hybrid";
 
     /// <summary>
     /// Sums what connections counted; a connection that went takes its figures with it, so differences are summed.
@@ -217,7 +214,7 @@ internal sealed class WorldStatistics
             totals.MessagesOut,
             totals.BytesIn,
             totals.BytesOut,
-            session.RejectedStates
+            session.Corrections
         );
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Egregore.Authority.Movement;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World.Zones;
@@ -45,6 +46,17 @@ internal sealed class ZoneGhosts(int stateBytes)
         _relays.Enqueue((ghost.Zone, bytes.AsSpan(0, length).ToArray()));
         Woken();
         return true;
+    }
+
+    /// <summary>Passes an envelope without a target on to each zone that has a player near the border.</summary>
+    public void RelayToZones(ReadOnlySpan<byte> envelope)
+    {
+        if (_ghosts.IsEmpty || _relays.Count >= RelaysMax)
+            return;
+        var bytes = envelope.ToArray();
+        foreach (var zone in _ghosts.Select(ghost => ghost.Value.Zone).Distinct())
+            _relays.Enqueue((zone, bytes));
+        Woken();
     }
 
     /// <summary>What waits, by the zone that it is for.</summary>
@@ -97,7 +109,7 @@ internal sealed class ZoneGhosts(int stateBytes)
     }
 
     private Ghost NewGhost(PeerId peer, string name, long nowMs) =>
-        _ghosts[peer] = new Ghost(new Session(0, peer, name, stateBytes, nowMs) { Address = "" });
+        _ghosts[peer] = new Ghost(new Session(0, peer, name, nowMs) { Address = "" });
 
     /// <summary>Shows a player who is in another zone.</summary>
     private void See(PeerId peer, string name, ZoneId zone, ReadOnlySpan<byte> state, MotionHost crowd, long nowMs)

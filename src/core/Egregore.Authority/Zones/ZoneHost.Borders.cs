@@ -53,16 +53,17 @@ internal sealed partial class ZoneHost
 
     private void Relay(ReadOnlySpan<byte> bytes)
     {
-        if (
-            EnvelopeCodec.TryRead(bytes, out var envelope) != VerifyError.None
-            || _sessions.Find(envelope.Target) is not { } session
-        )
-        {
+        if (EnvelopeCodec.TryRead(bytes, out var envelope) != VerifyError.None)
             return;
+        if (envelope.Header.Kind == Kind.Chat)
+        {
+            ChatHost.Deliver(_sessions, envelope);
         }
-
-        session.Connection?.Relay(envelope, envelope.Sender);
-        session.Flush();
+        else if (_sessions.Find(envelope.Target) is { } session)
+        {
+            session.Connection?.Relay(envelope, envelope.Sender);
+            session.Flush();
+        }
     }
 
     /// <summary>Asks to be told of the neighbours that players here can see.</summary>
@@ -111,7 +112,7 @@ internal sealed partial class ZoneHost
             );
             var bodies = seen.ToArray();
             news = watch.Take([.. bodies.Select(session => session.Peer)]) is { } some ? Write(some) : null;
-            var latest = bodies.Select(session => session.AcceptedMs).Append(bodies.Length).Max();
+            var latest = bodies.Select(session => session.MovedMs).Append(bodies.Length).Max();
             if (latest != neighbour.CrowdMs || nowMs - neighbour.ToldMs >= CrowdEveryMs)
             {
                 crowd = new ZoneCrowd { Bodies = [.. bodies.Select(Write)] };

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Egregore.Authority.Movement;
 using Egregore.Authority.Sessions;
 using Egregore.Wire;
 using Egregore.World;
@@ -96,7 +97,7 @@ internal sealed partial class ZoneHost
         _moved = moved;
         _log = log;
         Ghosts = new ZoneGhosts(truth.Definition.Motion!.StateSizeBytes) { Woken = wake };
-        crowd.GhostWanted = Ghosts.Want;
+        crowd.Feeds?.GhostWanted = Ghosts.Want;
         _mail = new ZoneMessenger(truth, services.Zones, wake);
         _land = new ZoneRegions(truth, _mail, sessions, options, sideCellsMin, log);
         Load = new ZoneLoad(new LoadShedder(options.ZoneLoad, _land), _map, _mail, log);
@@ -304,7 +305,7 @@ internal sealed partial class ZoneHost
         if (position == session.Announced.Position)
             return;
         session.Announced = (nowMs, position);
-        // A slow walker needs the next announcement before it would tell its next place.
+        // The handoff should not wait for a batch.
         _crowd.Look(session.Peer, nowMs);
         Announce(session, next);
     }
@@ -344,7 +345,12 @@ internal sealed partial class ZoneHost
     {
         var session = _sessions.Find(peer);
         if (session is not null)
-            _crowd.Keep(session, _truth, nowMs);
+        {
+            // The next zone continues from the time of the stored state.
+            session.MovedSinceKept = true;
+            _crowd.Simulation.Store(session);
+        }
+
         var transaction = _truth.Depart(peer, next, nowMs);
         if (transaction == 0)
         {

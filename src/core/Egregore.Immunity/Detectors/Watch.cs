@@ -28,9 +28,6 @@ public sealed class Watch(int tickRateHz, int callsPerSecond, long nowMs)
     /// <summary>How the receiver votes when others accuse the neighbour.</summary>
     public bool IsGuilty(Offence offence) => _suspicions[(int)offence].IsStrong;
 
-    /// <summary>What the receiver says when truth asks it about the neighbour.</summary>
-    public bool IsGuiltyOfAny => Array.Exists(_suspicions, suspicion => suspicion.IsStrong);
-
     /// <summary>A state came from the neighbour itself. The rules do not judge one that comes late.</summary>
     /// <param name="tick">The state's.</param>
     /// <param name="verdict">What <see cref="IMotionRules.Check"/> says of it.</param>

@@ -43,19 +43,29 @@ internal sealed class MotionJudge(ClientCore client)
             return;
         }
 
+        var clock = new MotionClock(client.Rules.TickRateHz);
+        var serverMs = nowMs + client.TruthOffsetMs;
+        neighbour.Claim.Set(tick, client.Rules.Position(states[^size..]));
+        neighbour.Claim.LateMs += serverMs - clock.TimeOf(MotionClock.Expand(tick, clock.TickAt(serverMs)));
+        neighbour.Claim.DirectCount++;
         for (var waited = count; waited-- > 0; states = states[size..])
-            ReceiveMotion(neighbour, tick - waited, states[..size], nowMs - (waited * 1_000 / client.Rules.TickRateHz));
+        {
+            var atMs = nowMs - (waited * 1_000 / client.Rules.TickRateHz);
+            neighbour.Claim.WasRefused |= !TryAccept(neighbour, tick - waited, states[..size], atMs);
+        }
     }
 
-    private void ReceiveMotion(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs)
+    private bool TryAccept(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs)
     {
         var from = neighbour.Peer;
         neighbour.Chain.Add(tick, state);
+        var isAfterGap = tick != neighbour.HeardTick + 1;
+        neighbour.HeardTick = tick;
         if (IsBelied(neighbour, tick, nowMs))
         {
             // Truth and others say where it is, until it behaves.
             Watch(neighbour, tick, Verdict.Ignore, nowMs);
-            return;
+            return false;
         }
 
         if (!Follows(neighbour, tick))
@@ -64,14 +74,10 @@ internal sealed class MotionJudge(ClientCore client)
             if (IsOutOfReach(neighbour, state, nowMs))
             {
                 neighbour.Doubted++;
-                return;
+                return false;
             }
-
-            // Others who hear it count its ticks as it does, but what they say is no state to judge the next one by.
-            if (neighbour.Path != NeighbourPath.RelayedPosition || tick <= neighbour.Track.NewestTick)
-                neighbour.Track.Clear();
         }
-        else
+        else if (!(isAfterGap && IsWhereServerSays(neighbour, state, nowMs)))
         {
             var verdict = Judge(neighbour, tick, state, nowMs);
             switch (verdict.Kind)
@@ -83,7 +89,7 @@ internal sealed class MotionJudge(ClientCore client)
                     neighbour.LastRejection = verdict.Reason;
                     neighbour.RejectedAtMs = nowMs;
                     client.Accounts.AskForAccount(neighbour, tick, nowMs);
-                    return;
+                    return false;
                 case VerdictKind.Accept:
                     neighbour.Accepted++;
                     break;
@@ -93,13 +99,27 @@ internal sealed class MotionJudge(ClientCore client)
             }
         }
 
+        state.CopyTo(neighbour.LastAccepted);
+        (neighbour.LastAcceptedTick, neighbour.LastAcceptedMs) = (tick, nowMs);
+        neighbour.MeshAtMs = neighbour.HeardItselfMs = nowMs;
+        if (nowMs < neighbour.OverruledUntilMs)
+            return true;
+        // Snapshots carry the server's ticks, which are later than the player's own.
+        if (neighbour.Path == NeighbourPath.Truth || tick <= neighbour.Track.NewestTick)
+            neighbour.Track.Clear();
         neighbour.Know(state, nowMs);
         client.Cache.States.Set(from, state);
         neighbour.CrowdWaits = false;
         neighbour.Path = client.Mesh.IsLinked(from, LinkKind.Direct) ? NeighbourPath.Direct : NeighbourPath.Relay;
-        neighbour.MeshAtMs = neighbour.HeardItselfMs = nowMs;
         neighbour.Track.Add(tick, state, nowMs);
+        return true;
     }
+
+    /// <summary>Whether a jump is explained: the server has moved the player, and its snapshots agree.</summary>
+    private bool IsWhereServerSays(Neighbour neighbour, ReadOnlySpan<byte> state, long nowMs) =>
+        nowMs < neighbour.OverruledUntilMs
+        && neighbour.Path == NeighbourPath.Truth
+        && client.Rules.CheckAnywhere(neighbour.Known, state, client.Rules.TickRateHz).Kind != VerdictKind.Reject;
 
     /// <summary>Whether a neighbour's own word is not taken, although each step obeys the rules.</summary>
     private bool IsBelied(Neighbour neighbour, uint tick, long nowMs)
@@ -119,25 +139,25 @@ internal sealed class MotionJudge(ClientCore client)
 
     private Verdict Judge(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs)
     {
-        var track = neighbour.Track;
-        var told = tick - track.NewestTick;
+        var (last, told) = (neighbour.LastAccepted, tick - neighbour.LastAcceptedTick!.Value);
         if (neighbour.Watch?.IsGuilty(Offence.Pace) is true)
         {
             // Whose clock runs too fast comes no farther than time does.
             Watch(neighbour, tick, Verdict.Ignore, nowMs);
             // A tenth of a tick more: on clocks of whole milliseconds, honest ticks come a little early, too.
-            var passed = (uint)Math.Max(0, (((nowMs - track.NewestAtMs) * client.Rules.TickRateHz) + 100) / 1_000);
+            var passed = (uint)
+                Math.Max(0, (((nowMs - neighbour.LastAcceptedMs) * client.Rules.TickRateHz) + 100) / 1_000);
             return
                 passed == 0
-                || client.Rules.Check(track.Newest, state, (int)Math.Min(told, passed), client.Cache.Db)
+                || client.Rules.Check(last, state, (int)Math.Min(told, passed), client.Cache.Db)
                     is { Kind: VerdictKind.Reject }
                 ? Verdict.Reject("more movement than time")
                 : Verdict.Accept;
         }
 
         // The sender counts its own ticks: after a gap they reach no farther than the time that passed.
-        var ticks = (int)Math.Min(told, (uint)Math.Max(client.Rules.TickRateHz, TicksSince(neighbour, nowMs)));
-        var verdict = client.Rules.Check(track.Newest, state, ticks, client.Cache.Db);
+        var ticks = (int)Math.Min(told, (uint)TicksSince(neighbour.LastAcceptedMs, nowMs));
+        var verdict = client.Rules.Check(last, state, ticks, client.Cache.Db);
         // What the neighbour has dug or built may be on its way here.
         if (verdict.Kind != VerdictKind.Reject)
             neighbour.DoubtedSinceMs = null;
@@ -171,14 +191,8 @@ internal sealed class MotionJudge(ClientCore client)
         Report(Kind.Vote, new Vote { Peer = neighbour.Peer, Offence = (byte)offence }.ToArray());
     }
 
-    /// <summary>
-    /// Whether the state continues the track, and is not the first one, or the first after truth's frames, or one of a
-    /// life that began anew.
-    /// </summary>
-    private bool Follows(Neighbour neighbour, uint tick) =>
-        !neighbour.Track.IsEmpty
-        && neighbour.Path is not (NeighbourPath.Truth or NeighbourPath.RelayedPosition)
-        && tick > neighbour.Track.NewestTick - Math.Min(neighbour.Track.NewestTick, RestartTicks);
+    /// <summary>Whether the state continues the neighbour's own stream.</summary>
+    private static bool Follows(Neighbour neighbour, uint tick) => tick > neighbour.LastAcceptedTick;
 
     /// <summary>
     /// A state without a predecessor of the same count is checked against the last position known from the server or
@@ -188,24 +202,21 @@ internal sealed class MotionJudge(ClientCore client)
     /// </summary>
     private bool IsOutOfReach(Neighbour neighbour, ReadOnlySpan<byte> state, long nowMs) =>
         nowMs - neighbour.KnownAtMs < client.Options.NeighbourForgetMs
-        && client.Rules.Check(neighbour.Known, state, TicksSince(neighbour, nowMs), client.Cache.Db).Kind
+        && client.Rules.Check(neighbour.Known, state, TicksSince(neighbour.KnownAtMs, nowMs), client.Cache.Db).Kind
             == VerdictKind.Reject;
 
     /// <summary>The same for a place that others tell, which is rounded: a body may seem to touch a wall.</summary>
     public bool IsFarOff(Neighbour neighbour, ReadOnlySpan<byte> state, long nowMs) =>
         nowMs - neighbour.KnownAtMs < client.Options.NeighbourForgetMs
-        && client.Rules.CheckAnywhere(neighbour.Known, state, TicksSince(neighbour, nowMs)).Kind == VerdictKind.Reject;
+        && client.Rules.CheckAnywhere(neighbour.Known, state, TicksSince(neighbour.KnownAtMs, nowMs)).Kind
+            == VerdictKind.Reject;
 
     /// <summary>
     /// Ticks since the neighbour's whereabouts were known, with two seconds for the way there and for frames that come
     /// once a second.
     /// </summary>
-    private int TicksSince(Neighbour neighbour, long nowMs) =>
-        (int)(
-            (Math.Clamp(nowMs - (neighbour.KnownAtMs ?? nowMs), 0, ReachMsMax) + 2_000)
-            * client.Rules.TickRateHz
-            / 1_000
-        );
+    private int TicksSince(long? knownAtMs, long nowMs) =>
+        (int)((Math.Clamp(nowMs - (knownAtMs ?? nowMs), 0, ReachMsMax) + 2_000) * client.Rules.TickRateHz / 1_000);
 
     /// <summary>Sends what a neighbour can provoke, within a rate that leaves the player's allowance alone.</summary>
     public void SendReport(Kind kind, ReadOnlySpan<byte> message)
@@ -240,28 +251,13 @@ internal sealed class MotionJudge(ClientCore client)
             return false;
         }
 
-        Testify(peer, reason, isInnocent: false);
+        var report = new Vote
+        {
+            Peer = peer,
+            Offence = (byte)Offence.Reported,
+            Reason = reason,
+        };
+        client.Server.Send(Kind.Vote, report.ToArray());
         return true;
     }
-
-    /// <summary>
-    /// Truth asks about a player. Without a direct link, this machine has seen nothing and says nothing.
-    /// </summary>
-    public void Asked(in VoteView question)
-    {
-        if (client.Nearby.Find(question.Peer)?.Watch is { } watch)
-            Testify(question.Peer, "", !watch.IsGuiltyOfAny);
-    }
-
-    private void Testify(PeerId peer, string reason, bool isInnocent) =>
-        client.Server.Send(
-            Kind.Vote,
-            new Vote
-            {
-                Peer = peer,
-                Offence = (byte)Offence.Reported,
-                Reason = reason,
-                IsInnocent = isInnocent,
-            }.ToArray()
-        );
 }

@@ -15,42 +15,34 @@ internal sealed class SignedAccounts(ClientCore client)
     private const int AskersMax = 16;
 
     private readonly List<(PeerId Peer, uint Tick)> _askers = [];
-    private ulong _chain = (ulong)client.NowMs;
-    private SignedPast? _pastBefore;
     private long _signedMs;
 
     public CryptoQueue Crypto { get; } = new(client, client.Options.CryptoPendingMax);
 
-    /// <summary>This player's states since it was last teleported.</summary>
+    /// <summary>The states that this player has shown.</summary>
     public SignedPast Past { get; private set; } = new(client.Self, (ulong)client.NowMs, client.Rules);
 
-    /// <summary>The player was put somewhere else. It still answers for what it did before.</summary>
-    public void BeginChain()
-    {
-        SignCheckpoint();
-        _pastBefore = Past;
-        Past = new SignedPast(client.Self, ++_chain, client.Rules);
-    }
+    /// <summary>A chain's ticks only rise, so earlier ticks need a new one.</summary>
+    public void BeginChain() => Past = new(client.Self, (ulong)client.NowMs, client.Rules);
 
-    private void SignCheckpoint()
+    /// <summary>Signs the states since the last checkpoint. A gap in the ticks needs that first.</summary>
+    public void SignCheckpoint()
     {
-        var past = Past;
-        if (!Crypto.CanSign || !past.TryCheckpoint(out var checkpoint))
+        if (!Crypto.CanSign || !Past.TryCheckpoint(out var checkpoint))
             return;
         Span<byte> bytes = stackalloc byte[ChainCheckpoint.SigningBytes];
         checkpoint.WriteSigningBytes(bytes);
-        Crypto.Sign(bytes, signature => CheckpointSigned(past, checkpoint, signature.Span));
+        Crypto.Sign(bytes, signature => CheckpointSigned(checkpoint, signature.Span));
     }
 
-    private void CheckpointSigned(SignedPast past, in ChainCheckpoint checkpoint, ReadOnlySpan<byte> signature)
+    private void CheckpointSigned(in ChainCheckpoint checkpoint, ReadOnlySpan<byte> signature)
     {
         if (signature.Length != EnvelopeCodec.SignatureBytes)
             return;
         var table = new byte[ChainCheckpoint.TableBytesMax];
         var length = checkpoint.WriteTable(table, signature, client.PublicKey.Span);
-        past.Sign(checkpoint, table.AsMemory(0, length));
+        Past.Sign(checkpoint, table.AsMemory(0, length));
         client.Mesh.SendToAll(Kind.Checkpoint, checkpoint.First, table.AsSpan(0, length), Reliability.Reliable);
-        client.Witness.TellWitnesses(past.Find(checkpoint.First));
     }
 
     /// <summary>Signs what is due, and answers waiting requests as soon as their ticks are signed.</summary>
@@ -59,7 +51,7 @@ internal sealed class SignedAccounts(ClientCore client)
         for (var i = _askers.Count - 1; i >= 0; i--)
         {
             (var peer, var tick) = _askers[i];
-            if ((Past.Find(tick) ?? _pastBefore?.Find(tick)) is not { } account)
+            if (Past.Find(tick) is not { } account)
                 continue;
             _askers.RemoveAt(i);
             client.Mesh.Send(peer, Kind.Account, tick, account.ToArray(), Reliability.Reliable);
@@ -147,7 +139,7 @@ internal sealed class SignedAccounts(ClientCore client)
     }
 
     /// <summary>A proof goes on to truth as it is, at this player's expense: it may have no padding.</summary>
-    public static bool TryReadAccount(ReadOnlySpan<byte> payload, out AccusationView account) =>
+    private static bool TryReadAccount(ReadOnlySpan<byte> payload, out AccusationView account) =>
         AccusationView.TryRead(payload, out account) == VerifyError.None
         && payload.Length - account.States.Length <= 2 * ChainCheckpoint.TableBytesMax;
 
@@ -201,7 +193,7 @@ internal sealed class SignedAccounts(ClientCore client)
     }
 
     /// <summary>Has the host verify a checkpoint's signature, unless too many wait for that.</summary>
-    public void Verify(in ChainCheckpoint checkpoint, in CheckpointView signed, Action<bool> then)
+    private void Verify(in ChainCheckpoint checkpoint, in CheckpointView signed, Action<bool> then)
     {
         if (!Crypto.CanVerify)
         {

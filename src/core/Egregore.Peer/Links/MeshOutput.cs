@@ -21,6 +21,8 @@ internal sealed class MeshOutput(ClientCore client) : IMeshOutput
             client.Relay.Send(peer, envelope);
     }
 
+    public bool MayConnect(PeerId peer) => client.Permissions.Allows(peer);
+
     public void Connect(PeerId peer)
     {
         // A client with other links hears of the peer through them until the direct link is open.
@@ -133,8 +135,6 @@ internal sealed class MeshOutput(ClientCore client) : IMeshOutput
             client.Signalling.ReceiveRoutedSignal(sender, payload, view.Signature);
         else if (kind == Kind.ContentShare)
             client.Modules.ReceiveRouted(sender, payload);
-        else if (kind == Kind.Account)
-            client.Witness.Witness(sender, payload, client.NowMs);
         else
             client.Stats.UnexpectedKinds++;
     }

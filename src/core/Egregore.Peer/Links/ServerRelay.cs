@@ -63,7 +63,7 @@ internal sealed class ServerRelay(ClientCore client)
     public void Receive(in EnvelopeView view, ReadOnlySpan<byte> raw, long nowMs)
     {
         var from = view.Sender;
-        if (!Guard.Admits(from, view.Payload.Length, nowMs))
+        if (!client.Permissions.HasMesh || !Guard.Admits(from, view.Payload.Length, nowMs))
         {
             client.Stats.RelayedRefused++;
             return;

@@ -135,7 +135,11 @@ internal sealed class Signalling(ClientCore client, uint firstConnection)
         // Our own dial and an answer to theirs may meet: the one that is under way stands.
         if (_attempts.ContainsKey(peer))
             return;
-        if (client.Nearby.IsRemoved(peer) || UnderWay(fromOthers: false) >= client.Options.AttemptsMax)
+        if (
+            !MayLink(peer)
+            || client.Nearby.IsRemoved(peer)
+            || UnderWay(fromOthers: false) >= client.Options.AttemptsMax
+        )
         {
             // The mesh is told after this call, not inside it, and tries again later.
             client.Stats.AttemptsRefused++;
@@ -150,6 +154,17 @@ internal sealed class Signalling(ClientCore client, uint firstConnection)
         _attempts[peer] = attempt;
         client.Host.Dial(peer, attempt.Connection);
     }
+
+    /// <summary>The server has introduced a peer. An earlier offer may have gone to its last connection.</summary>
+    public void OnIntroduced(PeerId peer)
+    {
+        if (_attempts.GetValueOrDefault(peer) is { Offering: true, Open: false })
+            HangUp(peer);
+        if (!_attempts.ContainsKey(peer))
+            client.Mesh.ForgetAttempts(peer);
+    }
+
+    private bool MayLink(PeerId peer) => client.Permissions.CanConnect && client.Permissions.Allows(peer);
 
     /// <summary>
     /// Attempts that are not open; all, or those that others began. The table is small: open links are bounded by the
@@ -203,6 +218,11 @@ internal sealed class Signalling(ClientCore client, uint firstConnection)
         _attempts.TryGetValue(from, out var attempt);
         switch (signal.Type)
         {
+            case SignalType.Offer when !MayLink(from):
+                // The server may introduce the two at different moments. A bye lets the other side try again soon.
+                client.Stats.OffersForbidden++;
+                SendSignal(from, new Signal { Type = SignalType.Bye, Connection = signal.Connection }, byTruth, nowMs);
+                return;
             case SignalType.Offer:
                 // Glare: when both offer, the offer of the lower id stands.
                 if (attempt is { Offering: true, Open: false } && MeshNode.OffersFirst(client.Self, from))
@@ -353,9 +373,10 @@ internal sealed class Signalling(ClientCore client, uint firstConnection)
     public bool Meet(ReadOnlySpan<byte> code)
     {
         var peer = code.Length is >= PeerId.SizeBytes and <= MeetingCodeBytesMax ? PeerId.Read(code) : client.Self;
-        if (peer == client.Self || peer.IsNone || IsDirect(peer))
+        if (peer == client.Self || peer.IsNone || IsDirect(peer) || !client.Permissions.CanConnect)
             return false;
         _meets = peer;
+        client.Permissions.Introduce(peer);
         if (code.Length == PeerId.SizeBytes)
         {
             HangUp(peer);

@@ -96,6 +96,7 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
     {
         var body = Pack(message);
         return body.Length + EnvelopeBytes <= client.Options.Mesh.GossipBodyBytesMax
+            && client.Permissions.HasMesh
             && client.Modules.Speakers.MaySpeak(client.NowMs)
             && client.Mesh.Publish(ClientModules.Topic, body, client.NowMs) is SendResult.Sent or SendResult.NoLink;
     }

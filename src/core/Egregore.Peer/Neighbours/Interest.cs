@@ -32,7 +32,7 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
         LoseSight(nowMs);
         _handles.Clear();
         foreach (var neighbour in client.Nearby.All)
-            neighbour.Handle = 0;
+            (neighbour.Handle, neighbour.OverruledUntilMs) = (0, 0);
     }
 
     /// <summary>Applies the server's list of players who have come into range or left it.</summary>
@@ -62,12 +62,14 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
             client.Nearby.Admit(one.Peer);
             if (client.Nearby.Meet(one.Peer, nowMs) is not { } neighbour)
                 break;
+            client.Signalling.OnIntroduced(one.Peer);
             neighbour.Name = one.Name;
             neighbour.Handle = one.Handle;
             neighbour.IsInSight = one.Handle != 0;
             neighbour.SightedMs = nowMs;
             Introduced(neighbour, one, nowMs);
-            if (client.Server.Authority != AuthorityMode.Server)
+            client.Permissions.Introduce(one.Peer);
+            if (client.Permissions.HasMesh)
                 client.Mesh.AddKnownPeer(one.Peer, one.Name, new MeshPosition(one.X, one.Y, one.Z), nowMs);
         }
     }
@@ -78,6 +80,15 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
     /// </summary>
     private void Introduced(Neighbour neighbour, in Wire.Neighbour introduction, long nowMs)
     {
+        // All players have the same state, so a game without motion needs neither a link nor a snapshot to show them.
+        if (client.Rules is Still)
+        {
+            neighbour.Know(_crowdState, nowMs);
+            neighbour.CrowdWaits = true;
+            ShowCrowdState(neighbour, nowMs);
+            return;
+        }
+
         if (client.Rules is not IStateCompression || introduction is { X: 0, Y: 0, Z: 0 })
         {
             neighbour.KnowNothing();
@@ -123,18 +134,28 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
     /// </summary>
     private void ShowCrowdState(Neighbour neighbour, long nowMs)
     {
-        if (!neighbour.CrowdWaits || nowMs - neighbour.MeshAtMs < NeighbourTable.PeersYieldMs)
+        var isOverruled = nowMs < neighbour.OverruledUntilMs;
+        if (!neighbour.CrowdWaits || (!isOverruled && nowMs - neighbour.MeshAtMs < NeighbourTable.PeersYieldMs))
             return;
         neighbour.CrowdWaits = false;
-        if (neighbour.Path != NeighbourPath.Truth)
+        if (!isOverruled)
+            neighbour.LastAcceptedTick = null;
+        if (neighbour.Path != NeighbourPath.Truth || neighbour.CrowdTick < neighbour.Track.NewestTick)
         {
-            // Truth counts its own ticks, the peer its own: the playback starts anew.
+            // The ticks were the peer's, or their low bits have wrapped: the playback starts anew.
             neighbour.Track.Clear();
             neighbour.Path = NeighbourPath.Truth;
         }
 
         neighbour.Track.Add(neighbour.CrowdTick, neighbour.Known, nowMs);
         client.Cache.States.Set(neighbour.Peer, neighbour.Known);
+    }
+
+    /// <summary>The server's position of a player wins over the mesh for a time.</summary>
+    public void OnServerFeed(in ServerFeedView feed, long nowMs)
+    {
+        if (FindByHandle(feed.Handle) is { } neighbour)
+            neighbour.OverruledUntilMs = nowMs + feed.Ms;
     }
 
     /// <summary>
@@ -174,26 +195,30 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
     /// </summary>
     public void AskForMissingPlayers(long nowMs)
     {
-        if (!client.Server.IsLive || client.Server.Authority == AuthorityMode.Server)
+        if (!client.Server.IsLive || client.Server.Authority == AuthorityMode.Server || client.Rules is Still)
             return;
         _missingPlayers.Clear();
+        var isUrgent = false;
         foreach (var neighbour in client.Nearby.All)
         {
+            // A player who was heard itself has fallen silent. Relayed positions have longer gaps.
+            var wasHeard = neighbour.MeshAtMs == neighbour.HeardItselfMs && neighbour.MeshAtMs > neighbour.SightedMs;
+            var silentMs = nowMs - Math.Max(neighbour.MeshAtMs, neighbour.SightedMs);
             if (
                 neighbour.IsInSight
-                && nowMs - Math.Max(neighbour.MeshAtMs, neighbour.SightedMs) > MissingPlayersAfterMs
+                && silentMs > (wasHeard ? NeighbourTable.PeersYieldMs : MissingPlayersAfterMs)
                 && _missingPlayers.Count < ProtocolLimits.MissingPlayersMax
             )
             {
                 _missingPlayers.Add(neighbour.Handle);
+                isUrgent |= neighbour.Path is NeighbourPath.Direct or NeighbourPath.Relay && !neighbour.Track.IsEmpty;
             }
         }
 
         if (_missingPlayers.Count == 0 && _missingPlayersTold == 0)
             return;
-        // A few more or less can wait; a whole crowd cannot, and truth need not go on for nobody.
-        var isUrgent =
-            _missingPlayers.Count == 0 || _missingPlayers.Count > MissingPlayersFew + (2 * _missingPlayersTold);
+        // A few more or less can wait; a whole crowd cannot, and the server need not go on for nobody.
+        isUrgent |= _missingPlayers.Count == 0 || _missingPlayers.Count > MissingPlayersFew + (2 * _missingPlayersTold);
         if (!isUrgent && nowMs - _missingPlayersAtMs < MissingPlayersAgainMs)
             return;
         _missingPlayersTold = _missingPlayers.Count;

@@ -31,6 +31,7 @@ public sealed class Neighbour
         Track = new MotionTrack(stateBytes, tickMs);
         Chain = new ChainVerifier(peer, stateBytesMax: stateBytes);
         _known = new byte[stateBytes];
+        LastAccepted = new byte[stateBytes];
     }
 
     /// <summary>Who.</summary>
@@ -168,6 +169,28 @@ public sealed class Neighbour
 
     /// <summary>That frame's tick.</summary>
     internal uint CrowdTick { get; set; }
+
+    /// <summary>Until this time, the server's snapshots are drawn instead of what the mesh says.</summary>
+    internal long OverruledUntilMs { get; set; }
+
+    /// <summary>The newest of its own states that the rules accepted. The next one is validated against it.</summary>
+    internal byte[] LastAccepted { get; }
+
+    /// <summary>That state's tick; null if there is none, or if others have said where it is since.</summary>
+    internal uint? LastAcceptedTick { get; set; }
+
+    internal long LastAcceptedMs { get; set; }
+
+    /// <summary>The tick of its newest own state, accepted or not.</summary>
+    internal uint HeardTick { get; set; }
+
+    /// <summary>Null until it is drawn.</summary>
+    internal Interpolation? Interpolation { get; set; }
+
+    /// <summary>Where it was drawn last, and when.</summary>
+    internal (ShownPosition Place, double AtMs) Drawn { get; set; }
+
+    internal MeshClaim Claim;
 
     internal RttWindow Direct;
 

@@ -15,6 +15,7 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
     private const int TickBytes = sizeof(uint);
     private const int FreshMs = 1_000;
     private const int DisputeMs = 30_000;
+    private const int RelayedUnitsMax = 2_000;
 
     /// <summary>Digests round places by less than this, in 1/256 block.</summary>
     private const int Rounding = 64;
@@ -118,6 +119,24 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
                 continue;
             }
 
+            // Receipts name positions modulo 4,096 units.
+            if (
+                !place.IsWithin(
+                    RelayedUnitsMax * 256,
+                    new Position(client.Mesh.Position.X, client.Mesh.Position.Y, client.Mesh.Position.Z)
+                )
+            )
+            {
+                continue;
+            }
+            if (nowMs < neighbour.OverruledUntilMs)
+            {
+                // Receipts extend the server's feed for as long as the mesh is wrong or slow.
+                if (neighbour.Claim.DirectCount == 0 && (!neighbour.Claim.IsNew || tick > neighbour.Claim.Tick))
+                    neighbour.Claim.Set(tick, place);
+                continue;
+            }
+
             crowd.Unpack(place, record.Look[TickBytes..], _crowdState);
             if (!IsDisputed(neighbour, tick, nowMs) && TryTakeRelayedPosition(neighbour, tick, nowMs))
                 client.Mesh.HeardOf(neighbour.Peer, from, new MeshPosition(place.X, place.Y, place.Z));
@@ -204,6 +223,9 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
         neighbour.HeardAtMs = neighbour.MeshAtMs = nowMs;
         neighbour.CrowdWaits = false;
         neighbour.Path = NeighbourPath.RelayedPosition;
+        neighbour.LastAcceptedTick = null;
+        neighbour.Claim = default;
+        neighbour.Claim.Set(tick, client.Rules.Position(_crowdState));
         track.Add(tick, _crowdState, nowMs);
         client.Cache.States.Set(neighbour.Peer, _crowdState);
         return true;

@@ -55,6 +55,7 @@ internal sealed class RequestPacer(ClientCore client)
             && client.Cache.NextToSend(_callsPerSecond, ref _callRate, ref _callBytes, nowMs) is { } action
         )
         {
+            client.Inputs.Flush();
             client.Server.Send(Kind.Action, action.ToArray());
         }
     }

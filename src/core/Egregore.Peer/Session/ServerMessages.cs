@@ -34,14 +34,16 @@ internal sealed class ServerMessages(ClientCore client)
     {
         client.Server.OnMessage();
         // The server stamps a relayed message with its sender.
-        if (view.HasSender && view.Sender != client.Self)
+        if (view.Header.Kind == Kind.Chat)
+            client.Chat.Hear(view.Sender, view.Payload);
+        else if (view.HasSender && view.Sender != client.Self)
             client.Relay.Receive(view, raw, nowMs);
-        else if (!TryDispatch(view.Header.Kind, view.Payload, nowMs))
+        else if (!TryDispatch(view.Header.Kind, view.Header.Sequence, view.Payload, nowMs))
             client.Stats.TruthRefused++;
     }
 
     /// <summary>Returns false if the message is malformed or of an unknown kind.</summary>
-    private bool TryDispatch(Kind kind, ReadOnlySpan<byte> payload, long nowMs)
+    private bool TryDispatch(Kind kind, uint sequence, ReadOnlySpan<byte> payload, long nowMs)
     {
         const VerifyError Ok = VerifyError.None;
         switch (kind)
@@ -67,28 +69,25 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.Neighbours when Neighbours.TryRead(payload, out var near) == Ok:
                 client.Interest.OnNeighbours(near!, nowMs);
                 return true;
+            case Kind.Introductions when Neighbours.TryRead(payload, out var distant) == Ok:
+                client.Permissions.OnIntroductions(distant!);
+                return true;
             case Kind.IceServers when IceServers.TryRead(payload, out var ice) == Ok:
                 client.RaiseIceServers(ice!);
                 return true;
             case Kind.Motion when payload.Length == client.Rules.StateSizeBytes:
-                client.OnCorrection(payload);
+                client.OnCorrection(sequence, payload);
                 return true;
             case Kind.Module when ModuleMessageView.TryRead(payload, out var message) == Ok:
                 client.Modules.ReceiveFromServer(message);
                 return true;
             case Kind.Trust:
                 return client.Modules.ReceiveTrust(payload) == Ok;
-            case Kind.Attend when AttendView.TryRead(payload, out var wish) == Ok:
-                client.Motion.Attended(wish);
+            case Kind.InputMode when InputModeView.TryRead(payload, out var mode) == Ok:
+                client.Inputs.SetMode(mode);
                 return true;
-            case Kind.Witnesses when Witnesses.TryRead(payload, out var drawn) == Ok:
-                client.Witness.SetWitnesses(drawn);
-                return true;
-            case Kind.AccountRequest when AccountRequestView.TryRead(payload, out var request) == Ok:
-                client.Witness.Examined(request.Tick);
-                return true;
-            case Kind.Vote when VoteView.TryRead(payload, out var question) == Ok:
-                client.Judge.Asked(question);
+            case Kind.ServerFeed when ServerFeedView.TryRead(payload, out var feed) == Ok:
+                client.Interest.OnServerFeed(feed, nowMs);
                 return true;
             default:
                 return false;

@@ -11,12 +11,20 @@ internal sealed class ServerSession(ClientCore client)
     /// <summary>At most this much of the time between two ticks counts as silence, in milliseconds.</summary>
     private const int ListenMsMax = 1_000;
 
+    /// <summary>With each ping, the fastest earlier one counts as this much slower, in milliseconds.</summary>
+    private const int RttAgeingMs = 2;
+
+    /// <summary>The estimate of the server's clock is never further ahead than this, in milliseconds.</summary>
+    private const int OneWayMsMax = 250;
+
+    private long _leastRttMs;
     private uint _sequence;
     private uint _ping;
     private long _pingAtMs;
     private long _listenedAtMs;
     private long _silenceMs;
     private bool _isPingOpen;
+    private bool _isClockInDoubt;
 
     // The last message, if it was a refusal: the server gives its reason before it closes.
     private Refusal? _lastWord;
@@ -69,7 +77,7 @@ internal sealed class ServerSession(ClientCore client)
         var hello = new Hello
         {
             Ticket = ticket,
-            Protocol = 1,
+            Protocol = ProtocolLimits.Version,
             Game = $"{client.World.Name}/{client.World.Version}",
             Session = Id,
             LastTransaction = client.Cache.Transaction,
@@ -115,7 +123,11 @@ internal sealed class ServerSession(ClientCore client)
         Id = welcome.Session;
         Authority = welcome.Authority;
         Seed = welcome.Seed;
-        client.Mesh.TimeOffsetMs = (long)welcome.Time - nowMs;
+        // The message took an unknown time, so an earlier estimate is better unless this is another clock.
+        var offsetMs = (long)welcome.Time - nowMs;
+        if (!client.Player.HasBegun || offsetMs > client.TruthOffsetMs || offsetMs < client.TruthOffsetMs - 1_000)
+            client.Mesh.TimeOffsetMs = offsetMs;
+        _leastRttMs = long.MaxValue / 2;
         _pingAtMs = 0;
         return isSameSession;
     }
@@ -164,14 +176,21 @@ internal sealed class ServerSession(ClientCore client)
             return;
         var rtt = Math.Max(0, nowMs - (long)pong.Sent - pong.WaitedMs);
         RttMs = RttMs < 0 ? rtt : RttMs + ((rtt - RttMs) / 4);
-        client.Mesh.TimeOffsetMs = (long)pong.Received - (long)pong.Sent - (rtt / 2);
+        // The server's clock lies in an interval as wide as the round trip. A slow answer only confirms the estimate.
+        var most = (long)pong.Received - (long)pong.Sent;
+        _isClockInDoubt |= _leastRttMs > 2 * OneWayMsMax && rtt > 2 * OneWayMsMax;
+        _leastRttMs = Math.Min(rtt, _leastRttMs + RttAgeingMs);
+        client.Mesh.TimeOffsetMs =
+            rtt == _leastRttMs
+                ? most - rtt + Math.Min(rtt / 2, OneWayMsMax)
+                : Math.Clamp(client.TruthOffsetMs, most - rtt, most);
     }
 
     public void Leave(bool mayReturn)
     {
         if (IsLive)
         {
-            client.Motion.SendLast();
+            client.Inputs.Flush();
             Send(Kind.PeerLeave, new PeerLeave { Peer = client.Self, Reason = mayReturn ? "reload" : "" }.ToArray());
         }
 
@@ -196,18 +215,24 @@ internal sealed class ServerSession(ClientCore client)
         _listenedAtMs = nowMs;
     }
 
-    /// <summary>Pings if the player's movement has not caused a ping for too long.</summary>
+    /// <summary>Pings first after a welcome, and if the host has not advanced the player for too long.</summary>
     public void PingIfIdle(long nowMs)
     {
-        if (nowMs - _pingAtMs >= client.Options.PingMs + client.Options.PlaceMs)
+        if (IsLive && nowMs - _pingAtMs >= client.Options.PingMs + ProtocolLimits.BatchMs)
             Ping(nowMs);
     }
 
-    /// <summary>Pings if a ping is due. Periodic reports go with it, so the server handles them together.</summary>
+    /// <summary>Whether a ping is due with the batch of this second. No two seconds are quite as long.</summary>
+    public bool IsPingDue(long nowMs) =>
+        _isClockInDoubt || nowMs - _pingAtMs >= client.Options.PingMs - (ProtocolLimits.BatchMs / 2);
+
+    /// <summary>A wrong estimate of the server's clock makes inputs late, so the next second checks it.</summary>
+    public void DoubtClock() => _isClockInDoubt = true;
+
+    /// <summary>Periodic reports go with the ping, so the server handles them together.</summary>
     public void Ping(long nowMs)
     {
-        if (!IsLive || !MotionSender.IsDue(_pingAtMs, client.Options.PingMs, nowMs))
-            return;
+        _isClockInDoubt = false;
         _pingAtMs = nowMs;
         _isPingOpen = true;
         var ping = new Ping
@@ -217,7 +242,6 @@ internal sealed class ServerSession(ClientCore client)
             RttMs = WireRttMs,
         };
         Send(Kind.Ping, ping.ToArray());
-        client.Witness.OnPing();
         if (Authority != AuthorityMode.Server)
             client.Probes.ReportLinks(nowMs);
         client.Modules.RenewTrust();

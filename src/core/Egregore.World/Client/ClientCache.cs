@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.ComponentModel;
 using Egregore.Wire;
 
@@ -156,7 +157,12 @@ public sealed class ClientCache
 
     /// <summary>The same for arguments that are bytes already.</summary>
     /// <exception cref="ArgumentException">No such reducer, or these are not its arguments.</exception>
-    public ActionRequest? Act(ReducerCall call, long worldTimeMs, uint tick = 0)
+    public ActionRequest? Act(
+        ReducerCall call,
+        long worldTimeMs,
+        uint tick = 0,
+        ImmutableArray<SeenPlayer> seen = default
+    )
     {
         var definition = Db.Definition.FindReducer(call.Reducer);
         var arguments = definition?.ReadArguments(call.Arguments.Span);
@@ -165,7 +171,7 @@ public sealed class ClientCache
         {
             throw new ArgumentException($"No reducer {call.Reducer} with such arguments.", nameof(call));
         }
-        return Begin(definition, arguments, call.Arguments, worldTimeMs, tick);
+        return Begin(definition, arguments, call.Arguments, worldTimeMs, tick, seen);
     }
 
     private ActionRequest? Begin(
@@ -173,7 +179,8 @@ public sealed class ClientCache
         object? arguments,
         ReadOnlyMemory<byte> bytes,
         long worldTimeMs,
-        uint tick
+        uint tick,
+        ImmutableArray<SeenPlayer> seen = default
     )
     {
         if (_pending.Count >= _options.PendingMax)
@@ -186,8 +193,8 @@ public sealed class ClientCache
             Request = ++_request,
             Reducer = definition.Name,
             Arguments = bytes,
-            State = States.Find(_self).ToArray(),
             Tick = tick,
+            Seen = seen.IsDefault ? [] : seen,
         };
         var action = new PendingAction(request, definition, arguments);
         _pending.Add(action);

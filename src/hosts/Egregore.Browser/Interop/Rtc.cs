@@ -16,9 +16,16 @@ public static partial class Rtc
 
     /// <summary>
     /// ICE servers for links made from now on, separated by line feeds, and the user of the TURN servers among them.
+    /// A STUN port other than 0 adds the host of the WebSocket. Once links are relay-only, they stay so.
     /// </summary>
     [JSImport("rtcConfigure", Edge.Module)]
-    public static partial void Configure(string urls, string turnUsername, string turnPassword);
+    public static partial void Configure(
+        string urls,
+        string turnUsername,
+        string turnPassword,
+        int stunPort,
+        bool relayOnly
+    );
 
     /// <summary>Dials; gives the link's index, -1 when there are too many links or no WebRTC.</summary>
     [JSImport("rtcOffer", Edge.Module)]

@@ -45,7 +45,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         IClientCoreHost transport = host;
         if (hooks is not null)
         {
-            (_motion, transport) = hooks.Wrap(_motion, host, nowMs);
+            (_motion, transport) = hooks.Wrap(_motion, host, key.Peer, nowMs);
             world = world.With(_motion);
         }
 
@@ -60,23 +60,14 @@ internal sealed class BotPlayer : IAsyncDisposable
             nowMs
         );
         host.ClientCore = ClientCore;
-        _own = new OwnMotion(_motion, ClientCore);
+        _own = ClientCore.Player;
         _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
         ClientCore.IceServersTold += host.UseIce;
-        ClientCore.Welcomed += welcome =>
-        {
-            if (!_own.HasBegun)
-                _own.Begin(welcome.State.Span);
-        };
-        ClientCore.Corrected += state => _own.Begin(state.Span);
     }
 
     public NativeHost Host { get; }
 
     public ClientCore ClientCore { get; }
-
-    /// <summary>Shows it another player, as a page would.</summary>
-    public Interpolation Show(Peer.Neighbour neighbour) => new(_motion, neighbour.Track, ClientCore.Cache.Db);
 
     /// <summary>One movement tick.</summary>
     public void Step(long nowMs)
@@ -85,7 +76,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         ClientCore.Tick(nowMs);
         if (_own.HasBegun)
         {
-            _rows.Follow(_motion.Position(_own.Now));
+            _rows.Follow(_own.Position);
             if (_rows.AreHere && _bot.Step(ClientCore.Cache.Db, _own.Now, _input) is { } call && _asks)
             {
                 ClientCore.Act(call, nowMs);

@@ -1,4 +1,5 @@
 using Egregore.Peer;
+using Egregore.Wire;
 
 namespace Egregore.Cli.Bots;
 
@@ -9,7 +10,7 @@ internal interface IBotHooks
     bool RepeatsCalls { get; }
 
     /// <summary>Replaces the bot's motion and transport. Called once, before the other members.</summary>
-    (IMotion Motion, IClientCoreHost Host) Wrap(IMotion motion, IClientCoreHost host, long nowMs);
+    (IMotion Motion, IClientCoreHost Host) Wrap(IMotion motion, IClientCoreHost host, PeerId self, long nowMs);
 
     /// <summary>The time up to which the bot's motion advances.</summary>
     long MotionTimeMs(long nowMs);

@@ -1,6 +1,4 @@
-using Egregore.Peer;
 using Egregore.Wire;
-using Neighbour = Egregore.Peer.Neighbour;
 
 namespace Egregore.Cli.Bots;
 
@@ -10,7 +8,6 @@ internal sealed class Onlooker(BotPlayer bot)
     private const int Nearest = 10;
     private const double Unit = 256;
 
-    private readonly Dictionary<Neighbour, Interpolation> _shown = [];
     private readonly List<(double Distance, double Off)> _offs = [];
 
     /// <summary>Draws everybody once.</summary>
@@ -25,9 +22,7 @@ internal sealed class Onlooker(BotPlayer bot)
         {
             if (!others.TryGetValue(neighbour.Peer, out var other))
                 continue;
-            if (!_shown.TryGetValue(neighbour, out var playback))
-                _shown[neighbour] = playback = bot.Show(neighbour);
-            if (playback.TryShow(nowMs, bot.ClientCore.LagMs(neighbour), out var place, out _))
+            if (bot.ClientCore.TryShow(neighbour, nowMs, out var place, out _))
             {
                 var there = other.Place(nowMs);
                 _offs.Add(((there - bot.Place(nowMs)).Length, (place - there).Length / Unit));

@@ -21,8 +21,10 @@ internal static class ServeFlags
         Lan,
         new("--data", "DataFolder", "The folder for journals and keys"),
         new("--world", "World", "The world's name"),
-        new("--authority", "Authority", "The authority mode for movement: server, hybrid or mesh"),
+        new("--authority", "Authority", "The authority mode for movement: server or hybrid"),
         new("--seed", "Seed", "The seed for a new world's procedural terrain"),
+        new("--stun-port", "StunPort", "The UDP port on which the server answers STUN"),
+        new("--no-stun", "Stun", "Do not answer STUN", "false"),
         List("--ice", "IceServers", "A STUN or TURN server, stun:HOST[:PORT] or turn:HOST[:PORT]") with
         {
             Aliases = ["--turn"],

@@ -21,6 +21,7 @@ namespace Egregore.Server.Sockets;
 /// </remarks>
 internal sealed class SocketEndpoint(
     OriginPolicy origins,
+    StunServer stun,
     IHostApplicationLifetime application,
     ILogger<SocketEndpoint> log
 )
@@ -114,7 +115,10 @@ internal sealed class SocketEndpoint(
         var poll = context.Features.Get<ITlsConnectionFeature>() is null
             ? context.Features.Get<PollConnection>()
             : null;
-        var connection = new WebSocketConnection(transport, poll, lifetime, address, host, log);
+        var connection = new WebSocketConnection(transport, poll, lifetime, address, host, log)
+        {
+            StunPort = host is MessageRouter ? stun.PortFor(context.Connection) : default,
+        };
         host.Opened(connection);
         try
         {

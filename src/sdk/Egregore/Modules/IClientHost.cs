@@ -40,7 +40,9 @@ public interface IClientHost
     bool SendToServer(ReadOnlySpan<byte> message) => false;
 
     /// <summary>Sends a signed message of at most 16,000 bytes to all players, by gossip.</summary>
-    /// <returns>False if it is too long, or the rate limit is reached.</returns>
+    /// <returns>
+    /// False if it is too long, the rate limit is reached, or there is no mesh (see <see cref="Module.NeedsMesh"/>).
+    /// </returns>
     bool Publish(ReadOnlySpan<byte> message);
 
     /// <summary>Sends a message of at most 30,000 bytes to a linked player.</summary>

@@ -12,7 +12,6 @@ namespace Egregore.Bench.Nodes;
 internal sealed class LeanPlayer : IDisposable
 {
     private const int MessageBytesMax = 64 * 1024;
-    private const ushort Protocol = 1;
 
     private readonly ClientWebSocket _socket = new();
     private byte[] _received = new byte[512]; // grows up to the longest message: thousands of players wait
@@ -47,7 +46,7 @@ internal sealed class LeanPlayer : IDisposable
             player._socket.Options.KeepAliveInterval = TimeSpan.Zero;
             player._socket.Options.SetRequestHeader("X-Forwarded-For", address);
             await player._socket.ConnectAsync(world, sockets, cancellation).ConfigureAwait(false);
-            var hello = new Hello { Ticket = ticket, Protocol = Protocol }.ToArray();
+            var hello = new Hello { Ticket = ticket, Protocol = ProtocolLimits.Version }.ToArray();
             await player.SendAsync(Kind.Hello, hello, cancellation).ConfigureAwait(false);
             while (await player.ReceiveAsync(cancellation).ConfigureAwait(false) != Kind.Welcome) { }
             return player;

@@ -1,0 +1,95 @@
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Movement;
+
+/// <summary>
+/// Bounds the positions at which a caller says it drew other players. Clients extrapolate, so a player who has just
+/// turned is drawn where it never was. The server repeats that extrapolation from each state that can have been the
+/// caller's newest, and clamps the claim to the bounding box of the results.
+/// </summary>
+internal sealed class LagCompensation(IMotion rules, Database world)
+{
+    // Beyond both players' delays: the wait for a snapshot, and the client's smoothing of its last error.
+    private const int MarginMs = 150;
+
+    // For rounding, in 1/256 unit.
+    private const int Slack = 16;
+
+    private readonly MotionClock _clock = new(rules.TickRateHz);
+    private readonly SeenPlayer[] _seen = new SeenPlayer[ProtocolLimits.SeenPlayersMax];
+    private byte[] _state = new byte[rules.StateSizeBytes];
+    private byte[] _next = new byte[rules.StateSizeBytes];
+    private Session? _caller;
+    private int _count;
+
+    /// <summary>Takes the claims of the call that runs next; without a caller, forgets them.</summary>
+    public void Begin(Session? caller, ReadOnlySpan<byte> request)
+    {
+        (_caller, _count) = (caller, 0);
+        if (
+            rules.RewindMs == 0
+            || caller is null
+            || ActionRequestView.TryRead(request, out var call) != VerifyError.None
+        )
+        {
+            return;
+        }
+        for (; _count < Math.Min(call.Seen.Count, _seen.Length); _count++)
+            _seen[_count] = call.Seen[_count];
+    }
+
+    /// <summary>Where the running call says that its sender drew a player; null if it does not say.</summary>
+    public Position? Claimed(Session sender, ushort handle)
+    {
+        foreach (var seen in _seen.AsSpan(0, sender == _caller ? _count : 0))
+        {
+            if (seen.Handle == handle)
+                return new Position(seen.X, seen.Y, seen.Z);
+        }
+
+        return null;
+    }
+
+    public Position Clamp(Position claimed, PlayerMotion viewer, Session target)
+    {
+        var motion = target.Motion!;
+        var rewindMs = Math.Min(rules.RewindMs, viewer.Delay.Ms + motion.Delay.Ms + MarginMs);
+        // The viewer draws between its last two ticks, and its clock may be ahead of the target's.
+        var drawn = viewer.Tick + 1;
+        var oldest = Math.Max(drawn - 2 - _clock.TickAt(rewindMs), Math.Max(motion.OldestTick, motion.TeleportTick));
+        // However late the call is, the target's own recent past bounds it.
+        var earliest = motion.Tick - 1 - _clock.TickAt(rules.RewindMs);
+        oldest = Math.Max(oldest, earliest - _clock.TickAt(MarginMs));
+        var (min, max) = (rules.Position(motion.State), rules.Position(motion.State));
+        for (var first = Math.Min(oldest, motion.Tick); first <= motion.Tick; first++)
+        {
+            motion.StateAt(first).CopyTo(_state);
+            Include(first, rules.Position(_state));
+            for (var tick = first + 1; tick <= Math.Min(Math.Max(drawn, earliest), first + rules.TickRateHz); tick++)
+            {
+                var step = new StepContext(world, target.Peer, _clock.TimeOf(tick));
+                rules.Step(_state, _state.AsSpan(^rules.InputSizeBytes..), step, _next);
+                (_state, _next) = (_next, _state);
+                Include(tick, rules.Position(_state));
+            }
+        }
+
+        return new Position(
+            Within(claimed.X, min.X, max.X),
+            Within(claimed.Y, min.Y, max.Y),
+            rules.IsFlat ? 0 : Within(claimed.Z, min.Z, max.Z)
+        );
+
+        void Include(long tick, Position at)
+        {
+            if (tick < earliest)
+                return;
+            min = new Position(Math.Min(min.X, at.X), Math.Min(min.Y, at.Y), Math.Min(min.Z, at.Z));
+            max = new Position(Math.Max(max.X, at.X), Math.Max(max.Y, at.Y), Math.Max(max.Z, at.Z));
+        }
+
+        static int Within(int value, long low, long high) => (int)Math.Clamp(value, low - Slack, high + Slack);
+    }
+}

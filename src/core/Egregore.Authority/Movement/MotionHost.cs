@@ -1,0 +1,425 @@
+using System.Collections.Immutable;
+using Egregore.Authority.Interest;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Interest;
+
+namespace Egregore.Authority.Movement;
+
+/// <summary>
+/// Movement in one world. It connects the <see cref="PlayerSimulation"/> with interest management: each session is
+/// told which players are near, and gets snapshots of those that the mesh does not show it.
+/// </summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed class MotionHost : PlayerSimulation.IOutput
+{
+    // Under hybrid authority: the interval between updates of a relevant set, after a move and without one.
+    private const int LookAroundMs = 1_900,
+        LookAroundMsMax = 6_000;
+
+    private const int ReceiptIntervalMs = 250;
+    private const int VisibilityRateHz = 10;
+
+    // A reducer's change reaches viewers from the server, until the player's own client has caught up with it.
+    private const int MovedFeedMs = 1_500;
+
+    // The most that a player keeps of its movement between two zones: a batch, and the reconnect.
+    private const int HandoffMsMax = 3_000;
+
+    // An outage lasts until clients have had this long to notice its end.
+    private const int ReconnectMs = 5_000;
+
+    private readonly long _startedMs;
+    private readonly WorldAuthority _world;
+    private readonly IMotion _rules;
+    private readonly VisibilityRule? _visibility;
+    private readonly MotionClock _clock;
+    private readonly IStateCompression _states;
+    private readonly AuthorityOptions _options;
+    private readonly InterestManager _crowd;
+    private readonly Session?[] _byHandle;
+    private readonly byte[] _state;
+    private readonly byte[] _look;
+    private readonly byte[] _records = new byte[4096];
+    private readonly byte[] _frame = new byte[4096 + MotionSnapshotCodec.OverheadBytes];
+    private long _frameNumber;
+    private long _frameTick;
+    private long _receiptsMs;
+
+    // A teleport's destination must not be sent before the visibility rule has seen it.
+    private bool _mustCheckVisibility;
+
+    public MotionHost(WorldAuthority world, Game game, IMotion rules, AuthorityOptions options, uint id)
+    {
+        (_world, _rules, _options, Id) = (world, rules, options, id);
+        _startedMs = world.NowMs;
+        _clock = new MotionClock(rules.TickRateHz);
+        _states = UncompressedStates.Of(rules);
+        _visibility = game.ActiveVisibility;
+        // At most one frame for each tick of the motion.
+        FramePeriod = (options.TickRateHz + rules.TickRateHz - 1) / rules.TickRateHz;
+        var rate = Math.Max(1, options.TickRateHz / FramePeriod);
+        _crowd = new InterestManager(
+            options.Crowd with
+            {
+                Capacity = options.SessionsMax,
+                TickRateHz = rate,
+                NearRateHz = Math.Min(options.Crowd.NearRateHz, rate),
+                FarRateHz = Math.Min(options.Crowd.FarRateHz, rate),
+                LookAroundTicks = _visibility is null ? rate : Math.Max(1, rate / VisibilityRateHz),
+                OnRequest = options.Authority != AuthorityMode.Server,
+                LookBytes = _states.LookBytes,
+            }
+        )
+        {
+            IsVisible = _visibility is null ? null : IsVisible,
+        };
+        _byHandle = new Session?[options.SessionsMax + 1];
+        _state = new byte[rules.StateSizeBytes];
+        _look = new byte[_states.LookBytes];
+        Simulation = new PlayerSimulation(rules, game.ActiveAreas, options, world.Sessions, world.Truth, this);
+        if (options.Authority == AuthorityMode.Hybrid)
+            Feeds = new ServerFeeds(rules, options.Movement, _crowd, Simulation, _byHandle);
+    }
+
+    /// <summary>Tells its handles from those of other zones and of earlier starts.</summary>
+    public uint Id { get; }
+
+    public PlayerSimulation Simulation { get; }
+
+    /// <summary>Null under server authority, where every viewer gets all snapshots.</summary>
+    public ServerFeeds? Feeds { get; }
+
+    /// <summary>Whether somebody is sent motion snapshots.</summary>
+    public bool IsAsked { get; private set; }
+
+    /// <summary>Ticks from one motion snapshot to the next.</summary>
+    public int FramePeriod { get; }
+
+    /// <summary>
+    /// Whether the game hides players from each other, so that public reports must not show positions.
+    /// </summary>
+    public bool HidesPlayers => _visibility is not null;
+
+    public long FramesSent { get; private set; }
+
+    public int Bodies => _crowd.Count;
+
+    /// <summary>Makes a connected session visible.</summary>
+    /// <param name="session">The player's.</param>
+    /// <param name="before">As which the player was seen until it crossed a border; its body is taken over.</param>
+    public void Join(Session session, Session? before = null)
+    {
+        var handle = before?.Handle ?? 0;
+        if (session.Handle != 0 || (handle == 0 && !_crowd.TryJoin(out handle)))
+            return;
+        if (before is not null)
+            before.Handle = 0;
+        _crowd.ClearView(handle);
+        session.Handle = handle;
+        session.LookedAroundMs = 0;
+        session.ChargedBytes = session.Connection?.BytesQueued ?? 0;
+        _byHandle[handle] = session;
+        if (session.LastState.Length > 0)
+            Place(session);
+    }
+
+    /// <summary>Makes a player stream for a few seconds, because another zone needs its position.</summary>
+    public void Look(PeerId peer, long nowMs)
+    {
+        if (_world.Sessions.Find(peer) is { Connection: not null } session)
+            Simulation.Stream(session, nowMs + ServerFeeds.MissingMs, nowMs);
+    }
+
+    /// <summary>Shows a player of another zone, who has no connection here.</summary>
+    public void Show(Session ghost, ReadOnlySpan<byte> state)
+    {
+        ghost.LastState = state.ToArray();
+        if (ghost.Handle == 0)
+            Join(ghost);
+        else
+            Place(ghost);
+    }
+
+    /// <summary>Takes the session out of everybody's sight; its last state is kept for a resume.</summary>
+    public void Leave(Session session)
+    {
+        if (session.Handle == 0)
+            return;
+        _byHandle[session.Handle] = null;
+        _crowd.Leave(session.Handle);
+        _world.Truth.States.Remove(session.Peer);
+        session.Handle = 0;
+    }
+
+    public bool TryPosition(Session session, out int x, out int y, out int z)
+    {
+        x = y = z = 0;
+        return session.Handle != 0 && TryPosition(session.Handle, out x, out y, out z);
+    }
+
+    /// <summary>The crowd looks at x and z only. A flat game's y lies there as z, and is turned back here.</summary>
+    private bool TryPosition(ushort handle, out int x, out int y, out int z) =>
+        _rules.IsFlat
+            ? _crowd.TryPosition(handle, out x, out z, out y)
+            : _crowd.TryPosition(handle, out x, out y, out z);
+
+    /// <summary>
+    /// Gives reducers the state of a player who is about to join, so that <c>OnJoin</c> can read and change it.
+    /// </summary>
+    /// <param name="player">The player.</param>
+    /// <param name="old">Its earlier session, if that is still here.</param>
+    /// <returns>The time of the stored state; 0 if there is none.</returns>
+    public long Prepare(PeerId player, Session? old)
+    {
+        var storedMs = old?.Motion is null ? _rules.Restore(player, _world.Truth.Db, _state) : 0;
+        _world.Truth.States.Set(player, old?.Motion is { } motion ? motion.State : _state);
+        return storedMs;
+    }
+
+    /// <summary>A session has a connection. Call <see cref="Prepare"/> first.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="opening">How it was opened.</param>
+    /// <param name="storedMs">The result of <see cref="Prepare"/>.</param>
+    /// <param name="downSinceMs">The earliest time whose movement this world can have lost before it started.</param>
+    /// <param name="nowMs">The server's clock.</param>
+    public void Attach(Session session, in SessionOpening opening, long storedMs, long downSinceMs, long nowMs)
+    {
+        session.Viewer?.OnReconnect();
+        if (session.Motion is { } motion)
+        {
+            Simulation.Resume(motion, nowMs);
+            return;
+        }
+
+        // A session that continues without a simulation comes from another zone, or from before a restart.
+        long? waitsSinceMs =
+            opening.CameMs is not null ? nowMs - HandoffMsMax
+            : opening.SameSession ? Math.Max(downSinceMs, nowMs - (_options.Movement.OutageSeconds * 1_000L))
+            : null;
+        session.LastState = _world.Truth.States.Find(session.Peer).ToArray();
+        // OnJoin may have moved the player.
+        session.MovedSinceKept = !session.LastState.AsSpan().SequenceEqual(_state);
+        Simulation.Start(
+            session,
+            session.LastState,
+            waitsSinceMs is { } ms ? Math.Max(ms, storedMs) : null,
+            opening.CameMs is null ? _startedMs + ReconnectMs : 0,
+            nowMs
+        );
+    }
+
+    /// <summary>Computes the steps that are due, and checks receipts. Call it once per tick.</summary>
+    public void Update(long nowMs)
+    {
+        Simulation.Update(nowMs);
+        if (Feeds is null || nowMs - _receiptsMs < ReceiptIntervalMs)
+            return;
+        _receiptsMs = nowMs;
+        foreach (var session in _world.Sessions.All)
+            Feeds.CheckReceipts(session, nowMs);
+    }
+
+    /// <summary>Whether two players are within sight of each other.</summary>
+    public bool Sees(Session one, Session other) =>
+        TryPosition(one, out var x, out var y, out var z)
+        && TryPosition(other, out var otherX, out var otherY, out var otherZ)
+        && new Position(x, y, z).IsWithin(_options.Crowd.SightBlocks * 256, new Position(otherX, otherY, otherZ));
+
+    void PlayerSimulation.IOutput.OnState(Session session, bool isByReducer, long nowMs)
+    {
+        session.Motion!.State.CopyTo(session.LastState);
+        (session.MovedMs, session.MovedSinceKept, session.LooksSoon) = (nowMs, true, true);
+        Place(session);
+        if (!isByReducer)
+            return;
+        Feeds?.OverruleForAll(session, MovedFeedMs, nowMs);
+        _mustCheckVisibility = HidesPlayers;
+    }
+
+    void PlayerSimulation.IOutput.OnDecoy(Session viewer, Session target, long nowMs)
+    {
+        if (viewer.Handle != 0 && _crowd.Attends(viewer.Handle, target.Handle))
+            Feeds?.Complain(viewer, target, nowMs);
+    }
+
+    void PlayerSimulation.IOutput.OnInputFromFuture(Session session, long nowMs) =>
+        _world.Moderation!.OnInputFromFuture(session, nowMs);
+
+    void PlayerSimulation.IOutput.OnKicked(PeerId player, string reason) => _world.Moderation!.Kick(player, reason);
+
+    bool PlayerSimulation.IOutput.HasCompany(Session session) =>
+        session.Handle != 0 && _crowd.AttendedCount(session.Handle) > 0;
+
+    void PlayerSimulation.IOutput.RunCall(Session session, ReadOnlySpan<byte> request, long nowMs) =>
+        _world.RunCall(session, request, nowMs);
+
+    void PlayerSimulation.IOutput.OnStepFailed(Exception exception, long nowMs) =>
+        _world.OnRuleFailed("the motion's step", exception, nowMs);
+
+    /// <summary>Sends each session its visible players and their motion. Outboxes are not flushed here.</summary>
+    public void Broadcast(long nowMs)
+    {
+        _frameNumber++;
+        // Clients play frames back at the motion's rate, and ignore one whose tick has not risen.
+        _frameTick = Math.Max(_frameTick + 1, _clock.TickAt(nowMs));
+        IsAsked = Feeds is null;
+        foreach (var session in _byHandle)
+        {
+            if (session is not null && session.Connection is { } connection)
+                Broadcast(session, connection, _frameTick, nowMs);
+        }
+
+        _mustCheckVisibility = false;
+    }
+
+    private void Broadcast(Session session, Connection connection, long tick, long nowMs)
+    {
+        var isNew = Feeds is not null && session.LookedAroundMs == 0;
+        var hasLookedAround = LookAround(session, nowMs);
+        if (hasLookedAround)
+            SendNeighbours(session);
+        if (isNew)
+            IntroduceToNeighbours(session);
+        var viewer = session.Handle;
+        var (queued, charged) = (connection.BytesQueued, session.ChargedBytes);
+        session.ChargedBytes = queued;
+        if (Feeds?.Update(session, hasLookedAround, nowMs) == false)
+            return;
+        IsAsked = true;
+
+        _crowd.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
+        var written = _crowd.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, _records);
+        if (written == 0)
+            return;
+        _crowd.TryPosition(viewer, out var x, out _, out var z);
+        var length = MotionSnapshotCodec.Write(
+            _frame,
+            (uint)tick,
+            MotionRecord.CellOf(x),
+            MotionRecord.CellOf(z),
+            _records.AsSpan(0, written)
+        );
+        queued = connection.BytesQueued;
+        session.Send(Kind.Snapshot, _frame.AsSpan(0, length));
+        FramesSent++;
+        // The crowd took its own bytes from the budget; what others queue meanwhile is charged at the next frame.
+        session.ChargedBytes += Math.Min(
+            connection.BytesQueued - queued,
+            MotionSnapshotCodec.WireOverheadBytes + written
+        );
+    }
+
+    /// <summary>
+    /// Updates the session's relevant set. Under hybrid authority that happens less often.
+    /// </summary>
+    private bool LookAround(Session session, long nowMs)
+    {
+        if (_options.Authority == AuthorityMode.Server)
+        {
+            return _mustCheckVisibility
+                ? _crowd.LookAround(session.Handle)
+                : _crowd.LookAround(session.Handle, _frameNumber);
+        }
+        var sinceMs = nowMs - session.LookedAroundMs;
+        if (
+            !_crowd.TryPosition(session.Handle, out _, out _, out _)
+            || (
+                _crowd.AttendedCount(session.Handle) > 0
+                && sinceMs < (session.LooksSoon ? LookAroundMs : LookAroundMsMax)
+            )
+        )
+        {
+            return false;
+        }
+
+        session.LookedAroundMs = nowMs;
+        session.LooksSoon = false;
+        return _crowd.LookAround(session.Handle);
+    }
+
+    /// <summary>
+    /// A newcomer dials its neighbours at once, and they answer only players that they have been told of.
+    /// </summary>
+    private void IntroduceToNeighbours(Session newcomer)
+    {
+        for (var i = 0; i < _crowd.AttendedCount(newcomer.Handle); i++)
+        {
+            if (
+                _byHandle[_crowd.Attended(newcomer.Handle, i)] is not { Connection: not null } other
+                || !_crowd.LookAround(other.Handle)
+            )
+            {
+                continue;
+            }
+            SendNeighbours(other);
+            other.Viewer?.HasChanged = true;
+        }
+    }
+
+    private void SendNeighbours(Session session)
+    {
+        var peers = ImmutableArray.CreateBuilder<Neighbour>(_crowd.Entered.Length);
+        foreach (var handle in _crowd.Entered)
+        {
+            if (_byHandle[handle] is { } other && TryPosition(handle, out var x, out var y, out var z))
+            {
+                peers.Add(
+                    new Neighbour
+                    {
+                        Peer = other.Peer,
+                        Name = other.Name,
+                        Handle = handle,
+                        X = x,
+                        Y = y,
+                        Z = z,
+                    }
+                );
+            }
+        }
+
+        session.Send(
+            Kind.Neighbours,
+            new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _crowd.Left] }.ToArray()
+        );
+    }
+
+    private bool IsVisible(ushort viewerHandle, ushort targetHandle)
+    {
+        var (viewer, target) = (_byHandle[viewerHandle]!, _byHandle[targetHandle]!);
+        var outer = ReducerContext.Enter(_world.Truth.Db.Reading);
+        try
+        {
+            return _visibility!(
+                viewer.Peer,
+                _rules.Position(viewer.LastState),
+                target.Peer,
+                _rules.Position(target.LastState)
+            );
+        }
+        // A bug of the game must neither stop the world nor reveal a player.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _world.OnRuleFailed("the visibility rule", e, _world.NowMs);
+            return false;
+        }
+        finally
+        {
+            ReducerContext.Enter(outer);
+        }
+    }
+
+    private void Place(Session session)
+    {
+        if (session.Handle == 0)
+            return;
+        _world.Truth.States.Set(session.Peer, session.LastState);
+        var position = _rules.Position(session.LastState);
+        _states.Pack(session.LastState, _look);
+        if (_rules.IsFlat)
+            position = new Position(position.X, position.Z, position.Y);
+        _crowd.Place(session.Handle, position.X, position.Y, position.Z, _look);
+    }
+}

@@ -1,0 +1,151 @@
+using Egregore.Authority.Movement;
+using Egregore.Immunity;
+using Egregore.Immunity.Detectors;
+using Egregore.Judges;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// One world's part of the immune system. Votes and reports make the server show a player's true position to others.
+/// Only the server's own evidence leads to a sanction: a signed proof, a clock that keeps running ahead, or a detector
+/// that the game's reducers feed.
+/// </summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed class Moderation(
+    AuthorityOptions options,
+    Truth truth,
+    SessionTable sessions,
+    Conduct conduct,
+    MotionHost movement
+)
+{
+    private const int IntervalMs = 2_000;
+    private const int FeedMs = 10_000;
+    private const int CreditMs = 60_000;
+    private const int HasteQuietMs = 300;
+    private const int HasteForgivenMs = 10_000;
+    private const int HastesMax = 4;
+
+    private readonly Queue<(PeerId Player, string Reason)> _kicked = [];
+    private long _checkedMs;
+
+    /// <summary>Queues a player's removal, which must not happen in the middle of a transaction.</summary>
+    public void Kick(PeerId player, string reason) => _kicked.Enqueue((player, reason));
+
+    /// <summary>The next player who has to leave, or null.</summary>
+    public (PeerId Player, string Reason)? TakeKicked() => _kicked.TryDequeue(out var kicked) ? kicked : null;
+
+    /// <summary>A neighbour's client, or a person, says that a player in sight breaks the rules.</summary>
+    public void ReceiveVote(Session voter, ReadOnlySpan<byte> payload, long nowMs)
+    {
+        if (
+            Vote.TryRead(payload, out var vote) != VerifyError.None
+            || vote!.Offence > (byte)Offence.Reported
+            || sessions.Find(vote.Peer) is not { } accused
+            || accused == voter
+            || !movement.Sees(voter, accused)
+        )
+        {
+            return;
+        }
+
+        var couldSee = sessions.All.Where(other => other != accused && movement.Sees(other, accused));
+        var step = conduct.Accuse(voter, accused, vote, couldSee.Select(other => other.Peer), nowMs);
+        if (step == CourtStep.Refused)
+        {
+            if (vote.Offence == (byte)Offence.Reported)
+            {
+                var text = $"You have reported {accused.Name} already, or too many players in this hour.";
+                voter.Send(Kind.Refusal, new Refusal { Code = RefusalCode.RateLimited, Text = text }.ToArray());
+            }
+
+            return;
+        }
+
+        movement.Feeds?.Complain(voter, accused, nowMs);
+        if (step == CourtStep.Seconded)
+            ShowTruePosition(accused, nowMs);
+    }
+
+    /// <summary>Enforces sanctions, which may come from other worlds, and credits players who have none.</summary>
+    public void Tick(long nowMs)
+    {
+        if (nowMs - _checkedMs < IntervalMs)
+            return;
+        _checkedMs = nowMs;
+        foreach (var session in sessions.All)
+        {
+            if (
+                !Enforce(session, nowMs)
+                && nowMs - session.CreditedMs >= CreditMs
+                && session.MovedMs > session.CreditedMs
+            )
+            {
+                session.CreditedMs = nowMs;
+                conduct.Saw(session.Peer, nowMs);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Tells the game of a player's new sanction, and carries it out. Returns false if there is none.
+    /// </summary>
+    public bool Enforce(Session session, long nowMs)
+    {
+        if (conduct.FindPenalty(session.Peer, nowMs) is not { } penalty)
+            return false;
+        if (session.SanctionedUntilMs != penalty.UntilMs)
+        {
+            session.SanctionedUntilMs = penalty.UntilMs;
+            Sanctions.Announce(truth, session.Peer, new Sanction((int)penalty.Step + 1, penalty.Reason), nowMs);
+        }
+
+        if (conduct.TextFor(session.Peer, nowMs) is { } text)
+            Kick(session.Peer, text);
+        else
+            ShowTruePosition(session, nowMs);
+        return true;
+    }
+
+    /// <summary>
+    /// A client has sent inputs of ticks far ahead of the server's clock. An honest client does that once after either
+    /// clock has jumped, until it has measured again. A speed hack does it again and again.
+    /// </summary>
+    public void OnInputFromFuture(Session session, long nowMs)
+    {
+        var (count, countedMs, lastMs) = session.Haste;
+        // An unbroken run counts rarely, since the network may keep an honest client from noticing.
+        if (nowMs - lastMs >= HasteQuietMs || nowMs - countedMs >= IntervalMs)
+            (count, countedMs) = (Math.Max(0, count - ((double)(nowMs - countedMs) / HasteForgivenMs)) + 1, nowMs);
+        session.Haste = (count > HastesMax ? 0 : count, countedMs, nowMs);
+        if (count <= HastesMax)
+            return;
+        conduct.Convict(session, Offence.Pace, nowMs);
+        Enforce(session, nowMs);
+    }
+
+    /// <summary>A reducer has noted how quickly a player hit, or whether it could know what it acted on.</summary>
+    public void Noted(Session session, int? hitAfterMs, bool? couldKnow, long nowMs)
+    {
+        var watch = session.ActionWatch ??= new Watch(
+            truth.Definition.Motion!.TickRateHz,
+            options.CallsPerSecond,
+            nowMs
+        );
+        if (hitAfterMs is { } visibleMs && watch.Hit(visibleMs, nowMs) is { } suspected)
+            conduct.Suspect(session, suspected, nowMs);
+        if (watch.Act(couldKnow, nowMs) is not { } offence)
+            return;
+        conduct.Convict(session, offence, nowMs);
+        // This runs within a reducer call, so the next tick enforces it.
+        _checkedMs = 0;
+    }
+
+    private void ShowTruePosition(Session session, long nowMs)
+    {
+        conduct.Corrected(session.Peer, nowMs);
+        movement.Feeds?.OverruleForAll(session, FeedMs, nowMs);
+    }
+}

@@ -1,0 +1,84 @@
+using Egregore.Wire;
+
+namespace Egregore.Peer;
+
+/// <summary>
+/// Decides which players may learn this client's IP address, which every offer and every answer reveals: players that
+/// the server has introduced, and players met by a code. During an outage, the mesh must repair itself, so any of its
+/// members may. See docs/decisions/0067-direct-links-by-default.md.
+/// </summary>
+internal sealed class LinkPermissions(ClientCore client)
+{
+    private const int RequestBackoffsMax = 5;
+
+    private readonly HashSet<PeerId> _introduced = [];
+    private readonly Queue<PeerId> _oldestFirst = new();
+    private LinkPolicy _policy;
+    private bool _hasTurn;
+    private long _liveAtMs = client.NowMs;
+    private long _requestDueMs;
+    private int _requests;
+
+    /// <summary>Whether the players of this world link to each other, directly or through the server.</summary>
+    public bool HasMesh => _policy != LinkPolicy.None;
+
+    /// <summary>False if WebRTC cannot succeed: addresses must stay hidden, and there is no TURN server.</summary>
+    public bool CanConnect => _policy == LinkPolicy.Direct || (_policy == LinkPolicy.Hidden && _hasTurn);
+
+    /// <summary>Whether the server has been gone for longer than a zone handoff or a quick reconnect takes.</summary>
+    public bool IsOutage => !client.Server.IsLive && client.NowMs - _liveAtMs >= client.Options.OutageMs;
+
+    public bool Allows(PeerId peer) =>
+        HasMesh && (IsOutage || _introduced.Contains(peer) || client.Nearby.Find(peer) is { IsInSight: true });
+
+    /// <summary>Returns the settings for the host's peer connections.</summary>
+    public IceServers OnWelcome(Welcome welcome)
+    {
+        (_policy, _hasTurn, _liveAtMs) = (welcome.Links, false, client.NowMs);
+        foreach (var url in welcome.IceServers)
+            _hasTurn |= url.StartsWith("turn", StringComparison.Ordinal);
+        return new IceServers
+        {
+            Urls = welcome.IceServers,
+            TurnUsername = welcome.TurnUsername,
+            TurnPassword = welcome.TurnPassword,
+            StunPort = welcome.StunPort,
+            RelayOnly = _policy == LinkPolicy.Hidden,
+        };
+    }
+
+    /// <summary>The permission outlasts the player's time in sight, as a link to that player does.</summary>
+    public void Introduce(PeerId peer)
+    {
+        if (!_introduced.Add(peer))
+            return;
+        _oldestFirst.Enqueue(peer);
+        if (_oldestFirst.Count > client.Options.Mesh.MembersMax)
+            _introduced.Remove(_oldestFirst.Dequeue());
+    }
+
+    /// <summary>The server has drawn these players for this client, or this client for them.</summary>
+    public void OnIntroductions(Wire.Neighbours drawn)
+    {
+        foreach (var one in drawn.Peers)
+        {
+            Introduce(one.Peer);
+            if (client.Mesh.IsLarge)
+                client.Mesh.AddKnownPeer(one.Peer, one.Name, null, client.NowMs);
+        }
+    }
+
+    /// <summary>
+    /// Asks for distant players once the mesh is large, and again, ever less often, while long links are missing.
+    /// </summary>
+    public void Tick(long nowMs)
+    {
+        if (!client.Server.IsLive)
+            return;
+        _liveAtMs = nowMs;
+        if (nowMs < _requestDueMs || !client.Mesh.IsLarge || (_requests > 0 && !client.Mesh.LacksLongLinks))
+            return;
+        _requestDueMs = nowMs + (ProtocolLimits.IntroductionsIntervalMs << Math.Min(++_requests, RequestBackoffsMax));
+        client.Server.Send(Kind.Introductions, []);
+    }
+}

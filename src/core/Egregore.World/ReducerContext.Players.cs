@@ -1,0 +1,245 @@
+using System.Buffers;
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore;
+
+// Reads and changes players' motion states. Reads are journaled for replays. Changes take effect at the commit.
+public sealed partial class ReducerContext
+{
+    private readonly ArrayBufferWriter<byte> _asked = new();
+    private readonly List<PeerId> _askedPeers = [];
+    private readonly List<PeerId> _seenPeers = [];
+    private readonly List<Move> _moves = [];
+    private readonly List<(PeerId Player, string Reason)> _removals = [];
+    private PeerStates _states;
+    private int _statesMax;
+
+    /// <summary>The sender's position at the tick of its call, as the server has computed it from its inputs.</summary>
+    /// <exception cref="ReducerRejectedException">The sender is not a connected player.</exception>
+    public Position Here => PositionOf(Sender) ?? throw new ReducerRejectedException("You are not in the world yet.");
+
+    /// <summary>Whether the reducer asked where anybody is.</summary>
+    internal bool AskedForStates { get; private set; }
+
+    /// <summary>The number of entries in <see cref="AskedStates"/>.</summary>
+    internal int AskedCount => _askedPeers.Count + _seenPeers.Count;
+
+    /// <summary>What the reducer has read, as <see cref="PeerStates.Load"/> takes it.</summary>
+    internal ReadOnlySpan<byte> AskedStates => _asked.WrittenSpan;
+
+    /// <summary>A player's newest position on the server; null if the player is not connected.</summary>
+    public Position? PositionOf(PeerId player) =>
+        State(player) is { IsEmpty: false } state ? _states.PositionOf(state) : null;
+
+    /// <summary>A player's newest motion state on the server; null if the player is not connected.</summary>
+    /// <typeparam name="TState">The state of the game's motion, such as <c>TopDownState</c>.</typeparam>
+    /// <exception cref="ArgumentException">The game's motion has another type of state.</exception>
+    public TState? State<TState>(PeerId player)
+        where TState : unmanaged =>
+        State(player) is { IsEmpty: false } state ? MemoryMarshal.Read<TState>(state[..SizeOf<TState>()]) : null;
+
+    /// <summary>
+    /// The bytes of a player's motion state; empty if the player is not connected. Reading more players' states than
+    /// the limit per transaction rejects the call.
+    /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public ReadOnlySpan<byte> State(PeerId peer)
+    {
+        if (FindMove(peer) is { IsAbsent: false } move)
+        {
+            return move.State;
+        }
+        var state = _states.Find(peer);
+        AskedForStates = true;
+        if (_askedPeers.Contains(peer))
+        {
+            return state;
+        }
+        if (_askedPeers.Count >= _statesMax)
+        {
+            throw new ReducerRejectedException($"more than {_statesMax} players' places in one transaction");
+        }
+        _askedPeers.Add(peer);
+        // OnJoin places a player before it has moved, which needs none of its inputs.
+        if (Running != Db.Definition.OnConnect)
+        {
+            _states.Simulation?.OnRead(peer);
+        }
+        PeerStates.Write(_asked, peer, state);
+        return state;
+    }
+
+    /// <summary>
+    /// Returns the players within <paramref name="distance"/> of a position, in ascending order of id.
+    /// </summary>
+    /// <param name="place">The centre of the search.</param>
+    /// <param name="distance">The radius, in 1/256 unit.</param>
+    public IReadOnlyList<PeerId> PeersNear(Position place, int distance)
+    {
+        AskedForStates = true;
+        var near = _states.Near(place, distance);
+        foreach (var peer in near)
+        {
+            State(peer);
+        }
+        return near;
+    }
+
+    /// <summary>
+    /// Lag compensation: where the sender's screen showed another player at the moment of the call. Test hits against
+    /// it. The server bounds it by the delays that it has measured, and by the motion's <c>RewindMs</c>.
+    /// </summary>
+    /// <returns>
+    /// Null if the target is not connected. Its newest position in a prediction, and if the target was neither
+    /// an argument of the call nor among the 16 players nearest to the sender.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">The motion's <c>RewindMs</c> is 0.</exception>
+    public Position? SeenBySender(PeerId target)
+    {
+        if (_states.Rules.RewindMs == 0)
+        {
+            throw new InvalidOperationException("ctx.SeenBySender needs RewindMs on the game's motion, such as 250.");
+        }
+        var state = State(target);
+        if (state.IsEmpty || FindMove(target) is not null)
+        {
+            return PositionOf(target);
+        }
+        var seen = _states.Seen(Sender, target, state);
+        if (!_seenPeers.Contains(target))
+        {
+            _seenPeers.Add(target);
+            PeerStates.WriteSeen(_asked, target, seen);
+        }
+        return seen;
+    }
+
+    /// <summary>
+    /// Moves a player to a position at once, without passing the areas in between. It also works in <c>OnJoin</c>.
+    /// As all moves, it applies to a disconnected player who can still resume, and does nothing for one who has left.
+    /// </summary>
+    /// <exception cref="NotSupportedException">The game's motion does not override <c>Teleport</c>.</exception>
+    public void Teleport(PeerId player, Position destination)
+    {
+        if (BeginMove(player) is not { } move)
+        {
+            return;
+        }
+        _states.Rules.Teleport(move.State, destination);
+        move.IsTeleport = true;
+    }
+
+    /// <summary>Adds an impulse to a player's velocity, as for a knockback or a jump pad.</summary>
+    /// <param name="player">The player.</param>
+    /// <param name="velocity">The distance per second, as in <c>Position.At(12, 0)</c>.</param>
+    /// <exception cref="NotSupportedException">The game's motion does not override <c>Push</c>.</exception>
+    public void Push(PeerId player, Position velocity)
+    {
+        if (BeginMove(player) is not { } move)
+        {
+            return;
+        }
+        _states.Rules.Push(move.State, velocity);
+    }
+
+    /// <summary>
+    /// Changes a player's motion state, as in <c>ctx.Change&lt;TopDownState&gt;(player, s =&gt; s with { StunMs = 500
+    /// })</c>. Use <see cref="Teleport"/> for its position.
+    /// </summary>
+    /// <exception cref="ArgumentException">The game's motion has another type of state.</exception>
+    public void Change<TState>(PeerId player, Func<TState, TState> change)
+        where TState : unmanaged
+    {
+        if (BeginMove(player) is not { } move)
+        {
+            return;
+        }
+        var state = move.State.AsSpan(0, SizeOf<TState>());
+        MemoryMarshal.Write(state, change(MemoryMarshal.Read<TState>(state)));
+    }
+
+    /// <summary>Ends a player's session after the commit.</summary>
+    internal void Remove(PeerId player, string reason) => _removals.Add((player, reason));
+
+    /// <summary>Hands the changes to the simulation. Call it after the transaction has been committed.</summary>
+    internal void CommitMoves()
+    {
+        foreach (var move in _moves)
+        {
+            if (!move.IsAbsent)
+            {
+                _states.Set(move.Player, move.State);
+            }
+            _states.Simulation?.OnMoved(move.Player, move.State, move.IsTeleport);
+        }
+        foreach (var (player, reason) in _removals)
+        {
+            _states.Simulation?.OnKicked(player, reason);
+        }
+    }
+
+    private int SizeOf<TState>() =>
+        typeof(TState) == _states.Rules.StateType
+            ? Unsafe.SizeOf<TState>()
+            : throw new ArgumentException(
+                $"The state of the game's motion is {_states.Rules.StateType?.Name}, not {typeof(TState).Name}."
+            );
+
+    private Move? BeginMove(PeerId player)
+    {
+        if (FindMove(player) is { } begun)
+        {
+            return begun;
+        }
+        var state = State(player);
+        var isAbsent = state.IsEmpty;
+        // The reducer cannot read this state, so a replay does not need it.
+        if (isAbsent && _states.Simulation is { } simulation)
+        {
+            state = simulation.StateOfAbsent(player);
+        }
+        if (state.IsEmpty)
+        {
+            return null;
+        }
+        _moves.Add(new Move(player, state.ToArray()) { IsAbsent = isAbsent });
+        return _moves[^1];
+    }
+
+    private Move? FindMove(PeerId player)
+    {
+        foreach (var move in _moves)
+        {
+            if (move.Player == player)
+            {
+                return move;
+            }
+        }
+        return null;
+    }
+
+    private void BeginPlayers(PeerStates states, int statesMax)
+    {
+        (_states, _statesMax, AskedForStates) = (states, statesMax, false);
+        _asked.ResetWrittenCount();
+        _askedPeers.Clear();
+        _seenPeers.Clear();
+        _moves.Clear();
+        _removals.Clear();
+    }
+
+    private sealed class Move(PeerId player, byte[] state)
+    {
+        public PeerId Player => player;
+
+        public byte[] State => state;
+
+        public bool IsAbsent { get; init; }
+
+        public bool IsTeleport { get; set; }
+    }
+}

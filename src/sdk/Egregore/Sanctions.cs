@@ -1,0 +1,86 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore;
+
+/// <summary>The anti-cheat's sanction of a player. It rests on the server's own evidence, never on votes.</summary>
+/// <param name="Level">
+/// 1 to 4; each further offence raises it. From 1, other players draw the server's position of the player. From 3, its
+/// votes do not count. At 4, the server removes it.
+/// </param>
+/// <param name="Reason">The rule that the player has broken, in English.</param>
+public sealed record Sanction(int Level, string Reason);
+
+/// <summary>Lets reducers remove players from their world or room. These calls do nothing in a prediction.</summary>
+public static class Sanctions
+{
+    internal const string TableName = "kept_bans";
+
+    private const string ReducerName = "notice_sanction";
+    private const int BansMax = 10_000;
+    private const int ReasonLengthMax = 200;
+
+    /// <summary>Ends a player's session once the transaction has been committed. The player can join again.</summary>
+    /// <param name="ctx">The reducer's context.</param>
+    /// <param name="player">Nothing happens if it is not here.</param>
+    /// <param name="reason">What the player reads. It is cut to 200 characters.</param>
+    public static void Kick(this ReducerContext ctx, PeerId player, string reason) => ctx.Remove(player, Cut(reason));
+
+    /// <summary>
+    /// Kicks a player, and refuses its key in this world or room for a time. The ban survives restarts. Beyond 10,000
+    /// bans, the one that ends first is dropped.
+    /// </summary>
+    /// <param name="ctx">The reducer's context.</param>
+    /// <param name="player">It need not be here.</param>
+    /// <param name="minutes">At least 1. It replaces an earlier ban.</param>
+    /// <param name="reason">What the player reads. It is cut to 200 characters.</param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="minutes"/> is below 1.</exception>
+    public static void Ban(this ReducerContext ctx, PeerId player, int minutes, string reason)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(minutes, 1);
+        if (ctx.IsPrediction)
+            return;
+        var bans = ctx.Db.Table<KeptBan, PeerId>();
+        if (bans.Count >= BansMax && !bans.Contains(player))
+            bans.Delete(PlayerOf(bans.Rows.MinBy(ban => ban.Until)!));
+        var ban = new KeptBan
+        {
+            Player = new PlayerRef(player.High, player.Low),
+            Until = ctx.WorldTimeMs + (minutes * 60_000L),
+            Reason = Cut(reason),
+        };
+        bans.Put(ban);
+        ctx.Remove(player, TextOf(ban, ctx.WorldTimeMs));
+    }
+
+    /// <summary>Ends a ban. Returns false if the player has none.</summary>
+    public static bool Unban(this ReducerContext ctx, PeerId player) =>
+        !ctx.IsPrediction && ctx.Db.Table<KeptBan, PeerId>().Delete(player);
+
+    internal static void Register(WorldBuilder world, Action<ReducerContext, Sanction> onSanction)
+    {
+        world.Table<KeptBan, PeerId>(TableName, PlayerOf).Hidden();
+        world
+            .Reducer<SanctionNotice>(ReducerName, (ctx, notice) => onSanction(ctx, new(notice.Level, notice.Reason)))
+            .Internal();
+    }
+
+    /// <summary>What a banned player reads; null if the player is not banned.</summary>
+    internal static string? FindBan(Truth truth, PeerId player) =>
+        truth.Db.Find(TableName) is Table<KeptBan, PeerId> bans
+        && bans.Find(player) is { } ban
+        && ban.Until > truth.WorldTimeMs
+            ? TextOf(ban, truth.WorldTimeMs)
+            : null;
+
+    /// <summary>Runs the game's <c>OnSanction</c> in a transaction of its own.</summary>
+    internal static void Announce(Truth truth, PeerId player, Sanction sanction, long nowMs) =>
+        truth.Run(ReducerName, new SanctionNotice { Level = sanction.Level, Reason = sanction.Reason }, player, nowMs);
+
+    private static string TextOf(KeptBan ban, long nowMs) =>
+        $"You are banned for {(ban.Until - nowMs + 59_999) / 60_000} min: {ban.Reason}";
+
+    private static string Cut(string reason) => reason[..Math.Min(reason.Length, ReasonLengthMax)];
+
+    private static PeerId PlayerOf(KeptBan ban) => new(ban.Player.High, ban.Player.Low);
+}

@@ -1,0 +1,158 @@
+namespace Egregore;
+
+/// <summary>Says whether the door in a tile is open at a step's tick, usually by reading a row.</summary>
+/// <param name="step">The tables at that tick.</param>
+/// <param name="x">The tile's column.</param>
+/// <param name="y">The tile's row.</param>
+public delegate bool DoorRule(in StepContext step, int x, int y);
+
+/// <summary>
+/// A level for <see cref="TopDown"/> and <see cref="Platformer"/>, drawn as text. Each character is a tile of one unit.
+/// </summary>
+/// <remarks>
+/// <c>#</c> is a wall, <c>+</c> a door, <c>-</c> a platform that only a platformer's falling players land on, and
+/// <c>@</c> a spawn point. All other characters are free; the game can give them its own meanings.
+/// </remarks>
+public sealed class TileMap
+{
+    private const int Unit = 256;
+    private const int SideMax = 10_000;
+
+    private readonly string[] _rows;
+
+    /// <param name="text">The rows from top to bottom, one per line, all equally long.</param>
+    /// <exception cref="ArgumentException">
+    /// The rows differ in length, a side is not 1 to 10,000 tiles, or no tile is free.
+    /// </exception>
+    public TileMap(string text)
+    {
+        _rows = text.Replace("\r", "", StringComparison.Ordinal).Split('\n');
+        (Width, Height) = (_rows[0].Length, _rows.Length);
+        if (Width is 0 or > SideMax || Height > SideMax)
+            throw new ArgumentException($"The map is {Width} by {Height} tiles; each side must be 1 to {SideMax}.");
+        for (var y = 0; y < Height; y++)
+        {
+            if (_rows[y].Length != Width)
+                throw new ArgumentException($"Row {y} of the map has {_rows[y].Length} tiles, but row 0 has {Width}.");
+        }
+
+        Spawns = Find('@');
+        if (Spawns.Count == 0)
+            Spawns = Find(static tile => tile is not ('#' or '+'));
+        if (Spawns.Count == 0)
+            throw new ArgumentException("The map has no free tile for players to start in.");
+    }
+
+    /// <summary>The number of columns.</summary>
+    public int Width { get; }
+
+    /// <summary>The number of rows.</summary>
+    public int Height { get; }
+
+    /// <summary>Opens doors. Default null: they are closed.</summary>
+    public DoorRule? IsOpen { get; init; }
+
+    /// <summary>The centres of the spawn points, or of all free tiles if the map has none.</summary>
+    internal IReadOnlyList<Position> Spawns { get; }
+
+    /// <summary>The tile in a column and a row; a space outside the map.</summary>
+    public char this[int x, int y] => (uint)x < Width && (uint)y < Height ? _rows[y][x] : ' ';
+
+    /// <summary>The centres of all tiles with a character, row by row.</summary>
+    public IReadOnlyList<Position> Find(char tile) => Find(one => one == tile);
+
+    /// <summary>
+    /// Whether a straight line touches no blocking tile, for line of sight and hitscan. It includes both ends' tiles.
+    /// </summary>
+    /// <param name="from">One end.</param>
+    /// <param name="to">The other end.</param>
+    /// <param name="isDoorOpen">Takes a door's column and row. Default null: all doors block the line.</param>
+    public bool IsClear(Position from, Position to, Func<int, int, bool>? isDoorOpen = null)
+    {
+        // Amanatides and Woo, 1987, in integers: the line's next crossing of a column or of a row comes first.
+        var (x, y) = (from.X >> 8, from.Y >> 8);
+        var (dx, dy) = (Math.Abs((long)to.X - from.X), Math.Abs((long)to.Y - from.Y));
+        var toColumn = to.X > from.X ? ((x + 1L) * Unit) - from.X : from.X - ((long)x * Unit);
+        var toRow = to.Y > from.Y ? ((y + 1L) * Unit) - from.Y : from.Y - ((long)y * Unit);
+        var lead = (toColumn * dy) - (toRow * dx);
+        while (this[x, y] != '#' && (this[x, y] != '+' || isDoorOpen?.Invoke(x, y) == true))
+        {
+            if ((x, y) == (to.X >> 8, to.Y >> 8))
+                return true;
+            if (y == to.Y >> 8 || (x != to.X >> 8 && lead < 0))
+                (x, lead) = (x + (to.X > from.X ? 1 : -1), lead + (Unit * dy));
+            else
+                (y, lead) = (y + (to.Y > from.Y ? 1 : -1), lead - (Unit * dx));
+        }
+
+        return false;
+    }
+
+    /// <summary>Mixes the tiles into a motion's fingerprint.</summary>
+    internal ushort Hash(int hash)
+    {
+        foreach (var row in _rows)
+        {
+            foreach (var tile in row)
+                hash = (hash * 251) + tile;
+        }
+
+        return (ushort)hash;
+    }
+
+    /// <summary>
+    /// Returns how far a box can move along one axis, at most <paramref name="distance"/>. Tiles that it overlaps
+    /// already do not stop it, so a player can leave a door that has closed on it. All lengths are in 1/256 unit.
+    /// </summary>
+    /// <param name="step">For doors.</param>
+    /// <param name="along">The box on the axis of movement; the end is exclusive.</param>
+    /// <param name="across">The box on the other axis.</param>
+    /// <param name="distance">Negative for left and up.</param>
+    /// <param name="isVertical">Whether the axis of movement is y.</param>
+    /// <param name="landsOnPlatforms">Whether platforms stop it.</param>
+    internal int Sweep(
+        in StepContext step,
+        (int Start, int End) along,
+        (int Start, int End) across,
+        int distance,
+        bool isVertical,
+        bool landsOnPlatforms = false
+    )
+    {
+        var (direction, edge) = distance > 0 ? (1, along.End - 1) : (-1, along.Start);
+        for (var line = edge >> 8; line != (edge + distance) >> 8; )
+        {
+            line += direction;
+            for (var other = across.Start >> 8; other <= (across.End - 1) >> 8; other++)
+            {
+                var (x, y) = isVertical ? (other, line) : (line, other);
+                var isSolid = this[x, y] switch
+                {
+                    '#' => true,
+                    '+' => IsOpen is null || !IsOpen(step, x, y),
+                    '-' => landsOnPlatforms,
+                    _ => false,
+                };
+                if (isSolid)
+                    return distance > 0 ? (line * Unit) - along.End : ((line + 1) * Unit) - along.Start;
+            }
+        }
+
+        return distance;
+    }
+
+    private List<Position> Find(Func<char, bool> isWanted)
+    {
+        List<Position> found = [];
+        for (var y = 0; y < Height; y++)
+        {
+            for (var x = 0; x < Width; x++)
+            {
+                if (isWanted(_rows[y][x]))
+                    found.Add(new Position((x * Unit) + (Unit / 2), (y * Unit) + (Unit / 2), 0));
+            }
+        }
+
+        return found;
+    }
+}

@@ -1,0 +1,164 @@
+using System.Text;
+using Egregore.Authority.Tests.Support;
+using Egregore.Peer;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>Chat goes through the server while it is up, and over the mesh while it is down.</summary>
+public sealed class ChatTests
+{
+    [Theory]
+    [InlineData(AuthorityMode.Hybrid, 0)]
+    [InlineData(AuthorityMode.Hybrid, 30_000)]
+    [InlineData(AuthorityMode.Server, 40)]
+    public void Chat_reaches_the_whole_room_without_any_link(AuthorityMode authority, int side)
+    {
+        var world = Start(side, new() { Authority = authority });
+        var (ada, bob, eve) = (world.Join("Ada", "red"), world.Join("Bob", "red"), world.Join("Eve"));
+        var (own, heard, elsewhere) = (Listen(ada), Listen(bob), Listen(eve));
+        Assert.True(ada.ClientCore.Say("Hello\n", world.NowMs));
+        world.Advance(seconds: 0.3);
+        Assert.Equal([(ada.Id, "Hello ")], heard);
+        Assert.Equal(heard, own);
+        Assert.Empty(elsewhere);
+        Assert.Equal(0, ada.ClientCore.Mesh.LinkCount);
+    }
+
+    [Fact]
+    public void Each_message_arrives_once_before_during_and_after_an_outage()
+    {
+        var world = Start();
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.AdvanceUntil(() => ada.ClientCore.IsDirect(bob.Id));
+        var heard = Listen(bob);
+        Say("before", overMesh: 0);
+        world.StopServer(kill: true);
+        world.Advance(seconds: 0.2);
+        Say("at once", overMesh: 1);
+        Say("during", overMesh: 2);
+
+        ada.IsOffline = true;
+        world.StartServer();
+        world.AdvanceUntil(() => bob.IsConnected);
+        Say("still reconnecting", overMesh: 3);
+        ada.IsOffline = false;
+        world.AdvanceUntil(() => ada.IsConnected);
+        Say("after", overMesh: 3);
+        Assert.Equal(["before", "at once", "during", "still reconnecting", "after"], heard.Select(said => said.Text));
+
+        void Say(string text, int overMesh)
+        {
+            Assert.True(ada.ClientCore.Say(text, world.NowMs));
+            world.Advance(seconds: 3);
+            Assert.Equal(overMesh, bob.ClientCore.Stats.GossipDelivered);
+        }
+    }
+
+    [Fact]
+    public void A_message_waits_for_a_quick_reconnect_and_is_refused_without_server_and_mesh()
+    {
+        var world = Start(side: 0);
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        var heard = Listen(bob);
+        ada.Client.Connection!.Break();
+        world.AdvanceUntil(() => !ada.IsConnected);
+        Assert.True(ada.ClientCore.Say("Hello", world.NowMs));
+        world.Advance(seconds: 1);
+        Assert.Single(heard);
+
+        world.StopServer();
+        world.Advance(seconds: 3);
+        Assert.False(ada.ClientCore.Say("Anybody?", world.NowMs));
+    }
+
+    [Fact]
+    public void Chat_crosses_a_zone_border()
+    {
+        var world = new TestWorld<Frontier>();
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        foreach (var (player, x) in new[] { (ada, 230), (bob, 280) })
+        {
+            player.Move(new TopDownInput((sbyte)(player.Position.X < x * 256 ? 127 : -127), 0));
+            world.AdvanceUntil(() => Math.Abs((player.Position.X / 256) - x) < 4);
+            player.Stop();
+        }
+
+        world.Advance(seconds: 5);
+        Assert.NotNull(world.World(null).Sessions.Find(ada.Id));
+        Assert.Null(world.World(null).Sessions.Find(bob.Id));
+        var (adas, bobs) = (Listen(ada), Listen(bob));
+        ada.ClientCore.Say("East?", world.NowMs);
+        world.Advance(seconds: 1);
+        bob.ClientCore.Say("West?", world.NowMs);
+        world.Advance(seconds: 1);
+        Assert.Equal([(ada.Id, "East?"), (bob.Id, "West?")], adas);
+        Assert.Equal(adas, bobs);
+    }
+
+    [Fact]
+    public void A_modified_client_cannot_get_around_the_server()
+    {
+        var world = Start();
+        var (eve, bob) = (world.Join("Eve"), world.Join("Bob"));
+        world.AdvanceUntil(() => eve.ClientCore.IsDirect(bob.Id));
+        var heard = Listen(bob);
+        eve.ClientCore.Mesh.Publish(ClientCore.SayTopic, "by gossip"u8, world.NowMs);
+        eve.Client.SendLink(bob.Id, LinkChannel.Reliable, Envelopes.Write(Kind.Chat, 1, "by a link"u8));
+        var bytes = new byte[1_024];
+        eve.Client.Batch(bytes.AsSpan(0, EnvelopeCodec.Write(bytes, Kind.Chat, 1, "relayed"u8, target: bob.Id)));
+        eve.Client.Batch(bytes.AsSpan(0, EnvelopeCodec.Write(bytes, Kind.Chat, 1, "as Ada"u8, sender: new(1, 2))));
+        world.Advance(seconds: 2);
+        Assert.Equal([(eve.Id, "as Ada")], heard);
+        Assert.Equal(1, bob.ClientCore.Stats.SaysRefused);
+    }
+
+    [Fact]
+    public void The_server_passes_on_only_valid_messages_within_the_senders_rate()
+    {
+        var world = Start();
+        var heard = Listen(world.Join("Bob"));
+        var eve = RawClient.Join(world);
+        foreach (
+            var invalid in (byte[][])
+                [
+                    [],
+                    [0xC3],
+                    new byte[1_025],
+                ]
+        )
+        {
+            eve.Send(Kind.Chat, invalid);
+        }
+        for (var i = 0; i < 100; i++)
+            eve.Send(Kind.Chat, Encoding.UTF8.GetBytes($"{i}".PadRight(1_024)));
+        world.Advance(seconds: 1);
+        Assert.Equal(["0", "1", "2", "3", "4", "5", "6", "7"], heard.Select(said => said.Text.Trim()));
+    }
+
+    [Theory]
+    [InlineData(1_024, 1)]
+    [InlineData(1_000_000_000, 4)]
+    public void The_chat_of_a_world_has_a_limit_and_a_refused_sender_is_told(int bytesPerSecond, int delivered)
+    {
+        var world = Start(side: 0, new() { ChatBytesPerSecond = bytesPerSecond });
+        var (ada, heard) = (world.Join("Ada"), Listen(world.Join("Bob")));
+        var refusals = new List<string>();
+        ada.ClientCore.RefusedByTruth += refusal => refusals.Add(refusal.Text);
+        for (var i = 0; i < 4; i++)
+            Assert.True(ada.ClientCore.Say(new string('x', 1_024), world.NowMs));
+        world.Advance(seconds: 2);
+        Assert.Equal((delivered, 4 - delivered), (heard.Count, refusals.Count(text => text.Contains("too busy"))));
+    }
+
+    private static TestWorld Start(int side = 40, AuthorityOptions? options = null) =>
+        new(() => new Lounge { Side = side }, options: new() { Server = options ?? new() });
+
+    private static List<(PeerId Sender, string Text)> Listen(TestPlayer player)
+    {
+        var heard = new List<(PeerId, string)>();
+        player.ClientCore.Heard += (sender, text) => heard.Add((sender, text));
+        return heard;
+    }
+}

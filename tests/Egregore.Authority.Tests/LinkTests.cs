@@ -1,0 +1,244 @@
+using Egregore.Authority.Tests.Support;
+using Egregore.Mesh;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>Which players link to each other, and so learn each other's addresses.</summary>
+public sealed class LinkTests
+{
+    // Players start hundreds of units apart, and see 64.
+    private const int Wide = 30_000;
+
+    private static readonly Signal Offer = new()
+    {
+        Type = SignalType.Offer,
+        Connection = 7,
+        Data = "offer",
+    };
+
+    [Theory]
+    [InlineData(AuthorityMode.Hybrid)]
+    [InlineData(AuthorityMode.Server)]
+    public void A_stranger_gets_no_address_by_an_offer_or_by_claiming_to_be_near(AuthorityMode authority)
+    {
+        var world = Start(() => new Lounge { Side = Wide }, new() { Authority = authority });
+        var ada = world.Join("Ada");
+        var eve = RawClient.Join(world);
+        var (x, y, z) = (ada.Position.X, ada.Position.Y, ada.Position.Z);
+        eve.Send(Kind.Signal, Offer, ada.Id);
+        eve.Send(
+            Kind.PeerJoin,
+            new PeerJoin
+            {
+                Peer = eve.Id,
+                X = x,
+                Y = y,
+                Z = z,
+            },
+            ada.Id
+        );
+        world.Advance(seconds: 10);
+        Assert.Equal(authority == AuthorityMode.Hybrid ? [SignalType.Bye] : [], SignalsTo(eve));
+    }
+
+    [Fact]
+    public void A_player_beyond_sight_gets_no_link_through_a_common_neighbour_until_the_server_is_down()
+    {
+        var world = Start(() => new Lounge { Side = 300 });
+        var (ada, bob, eve) = (JoinAt(105), JoinAt(150), JoinAt(195));
+        world.Advance(seconds: 20);
+        Assert.True(bob.ClientCore.IsDirect(ada.Id) && bob.ClientCore.IsDirect(eve.Id));
+        Assert.Equal(2, ada.ClientCore.Mesh.MemberCount);
+
+        // Eve's client believes that it was introduced, and sends its offers through Bob and through the server.
+        var forged = new Neighbours { Peers = [new() { Peer = ada.Id }] }.ToArray();
+        eve.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Introductions, 1, forged), world.NowMs);
+        world.Advance(seconds: 10);
+        Assert.True(ada.ClientCore.Stats.OffersForbidden > 0);
+        Assert.False(ada.ClientCore.IsDirect(eve.Id));
+
+        world.StopServer(kill: true);
+        world.AdvanceUntil(() => ada.ClientCore.IsDirect(eve.Id), secondsMax: 30);
+
+        // A player's start follows from its key.
+        TestPlayer JoinAt(int x)
+        {
+            var motion = (IMotion)world.World(null).Definition.Motion!;
+            var state = new byte[motion.StateSizeBytes];
+            while (true)
+            {
+                var key = world.Random.NextKey();
+                motion.Start(key.Peer, state);
+                if (motion.Position(state).IsWithin(8 * 256, new Position(x * 256, 150 * 256, 0)))
+                    return world.Add($"At {x}", "", null, key).WaitUntilJoined();
+            }
+        }
+    }
+
+    [Fact]
+    public void A_large_mesh_gets_long_links_to_players_that_the_server_has_drawn()
+    {
+        var world = Start(() => new Lounge { Side = 360 }, new() { Crowd = new() { SightBlocks = 40 } });
+        var players = Enumerable.Range(0, 24).Select(i => world.Join($"P{i}")).ToArray();
+        world.Advance(seconds: 8);
+        var far = players.Count(one =>
+            players.Any(other => one.ClientCore.IsDirect(other.Id) && !one.Position.IsWithin(46 * 256, other.Position))
+        );
+        Assert.InRange(far, players.Length / 2, players.Length);
+    }
+
+    [Theory]
+    [InlineData(12, 0)]
+    [InlineData(13, 1)]
+    public void Requests_for_introductions_are_answered_rarely_and_only_in_a_large_world(int players, int answers)
+    {
+        var world = Start(() => new Lounge());
+        var others = Enumerable.Range(1, players - 1).Select(_ => RawClient.Join(world)).ToArray();
+        var eve = RawClient.Join(world);
+        for (var i = 0; i < 25; i++)
+        {
+            eve.Send(Kind.Introductions, []);
+            world.Advance(seconds: 1);
+        }
+
+        var lists = IntroductionsOf(eve);
+        Assert.Equal(answers, lists.Length);
+        Assert.All(lists, list => Assert.InRange(list.Length, 1, 8));
+        Assert.Equal(
+            lists.SelectMany(list => list).Order(),
+            others.Where(other => IntroductionsOf(other) is [[var one]] && one == eve.Id).Select(one => one.Id).Order()
+        );
+
+        static PeerId[][] IntroductionsOf(RawClient client) =>
+            [
+                .. client
+                    .Drain()
+                    .Where(message => message.Kind == Kind.Introductions)
+                    .Select(message => message.As<Neighbours>().Peers.Select(one => one.Peer).ToArray()),
+            ];
+    }
+
+    [Theory]
+    [InlineData(false, false, null)]
+    [InlineData(false, false, "table")]
+    [InlineData(true, false, null)]
+    [InlineData(false, true, "table")]
+    public void A_game_without_motion_links_only_if_it_or_a_module_asks(bool gameAsks, bool moduleAsks, string? room)
+    {
+        var world = Start(() =>
+            new Lounge
+            {
+                Side = 0,
+                Asks = gameAsks,
+                With = [new Asking(moduleAsks)],
+            }
+        );
+        var (ada, bob) = (world.Join("Ada", room), world.Join("Bob", room));
+        world.AdvanceUntil(() => ada.PositionOf(bob) is not null && bob.PositionOf(ada) is not null, secondsMax: 3);
+        world.Advance(seconds: 120);
+        var hasMesh = gameAsks || moduleAsks;
+        Assert.Equal((hasMesh, hasMesh ? 1 : 0), (ada.ClientCore.IsDirect(bob.Id), ada.ClientCore.Mesh.LinkCount));
+        Assert.Equal(hasMesh, ada.ClientCore.Broadcast("x", world.NowMs));
+        Assert.Equal(hasMesh, ada.ClientCore.Share("key", "x", world.NowMs));
+        Assert.True(ada.IsConnected && ada.PositionOf(bob) is not null);
+        Assert.Empty(world.Conduct().Incidents);
+
+        bob.Leave();
+        world.AdvanceUntil(() => ada.PositionOf(bob) is null, secondsMax: 10);
+    }
+
+    [Fact]
+    public void Hidden_addresses_without_a_turn_server_leave_only_the_relay()
+    {
+        var world = Start(() => new Lounge { Hides = true }, new() { IceServers = ["stun:stun.example"] });
+        var (ada, eve) = (world.Join("Ada"), world.Join("Eve"));
+        var signals = new List<SignalType>();
+        eve.Client.Arriving = (_, message) =>
+        {
+            if (Received.Of(message) is { Kind: Kind.Signal } signal)
+                signals.Add(signal.As<Signal>().Type);
+        };
+        world.Advance(seconds: 10);
+        eve.Client.Batch(Envelope(Offer, ada.Id));
+        Assert.False(ada.ClientCore.Meet(eve.ClientCore.MeetingCode(), world.NowMs));
+        world.Advance(seconds: 10);
+        Assert.Equal([SignalType.Bye], signals);
+        Assert.True(ada.ClientCore.Mesh.IsLinked(eve.Id, LinkKind.Relay));
+        Assert.NotNull(ada.PositionOf(eve));
+
+        static byte[] Envelope(Signal signal, PeerId target)
+        {
+            var bytes = new byte[1_024];
+            return bytes[..EnvelopeCodec.Write(bytes, Kind.Signal, 1, signal.ToArray(), target: target)];
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Hidden_addresses_with_a_turn_server_make_hosts_use_only_that(bool hides)
+    {
+        var world = Start(
+            () => new Lounge { Hides = hides },
+            new()
+            {
+                IceServers = ["turn:turn.example"],
+                TurnSecret = "north",
+                TurnLoginSeconds = 60,
+            }
+        );
+        var ada = world.Add("Ada", "", null, world.Random.NextKey());
+        var relayOnly = new List<bool>();
+        ada.ClientCore.IceServersTold += servers => relayOnly.Add(servers.RelayOnly);
+        var bob = world.Join("Bob");
+        world.Advance(seconds: 40);
+        // The welcome, and the renewed login.
+        Assert.Equal([hides, hides], relayOnly);
+        Assert.True(ada.ClientCore.IsDirect(bob.Id));
+    }
+
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(false, "red")]
+    [InlineData(true, null)]
+    public void The_log_warns_once_when_most_traffic_is_relayed(bool areDirect, string? room)
+    {
+        var world = Start(() => new Lounge());
+        foreach (var name in (string[])["Ada", "Bob"])
+            world.Join(name, room, new() { DirectLinks = areDirect });
+        world.Advance(seconds: 190);
+        Assert.Equal(areDirect ? 0 : 100, world.Server!.Services.Relays.Percent);
+        Assert.Equal(areDirect ? 0 : 1, world.Log.Count(line => line.Contains("the server relays 100 %")));
+    }
+
+    [Fact]
+    public void One_client_cannot_raise_that_warning_with_many_or_large_reports()
+    {
+        var world = Start(() => new Lounge());
+        var ada = world.Join("Ada");
+        world.Join("Bob");
+        world.Join("Cleo");
+        var eve = RawClient.Join(world);
+        for (var i = 0; i < 125; i++)
+        {
+            eve.Send(Kind.MeshReport, new MeshReport { Links = [new(ada.Id, uint.MaxValue, 1, LinkType.Relay)] });
+            world.Advance(seconds: 1);
+        }
+
+        Assert.InRange(world.Server!.Services.Relays.Percent, 1, 50);
+        Assert.Empty(world.Log);
+    }
+
+    private static TestWorld Start(Func<Game> game, AuthorityOptions? options = null) =>
+        new(game, options: new() { Server = options ?? new() });
+
+    private static SignalType[] SignalsTo(RawClient client) =>
+        [.. client.Drain().Where(one => one.Kind == Kind.Signal).Select(one => one.As<Signal>().Type)];
+
+    private sealed class Asking(bool asks) : Module
+    {
+        public override bool NeedsMesh => asks;
+    }
+}

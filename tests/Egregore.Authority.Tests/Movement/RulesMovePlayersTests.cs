@@ -1,0 +1,144 @@
+using Egregore.Wire;
+using static Egregore.Authority.Tests.Movement.YardWorld;
+
+namespace Egregore.Authority.Tests.Movement;
+
+/// <summary>Reducers teleport, push and stun players, and steps read rows.</summary>
+public sealed class RulesMovePlayersTests
+{
+    public static TheoryData<AuthorityMode> Modes => [AuthorityMode.Server, AuthorityMode.Hybrid];
+
+    [Theory, MemberData(nameof(Modes))]
+    public void A_teleport_reaches_the_player_and_its_neighbours_and_survives_a_crash(AuthorityMode mode)
+    {
+        var world = Yard.Start(() => new(), mode);
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 6);
+        ada.Call(Yard.Calls.Send(bob.Id, 70, 30, fails: false));
+        Assert.Equal(Position.At(70, 30), world.LastNote());
+        for (var i = 0; i < 30; i++)
+        {
+            world.Advance(seconds: 0.2);
+            Assert.Equal((Position.At(70, 30), Position.At(70, 30)), (bob.Position, ada.Draws(bob)));
+        }
+
+        Assert.Equal(0, ada.ClientCore.Stats.Votes + ada.ClientCore.Stats.Accusations);
+        ada.Call(Yard.Calls.Send(bob.Id, 60, 30, fails: false));
+        world.Advance(seconds: 0.2);
+        world.StopServer(kill: true);
+        world.StartServer();
+        world.Advance(seconds: 6);
+        Assert.Equal(Position.At(60, 30), world.OnServer(bob));
+    }
+
+    [Fact]
+    public void A_player_cannot_dodge_a_teleport_by_dropping_its_connection()
+    {
+        var world = Yard.Start(() => new());
+        var (ada, mallory) = (world.Join("Ada"), world.Join("Mallory"));
+        mallory.IsOffline = true;
+        world.Advance(seconds: 1);
+        ada.Call(Yard.Calls.Send(mallory.Id, 5, 5, fails: false));
+        mallory.IsOffline = false;
+        world.Advance(seconds: 6);
+        Assert.Equal((Position.At(5, 5), Position.At(5, 5)), (world.OnServer(mallory), mallory.Position));
+    }
+
+    [Fact]
+    public void A_rejected_reducer_moves_nobody()
+    {
+        var world = Yard.Start(() => new());
+        var ada = world.Join("Ada");
+        var before = ada.Position;
+        Assert.Throws<ReducerRejectedException>(() => ada.Call(Yard.Calls.Send(ada.Id, 1, 1, fails: true)));
+        ada.Call(Yard.Calls.Mark());
+        Assert.Equal((before, before), (world.LastNote(), ada.Position));
+    }
+
+    [Theory, MemberData(nameof(Modes))]
+    public void A_push_carries_a_player_a_sixth_of_its_velocity(AuthorityMode mode)
+    {
+        var world = Yard.Start(() => new() { Spawn = Position.At(50, 50) }, mode);
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 6);
+        ada.Call(Yard.Calls.Shove(bob.Id, 30));
+        world.Advance(seconds: 4);
+        Assert.InRange(bob.Position.UnitsTo(Position.At(55, 50)), 0, 0.1);
+        Assert.Equal((bob.Position, bob.Position), (world.OnServer(bob), ada.PositionOf(bob)));
+        Assert.Equal(0, ada.ClientCore.Stats.Votes + ada.ClientCore.Stats.Accusations);
+    }
+
+    [Theory, MemberData(nameof(Modes))]
+    public void A_client_that_ignores_a_stun_is_stunned_all_the_same(AuthorityMode mode)
+    {
+        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) }, mode);
+        var (ada, mallory) = (world.Join("Ada"), world.Join("Mallory"));
+        mallory.Client.Drops = message =>
+            EnvelopeCodec.TryRead(message, out var view) == VerifyError.None && view.Header.Kind == Kind.Motion;
+        mallory.Move(Right);
+        world.Advance(seconds: 4);
+        ada.Call(Yard.Calls.Stun(mallory.Id, 3_000));
+        Assert.Equal(["stun 3000"], world.Texts());
+        var stunnedAt = world.OnServer(mallory);
+
+        world.Advance(seconds: 2.8);
+        Assert.Equal(stunnedAt, world.OnServer(mallory));
+        Assert.InRange(ada.Draws(mallory)!.Value.UnitsTo(stunnedAt), 0, 1);
+        Assert.InRange(mallory.Position.UnitsTo(stunnedAt), 20, 40);
+        world.Advance(seconds: 1.2);
+        Assert.InRange(world.OnServer(mallory).UnitsTo(stunnedAt), 6, 10);
+    }
+
+    [Theory, MemberData(nameof(Modes))]
+    public void A_door_is_a_row_that_steps_read(AuthorityMode mode)
+    {
+        var world = Yard.Start(
+            () =>
+                new()
+                {
+                    Moves = new() { Map = Yard.Rooms },
+                    Spawn = new(640, 640, 0),
+                },
+            mode
+        );
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        bob.Move(Right);
+        world.Advance(seconds: 6);
+        Assert.Equal((10 * 256) - 96, world.OnServer(bob).X);
+
+        ada.Call(Yard.Calls.SetDoor(true));
+        world.Advance(seconds: 5);
+        Assert.Equal((19 * 256) - 96, world.OnServer(bob).X);
+        Assert.Equal((bob.Position, bob.Position), (world.OnServer(bob), ada.PositionOf(bob)));
+        Assert.Null(world.Server!.Services.Conduct.PenaltyOf(bob.Id, world.NowMs));
+    }
+
+    [Fact]
+    public void A_batch_passes_a_door_that_has_closed_since_its_ticks()
+    {
+        var world = Yard.Start(() =>
+            new()
+            {
+                Moves = new() { Map = Yard.Rooms },
+                Spawn = new(2_400, 640, 0),
+            }
+        );
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        ada.Call(Yard.Calls.SetDoor(true));
+        bob.Move(Right);
+        world.Advance(seconds: 1);
+        bob.Move(Left);
+        world.AdvanceUntil(() => bob.Position.X < 400);
+        bob.Stop();
+        world.AdvanceUntil(() => world.Batches(bob));
+        world.Advance(seconds: 2.8 - (world.NowMs % 1_000 / 1_000.0));
+
+        bob.Move(Right);
+        world.AdvanceUntil(() => bob.Position.X > 12 * 256);
+        ada.Call(Yard.Calls.SetDoor(false));
+        Assert.InRange(world.OnServer(bob).X, 0, 2_400);
+        world.Advance(seconds: 3);
+        Assert.Equal((19 * 256) - 96, world.OnServer(bob).X);
+        Assert.Equal(0, bob.Corrections);
+    }
+}

@@ -1,0 +1,98 @@
+using Egregore.Wire;
+using Egregore.World;
+using static Egregore.Authority.Tests.Movement.YardWorld;
+
+namespace Egregore.Authority.Tests.Movement;
+
+public sealed class TriggerTests
+{
+    private static readonly Area Line = new("line", Position.At(50, 0), Position.At(50, 100));
+
+    [Theory]
+    [InlineData(AuthorityMode.Server, 100, 10)]
+    [InlineData(AuthorityMode.Hybrid, 100, 10)]
+    [InlineData(AuthorityMode.Hybrid, 8, 60)]
+    public void Every_crossing_of_a_line_fires_without_waiting_for_a_batch(AuthorityMode mode, int speed, int rateHz)
+    {
+        var moves = new TopDown { Speed = speed, TickRateHz = rateHz };
+        var world = Yard.Start(
+            () =>
+                new()
+                {
+                    Moves = moves,
+                    Triggers = [Line],
+                    Spawn = Position.At(3, 50),
+                },
+            mode
+        );
+        var (ada, _) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 6);
+        for (var crossings = 1; crossings <= 6; crossings++)
+        {
+            var isRight = crossings % 2 == 1;
+            ada.Move(isRight ? Right : Left);
+            world.AdvanceUntil(() => isRight ? ada.Position.X > Line.Max.X : ada.Position.X < Line.Min.X);
+            world.Advance(seconds: 0.4);
+            Assert.Equal(2 * crossings, world.Texts().Length);
+            Assert.Equal(["enter line", "exit line"], world.Texts()[^2..]);
+        }
+    }
+
+    [Fact]
+    public void The_player_who_was_ahead_enters_first_although_its_inputs_arrive_later()
+    {
+        var world = Yard.Start(() => new() { Triggers = [Line], Spawn = Position.At(40, 50) });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 6);
+        ada.Move(Right);
+        world.Advance(seconds: 0.05);
+        bob.Move(Right);
+        world.AdvanceUntil(() => ada.Position.X > 48 * 256);
+        ada.Network = new() { LatencyMs = 160 };
+        world.Advance(seconds: 1);
+        var entries = world.Rows<Yard.Note>().Where(note => note.Text == "enter line");
+        Assert.Equal([ada.Id, bob.Id], entries.Select(note => note.Player));
+    }
+
+    [Fact]
+    public void A_trap_that_teleports_keeps_the_player_from_the_area_behind_it()
+    {
+        Area[] areas = [new("goal", Position.At(51, 0), Position.At(60, 100)), Line with { Name = "lava" }];
+        var moves = new TopDown { Speed = 100, TickRateHz = 10 };
+        var world = Yard.Start(() =>
+            new()
+            {
+                Moves = moves,
+                Triggers = areas,
+                Spawn = Position.At(45, 50),
+            }
+        );
+        var ada = world.Join("Ada");
+        ada.Move(Right);
+        world.Advance(seconds: 3);
+        Assert.Contains("enter lava", world.Texts());
+        Assert.DoesNotContain("enter goal", world.Texts());
+    }
+
+    [Fact]
+    public void Joining_inside_an_area_enters_it_and_a_teleport_passes_none()
+    {
+        Area[] areas = [new("home", Position.At(0, 0), Position.At(20, 100)), Line];
+        var world = Yard.Start(() => new() { Triggers = areas, Spawn = Position.At(10, 50) });
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 1);
+        ada.Call(Yard.Calls.Send(ada.Id, 90, 50, fails: false));
+        world.Advance(seconds: 1);
+        Assert.Equal(["enter home", "sent", "exit home"], world.Texts());
+    }
+
+    [Fact]
+    public void Areas_with_one_name_or_swapped_corners_are_refused()
+    {
+        Assert.Contains("Two areas are named 'line'", Problem(Line, Line));
+        Assert.Contains("'line' is empty", Problem(Line with { Max = default }));
+
+        static string Problem(params Area[] areas) =>
+            Assert.Throws<ArgumentException>(() => WorldDefinition.Of(new Yard { Triggers = areas })).Message;
+    }
+}

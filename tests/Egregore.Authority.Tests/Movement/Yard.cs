@@ -1,0 +1,156 @@
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Tests.Movement;
+
+/// <summary>A top-down game whose rules move players, open a door, shoot, and record what they see.</summary>
+internal sealed partial class Yard : Game
+{
+    private const string Level = """
+        ####################
+        #@........#........#
+        #.........+........#
+        #.........#........#
+        ####################
+        """;
+
+    /// <summary>What a reducer has recorded, in order.</summary>
+    [Table]
+    public partial record Note([Key] int Id, PeerId Player, string Text, int X, int Y);
+
+    [Table]
+    public partial record Door([Key] int Row);
+
+    public static TileMap Rooms { get; } =
+        new(Level) { IsOpen = (in step, _, y) => step.Table<Door, int>().Find(y) is not null };
+
+    public TopDown Moves { get; init; } = new() { Speed = 8 };
+
+    public IReadOnlyList<Area> Triggers { get; init; } = [];
+
+    public VisibilityRule? Fog { get; init; }
+
+    public Position? Spawn { get; init; }
+
+    protected override IMotion Motion => Moves;
+
+    protected override IReadOnlyList<Area> Areas => Triggers;
+
+    protected override VisibilityRule? Visibility => Fog;
+
+    public static TestWorld Start(
+        Func<Yard> game,
+        AuthorityMode authority = AuthorityMode.Hybrid,
+        TestNetwork? network = null,
+        ulong seed = 1
+    ) =>
+        new(
+            game,
+            seed,
+            new()
+            {
+                Server = new() { Authority = authority },
+                Network = network ?? new(),
+            }
+        );
+
+    protected override void OnJoin(ReducerContext ctx)
+    {
+        if (Spawn is { } spawn)
+            ctx.Teleport(ctx.Sender, spawn);
+    }
+
+    protected override void OnEnter(ReducerContext ctx, Area area)
+    {
+        Record(ctx, "enter " + area.Name, ctx.Here);
+        if (area.Name == "lava")
+            ctx.Teleport(ctx.Sender, Position.At(1, 50));
+    }
+
+    protected override void OnExit(ReducerContext ctx, Area area) => Record(ctx, "exit " + area.Name, ctx.Here);
+
+    protected override void OnSanction(ReducerContext ctx, Sanction sanction)
+    {
+        Record(ctx, $"sanction {sanction.Level}", default);
+        ctx.Ban(ctx.Sender, minutes: 5, sanction.Reason);
+    }
+
+    [Reducer]
+    private void Mark(ReducerContext ctx) => Record(ctx, "mark", ctx.Here);
+
+    [Reducer]
+    private void Shoot(ReducerContext ctx, PeerId target) => Record(ctx, "shot", ctx.SeenBySender(target)!.Value);
+
+    [Reducer]
+    private void Send(ReducerContext ctx, PeerId player, int x, int y, bool fails)
+    {
+        ctx.Teleport(player, Position.At(x, y));
+        Record(ctx, "sent", ctx.PositionOf(player) ?? default);
+        if (fails)
+            ctx.Reject("Changed my mind.");
+    }
+
+    [Reducer]
+    private void Shove(ReducerContext ctx, PeerId player, int speed)
+    {
+        ctx.Push(player, Position.At(speed, 0));
+        Record(ctx, "shoved", default);
+    }
+
+    [Reducer]
+    private void Stun(ReducerContext ctx, PeerId player, ushort ms)
+    {
+        ctx.Change<TopDownState>(player, state => state with { StunMs = ms });
+        Record(ctx, $"stun {ctx.State<TopDownState>(player)?.StunMs}", default);
+    }
+
+    [Reducer]
+    private void SetDoor(ReducerContext ctx, bool isOpen)
+    {
+        if (isOpen)
+            Doors.Put(new Door(2));
+        else
+            Doors.Delete(2);
+    }
+
+    [Reducer]
+    private void Expel(ReducerContext ctx, PeerId player, int minutes)
+    {
+        Record(ctx, "expelled", default);
+        if (minutes == 0)
+            ctx.Kick(player, "Be nice.");
+        else
+            ctx.Ban(player, minutes, "Be nice.");
+    }
+
+    [Reducer]
+    private void Peek(ReducerContext ctx)
+    {
+        ctx.NoteKnowledge(couldKnow: false);
+        Doors.Delete(0);
+    }
+
+    private void Record(ReducerContext ctx, string text, Position at) =>
+        Notes.Put(new Note(Notes.Count, ctx.Sender, text, at.X, at.Y));
+}
+
+/// <summary>Reads the server's state of a <see cref="Yard"/>.</summary>
+internal static class YardWorld
+{
+    public static TopDownInput Right { get; } = new(127, 0);
+
+    public static TopDownInput Left { get; } = new(-127, 0);
+
+    public static Position OnServer(this TestWorld world, TestPlayer player) =>
+        world.World(null).Definition.Motion!.Position(world.World(null).Sessions.Find(player.Id)!.LastState);
+
+    public static bool Batches(this TestWorld world, TestPlayer player) =>
+        world.World(null).Sessions.Find(player.Id)!.Motion!.BatchesUntilMs == long.MaxValue;
+
+    public static Position LastNote(this TestWorld world) =>
+        world.Rows<Yard.Note>()[^1] is var note ? new Position(note.X, note.Y, 0) : default;
+
+    public static string[] Texts(this TestWorld world) => [.. world.Rows<Yard.Note>().Select(note => note.Text)];
+
+    public static double UnitsTo(this Position one, Position other) => one.DistanceTo(other.X / 256.0, other.Y / 256.0);
+}

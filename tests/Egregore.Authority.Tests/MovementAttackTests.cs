@@ -1,0 +1,374 @@
+using Egregore.Authority.Telemetry;
+using Egregore.Authority.Tests.Support;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>Hand-made messages attack the server's simulation. None gains a step, or stops the world.</summary>
+public sealed class MovementAttackTests
+{
+    private const int Step = LineGame.StepMax;
+
+    private static readonly LineInput Right = new(Step);
+    private static readonly LineInput Left = new(-Step);
+
+    public static TheoryData<AuthorityMode> Modes => new(Enum.GetValues<AuthorityMode>());
+
+    public static TheoryData<string> MalformedRuns => new(Malformed.Keys);
+
+    private static Dictionary<string, byte[]> Malformed =>
+        new()
+        {
+            ["empty"] = [],
+            ["half a header"] = [1, 2],
+            ["no run"] = [0, 0, 0, 0],
+            ["half an input"] = LineGame.Inputs(Right)[..^1],
+            ["a spare byte"] = [.. LineGame.Inputs(Right), 1],
+            ["a run of no ticks"] = [.. LineGame.Inputs(Right), .. LineGame.Inputs(Right, ticks: 0)[4..]],
+            ["256 ticks"] = [.. LineGame.Inputs(Right, ticks: 255), .. LineGame.Inputs(Right)[4..]],
+            ["9,000 runs"] = [0, 0, 0, 0, .. Enumerable.Repeat((byte)255, 9_000 * 7)],
+        };
+
+    [Theory]
+    [MemberData(nameof(MalformedRuns))]
+    public void A_malformed_run_of_inputs_is_refused_as_a_whole(string name)
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        world.Advance(seconds: 1);
+        eve.Send(Kind.Inputs, Malformed[name], sequence: (uint)eve.Tick);
+        var refusal = eve.Receive(Kind.Refusal).As<Refusal>();
+        Assert.Equal((RefusalCode.Malformed, "not a valid run of inputs"), (refusal.Code, refusal.Text));
+
+        eve.Walk(new(1));
+        world.Advance(seconds: 1);
+        Assert.Equal(1, eve.Position.X);
+    }
+
+    [Theory]
+    [InlineData(ProtocolLimits.ReceiptsMax, 0, true)]
+    [InlineData(ProtocolLimits.ReceiptsMax + 1, 0, false)]
+    [InlineData(4_000, 0, false)]
+    [InlineData(4, 13, false)]
+    public void Too_many_receipts_or_truncated_ones_are_refused(int count, int bytesCut, bool isValid)
+    {
+        var world = LineWorld.Start(LineWorld.Hybrid);
+        var (ada, eve) = (RawClient.Join(world), RawClient.Join(world));
+        world.Advance(seconds: 3);
+        var items = Enumerable.Repeat(
+            new MotionReceipt(ada.Handle, 0, 0, 0, 0, 0, InputRuns.SaltedHash(ada.State, salt: 0)),
+            count
+        );
+        eve.Send(Kind.Receipts, new Receipts { Tick = (uint)eve.Tick, Items = [.. items] }.ToArray()[..^bytesCut]);
+        world.Advance(seconds: 2);
+        var refusal = eve.Drain().SingleOrDefault(message => message.Kind == Kind.Refusal)?.As<Refusal>();
+        Assert.Equal((isValid, isValid ? null : "not a valid list of receipts"), (ada.MayBatch, refusal?.Text));
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Random_ticks_handles_and_inputs_gain_nothing_and_disturb_nobody(AuthorityMode mode)
+    {
+        var world = LineWorld.Start(new() { Authority = mode });
+        var (ada, eve) = (RawClient.Join(world), RawClient.Join(world));
+        var random = new Random(1);
+        for (var round = 1u; round <= 400; round++)
+        {
+            ada.Walk(new(1));
+            // Inputs from further ahead would get her removed.
+            eve.SendInputs(
+                Math.Min(Tick(), eve.Tick + 10),
+                new(Number(), Number()),
+                random.Next(1, 256),
+                (uint)random.Next()
+            );
+            var items = Enumerable
+                .Range(0, ProtocolLimits.ReceiptsMax)
+                .Select(_ => new MotionReceipt((ushort)Number(), Number(), (ushort)Number(), 0, 0, Number(), 0));
+            if (round % 2 == 0)
+                eve.Send(Kind.Receipts, new Receipts { Tick = (uint)Tick(), Items = [.. items] });
+            else
+                eve.Send(Kind.MissingPlayers, new MissingPlayers { Handles = [(ushort)Number(), (ushort)Number()] });
+            eve.Act(round, "mark-near", new SetMark().ToArray(), Tick());
+            Assert.InRange(Math.Abs(eve.Position.X), 0, (eve.Tick - eve.Welcome.StateTick) * Step);
+        }
+
+        world.Advance(seconds: 2);
+        Assert.Equal(400, ada.Position.X);
+        Assert.Equal(400, eve.Drain().Count(message => message.Kind == Kind.ActionResult));
+        Assert.InRange(world.Sessions().Find(eve.Id)!.Viewer?.Receipts.Count ?? 0, 0, 3 * ProtocolLimits.ReceiptsMax);
+        Assert.Empty(world.Log);
+
+        long Tick() =>
+            eve.Tick + (random.Next(4) == 0 ? random.Next(int.MinValue, int.MaxValue) : random.Next(-20, 20));
+
+        short Number() =>
+            random.Next(4) switch
+            {
+                0 => short.MinValue,
+                1 => short.MaxValue,
+                2 => (short)random.Next(-1, 4),
+                _ => (short)random.Next(),
+            };
+    }
+
+    [Fact]
+    public void A_client_of_protocol_1_is_told_to_update()
+    {
+        var world = LineWorld.Start();
+        var old = new RawClient(world);
+        old.Send(Kind.Hello, new Hello { Ticket = old.Ticket(), Protocol = 1 });
+        var refusal = old.ReceiveUntilClosed();
+        Assert.Equal((RefusalCode.VersionMismatch, "this is line/1 with protocol 2"), (refusal.Code, refusal.Text));
+        Assert.Equal(0, world.Sessions().Count);
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void A_state_as_in_protocol_1_moves_nobody(AuthorityMode mode)
+    {
+        var world = LineWorld.Start(new() { Authority = mode });
+        var eve = RawClient.Join(world);
+        world.NextTick();
+        eve.Send(Kind.Motion, LineGame.State(10, 0, new(10)), sequence: (uint)eve.Tick);
+        Assert.Equal(RefusalCode.Malformed, eve.Receive(Kind.Refusal).As<Refusal>().Code);
+        world.Advance(seconds: 1);
+        Assert.Equal(default, eve.Position);
+    }
+
+    [Theory]
+    [InlineData(11)]
+    [InlineData(255)]
+    [InlineData(int.MaxValue)]
+    public void Inputs_more_than_half_a_second_ahead_are_dropped_and_corrected(int aheadTicks)
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        eve.SendInputs(eve.Tick + aheadTicks, Right, ticks: 255);
+        Assert.Equal(LineGame.State(0, 0), eve.Receive(Kind.Motion).Payload);
+
+        // They do not block the ticks that they named.
+        eve.Walk(new(1), ticks: 20);
+        world.Advance(seconds: 15);
+        Assert.Equal(20, eve.Position.X);
+    }
+
+    [Fact]
+    public void A_clock_at_twice_the_speed_gains_nothing_and_is_convicted_without_any_neighbour()
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        var first = eve.Welcome.StateTick;
+        for (var tick = first + 1; world.Conduct().Incidents.Count == 0; tick++)
+        {
+            Assert.True(tick < first + 800, "The server saw nothing in 20 s.");
+            world.Advance(seconds: 0.025);
+            eve.SendInputs(tick, Right);
+            Assert.InRange(eve.Position.X, 0, (eve.Tick - first) * Step);
+        }
+
+        var steps = Assert.Single(world.Conduct().Incidents).Steps;
+        Assert.Contains("sees it (more movement than time)", steps[0].Text);
+        Assert.Equal(IncidentType.Penalty, steps[1].Type);
+    }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(250, 6)]
+    [InlineData(1_000, 21)]
+    public void The_last_input_is_repeated_for_a_while_and_its_late_successors_add_nothing(int repeatMs, int steps)
+    {
+        var world = LineWorld.Start(repeatInputMs: repeatMs);
+        var eve = RawClient.Join(world);
+        eve.Walk(Right);
+        var last = eve.Tick + 30;
+        world.Advance(seconds: 3);
+        Assert.Equal(steps * Step, eve.Position.X);
+        eve.SendInputs(last, Right, ticks: 30);
+        world.Advance(seconds: 3);
+        Assert.Equal(steps * Step, eve.Position.X);
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Early_inputs_wait_for_their_tick(AuthorityMode mode)
+    {
+        var world = LineWorld.Start(new() { Authority = mode });
+        var eve = RawClient.Join(world);
+        var first = eve.Welcome.StateTick;
+        for (var round = 1u; round <= 100; round++)
+        {
+            // A call for the last of them must not pull them forward either.
+            eve.SendInputs(eve.Tick + 10, Right, ticks: 11);
+            eve.Act(round, "mark-here", new SetMark().ToArray(), eve.Tick + 10);
+            world.NextTick();
+            Assert.InRange(eve.Position.X, 0, (eve.Tick - first) * Step);
+        }
+
+        world.Advance(seconds: 2);
+        Assert.Equal(109 * Step, eve.Position.X);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(8)]
+    public void The_first_input_of_a_tick_is_final(int aheadTicks)
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        world.Advance(seconds: 1);
+        var tick = eve.Tick + aheadTicks;
+        eve.SendInputs(tick, Right, ticks: 2);
+        for (var i = 0; i < 20; i++)
+        {
+            eve.SendInputs(tick, Right, ticks: 2);
+            eve.SendInputs(tick, Left, ticks: 3);
+            world.NextTick();
+        }
+
+        Assert.Equal(2 * Step, eve.Position.X);
+    }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(150, 250)]
+    [InlineData(1_000, 1_000)]
+    public void A_silent_player_can_fill_in_only_the_window_and_the_delay(int windowMs, int delayMs)
+    {
+        var movement = new Authority.Movement.MovementOptions { InputWindowMs = windowMs, DelayMsMax = delayMs };
+        var world = LineWorld.Start(LineWorld.Hybrid with { Movement = movement });
+        var eve = RawClient.Join(world);
+        world.Advance(seconds: 12);
+        eve.SendInputs(eve.Tick, Right, ticks: 240);
+        world.Advance(seconds: 4);
+        var ticks = LineGame.Clock.TickAt(windowMs + delayMs);
+        Assert.InRange(eve.Position.X, ticks * Step, (ticks + 1) * Step);
+    }
+
+    [Fact]
+    public void A_connection_that_falls_seconds_behind_loses_those_steps_and_is_no_incident()
+    {
+        var world = LineWorld.Start();
+        var ada = RawClient.Join(world);
+        ada.Walk(new(1), ticks: 20);
+        for (var i = 0; i < 400; i++)
+        {
+            world.NextTick();
+            if (i >= 60)
+                ada.SendInputs(ada.Tick - 60, Right);
+        }
+
+        ada.Walk(new(1), ticks: 20);
+        world.Advance(seconds: 1);
+        Assert.Equal(40, ada.Position.X);
+        Assert.Contains(ada.Drain(), message => message.Kind == Kind.Motion);
+        Assert.Empty(world.Conduct().Incidents);
+    }
+
+    [Fact]
+    public void A_step_that_throws_leaves_its_player_in_place_and_the_world_goes_on()
+    {
+        var world = LineWorld.Start(game: () => new LineGame { Moves = new Brittle() });
+        var (ada, eve) = (RawClient.Join(world), RawClient.Join(world));
+        for (var i = 0; i < 60; i++)
+        {
+            ada.Walk(new(1));
+            eve.SendInputs(eve.Tick, Brittle.Poison);
+        }
+
+        eve.Walk(new(7));
+        world.Advance(seconds: 1);
+        Assert.Equal((60, 7), (ada.Position.X, eve.Position.X));
+        Assert.All(world.Log, line => Assert.Contains(nameof(DivideByZeroException), line));
+        // One line a second.
+        Assert.InRange(world.Log.Count, 1, 4);
+    }
+
+    [Fact]
+    public void An_input_on_which_the_step_throws_does_not_stop_a_neighbours_client()
+    {
+        var world = LineWorld.Start(LineWorld.Hybrid, () => new LineGame { Moves = new Brittle() });
+        var ada = world.Join("Ada");
+        // Eve has fixed the bug in her copy, and ignores corrections.
+        var eve = world.Add("Eve", "", null, world.Random.NextKey(), new LineGame()).WaitUntilJoined();
+        eve.Client.Drops = message => Received.Of(message).Kind == Kind.Motion;
+        world.AdvanceUntil(() => ada.ClientCore.IsDirect(eve.Id));
+        world.Advance(seconds: 8);
+        eve.Move(Brittle.Poison);
+        world.AdvanceUntil(() => ada.PositionOf(eve)?.X > 0, secondsMax: 1);
+
+        // Without further states, Ada extrapolates that input.
+        world.Path = (_, _) => null;
+        for (var frame = 0; frame < 200; frame++)
+        {
+            world.Advance(seconds: 0.05);
+            ada.Draws(eve);
+        }
+
+        Assert.Equal(default(Position), ada.Draws(eve));
+    }
+
+    [Theory]
+    [InlineData("resume", 0)]
+    [InlineData("resume", 2)]
+    [InlineData("replace", 0)]
+    [InlineData("rejoin", 0)]
+    [InlineData("rejoin", 2)]
+    [InlineData("goodbye", 0)]
+    [InlineData("goodbye", 2)]
+    [InlineData("invented session", 0)]
+    [InlineData("invented session", 2)]
+    [InlineData("ended session", 2)]
+    public void A_new_connection_brings_no_extra_ticks(string how, int awaySeconds)
+    {
+        const int Rounds = 20;
+        var world = LineWorld.Start(repeatInputMs: 250);
+        var eve = RawClient.Join(world);
+        var first = eve.Welcome.StateTick;
+        for (var round = 0; round < Rounds; round++)
+        {
+            // She claims every tick of the last twelve seconds and of the next half.
+            eve.SendInputs(eve.Tick + 10, Right, ticks: 255);
+            world.Advance(seconds: 0.437);
+            if (how is "goodbye" or "ended session")
+                eve.Send(Kind.PeerLeave, new PeerLeave { Peer = eve.Id });
+            else if (how != "replace")
+                eve.Abort();
+            world.Advance(awaySeconds);
+            var session = how switch
+            {
+                "resume" or "replace" or "ended session" => eve.Welcome.Session,
+                "invented session" => 12_345UL,
+                _ => 0UL,
+            };
+            eve = RawClient.Join(world, eve.Key, session);
+            Assert.InRange(eve.Position.X, Step, (eve.Tick + 1 - first) * Step);
+        }
+
+        // Of each absence, only the input window and the delay can be filled in: 8 ticks.
+        var lostTicks = Rounds * Math.Max(0, (20 * awaySeconds) - 9);
+        Assert.InRange(eve.Position.X, Rounds * Step, (eve.Tick + 1 - first - lostTicks) * Step);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_restart_of_the_server_gives_no_tick_twice(bool kill)
+    {
+        var world = LineWorld.Start();
+        var eve = RawClient.Join(world);
+        var first = eve.Welcome.StateTick;
+        eve.Walk(Right, ticks: 250);
+        world.StopServer(kill);
+        world.Advance(seconds: 3);
+        world.StartServer();
+
+        eve = RawClient.Join(world, eve.Key, eve.Welcome.Session);
+        eve.SendInputs(eve.Tick - 255, Right, ticks: 255);
+        eve.SendInputs(eve.Tick, Right, ticks: 255);
+        var last = eve.Tick;
+        world.Advance(seconds: 4);
+        Assert.InRange(eve.Position.X, (last - first - 2) * Step, (last - first) * Step);
+    }
+}

@@ -1,0 +1,30 @@
+namespace Egregore.Authority.Tests.Support;
+
+/// <summary>A game without tables, for tests of links and chat.</summary>
+internal sealed partial class Lounge : Game
+{
+    /// <summary>The side of the square in whose middle third the players start, in units; 0: no motion.</summary>
+    public int Side { get; init; } = 40;
+
+    public bool Asks { get; init; }
+
+    public bool Hides { get; init; }
+
+    public Module[] With { get; init; } = [];
+
+    public override bool NeedsMesh => Asks;
+
+    public override bool HidesAddresses => Hides;
+
+    public override IReadOnlyList<Module> Modules => With;
+
+    protected override IMotion Motion =>
+        Side == 0
+            ? new Still()
+            : new TopDown
+            {
+                Width = Side,
+                Height = Side,
+                TickRateHz = 10,
+            };
+}

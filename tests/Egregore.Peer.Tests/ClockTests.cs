@@ -1,0 +1,92 @@
+using Egregore.Peer.Tests.Support;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Peer.Tests;
+
+/// <summary>Ada walks while her clock, or the low 32 bits of the tick, jump. Bob watches.</summary>
+public sealed class ClockTests
+{
+    private const int SpeedPerSecond = 20 * Field.StepLength;
+
+    [Theory]
+    [InlineData(300)]
+    [InlineData(1_500)]
+    [InlineData(5_000)]
+    [InlineData(3_600_000)]
+    [InlineData(-300)]
+    [InlineData(-1_500)]
+    [InlineData(-5_000)]
+    public void A_client_whose_clock_jumps_gains_nothing_and_recovers(int jumpMs)
+    {
+        var world = new TestWorld<Field>();
+        var (ada, bob) = Meet(world);
+        var (start, startMs) = (ada.Position, world.NowMs);
+        ada.Move(Field.Right);
+        world.Advance(seconds: 2);
+        ada.Client.ClockAheadMs += Math.Max(0, jumpMs);
+        // A host's clock never decreases. It falls behind by standing still, as while the machine sleeps.
+        for (var ms = 0; ms < -jumpMs; ms++)
+        {
+            ada.Client.ClockAheadMs--;
+            world.Advance(seconds: 0.001);
+        }
+
+        for (var second = 0; second < 8; second++)
+        {
+            world.Advance(seconds: 1);
+            Assert.InRange(world.Locate(ada).X - start.X, 0, (world.NowMs - startMs + 50) * SpeedPerSecond / 1_000);
+        }
+
+        AssertWalksUndisturbed(world, ada, bob);
+    }
+
+    [Theory]
+    [InlineData(AuthorityMode.Hybrid)]
+    [InlineData(AuthorityMode.Server)]
+    public void Players_move_and_see_each_other_after_the_low_bits_of_the_tick_have_wrapped(AuthorityMode authority)
+    {
+        const long WrapMs = (1L << 32) * 50;
+        var world = new TestWorld<Field>(options: new() { Server = new() { Authority = authority } });
+        world.StopServer();
+        world.Advance(((WrapMs - (world.NowMs % WrapMs)) / 1_000.0) - 8);
+        world.StartServer();
+        var (ada, bob) = Meet(world);
+        ada.Move(Field.Right);
+        Assert.InRange((uint)ada.ClientCore.Player.Tick, uint.MaxValue - 100, uint.MaxValue);
+        world.Advance(seconds: 8);
+
+        Assert.Equal(0, ada.Corrections);
+        AssertWalksUndisturbed(world, ada, bob);
+    }
+
+    private static (TestPlayer Ada, TestPlayer Bob) Meet(TestWorld world)
+    {
+        var players = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(seconds: 4);
+        return players;
+    }
+
+    private static void AssertWalksUndisturbed(TestWorld world, TestPlayer ada, TestPlayer bob)
+    {
+        // Bob keeps her in sight.
+        world.Call(Field.Calls.Shift(bob.Id, ada.Position.X - bob.Position.X, 0));
+        world.Advance(seconds: 7);
+        world.Call(Field.Calls.Shift(bob.Id, ada.Position.X - bob.Position.X, 0));
+        var (from, corrections) = (ada.Position, ada.Corrections);
+        world.Advance(seconds: 3);
+        Assert.InRange(
+            ada.Position.X - from.X,
+            (3 * SpeedPerSecond) - Field.StepLength,
+            (3 * SpeedPerSecond) + Field.StepLength
+        );
+        Assert.True(bob.Draws(ada)?.IsWithin(512, ada.Position), $"{bob.Draws(ada)}, not {ada.Position}");
+        world.AssertAgreement(ada, bob);
+        Assert.Equal(corrections, ada.Corrections);
+        Assert.Equal(0, bob.ClientCore.Stats.Accusations);
+        if (ada.ClientCore.Authority == AuthorityMode.Server)
+            return;
+        Assert.InRange(ada.AssertNoProof(), 200, 1_024);
+        Assert.NotNull(ada.ClientCore.Accounts.Past.Find(ada.ClientCore.Motion.Tick - 60));
+    }
+}

@@ -1,0 +1,98 @@
+using Egregore.Immunity;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Peer.Tests.Support;
+
+#pragma warning disable CA1822 // A reducer cannot be static.
+
+/// <summary>An open field, on which the server can move players and tell where they are.</summary>
+internal sealed partial class Field : Game
+{
+    /// <summary>The length of a step at full speed, in 1/256 unit.</summary>
+    public const int StepLength = 6 * 256 / 20;
+
+    public static readonly TopDownInput Right = new(127, 0);
+    public static readonly TopDownInput Down = new(0, 127);
+
+    [Table]
+    public partial record Fix([Key] int Id, int X, int Y);
+
+    protected override IMotion Motion => new TopDown { Width = 1_000, Height = 1_000 };
+
+    protected override void OnJoin(ReducerContext ctx) => ctx.Teleport(ctx.Sender, Position.At(500, 500));
+
+    [Reducer(Internal = true)]
+    private void Shift(ReducerContext ctx, PeerId player, int x, int y)
+    {
+        var at = ctx.PositionOf(player)!.Value;
+        ctx.Teleport(player, new Position(at.X + x, at.Y + y, 0));
+    }
+
+    [Reducer(Internal = true)]
+    private void Shove(ReducerContext ctx, PeerId player, int x) => ctx.Push(player, new Position(x, 0, 0));
+
+    [Reducer(Internal = true)]
+    private void Stun(ReducerContext ctx, PeerId player, ushort ms) =>
+        ctx.Change<TopDownState>(player, state => state with { StunMs = ms });
+
+    [Reducer(Internal = true)]
+    private void Locate(ReducerContext ctx, PeerId player)
+    {
+        var at = ctx.PositionOf(player)!.Value;
+        Fixes.Put(new Fix(0, at.X, at.Y));
+    }
+}
+
+internal static class FieldWorld
+{
+    /// <summary>The player's position on the server.</summary>
+    public static Position Locate(this TestWorld world, TestPlayer player)
+    {
+        world.Call(Field.Calls.Locate(player.Id));
+        var fix = world.Rows<Field.Fix>()[0];
+        return new Position(fix.X, fix.Y, 0);
+    }
+
+    /// <summary>Stops the player, and asserts that it, the server and a viewer then agree on its position.</summary>
+    public static void AssertAgreement(this TestWorld world, TestPlayer player, TestPlayer viewer)
+    {
+        player.Stop();
+        // The drawn position glides from frame to frame.
+        for (var frame = 0; frame < 60; frame++)
+        {
+            world.Advance(seconds: 0.05);
+            viewer.Draws(player);
+        }
+
+        Assert.Equal(world.Locate(player), player.Position);
+        // Snapshots are rounded.
+        Assert.True(
+            viewer.Draws(player)?.IsWithin(32, player.Position),
+            $"{viewer.Draws(player)}, not {player.Position}"
+        );
+    }
+
+    /// <summary>
+    /// Asserts that nothing that a player has signed lately is a proof, and returns the number of signed ticks.
+    /// </summary>
+    public static int AssertNoProof(this TestPlayer player)
+    {
+        var client = player.ClientCore;
+        var (signed, ticks) = (new HashSet<ChainCheckpoint>(), 0);
+        for (var age = 0u; age < SignedPast.StatesMax; age++)
+        {
+            if (client.Accounts.Past.Find(client.Motion.Tick - age) is not { } account)
+                continue;
+            ticks++;
+            AccusationView.TryRead(account.ToArray(), out var view);
+            Assert.Equal(AccusationError.Innocent, MovementProof.Judge(view, client.Rules, out var table, out _));
+            Assert.True(ChainCheckpoint.TryFrom(table, player.Id, out var checkpoint));
+            signed.Add(checkpoint);
+        }
+
+        foreach (var one in signed)
+            Assert.All(signed, other => Assert.Null(Equivocation.Find(one, other)));
+        return ticks;
+    }
+}

@@ -1,0 +1,187 @@
+using Egregore.Storage.Sqlite;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Tests;
+
+/// <summary>Teleports, pushes, stuns and boosts of the built-in motions.</summary>
+public sealed partial class MotionEffectTests
+{
+    private const int Unit = 256;
+
+    private static readonly PeerId Ann = new(1, 1);
+
+    [Theory]
+    [InlineData(10, 500, 5)]
+    [InlineData(20, 500, 10)]
+    [InlineData(60, 500, 30)]
+    [InlineData(20, 1, 1)]
+    [InlineData(20, ushort.MaxValue, 1_311)]
+    public void A_stunned_player_ignores_its_input_for_that_time(int tickRateHz, ushort stunMs, int ticks)
+    {
+        var (walker, runner) = (Walker(tickRateHz), Runner(tickRateHz));
+        var start = (walker.Position, runner.Position);
+        walker.State = walker.State with { StunMs = stunMs };
+        runner.State = runner.State with { StunMs = stunMs };
+        walker.Step(new(127, 127), ticks);
+        runner.Step(new(127, 1), ticks);
+        Assert.Equal(start, (walker.Position, runner.Position));
+
+        walker.Step(new(127, 127));
+        runner.Step(new(127, 1));
+        Assert.True(walker.Position.X > start.Item1.X && runner.Position.X > start.Item2.X && runner.State.Fall < 0);
+    }
+
+    [Theory]
+    [InlineData(short.MinValue, 0)]
+    [InlineData(-100, 0)]
+    [InlineData(-50, 5)]
+    [InlineData(0, 10)]
+    [InlineData(400, 50)]
+    [InlineData(short.MaxValue, 50)]
+    public void A_boost_changes_the_speed_within_its_bounds_and_lasts(short percent, int unitsPerSecond)
+    {
+        var (walker, runner) = (Walker(), Runner());
+        var start = (Walker: walker.Position.X, Runner: runner.Position.X);
+        walker.State = walker.State with { BoostPercent = percent };
+        runner.State = runner.State with { BoostPercent = percent };
+        walker.Step(new(127, 0), ticks: 60);
+        runner.Step(new(127, 0), ticks: 60);
+        Assert.Equal(3 * unitsPerSecond * Unit, walker.Position.X - start.Walker);
+        Assert.Equal(3 * unitsPerSecond * Unit, runner.Position.X - start.Runner);
+    }
+
+    [Theory]
+    [InlineData(10, 12 * Unit, 2)]
+    [InlineData(60, 12 * Unit, 2)]
+    [InlineData(20, -12 * Unit, -2)]
+    [InlineData(20, int.MaxValue, 21.33)]
+    [InlineData(20, int.MinValue, -21.33)]
+    public void A_push_carries_even_a_stunned_player_a_sixth_of_its_velocity(int tickRateHz, int velocity, double units)
+    {
+        var (walker, runner) = (Walker(tickRateHz), Runner(tickRateHz));
+        var start = (Walker: walker.Position.Y, Runner: runner.Position.X);
+        walker.State = walker.State with { StunMs = 5_000 };
+        runner.State = runner.State with { StunMs = 5_000 };
+        walker.Push(0, velocity);
+        runner.Push(velocity, 0);
+        walker.Step(default, 2 * tickRateHz);
+        runner.Step(default, 2 * tickRateHz);
+        Assert.Equal(units, (walker.Position.Y - start.Walker) / (double)Unit, tolerance: 0.15);
+        Assert.Equal(units, (runner.Position.X - start.Runner) / (double)Unit, tolerance: 0.15);
+        Assert.Equal((0, 0), (walker.State.PushY, runner.State.PushX));
+    }
+
+    [Fact]
+    public void A_jump_pad_has_the_same_effect_on_a_falling_player()
+    {
+        var (standing, falling) = (Runner(), Runner());
+        falling.State = falling.State with { Fall = 300 };
+        foreach (var player in new[] { standing, falling })
+        {
+            player.Push(0, -40 * Unit);
+            player.Step(default, ticks: 20);
+        }
+
+        Assert.Equal(standing.State, falling.State);
+        // At 40 units per second, against a gravity of 40, it rises by 20 units.
+        Assert.InRange((100 * Unit) - standing.Position.Y, 19 * Unit, 21 * Unit);
+    }
+
+    [Fact]
+    public void A_teleport_stays_in_the_world_ends_a_push_and_keeps_a_stun_and_a_boost()
+    {
+        var (walker, runner) = (Walker(), Runner());
+        walker.State = new TopDownState(1, 1, 500, 500, StunMs: 70, BoostPercent: 30);
+        runner.State = new PlatformerState(1, 1, 500, 500, StunMs: 70, BoostPercent: 30);
+        walker.Teleport(new Position(int.MinValue, int.MaxValue, 5));
+        runner.Teleport(new Position(int.MinValue, int.MaxValue, 5));
+        Assert.Equal(new TopDownState(0, 1_000 * Unit, StunMs: 70, BoostPercent: 30), walker.State);
+        Assert.Equal(new PlatformerState(0, 100 * Unit, 0, StunMs: 70, BoostPercent: 30), runner.State);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_journal_with_states_from_before_these_effects_replays(bool isPlatformer)
+    {
+        var folder = Directory.CreateTempSubdirectory("egregore-effects-");
+        try
+        {
+            using var store = new SqliteJournalStore(Path.Combine(folder.FullName, "world.db"));
+            var run = new GameRun(new Survey { Rules = isPlatformer ? new Earlier<Xyv>() : new Earlier<Xy>() }, store);
+            run.Join(Ann);
+            var fall = isPlatformer ? BitConverter.GetBytes(-5) : [];
+            run.Move(Ann, [.. BitConverter.GetBytes(700), .. BitConverter.GetBytes(900), .. fall, 127, 1]);
+            Assert.Equal("", run.Call(Ann, Survey.Calls.Mark()));
+            Assert.Equal(new Survey.Flag(700, 900), Assert.Single(run.Db.Table<Survey.Flag, int>().Rows));
+
+            var today = new Survey { Rules = isPlatformer ? new Platformer() : new TopDown() };
+            var replay = JournalReplay.Run(WorldDefinition.Of(today), store);
+            Assert.True(replay.IsEqual, string.Join('\n', replay.Mismatches));
+            Assert.Equal(0, replay.WithoutStates);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static Mover<TopDownState, TopDownInput> Walker(int tickRateHz = 20) =>
+        new(
+            new TopDown
+            {
+                Speed = 10,
+                Width = 1_000,
+                Height = 1_000,
+                TickRateHz = tickRateHz,
+            }
+        );
+
+    private static Mover<PlatformerState, PlatformerInput> Runner(int tickRateHz = 20) =>
+        new(
+            new Platformer
+            {
+                Speed = 10,
+                Width = 1_000,
+                Height = 100,
+                TickRateHz = tickRateHz,
+            }
+        );
+
+    private interface IPlaced
+    {
+        int X { get; }
+
+        int Y { get; }
+    }
+
+    private readonly record struct Xy(int X, int Y) : IPlaced;
+
+    private readonly record struct Xyv(int X, int Y, int Fall) : IPlaced;
+
+    private sealed class Earlier<TState> : Motion<TState, TopDownInput>
+        where TState : unmanaged, IPlaced
+    {
+        protected override int ReachPerTick => 0;
+
+        protected override TState Start(PeerId peer) => default;
+
+        protected override TState Step(TState state, TopDownInput input) => state;
+
+        protected override Position Position(in TState state) => new(state.X, state.Y, 0);
+    }
+
+    private sealed partial class Survey : Game
+    {
+        [Table]
+        public partial record Flag([Key] int X, int Y);
+
+        public IMotion Rules { get; init; } = new Still();
+
+        protected override IMotion Motion => Rules;
+
+        [Reducer]
+        private void Mark(ReducerContext ctx) => Flags.Put(new Flag(ctx.Here.X, ctx.Here.Y));
+    }
+}

@@ -1,0 +1,100 @@
+using System.Runtime.InteropServices;
+using Egregore.Testing;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Simulation.Cheats;
+
+/// <summary>
+/// Two players, one unit wide and seven units apart, strafe in and out of cover at seven units a second. They turn
+/// every 0.3 to 0.9 s. Twice a second, each shoots at the centre of the other, if it draws the other outside the
+/// cover. The score is the number of hits.
+/// </summary>
+internal sealed class ShooterContest(DeterministicRandom random) : Contest
+{
+    public const int ShotIntervalMs = 500;
+
+    private const int PerTick = 7 * 256 / 20;
+    private const int PathTicks = 1_024;
+
+    private readonly int[][] _paths = [NewPath(random), NewPath(random)];
+
+    public override int WaitMs => 1_000;
+
+    public override int PlayMs => 15_000;
+
+    public override Game NewGame() => new ShooterGame();
+
+    public override void Start(TestWorld world) { }
+
+    public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
+    {
+        var here = player.Rules.Position(state);
+        var goal = player.Rival is null ? Position.At(20, 10) : Position.At(16.5 + (7 * player.Seat), 20);
+        var y = goal.Y + (player.Rival is null ? 0 : _paths[player.Seat][tick - player.FirstTick]);
+        MemoryMarshal.Write(input, new TopDownInput(Toward(goal.X - here.X), Toward(y - here.Y)));
+
+        static sbyte Toward(int distance) =>
+            (sbyte)(Math.Abs(distance) < 8 ? 0 : Math.Clamp(distance * 128 / PerTick, -127, 127));
+    }
+
+    public override void Act(Contestant player)
+    {
+        if (player.Rival is { } rival && player.Test.Draws(rival.Test) is { Y: <= ShooterGame.CoverY } drawn)
+            TryShoot(player, drawn);
+    }
+
+    public override double Score(Database server, PeerId player) =>
+        server.Table<ShooterGame.Score, PeerId>().Find(player)?.Hits ?? 0;
+
+    /// <summary>Shoots at a position, if the weapon is ready.</summary>
+    public static void TryShoot(Contestant player, Position at)
+    {
+        var here = player.Test.Position;
+        if (player.World.NowMs - player.CalledMs >= ShotIntervalMs)
+            player.Call(ShooterGame.Calls.Shoot(player.Rival!.Test.Id, at.X - here.X, at.Y - here.Y));
+    }
+
+    /// <summary>The offset from the middle of the lane at each tick, within four units.</summary>
+    private static int[] NewPath(DeterministicRandom random)
+    {
+        List<int> path = [0];
+        for (var direction = 1; path.Count < PathTicks; direction = -direction)
+        {
+            for (var left = random.Next(6, 19); left > 0 && direction * path[^1] < 4 * 256; left--)
+                path.Add(path[^1] + (direction * PerTick));
+        }
+
+        return [.. path];
+    }
+}
+
+/// <summary>Hitscan with lag compensation.</summary>
+internal sealed partial class ShooterGame : Game
+{
+    /// <summary>Players beyond this y are in cover, in 1/256 unit.</summary>
+    public const int CoverY = 21 * 256;
+
+    [Table]
+    public partial record Score([Key] PeerId Player, int Hits);
+
+    protected override IMotion Motion =>
+        new TopDown
+        {
+            Speed = 7,
+            Width = 40,
+            Height = 40,
+            RewindMs = 250,
+        };
+
+    [Reducer]
+    private void Shoot(ReducerContext ctx, PeerId target, int aimX, int aimY)
+    {
+        if (ctx.SeenBySender(target) is not { Y: <= CoverY } seen)
+            return;
+        var (x, y) = ((double)seen.X - ctx.Here.X, (double)seen.Y - ctx.Here.Y);
+        var aim = Math.Sqrt(((double)aimX * aimX) + ((double)aimY * aimY));
+        if ((x * aimX) + (y * aimY) > 0 && Math.Abs((x * aimY) - (y * aimX)) <= 128 * aim)
+            Scores.Put(new Score(ctx.Sender, (Scores.Find(ctx.Sender)?.Hits ?? 0) + 1));
+    }
+}
