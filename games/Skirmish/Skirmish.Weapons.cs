@@ -1,0 +1,159 @@
+using Egregore;
+
+// The rifle (hitscan), rockets (projectiles), damage and knockback.
+public sealed partial class Skirmish
+{
+    private const int RifleRange = 10;
+    private const int RifleReloadMs = 220;
+    private const int RocketReloadMs = 600;
+    private const int RocketSpeed = 13;
+    private const int RocketLifeMs = 1_000;
+    private const float BlastRadius = 2.5f;
+    private const float HitRadius = 0.55f;
+    private const int JitterMs = 100;
+    private const int RespawnMs = 2_500;
+    private const int MonsterRespawnMs = 9_000;
+
+    /// <summary>The row never changes: the server and pages compute the position from the time.</summary>
+    [Table(Durable = false)]
+    public partial record Rocket([Key(Auto = true)] int Id, int Seat, Vec From, Vec Velocity, long FiredAtMs);
+
+    /// <summary>A rifle shot, up to where it ended.</summary>
+    [Event]
+    public partial record Shot(int Seat, Vec From, Vec To);
+
+    /// <summary>A rocket has exploded.</summary>
+    [Event]
+    public partial record Blast(Vec At);
+
+    /// <summary>The fighter in one seat has hurt the one in another.</summary>
+    [Event]
+    public partial record Hit(int By, int Seat, Vec At, int Damage, bool IsKill);
+
+    /// <summary>Fires the rifle. An angle of 65,536 is a full turn, clockwise from the right.</summary>
+    [Reducer]
+    private void Shoot(ReducerContext ctx, ushort angle)
+    {
+        var shooter = Reload(ctx, Shooter(ctx), RifleReloadMs);
+        var seen = Living(ctx).Select(target => target with { At = SeenBySender(ctx, target) });
+        FireRifle(ctx, shooter, Vec.Of(ctx.Here), Vec.OfAngle(angle), seen);
+    }
+
+    [Reducer]
+    private void Launch(ReducerContext ctx, ushort angle)
+    {
+        var shooter = Shooter(ctx);
+        if (shooter.Ammo == 0)
+            throw ctx.Reject("You have no rockets.");
+        FireRocket(ctx, shooter, Vec.Of(ctx.Here), Vec.OfAngle(angle));
+    }
+
+    private Fighter Shooter(ReducerContext ctx)
+    {
+        if (!IsPlaying || Fighters.Find(Members.Find(ctx.Sender)?.Seat ?? -1) is not { Health: > 0 } shooter)
+            throw ctx.Reject("You are not in the fight.");
+        // Jitter can make a call early. Reload then counts from when it was due, so the rate of fire stays the same.
+        if (ctx.WorldTimeMs < shooter.ReloadedAtMs - JitterMs)
+            throw ctx.Reject("You are reloading.");
+        return shooter;
+    }
+
+    private Fighter Reload(ReducerContext ctx, Fighter shooter, int forMs)
+    {
+        var reloadedAtMs = Math.Max(shooter.ReloadedAtMs, ctx.WorldTimeMs) + forMs;
+        shooter = shooter with { ReloadedAtMs = reloadedAtMs, ShieldUntilMs = 0 };
+        Fighters.Put(shooter);
+        return shooter;
+    }
+
+    private Vec SeenBySender(ReducerContext ctx, Target target)
+    {
+        var fighter = Fighters.Find(target.Seat)!;
+        if (Bodies.Find(fighter.BodyId) is { } body)
+            return body.Drawn;
+        return fighter.Player != ctx.Sender && ctx.SeenBySender(fighter.Player) is { } seen ? Vec.Of(seen) : target.At;
+    }
+
+    private void FireRifle(ReducerContext ctx, Fighter shooter, Vec from, Vec aim, IEnumerable<Target> targets)
+    {
+        var range = 0f;
+        while (range < RifleRange && IsClear(ctx, from, from + (aim * (range + 0.25f))))
+            range += 0.25f;
+        Target? nearest = null;
+        foreach (var target in targets.Where(target => target.Team != shooter.Team))
+        {
+            var (along, across) = ((target.At - from).Dot(aim), (target.At - from).Dot(aim.Sideways()));
+            if (along >= 0 && along <= range && Math.Abs(across) < HitRadius)
+                (nearest, range) = (target, along);
+        }
+
+        ctx.Emit(new Shot(shooter.Seat, from, from + (aim * range)));
+        if (nearest is not null)
+            Hurt(ctx, shooter.Seat, nearest, damage: 20, push: aim * 3);
+    }
+
+    private void FireRocket(ReducerContext ctx, Fighter shooter, Vec from, Vec aim)
+    {
+        Reload(ctx, shooter with { Ammo = shooter.Ammo - 1 }, RocketReloadMs);
+        Rockets.Insert(new Rocket(0, shooter.Seat, from, aim * RocketSpeed, ctx.WorldTimeMs));
+    }
+
+    private void FlyRockets(ReducerContext ctx, List<Target> living)
+    {
+        foreach (var rocket in Rockets.Rows)
+        {
+            var ageMs = ctx.WorldTimeMs - rocket.FiredAtMs;
+            var at = rocket.From + (rocket.Velocity * (ageMs / 1000f));
+            var before = rocket.From + (rocket.Velocity * (Math.Max(0, ageMs - TickMs) / 1000f));
+            var enemies = living.Where(target => target.Team != TeamOf(rocket.Seat)).ToList();
+            if (!IsClear(ctx, before, at))
+                at = before;
+            else if (ageMs < RocketLifeMs && !enemies.Any(enemy => enemy.At.DistanceTo(at) < 0.8f))
+                continue;
+
+            Rockets.Delete(rocket.Id);
+            ctx.Emit(new Blast(at));
+            foreach (var enemy in enemies.Where(enemy => enemy.At.DistanceTo(at) < BlastRadius))
+            {
+                var force = Math.Min(1, 1.3f - (enemy.At.DistanceTo(at) / BlastRadius));
+                if (IsClear(ctx, at, enemy.At))
+                    Hurt(ctx, rocket.Seat, enemy, (int)(80 * force), (enemy.At - before).Unit() * (20 * force));
+            }
+        }
+    }
+
+    private void Hurt(ReducerContext ctx, int by, Target target, int damage, Vec push)
+    {
+        var now = ctx.WorldTimeMs;
+        if (Fighters.Find(target.Seat) is not { Health: > 0 } victim || now < victim.ShieldUntilMs)
+            return;
+        ctx.Emit(new Hit(by, victim.Seat, target.At, damage, IsKill: damage >= victim.Health));
+        if (damage < victim.Health)
+        {
+            Fighters.Put(victim with { Health = victim.Health - damage });
+            if (Bodies.Find(victim.BodyId) is { } body)
+                Bodies.Put(body with { Velocity = body.Velocity + push });
+            else
+                ctx.Push(victim.Player, push.ToPosition());
+            return;
+        }
+
+        var isMonster = victim.Team == Team.Monsters;
+        var respawnAtMs = now + (isMonster ? MonsterRespawnMs : RespawnMs);
+        Fighters.Put(victim with { Health = 0, Deaths = victim.Deaths + 1, RespawnAtMs = respawnAtMs, BodyId = 0 });
+        if (!Bodies.Delete(victim.BodyId))
+            ctx.Change<TopDownState>(victim.Player, state => state with { StunMs = RespawnMs });
+        if (Fighters.Find(by) is not { Team: not Team.Monsters } killer || Rounds.Find(0) is not { } round)
+            return;
+        if (isMonster)
+        {
+            Give(ctx, killer, Item.Rockets, target.At);
+            return;
+        }
+
+        Fighters.Put(killer with { Kills = killer.Kills + 1 });
+        Rounds.Put(
+            killer.Team == Team.Blue ? round with { Blue = round.Blue + 1 } : round with { Red = round.Red + 1 }
+        );
+    }
+}

@@ -1,0 +1,273 @@
+using Egregore;
+
+/// <summary>A top-down team shooter. Blue fights red, bots fill the empty seats, and monsters bite everybody.</summary>
+public sealed partial class Skirmish : Game
+{
+    // # wall, + door, b and r the teams' spawn points, m a monster, h health, * rockets, s speed.
+    private const string Arena = """
+        ########################################
+        #.......#......................#.......#
+        #.......#..........s...........#.......#
+        #..h........##............##.h......*..#
+        #...........##............##...........#
+        #....##..........................##....#
+        #....##.......#####++#####.......##....#
+        ###......#....#..........#....#......###
+        #........#....#.m........#....#........#
+        #.b..#........#..#....#..#........#..r.#
+        #....#........#......*...#........#....#
+        #.b...........+..........+...........r.#
+        #.b...........+..........+...........r.#
+        #....#........#...*......#........#....#
+        #.b..#........#..#....#..#........#..r.#
+        #........#....#........m.#....#........#
+        ###......#....#..........#....#......###
+        #....##.......#####++#####.......##....#
+        #....##..........................##....#
+        #...........##............##...........#
+        #..*......h.##............##........h..#
+        #.......#...........s..........#.......#
+        #.......#......................#.......#
+        ########################################
+        """;
+
+    private const int TickMs = 50;
+    private const int RoundMs = 180_000;
+    private const int BreakMs = 7_000;
+    private const int ShieldMs = 2_000;
+    private const int FirstMonsterSeat = 100;
+
+    private readonly string _tiles;
+    private readonly TileMap _level;
+    private readonly IReadOnlyList<Position>[] _spawns;
+    private readonly Position[] _doors;
+    private readonly Pickup[] _pickups;
+    private readonly int[][,] _stepsToPickup;
+
+    /// <summary>Plays in the standard arena.</summary>
+    public Skirmish()
+        : this(Arena) { }
+
+    /// <summary>Plays on another map. It needs an outer wall, a pickup, and spawn points for both teams.</summary>
+    public Skirmish(string tiles)
+    {
+        _tiles = tiles;
+        _level = new TileMap(tiles)
+        {
+            IsOpen = static (in step, x, y) => step.Table<Door, int>().Find(TileId(x, y))?.OpenUntilMs > step.TimeMs,
+        };
+        _spawns = [_level.Find('b'), _level.Find('r'), _level.Find('m')];
+        _doors = [.. _level.Find('+')];
+        _pickups =
+        [
+            .. "h*s"
+                .SelectMany((tile, kind) => _level.Find(tile).Select(at => (Kind: (Item)kind, At: Vec.Of(at))))
+                .Select((spot, id) => new Pickup(id, spot.Kind, spot.At, 0)),
+        ];
+        _stepsToPickup = [.. _pickups.Select(pickup => CountSteps(_level, pickup.At))];
+    }
+
+    /// <summary>The sides of the fight.</summary>
+    public enum Team
+    {
+        /// <summary>The even seats.</summary>
+        Blue,
+
+        /// <summary>The odd seats.</summary>
+        Red,
+
+        /// <summary>They attack both teams, and never score.</summary>
+        Monsters,
+    }
+
+    /// <summary>A connected player's seat. It is durable, so the teams survive a restart.</summary>
+    [Table]
+    public partial record Member([Key] PeerId Player, int Seat);
+
+    /// <summary>The rounds that a player has won.</summary>
+    [Table]
+    public partial record Career([Key] PeerId Player, int Wins);
+
+    /// <summary>The only row has the id 0. While there is a winner, the next round starts at the end time.</summary>
+    [Table(Durable = false)]
+    public partial record Round([Key] int Id, long EndsAtMs, int Blue = 0, int Red = 0, Team? Winner = null);
+
+    /// <summary>A player, or else a bot or a monster with a <see cref="Body"/>. It is dead at 0 health.</summary>
+    [Table(Durable = false)]
+    public partial record Fighter(
+        [Key] int Seat,
+        PeerId Player,
+        Team Team,
+        int BodyId = 0,
+        int Health = 0,
+        int Ammo = 0,
+        int Kills = 0,
+        int Deaths = 0,
+        long ReloadedAtMs = 0,
+        long RespawnAtMs = 0,
+        long ShieldUntilMs = 0,
+        long BoostUntilMs = 0
+    );
+
+    /// <summary>The kills that win a round. Default 20.</summary>
+    public int KillsToWin { get; init; } = 20;
+
+    public override int PlayersMax => 16;
+
+    protected override IMotion Motion =>
+        new TopDown
+        {
+            Speed = 6,
+            TickRateHz = 30,
+            Map = _level,
+            RewindMs = 250,
+        };
+
+    private int BotSeats => 2 * _spawns[0].Count;
+
+    private bool IsPlaying => Rounds.Find(0) is { Winner: null };
+
+    protected override void OnJoin(ReducerContext ctx)
+    {
+        if (Members.Contains(ctx.Sender))
+            return;
+        var seat = Enumerable.Range(0, PlayersMax + 1).Except(Members.Rows.Select(member => member.Seat)).First();
+        if (seat == PlayersMax)
+            throw ctx.Reject("The arena is full. Add ?room=NAME to the address to open another one.");
+        Members.Put(new Member(ctx.Sender, seat));
+        Seat(ctx, seat, ctx.Sender);
+    }
+
+    protected override void OnLeave(ReducerContext ctx)
+    {
+        if (Members.Find(ctx.Sender) is not { } member)
+            return;
+        Members.Delete(ctx.Sender);
+        Seat(ctx, member.Seat, default);
+    }
+
+    [Query]
+    private string LevelText() => _tiles;
+
+    [Query]
+    private int Goal() => KillsToWin;
+
+    [Reducer(EveryMs = TickMs)]
+    private void Tick(ReducerContext ctx)
+    {
+        var now = ctx.WorldTimeMs;
+        var round = Rounds.Find(0);
+        if (Members.Count == 0)
+            Rounds.Delete(0);
+        else if (round is null || (round.Winner is not null && now >= round.EndsAtMs))
+            StartRound(ctx);
+        else if (round.Winner is not null)
+            return;
+        else if (round.Blue != round.Red && (Math.Max(round.Blue, round.Red) >= KillsToWin || now >= round.EndsAtMs))
+            EndRound(ctx, round);
+        else
+            Play(ctx);
+    }
+
+    // This also runs after a restart, which empties the tables that are not durable.
+    private void StartRound(ReducerContext ctx)
+    {
+        Rounds.Put(new Round(0, ctx.WorldTimeMs + RoundMs));
+        foreach (var pickup in _pickups)
+            Pickups.Put(pickup);
+        var players = Members.Rows.ToDictionary(member => member.Seat, member => member.Player);
+        foreach (var seat in Enumerable.Range(0, PlayersMax))
+            Seat(ctx, seat, players.GetValueOrDefault(seat));
+        foreach (var seat in Enumerable.Range(FirstMonsterSeat, _spawns[(int)Team.Monsters].Count))
+            Seat(ctx, seat, default);
+    }
+
+    // The only transaction of a round that is written to the journal.
+    private void EndRound(ReducerContext ctx, Round round)
+    {
+        var winner = round.Blue > round.Red ? Team.Blue : Team.Red;
+        Rounds.Put(round with { Winner = winner, EndsAtMs = ctx.WorldTimeMs + BreakMs });
+        foreach (var rocket in Rockets.Rows)
+            Rockets.Delete(rocket.Id);
+        foreach (var member in Members.Rows.Where(member => TeamOf(member.Seat) == winner))
+            Careers.Put(new Career(member.Player, (Careers.Find(member.Player)?.Wins ?? 0) + 1));
+    }
+
+    private void Play(ReducerContext ctx)
+    {
+        foreach (var fighter in Fighters.Rows)
+        {
+            if (fighter.Health == 0 && ctx.WorldTimeMs >= fighter.RespawnAtMs)
+                Spawn(ctx, fighter);
+            else if (fighter.BoostUntilMs != 0 && ctx.WorldTimeMs >= fighter.BoostUntilMs)
+                Boost(ctx, fighter, forMs: 0);
+        }
+
+        var living = Living(ctx);
+        OpenDoors(ctx, living);
+        TakePickups(ctx, living);
+        FlyRockets(ctx, living);
+        foreach (var (seat, _, _) in living)
+        {
+            // Read the rows again: an earlier bot may have hit this one.
+            if (Fighters.Find(seat) is { } fighter && Bodies.Find(fighter.BodyId) is { } body)
+                Think(ctx, fighter, body, living);
+        }
+    }
+
+    /// <summary>Gives a seat to a player, or with <c>default</c> to a bot or a monster, if the map has one.</summary>
+    private void Seat(ReducerContext ctx, int seat, PeerId player)
+    {
+        Bodies.Delete(Fighters.Find(seat)?.BodyId ?? 0);
+        Fighters.Delete(seat);
+        if (!player.IsNone || seat < BotSeats || seat >= FirstMonsterSeat)
+            Spawn(ctx, new Fighter(seat, player, TeamOf(seat)));
+    }
+
+    private void Spawn(ReducerContext ctx, Fighter fighter)
+    {
+        var isMonster = fighter.Team == Team.Monsters;
+        var spawns = _spawns[(int)fighter.Team];
+        var at = spawns[(isMonster ? fighter.Seat : fighter.Seat / 2) % spawns.Count];
+        if (fighter.Player.IsNone)
+        {
+            // A new key keeps clients from interpolating between the grave and the spawn point.
+            var body = new Body(0, Vec.Of(at), Vec.Of(at), default, ctx.Random.Next(_pickups.Length), 0);
+            fighter = fighter with { BodyId = Bodies.Insert(body).Id };
+        }
+        else
+        {
+            ctx.Teleport(fighter.Player, at);
+            ctx.Change<TopDownState>(fighter.Player, state => state with { StunMs = 0, BoostPercent = 0 });
+        }
+
+        Fighters.Put(
+            fighter with
+            {
+                Health = isMonster ? 60 : 100,
+                Ammo = 1,
+                ShieldUntilMs = isMonster ? 0 : ctx.WorldTimeMs + ShieldMs,
+                BoostUntilMs = 0,
+            }
+        );
+    }
+
+    /// <summary>The fighters that are alive and connected, with their newest positions.</summary>
+    private List<Target> Living(ReducerContext ctx)
+    {
+        List<Target> living = [];
+        foreach (var fighter in Fighters.Rows.Where(fighter => fighter.Health > 0))
+        {
+            if (Bodies.Find(fighter.BodyId) is { } body)
+                living.Add(new Target(fighter.Seat, fighter.Team, body.At));
+            else if (ctx.PositionOf(fighter.Player) is { } at)
+                living.Add(new Target(fighter.Seat, fighter.Team, Vec.Of(at)));
+        }
+
+        return living;
+    }
+
+    private static Team TeamOf(int seat) => seat >= FirstMonsterSeat ? Team.Monsters : (Team)(seat % 2);
+
+    private sealed record Target(int Seat, Team Team, Vec At);
+}

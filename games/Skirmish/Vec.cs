@@ -1,0 +1,30 @@
+using Egregore;
+
+/// <summary>A point or a direction, in units. Its operations round alike on every machine, so replays match.</summary>
+public readonly record struct Vec(float X, float Y)
+{
+    /// <summary>Adds two vectors.</summary>
+    public static Vec operator +(Vec a, Vec b) => new(a.X + b.X, a.Y + b.Y);
+
+    /// <summary>Subtracts a vector.</summary>
+    public static Vec operator -(Vec a, Vec b) => new(a.X - b.X, a.Y - b.Y);
+
+    /// <summary>Scales a vector.</summary>
+    public static Vec operator *(Vec a, float factor) => new(a.X * factor, a.Y * factor);
+
+    internal static Vec Of(Position position) => new(position.X / 256f, position.Y / 256f);
+
+    internal static Vec OfAngle(ushort angle) => new Vec(IntegerMath.Cos(angle), IntegerMath.Sin(angle)).Unit();
+
+    internal Position ToPosition() => Position.At(X, Y);
+
+    internal float Dot(Vec other) => (X * other.X) + (Y * other.Y);
+
+    internal float Length() => MathF.Sqrt(Dot(this));
+
+    internal float DistanceTo(Vec other) => (other - this).Length();
+
+    internal Vec Unit() => Length() > 0 ? this * (1 / Length()) : default;
+
+    internal Vec Sideways() => new(-Y, X);
+}

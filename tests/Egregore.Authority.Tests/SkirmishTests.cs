@@ -1,0 +1,196 @@
+using Egregore.Testing;
+using Egregore.World;
+using static Skirmish;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>The rules of games/Skirmish. On a map with one spawn point a team, two players leave no bot.</summary>
+public sealed class SkirmishTests
+{
+    private const ushort Right = 0;
+    private const ushort Left = 0x8000;
+
+    private TestWorld _world = null!;
+    private TestPlayer _ada = null!;
+    private TestPlayer _bob = null!;
+
+    [Theory]
+    [InlineData("b.........r.", 80)]
+    [InlineData("b..........r", 100)]
+    [InlineData("b...#...r...", 100)]
+    [InlineData("b...+...r...", 100)]
+    [InlineData("b.+.....r...", 80)]
+    public void A_shot_hits_within_range_unless_a_wall_or_a_closed_door_is_in_the_way(string row, int health)
+    {
+        Duel(row);
+
+        _ada.Call(Calls.Shoot(Right));
+
+        Assert.Single(_ada.Events<Shot>());
+        Assert.Equal(health, Of(_bob).Health);
+    }
+
+    [Fact]
+    public void A_client_that_calls_as_fast_as_it_can_keeps_the_rate_of_fire()
+    {
+        Duel("b...r");
+
+        var calls = new List<TestCall>();
+        for (var i = 0; i < 40; i++)
+        {
+            calls.Add(_ada.BeginCall(Calls.Shoot(Left)));
+            _world.Advance(seconds: 0.05);
+        }
+
+        _world.AdvanceUntil(() => calls[^1].IsDone);
+        Assert.InRange(_ada.Events<Shot>().Count, 9, 10);
+        Assert.Contains(calls, call => call.Error == "You are reloading.");
+    }
+
+    [Fact]
+    public void A_shot_passes_a_team_mate()
+    {
+        Duel("b.b...r.r", others: 2);
+
+        _ada.Call(Calls.Shoot(Right));
+
+        Assert.Equal([100, 80, 100, 100], _world.Rows<Fighter>().Select(fighter => fighter.Health));
+    }
+
+    [Fact]
+    public void A_rocket_flies_and_knocks_back_and_costs_ammunition()
+    {
+        Duel("b......r.......");
+        var before = _bob.Position.X;
+
+        _ada.Call(Calls.Launch(Right));
+        Assert.Equal(100, Of(_bob).Health);
+        _world.Advance(seconds: 1.5);
+
+        Assert.InRange(Of(_bob).Health, 20, 25);
+        Assert.InRange((_bob.Position.X - before) / 256.0, 2.5, 4);
+        var error = Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Launch(Right)));
+        Assert.Equal("You have no rockets.", error.Message);
+    }
+
+    [Fact]
+    public void The_dead_neither_move_nor_shoot_and_respawn_with_a_shield()
+    {
+        Duel("b...r.....");
+        var spawn = _bob.Position;
+
+        KillBob();
+        _world.Advance(seconds: 1);
+        var grave = _bob.Position;
+        _bob.Move(new TopDownInput(127, 0));
+        _world.Advance(seconds: 0.5);
+        _bob.Stop();
+        Assert.Equal(grave, _bob.Position);
+        Assert.NotEqual(spawn, grave);
+        Assert.Throws<ReducerRejectedException>(() => _bob.Call(Calls.Shoot(Left)));
+
+        _world.Advance(seconds: 1.5);
+        _ada.Call(Calls.Shoot(Right));
+        Assert.Equal((spawn, 100, 1), (_bob.Position, Of(_bob).Health, Of(_bob).Deaths));
+    }
+
+    [Fact]
+    public void A_player_runs_through_a_door_without_a_correction_and_takes_a_pickup()
+    {
+        Duel("b....+...*#r");
+        var corrections = _ada.Corrections;
+
+        _ada.Move(new TopDownInput(127, 0));
+        _world.Advance(seconds: 2);
+
+        Assert.Equal((3, corrections), (Of(_ada).Ammo, _ada.Corrections));
+    }
+
+    [Fact]
+    public void A_round_is_won_and_its_journal_replays_also_after_a_crash()
+    {
+        Duel("b...r.....", killsToWin: 1);
+
+        KillBob();
+        _world.Advance(seconds: 0.5);
+        Assert.Equal(Team.Blue, _bob.Sees<Round>(0)?.Winner);
+        Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Shoot(Right)));
+        _world.Advance(seconds: 7);
+        Assert.True(_bob.Sees<Round>(0) is { Winner: null, Blue: 0 });
+        AssertReplays();
+
+        _world.StopServer(kill: true);
+        AssertReplays();
+        _world.StartServer();
+        _world.AdvanceUntil(() => _ada.IsConnected && _bob.IsConnected);
+        _world.Advance(seconds: 2.5);
+        KillBob();
+        _world.Advance(seconds: 0.5);
+
+        Assert.Equal(new Career(_ada.Id, 2), Assert.Single(_world.Rows<Career>()));
+        AssertReplays();
+
+        void AssertReplays()
+        {
+            var game = new Skirmish(Corridor("b...r.....")) { KillsToWin = 1 };
+            var report = JournalReplay.Run(WorldDefinition.Of(game), _world.Journal(""));
+            Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
+        }
+    }
+
+    [Fact]
+    public void Bots_fill_the_arena_and_finish_a_round_that_replays()
+    {
+        _world = new TestWorld(() => new Skirmish { KillsToWin = 3 });
+        _ada = _world.Join("Ada");
+        _world.Join("Bob").Leave();
+
+        _world.AdvanceUntil(() => _ada.Sees<Round>(0)?.Winner is not null);
+
+        Assert.Equal(7, _world.Rows<Fighter>().Count(one => one.Player.IsNone && one.Team != Team.Monsters));
+        Assert.Contains(_ada.Events<Hit>(), hit => _ada.Sees<Fighter>(hit.By)?.Team == Team.Monsters);
+        Assert.Empty(_world.Log);
+        Assert.True(JournalReplay.Run(WorldDefinition.Of(new Skirmish { KillsToWin = 3 }), _world.Journal("")).IsEqual);
+    }
+
+    [Fact]
+    public void A_bot_takes_the_seat_of_a_player_who_does_not_return_after_a_crash()
+    {
+        Duel("b...#...r");
+        _bob.IsOffline = true;
+
+        _world.Restart();
+        _world.AdvanceUntil(() => _world.Rows<Member>().Count == 1, secondsMax: 180);
+
+        Assert.Equal([_ada.Id, default], _world.Rows<Fighter>().Select(fighter => fighter.Player));
+    }
+
+    private static string Corridor(string row)
+    {
+        var wall = new string('#', row.Length + 4);
+        return $"{wall}\n#h#{row}#\n{wall}";
+    }
+
+    /// <summary>Ada is blue and Bob is red. Returns when their shields are gone.</summary>
+    private void Duel(string row, int killsToWin = 20, int others = 0)
+    {
+        _world = new TestWorld(() => new Skirmish(Corridor(row)) { KillsToWin = killsToWin });
+        (_ada, _bob) = (_world.Join("Ada"), _world.Join("Bob"));
+        for (var i = 0; i < others; i++)
+            _world.Join($"Other {i}");
+        _world.Advance(seconds: 2.2);
+    }
+
+    private void KillBob()
+    {
+        for (var i = 0; i < 5; i++)
+        {
+            _world.Advance(seconds: 0.2);
+            _ada.Call(Calls.Shoot(Right));
+        }
+
+        Assert.Equal(0, Of(_bob).Health);
+    }
+
+    private Fighter Of(TestPlayer player) => _world.Rows<Fighter>().Single(fighter => fighter.Player == player.Id);
+}
