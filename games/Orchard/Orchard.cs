@@ -37,7 +37,7 @@ public sealed partial class Orchard : Game
     [Reducer]
     private void Plant(ReducerContext ctx)
     {
-        var (x, y) = (ctx.Here.X / 256, ctx.Here.Y / 256);
+        var (x, y) = ((int)ctx.Here.X, (int)ctx.Here.Y);
         if (Trees.InCell(new Cell(x >> 4, y >> 4)).Count >= 8)
             throw ctx.Reject("There is no room for another tree.");
         // Drawn, not counted: each zone would count for itself.

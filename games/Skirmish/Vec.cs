@@ -12,7 +12,7 @@ public readonly record struct Vec(float X, float Y)
     /// <summary>Scales a vector.</summary>
     public static Vec operator *(Vec a, float factor) => new(a.X * factor, a.Y * factor);
 
-    internal static Vec Of(Position position) => new(position.X / 256f, position.Y / 256f);
+    internal static Vec Of(Position position) => new((float)position.X, (float)position.Y);
 
     internal static Vec OfAngle(ushort angle) => new Vec(IntegerMath.Cos(angle), IntegerMath.Sin(angle)).Unit();
 

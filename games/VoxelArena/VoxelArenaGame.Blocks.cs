@@ -158,9 +158,9 @@ public partial class VoxelArenaGame
 
     private static bool IsInsideSomebody(ReducerContext ctx, BlockAt at)
     {
-        // In 1/256 block; from the middle of a block to the feet of a body that touches it are less than three.
-        var middle = new Position((at.X << 8) + 128, (at.Y << 8) + 128, (at.Z << 8) + 128);
-        foreach (var peer in ctx.PeersNear(middle, 3 << 8))
+        // From the middle of a block to the feet of a body that touches it are less than three.
+        var middle = Position.At(at.X + 0.5, at.Y + 0.5, at.Z + 0.5);
+        foreach (var peer in ctx.PeersNear(middle, 3))
         {
             if (MoveState.TryRead(ctx.State(peer), out var body) && IsInside(at, body))
                 return true;

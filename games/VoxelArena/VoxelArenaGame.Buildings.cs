@@ -104,9 +104,9 @@ public partial class VoxelArenaGame
 
         if (TopOfBodies(box) is not null)
             ctx.Reject("Something lies there.");
-        // In 1/256 block, from the middle to beyond the corners.
-        var middle = new Position((left + right) << 7, level << 8, (back + front) << 7);
-        foreach (var peer in ctx.PeersNear(middle, (plan.Width + plan.Height) << 8))
+        // From the middle to beyond the corners.
+        var middle = Position.At((left + right) / 2.0, level, (back + front) / 2.0);
+        foreach (var peer in ctx.PeersNear(middle, plan.Width + plan.Height))
         {
             if (
                 peer != ctx.Sender

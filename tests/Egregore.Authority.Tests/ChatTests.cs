@@ -80,8 +80,8 @@ public sealed class ChatTests
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         foreach (var (player, x) in new[] { (ada, 230), (bob, 280) })
         {
-            player.Move(new TopDownInput((sbyte)(player.Position.X < x * 256 ? 127 : -127), 0));
-            world.AdvanceUntil(() => Math.Abs((player.Position.X / 256) - x) < 4);
+            player.Move(new TopDownInput((sbyte)(player.Position.RawX < x * 256 ? 127 : -127), 0));
+            world.AdvanceUntil(() => Math.Abs((int)player.Position.X - x) < 4);
             player.Stop();
         }
 

@@ -19,7 +19,7 @@ public sealed class CrowdTests
         byte[] runs = [.. LineGame.Inputs(new(10), ticks: 2), .. LineGame.Inputs(new(10_000, 7), ticks: 3)[4..]];
         player.Send(Kind.Inputs, runs, sequence: (uint)player.Tick);
         world.Advance(seconds: 2);
-        Assert.Equal(new Position((2 * 10) + (3 * LineGame.StepMax), 0, 3 * 7), player.Position);
+        Assert.Equal(Position.FromRaw((2 * 10) + (3 * LineGame.StepMax), 0, 3 * 7), player.Position);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class CrowdTests
         var (honest, leap) = (new LineInput(10), new LineInput(50 * Block));
         cheat.SendInputs(cheat.Tick, honest, checksum: InputRuns.Checksum(LineGame.State(10, 0, honest)));
         world.NextTick();
-        Assert.Equal(10, cheat.Position.X);
+        Assert.Equal(10, cheat.Position.RawX);
         Assert.DoesNotContain(cheat.Drain(), message => message.Kind == Kind.Motion);
 
         var tick = cheat.Tick;
@@ -76,7 +76,7 @@ public sealed class CrowdTests
         ada.Stop();
         world.Advance(seconds: 1);
         Assert.Equal(1, ada.Corrections);
-        Assert.Equal(LineGame.State(ada.Position.X, 5 * Block), world.Sessions().Find(ada.Id)!.LastState);
+        Assert.Equal(LineGame.State(ada.Position.RawX, 5 * Block), world.Sessions().Find(ada.Id)!.LastState);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class CrowdTests
         }
 
         world.Advance(seconds: 0.001);
-        Assert.All(clients, client => Assert.InRange(client.Position.Z, 99 * 20, 100 * 20));
+        Assert.All(clients, client => Assert.InRange(client.Position.RawZ, 99 * 20, 100 * 20));
         Assert.InRange(clients[0].Drain().Sum(message => message.WireBytes) / 4, 1000, 4096);
     }
 }

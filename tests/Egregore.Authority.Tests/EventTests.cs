@@ -19,7 +19,7 @@ public sealed class EventTests
         ada.Move(new TopDownInput(-127, -127));
         bob.Move(new TopDownInput(127, 127));
         _world.Advance(seconds: 12);
-        var apart = ada.Position.DistanceTo(bob.Position.X / 256.0, bob.Position.Y / 256.0);
+        var apart = ada.Position.DistanceTo(bob.Position);
 
         ada.Call(Calls.Fire(Audience.Everybody, "all"));
         ada.Call(Calls.Fire(Audience.Near, "here", radius: 0));
@@ -61,7 +61,7 @@ public sealed class EventTests
         ada.Call(Calls.Barrage(1, 32_000));
         ada.Call(Calls.Barrage(400, 0));
         _world.Advance(seconds: 1);
-        Assert.Equal([0, .. Enumerable.Range(0, 400)], ada.Events<Bang>().Select(bang => bang.At.X));
+        Assert.Equal([0, .. Enumerable.Range(0, 400)], ada.Events<Bang>().Select(bang => bang.At.RawX));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class LinkTests
         var world = Start(() => new Lounge { Side = Wide }, new() { Authority = authority });
         var ada = world.Join("Ada");
         var eve = RawClient.Join(world);
-        var (x, y, z) = (ada.Position.X, ada.Position.Y, ada.Position.Z);
+        var (x, y, z) = (ada.Position.RawX, ada.Position.RawY, ada.Position.RawZ);
         eve.Send(Kind.Signal, Offer, ada.Id);
         eve.Send(
             Kind.PeerJoin,
@@ -71,7 +71,7 @@ public sealed class LinkTests
             {
                 var key = world.Random.NextKey();
                 motion.Start(key.Peer, state);
-                if (motion.Position(state).IsWithin(8 * 256, new Position(x * 256, 150 * 256, 0)))
+                if (motion.Position(state).IsWithinRaw(8 * 256, Position.FromRaw(x * 256, 150 * 256, 0)))
                     return world.Add($"At {x}", "", null, key).WaitUntilJoined();
             }
         }
@@ -84,7 +84,9 @@ public sealed class LinkTests
         var players = Enumerable.Range(0, 24).Select(i => world.Join($"P{i}")).ToArray();
         world.Advance(seconds: 8);
         var far = players.Count(one =>
-            players.Any(other => one.ClientCore.IsDirect(other.Id) && !one.Position.IsWithin(46 * 256, other.Position))
+            players.Any(other =>
+                one.ClientCore.IsDirect(other.Id) && !one.Position.IsWithinRaw(46 * 256, other.Position)
+            )
         );
         Assert.InRange(far, players.Length / 2, players.Length);
     }

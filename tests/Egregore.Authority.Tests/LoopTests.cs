@@ -116,8 +116,8 @@ public sealed partial class LoopTests
 
         void Walk(TestPlayer player, int x)
         {
-            player.Move(new TopDownInput((sbyte)(x * 256 > player.Position.X ? 127 : -127), 0));
-            world.AdvanceUntil(() => Math.Abs((x * 256) - player.Position.X) < 4 * 256);
+            player.Move(new TopDownInput((sbyte)(x * 256 > player.Position.RawX ? 127 : -127), 0));
+            world.AdvanceUntil(() => Math.Abs((x * 256) - player.Position.RawX) < 4 * 256);
             player.Stop();
         }
     }

@@ -43,7 +43,7 @@ public sealed class MovementAttackTests
 
         eve.Walk(new(1));
         world.Advance(seconds: 1);
-        Assert.Equal(1, eve.Position.X);
+        Assert.Equal(1, eve.Position.RawX);
     }
 
     [Theory]
@@ -91,11 +91,11 @@ public sealed class MovementAttackTests
             else
                 eve.Send(Kind.MissingPlayers, new MissingPlayers { Handles = [(ushort)Number(), (ushort)Number()] });
             eve.Act(round, "mark-near", new SetMark().ToArray(), Tick());
-            Assert.InRange(Math.Abs(eve.Position.X), 0, (eve.Tick - eve.Welcome.StateTick) * Step);
+            Assert.InRange(Math.Abs(eve.Position.RawX), 0, (eve.Tick - eve.Welcome.StateTick) * Step);
         }
 
         world.Advance(seconds: 2);
-        Assert.Equal(400, ada.Position.X);
+        Assert.Equal(400, ada.Position.RawX);
         Assert.Equal(400, eve.Drain().Count(message => message.Kind == Kind.ActionResult));
         Assert.InRange(world.Sessions().Find(eve.Id)!.Viewer?.Receipts.Count ?? 0, 0, 3 * ProtocolLimits.ReceiptsMax);
         Assert.Empty(world.Log);
@@ -151,7 +151,7 @@ public sealed class MovementAttackTests
         // They do not block the ticks that they named.
         eve.Walk(new(1), ticks: 20);
         world.Advance(seconds: 15);
-        Assert.Equal(20, eve.Position.X);
+        Assert.Equal(20, eve.Position.RawX);
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class MovementAttackTests
             Assert.True(tick < first + 800, "The server saw nothing in 20 s.");
             world.Advance(seconds: 0.025);
             eve.SendInputs(tick, Right);
-            Assert.InRange(eve.Position.X, 0, (eve.Tick - first) * Step);
+            Assert.InRange(eve.Position.RawX, 0, (eve.Tick - first) * Step);
         }
 
         var steps = Assert.Single(world.Conduct().Incidents).Steps;
@@ -184,10 +184,10 @@ public sealed class MovementAttackTests
         eve.Walk(Right);
         var last = eve.Tick + 30;
         world.Advance(seconds: 3);
-        Assert.Equal(steps * Step, eve.Position.X);
+        Assert.Equal(steps * Step, eve.Position.RawX);
         eve.SendInputs(last, Right, ticks: 30);
         world.Advance(seconds: 3);
-        Assert.Equal(steps * Step, eve.Position.X);
+        Assert.Equal(steps * Step, eve.Position.RawX);
     }
 
     [Theory]
@@ -203,11 +203,11 @@ public sealed class MovementAttackTests
             eve.SendInputs(eve.Tick + 10, Right, ticks: 11);
             eve.Act(round, "mark-here", new SetMark().ToArray(), eve.Tick + 10);
             world.NextTick();
-            Assert.InRange(eve.Position.X, 0, (eve.Tick - first) * Step);
+            Assert.InRange(eve.Position.RawX, 0, (eve.Tick - first) * Step);
         }
 
         world.Advance(seconds: 2);
-        Assert.Equal(109 * Step, eve.Position.X);
+        Assert.Equal(109 * Step, eve.Position.RawX);
     }
 
     [Theory]
@@ -227,7 +227,7 @@ public sealed class MovementAttackTests
             world.NextTick();
         }
 
-        Assert.Equal(2 * Step, eve.Position.X);
+        Assert.Equal(2 * Step, eve.Position.RawX);
     }
 
     [Theory]
@@ -243,7 +243,7 @@ public sealed class MovementAttackTests
         eve.SendInputs(eve.Tick, Right, ticks: 240);
         world.Advance(seconds: 4);
         var ticks = LineGame.Clock.TickAt(windowMs + delayMs);
-        Assert.InRange(eve.Position.X, ticks * Step, (ticks + 1) * Step);
+        Assert.InRange(eve.Position.RawX, ticks * Step, (ticks + 1) * Step);
     }
 
     [Fact]
@@ -261,7 +261,7 @@ public sealed class MovementAttackTests
 
         ada.Walk(new(1), ticks: 20);
         world.Advance(seconds: 1);
-        Assert.Equal(40, ada.Position.X);
+        Assert.Equal(40, ada.Position.RawX);
         Assert.Contains(ada.Drain(), message => message.Kind == Kind.Motion);
         Assert.Empty(world.Conduct().Incidents);
     }
@@ -279,7 +279,7 @@ public sealed class MovementAttackTests
 
         eve.Walk(new(7));
         world.Advance(seconds: 1);
-        Assert.Equal((60, 7), (ada.Position.X, eve.Position.X));
+        Assert.Equal((60, 7), (ada.Position.RawX, eve.Position.RawX));
         Assert.All(world.Log, line => Assert.Contains(nameof(DivideByZeroException), line));
         // One line a second.
         Assert.InRange(world.Log.Count, 1, 4);
@@ -296,7 +296,7 @@ public sealed class MovementAttackTests
         world.AdvanceUntil(() => ada.ClientCore.IsDirect(eve.Id));
         world.Advance(seconds: 8);
         eve.Move(Brittle.Poison);
-        world.AdvanceUntil(() => ada.PositionOf(eve)?.X > 0, secondsMax: 1);
+        world.AdvanceUntil(() => ada.PositionOf(eve)?.RawX > 0, secondsMax: 1);
 
         // Without further states, Ada extrapolates that input.
         world.Path = (_, _) => null;
@@ -343,12 +343,12 @@ public sealed class MovementAttackTests
                 _ => 0UL,
             };
             eve = RawClient.Join(world, eve.Key, session);
-            Assert.InRange(eve.Position.X, Step, (eve.Tick + 1 - first) * Step);
+            Assert.InRange(eve.Position.RawX, Step, (eve.Tick + 1 - first) * Step);
         }
 
         // Of each absence, only the input window and the delay can be filled in: 8 ticks.
         var lostTicks = Rounds * Math.Max(0, (20 * awaySeconds) - 9);
-        Assert.InRange(eve.Position.X, Rounds * Step, (eve.Tick + 1 - first - lostTicks) * Step);
+        Assert.InRange(eve.Position.RawX, Rounds * Step, (eve.Tick + 1 - first - lostTicks) * Step);
     }
 
     [Theory]
@@ -369,6 +369,6 @@ public sealed class MovementAttackTests
         eve.SendInputs(eve.Tick, Right, ticks: 255);
         var last = eve.Tick;
         world.Advance(seconds: 4);
-        Assert.InRange(eve.Position.X, (last - first - 2) * Step, (last - first) * Step);
+        Assert.InRange(eve.Position.RawX, (last - first - 2) * Step, (last - first) * Step);
     }
 }

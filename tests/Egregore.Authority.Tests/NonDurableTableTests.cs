@@ -26,7 +26,7 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
         var first = ada.Sees<Horde.Monster>(99)!;
         ada.Call(Horde.Calls.Fire(Horde.Audience.Everybody, "boom"));
         _world.Advance(seconds: 2);
-        Assert.InRange((ada.Sees<Horde.Monster>(99)!.At.X - first.At.X) / Horde.Stride, 40, 43);
+        Assert.InRange((ada.Sees<Horde.Monster>(99)!.At.RawX - first.At.RawX) / Horde.Stride, 40, 43);
         Assert.Equal(bytes, JournalBytes);
     }
 
@@ -45,7 +45,7 @@ public sealed partial class NonDurableTableTests(ITestOutputHelper output)
 
         output.WriteLine($"{JournalBytes} bytes");
         Assert.InRange(ada.Sees<Horde.Beat>(0)!.Runs, 72_000, 72_500);
-        Assert.All(ada.Rows<Horde.Monster>(), monster => Assert.True(monster.At.X >= 72_000 * Horde.Stride));
+        Assert.All(ada.Rows<Horde.Monster>(), monster => Assert.True(monster.At.RawX >= 72_000 * Horde.Stride));
         Assert.InRange(JournalBytes, 0, 1_000_000);
         Assert.True(Replay().IsEqual);
     }

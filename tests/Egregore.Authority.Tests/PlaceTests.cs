@@ -101,7 +101,7 @@ public sealed class PlaceTests
         var world = new TestWorld<Dice>();
         var ada = world.Join("Ada");
         var start = ada.Position;
-        ada.Move(new TopDownInput((sbyte)(start.X < 20 * Block ? 127 : -127), 0));
+        ada.Move(new TopDownInput((sbyte)(start.RawX < 20 * Block ? 127 : -127), 0));
         world.Advance(seconds: 0.5);
         ada.Stop();
         // A call takes the player's inputs with it.
@@ -111,7 +111,7 @@ public sealed class PlaceTests
 
         world.StartServer();
         var back = world.Add("Ada", "", null, ada.Client.Key).WaitUntilJoined();
-        Assert.InRange(Math.Abs(ada.Position.X - start.X), 3 * Block, 5 * Block);
+        Assert.InRange(Math.Abs(ada.Position.RawX - start.RawX), 3 * Block, 5 * Block);
         Assert.Equal(ada.Position, back.Position);
     }
 

@@ -68,7 +68,7 @@ public sealed class SkirmishTests
         _world.Advance(seconds: 1.5);
 
         Assert.InRange(Of(_bob).Health, 20, 25);
-        Assert.InRange((_bob.Position.X - before) / 256.0, 2.5, 4);
+        Assert.InRange(_bob.Position.X - before, 2.5, 4);
         var error = Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Launch(Right)));
         Assert.Equal("You have no rockets.", error.Message);
     }

@@ -60,7 +60,7 @@ public sealed class SmoothTests
         ada.Call(Horde.Calls.Spawn(1));
         Draw(ada);
         world.Advance(seconds: 12.012);
-        var (x, atMs) = (world.Rows<Horde.Monster>()[0].At.X, world.Rows<Horde.Beat>()[0].LastMs);
+        var (x, atMs) = (world.Rows<Horde.Monster>()[0].At.RawX, world.Rows<Horde.Beat>()[0].LastMs);
         var drawnMs = atMs + ((Draw(ada)[0] - x) / Speed);
         Assert.InRange(drawnMs - (world.NowMs - latencyMs - delayMs), -3, 3);
     }
@@ -100,10 +100,10 @@ public sealed class SmoothTests
         ada.Call(Horde.Calls.Heal(0, 0));
         var (drawn, newest) = (ada.Smoothed<Horde.Monster, int>()[0], ada.Sees<Horde.Monster>(0)!);
         Assert.Equal(0, drawn.Health);
-        Assert.True(drawn.At.X < newest.At.X);
+        Assert.True(drawn.At.RawX < newest.At.RawX);
         world.Advance(seconds: 5);
         var x = Draw(ada)[0];
-        Assert.Equal(newest.At.X, x);
+        Assert.Equal(newest.At.RawX, x);
 
         ada.BeginCall(Horde.Calls.Heal(0, 1));
         for (var frame = 0; frame < 30; frame++)
@@ -113,9 +113,9 @@ public sealed class SmoothTests
             x = Draw(ada)[0];
         }
 
-        Assert.True(x > newest.At.X + Horde.Stride);
+        Assert.True(x > newest.At.RawX + Horde.Stride);
     }
 
     private static int[] Draw(TestPlayer player) =>
-        [.. player.Smoothed<Horde.Monster, int>().Select(monster => monster.At.X)];
+        [.. player.Smoothed<Horde.Monster, int>().Select(monster => monster.At.RawX)];
 }

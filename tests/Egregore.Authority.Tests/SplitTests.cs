@@ -91,7 +91,7 @@ public sealed partial class SplitTests
             {
                 foreach (var (player, column) in workers)
                 {
-                    var away = (column * 16) + 8 - (player.Position.X / 256);
+                    var away = (column * 16) + 8 - (int)player.Position.X;
                     player.Move(new TopDownInput((sbyte)Math.Clamp(away * 10, -127, 127), 0));
                 }
 

@@ -101,15 +101,15 @@ public sealed class ZoneTests
     private static int Coins(TestPlayer player) => player.Sees<Frontier.Purse>(player.Id)?.Coins ?? 0;
 
     private static bool Sees(TestPlayer viewer, TestPlayer other) =>
-        viewer.PositionOf(other) is { } seen && Math.Abs(seen.X - other.Position.X) < 2 * 256;
+        viewer.PositionOf(other) is { } seen && Math.Abs(seen.RawX - other.Position.RawX) < 2 * 256;
 
     private void Start(AuthorityMode authority) =>
         _world = new TestWorld<Frontier>(options: new() { Server = new() { Authority = authority } });
 
     private void Walk(TestPlayer player, int x)
     {
-        player.Move(new TopDownInput((sbyte)(x * 256 > player.Position.X ? 127 : -127), 0));
-        _world.AdvanceUntil(() => Math.Abs((x * 256) - player.Position.X) < 4 * 256);
+        player.Move(new TopDownInput((sbyte)(x * 256 > player.Position.RawX ? 127 : -127), 0));
+        _world.AdvanceUntil(() => Math.Abs((x * 256) - player.Position.RawX) < 4 * 256);
         player.Stop();
     }
 }

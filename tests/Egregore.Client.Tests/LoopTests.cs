@@ -24,6 +24,7 @@ public sealed class LoopTests
         Assert.Equal(["count"], texts);
         Assert.InRange(ada.TimeMs - ada.Table<Horde.Beat, int>().Find(0)!.LastMs, -30_000, 30_000);
 
-        int Behind() => ada.Table<Horde.Monster, int>().Find(0)!.At.X - ada.Smoothed<Horde.Monster, int>()[0].At.X;
+        int Behind() =>
+            ada.Table<Horde.Monster, int>().Find(0)!.At.RawX - ada.Smoothed<Horde.Monster, int>()[0].At.RawX;
     }
 }

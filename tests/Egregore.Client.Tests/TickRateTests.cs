@@ -76,17 +76,18 @@ public sealed class TickRateTests
     {
         public override int TickRateHz => rateHz;
 
-        protected override int ReachPerTick => 20;
+        protected override double ReachPerTick => 20 / 256.0;
 
         protected override TopDownState Start(PeerId peer) => new(5_000, 5_000);
 
         protected override TopDownState Step(TopDownState state, TopDownInput input) =>
             state with
             {
-                X = state.X + (20 * Math.Sign(input.X)),
+                RawX = state.RawX + (20 * Math.Sign(input.X)),
             };
 
-        protected override Position Position(in TopDownState state) => new(state.X, state.Y, 0);
+        protected override Position Position(in TopDownState state) =>
+            Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
     }
 
     /// <summary>The system's clock, which the test moves ahead for the server and its clients alike.</summary>

@@ -25,7 +25,7 @@ public sealed class PackagedGame : IAsyncLifetime, IDisposable
             private void Fly(ReducerContext ctx)
             {
                 foreach (var bat in Bats.Rows)
-                    Bats.Put(bat with { At = bat.At with { X = bat.At.X + 100 } });
+                    Bats.Put(bat with { At = bat.At with { X = bat.At.X + 0.5 } });
             }
 
             [Reducer]

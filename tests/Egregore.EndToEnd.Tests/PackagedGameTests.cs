@@ -104,10 +104,10 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
               await new Promise((resolve) =>
                 world.onFrame(() => {
                   const { x } = world.bats.get(woke.id).at;
-                  if (x > 2000 && xs.push(x) === 200) resolve();
+                  if (x > 10 && xs.push(x) === 200) resolve();
                 }),
               );
-              const moved = xs.filter((x, i) => x > xs[i - 1] && x % 100 !== 0).length;
+              const moved = xs.filter((x, i) => x > xs[i - 1] && x % 0.5 !== 0).length;
               return [world.bats.size, Math.round(ageMs), moved];
             }
             """

@@ -35,7 +35,11 @@ public sealed class ClockTests
         for (var second = 0; second < 8; second++)
         {
             world.Advance(seconds: 1);
-            Assert.InRange(world.Locate(ada).X - start.X, 0, (world.NowMs - startMs + 50) * SpeedPerSecond / 1_000);
+            Assert.InRange(
+                world.Locate(ada).RawX - start.RawX,
+                0,
+                (world.NowMs - startMs + 50) * SpeedPerSecond / 1_000
+            );
         }
 
         AssertWalksUndisturbed(world, ada, bob);
@@ -70,17 +74,17 @@ public sealed class ClockTests
     private static void AssertWalksUndisturbed(TestWorld world, TestPlayer ada, TestPlayer bob)
     {
         // Bob keeps her in sight.
-        world.Call(Field.Calls.Shift(bob.Id, ada.Position.X - bob.Position.X, 0));
+        world.Call(Field.Calls.Shift(bob.Id, ada.Position.RawX - bob.Position.RawX, 0));
         world.Advance(seconds: 7);
-        world.Call(Field.Calls.Shift(bob.Id, ada.Position.X - bob.Position.X, 0));
+        world.Call(Field.Calls.Shift(bob.Id, ada.Position.RawX - bob.Position.RawX, 0));
         var (from, corrections) = (ada.Position, ada.Corrections);
         world.Advance(seconds: 3);
         Assert.InRange(
-            ada.Position.X - from.X,
+            ada.Position.RawX - from.RawX,
             (3 * SpeedPerSecond) - Field.StepLength,
             (3 * SpeedPerSecond) + Field.StepLength
         );
-        Assert.True(bob.Draws(ada)?.IsWithin(512, ada.Position), $"{bob.Draws(ada)}, not {ada.Position}");
+        Assert.True(bob.Draws(ada)?.IsWithinRaw(512, ada.Position), $"{bob.Draws(ada)}, not {ada.Position}");
         world.AssertAgreement(ada, bob);
         Assert.Equal(corrections, ada.Corrections);
         Assert.Equal(0, bob.ClientCore.Stats.Accusations);

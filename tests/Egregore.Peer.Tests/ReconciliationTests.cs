@@ -28,11 +28,15 @@ public sealed class ReconciliationTests
         Walk(Field.Down, ticks: 2);
 
         // The server had her ten units further left before she set off.
-        _ada.ClientCore.Rules.Teleport(state, start with { X = start.X - 2_560 });
+        _ada.ClientCore.Rules.Teleport(state, start with { X = start.X - 10 });
         _ada.ClientCore.ReceiveTruth(Envelopes.Write(Kind.Motion, (uint)startTick, state), _ada.Client.NowMs);
 
         Assert.Equal((startTick + 5, 1), (player.Tick, _ada.Corrections));
-        var replayed = new Position(start.X - 2_560 + (3 * Field.StepLength), start.Y + (2 * Field.StepLength), 0);
+        var replayed = Position.FromRaw(
+            start.RawX - 2_560 + (3 * Field.StepLength),
+            start.RawY + (2 * Field.StepLength),
+            0
+        );
         Assert.Equal(replayed, _ada.Position);
     }
 
@@ -56,14 +60,14 @@ public sealed class ReconciliationTests
         var start = _ada.Position;
         Walk(Field.Right, ticks: 20);
         _world.Call(Field.Calls.Shift(_ada.Id, 0, 2_560));
-        var ticks = (_ada.Position.X - start.X) / Field.StepLength;
+        var ticks = (_ada.Position.RawX - start.RawX) / Field.StepLength;
         // She turns while the correction is under way.
         Walk(Field.Down, ticks: 20);
 
         _world.AssertAgreement(_ada, _bob);
         Assert.Equal(1, _ada.Corrections);
         Assert.Equal(
-            new Position(start.X + (ticks * Field.StepLength), start.Y + 2_560 + (20 * Field.StepLength), 0),
+            Position.FromRaw(start.RawX + (ticks * Field.StepLength), start.RawY + 2_560 + (20 * Field.StepLength), 0),
             _ada.Position
         );
     }
@@ -76,10 +80,10 @@ public sealed class ReconciliationTests
         var (player, start) = (_ada.ClientCore.Player, _ada.Position);
         _world.Call(Field.Calls.Shift(_ada.Id, error, 0));
         _world.AdvanceUntil(() => _ada.Corrections == 1);
-        Assert.Equal(start.X + error, _ada.Position.X);
-        Assert.Equal(glides ? start.X : start.X + error, player.Place(_ada.Client.NowMs).X, tolerance: 1);
+        Assert.Equal(start.RawX + error, _ada.Position.RawX);
+        Assert.Equal(glides ? start.RawX : start.RawX + error, player.Place(_ada.Client.NowMs).X, tolerance: 1);
         _world.Advance(seconds: 1);
-        Assert.Equal(start.X + error, player.Place(_ada.Client.NowMs).X, tolerance: 1);
+        Assert.Equal(start.RawX + error, player.Place(_ada.Client.NowMs).X, tolerance: 1);
     }
 
     [Fact]

@@ -213,7 +213,7 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     private sealed class WideMotion<TInput> : Motion<Bytes56, TInput>
         where TInput : unmanaged
     {
-        protected override int ReachPerTick => 1;
+        protected override double ReachPerTick => 1;
 
         protected override Bytes56 Start(PeerId peer) => default;
 

@@ -29,7 +29,11 @@ public sealed partial class MotionEffectTests
 
         walker.Step(new(127, 127));
         runner.Step(new(127, 1));
-        Assert.True(walker.Position.X > start.Item1.X && runner.Position.X > start.Item2.X && runner.State.Fall < 0);
+        Assert.True(
+            walker.Position.RawX > start.Item1.RawX
+                && runner.Position.RawX > start.Item2.RawX
+                && runner.State.RawFall < 0
+        );
     }
 
     [Theory]
@@ -42,13 +46,13 @@ public sealed partial class MotionEffectTests
     public void A_boost_changes_the_speed_within_its_bounds_and_lasts(short percent, int unitsPerSecond)
     {
         var (walker, runner) = (Walker(), Runner());
-        var start = (Walker: walker.Position.X, Runner: runner.Position.X);
+        var start = (Walker: walker.Position.RawX, Runner: runner.Position.RawX);
         walker.State = walker.State with { BoostPercent = percent };
         runner.State = runner.State with { BoostPercent = percent };
         walker.Step(new(127, 0), ticks: 60);
         runner.Step(new(127, 0), ticks: 60);
-        Assert.Equal(3 * unitsPerSecond * Unit, walker.Position.X - start.Walker);
-        Assert.Equal(3 * unitsPerSecond * Unit, runner.Position.X - start.Runner);
+        Assert.Equal(3 * unitsPerSecond * Unit, walker.Position.RawX - start.Walker);
+        Assert.Equal(3 * unitsPerSecond * Unit, runner.Position.RawX - start.Runner);
     }
 
     [Theory]
@@ -60,23 +64,23 @@ public sealed partial class MotionEffectTests
     public void A_push_carries_even_a_stunned_player_a_sixth_of_its_velocity(int tickRateHz, int velocity, double units)
     {
         var (walker, runner) = (Walker(tickRateHz), Runner(tickRateHz));
-        var start = (Walker: walker.Position.Y, Runner: runner.Position.X);
+        var start = (Walker: walker.Position.RawY, Runner: runner.Position.RawX);
         walker.State = walker.State with { StunMs = 5_000 };
         runner.State = runner.State with { StunMs = 5_000 };
         walker.Push(0, velocity);
         runner.Push(velocity, 0);
         walker.Step(default, 2 * tickRateHz);
         runner.Step(default, 2 * tickRateHz);
-        Assert.Equal(units, (walker.Position.Y - start.Walker) / (double)Unit, tolerance: 0.15);
-        Assert.Equal(units, (runner.Position.X - start.Runner) / (double)Unit, tolerance: 0.15);
-        Assert.Equal((0, 0), (walker.State.PushY, runner.State.PushX));
+        Assert.Equal(units, (walker.Position.RawY - start.Walker) / (double)Unit, tolerance: 0.15);
+        Assert.Equal(units, (runner.Position.RawX - start.Runner) / (double)Unit, tolerance: 0.15);
+        Assert.Equal((0, 0), (walker.State.RawPushY, runner.State.RawPushX));
     }
 
     [Fact]
     public void A_jump_pad_has_the_same_effect_on_a_falling_player()
     {
         var (standing, falling) = (Runner(), Runner());
-        falling.State = falling.State with { Fall = 300 };
+        falling.State = falling.State with { RawFall = 300 };
         foreach (var player in new[] { standing, falling })
         {
             player.Push(0, -40 * Unit);
@@ -85,7 +89,7 @@ public sealed partial class MotionEffectTests
 
         Assert.Equal(standing.State, falling.State);
         // At 40 units per second, against a gravity of 40, it rises by 20 units.
-        Assert.InRange((100 * Unit) - standing.Position.Y, 19 * Unit, 21 * Unit);
+        Assert.InRange((100 * Unit) - standing.Position.RawY, 19 * Unit, 21 * Unit);
     }
 
     [Fact]
@@ -94,8 +98,8 @@ public sealed partial class MotionEffectTests
         var (walker, runner) = (Walker(), Runner());
         walker.State = new TopDownState(1, 1, 500, 500, StunMs: 70, BoostPercent: 30);
         runner.State = new PlatformerState(1, 1, 500, 500, StunMs: 70, BoostPercent: 30);
-        walker.Teleport(new Position(int.MinValue, int.MaxValue, 5));
-        runner.Teleport(new Position(int.MinValue, int.MaxValue, 5));
+        walker.Teleport(Position.FromRaw(int.MinValue, int.MaxValue, 5));
+        runner.Teleport(Position.FromRaw(int.MinValue, int.MaxValue, 5));
         Assert.Equal(new TopDownState(0, 1_000 * Unit, StunMs: 70, BoostPercent: 30), walker.State);
         Assert.Equal(new PlatformerState(0, 100 * Unit, 0, StunMs: 70, BoostPercent: 30), runner.State);
     }
@@ -163,13 +167,13 @@ public sealed partial class MotionEffectTests
     private sealed class Earlier<TState> : Motion<TState, TopDownInput>
         where TState : unmanaged, IPlaced
     {
-        protected override int ReachPerTick => 0;
+        protected override double ReachPerTick => 0;
 
         protected override TState Start(PeerId peer) => default;
 
         protected override TState Step(TState state, TopDownInput input) => state;
 
-        protected override Position Position(in TState state) => new(state.X, state.Y, 0);
+        protected override Position Position(in TState state) => Egregore.Position.FromRaw(state.X, state.Y, 0);
     }
 
     private sealed partial class Survey : Game
@@ -182,6 +186,6 @@ public sealed partial class MotionEffectTests
         protected override IMotion Motion => Rules;
 
         [Reducer]
-        private void Mark(ReducerContext ctx) => Flags.Put(new Flag(ctx.Here.X, ctx.Here.Y));
+        private void Mark(ReducerContext ctx) => Flags.Put(new Flag(ctx.Here.RawX, ctx.Here.RawY));
     }
 }

@@ -30,7 +30,7 @@ internal sealed class Mover<TState, TInput>
 
     public void Teleport(Position destination) => _motion.Teleport(_state, destination);
 
-    public void Push(int x, int y) => _motion.Push(_state, new Position(x, y, 0));
+    public void Push(int x, int y) => _motion.Push(_state, Position.FromRaw(x, y, 0));
 
     public void Step(TInput input, int ticks = 1)
     {
@@ -40,7 +40,7 @@ internal sealed class Mover<TState, TInput>
             _state.CopyTo(before);
             var step = World is null ? default : new StepContext(World, default, 0);
             _motion.Step(before, MemoryMarshal.AsBytes(new ReadOnlySpan<TInput>(in input)), step, _state);
-            if (!Position.IsWithin(_motion.Reach(before), _motion.Position(before)))
+            if (!Position.IsWithinRaw(_motion.Reach(before), _motion.Position(before)))
                 Assert.Fail($"{MemoryMarshal.Read<TState>(before)} to {State} exceeds {_motion.Reach(before)}.");
             Assert.Equal(VerdictKind.Accept, _motion.CheckAnywhere(before, _state, 1).Kind);
         }

@@ -26,10 +26,10 @@ public sealed class PlatformerTests
     public void Players_run_on_the_ground_and_stop_at_the_edge()
     {
         Motion.Start(Ann, _state);
-        Assert.Equal(10 * Unit, Now.Y);
-        var x = Now.X;
+        Assert.Equal(10 * Unit, Now.RawY);
+        var x = Now.RawX;
         Step(20, new PlatformerInput(127, 0));
-        Assert.InRange(Now.X - x, (8 * Unit) - 20, 8 * Unit);
+        Assert.InRange(Now.RawX - x, (8 * Unit) - 20, 8 * Unit);
         Step(200, new PlatformerInput(127, 0));
         Assert.Equal(new PlatformerState(30 * Unit, 10 * Unit, 0), Now);
     }
@@ -38,11 +38,11 @@ public sealed class PlatformerTests
     public void A_jump_reaches_its_height_and_ends_on_the_platform_above()
     {
         Put(12, 10);
-        var highest = Now.Y;
+        var highest = Now.RawY;
         for (var tick = 0; tick < 40; tick++)
         {
             Step(1, new PlatformerInput(0, (byte)(tick == 0 ? 1 : 0)));
-            highest = Math.Min(highest, Now.Y);
+            highest = Math.Min(highest, Now.RawY);
         }
 
         Assert.InRange((10 * Unit) - highest, (4 * Unit) - 8, (4 * Unit) + 8);
@@ -50,7 +50,7 @@ public sealed class PlatformerTests
 
         // Over its end, and down.
         Step(40, new PlatformerInput(127, 0));
-        Assert.Equal(10 * Unit, Now.Y);
+        Assert.Equal(10 * Unit, Now.RawY);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class PlatformerTests
     {
         Put(2, 5);
         Step(1, new PlatformerInput(0, 1));
-        Assert.True(Now.Fall > 0);
+        Assert.True(Now.RawFall > 0);
     }
 
     [Fact]
@@ -73,8 +73,8 @@ public sealed class PlatformerTests
             _state.CopyTo(before, 0);
             Step(1, new PlatformerInput((sbyte)random.Next(-128, 128), (byte)random.Next(3)));
             Assert.Equal(Verdict.Accept, Motion.CheckAnywhere(before, _state, 1));
-            Assert.InRange(Now.X, 0, 30 * Unit);
-            Assert.InRange(Now.Y, 0, 10 * Unit);
+            Assert.InRange(Now.RawX, 0, 30 * Unit);
+            Assert.InRange(Now.RawY, 0, 10 * Unit);
             if (i % 100 > 0)
                 Assert.Equal(Verdict.Accept, Motion.Check(before, _state, 2, null!));
         }

@@ -65,7 +65,7 @@ public sealed partial class TileMapTests
                 .Select(id =>
                 {
                     motion.Start(new PeerId(1, (ulong)id), state);
-                    return motion.Position(state).X / Unit;
+                    return motion.Position(state).RawX / Unit;
                 });
             Assert.Equal(columns, starts.Distinct().Order());
         }
@@ -76,9 +76,9 @@ public sealed partial class TileMapTests
     {
         var player = new Mover<TopDownState, TopDownInput>(new TopDown { Map = Cell });
         player.Step(new(127, 0), ticks: 20);
-        Assert.Equal(new Position((5 * Unit) - HalfWidth, (4 * Unit) + 128, 0), player.Position);
+        Assert.Equal(Position.FromRaw((5 * Unit) - HalfWidth, (4 * Unit) + 128, 0), player.Position);
         player.Step(new(127, -127), ticks: 40);
-        Assert.Equal(new Position((7 * Unit) - HalfWidth, (2 * Unit) + HalfWidth, 0), player.Position);
+        Assert.Equal(Position.FromRaw((7 * Unit) - HalfWidth, (2 * Unit) + HalfWidth, 0), player.Position);
     }
 
     [Theory]
@@ -102,7 +102,7 @@ public sealed partial class TileMapTests
             if (isPushed)
                 player.Push(AnyPush(random), AnyPush(random));
             player.Step(new((sbyte)random.Next(-128, 128), (sbyte)random.Next(-128, 128)));
-            var (x, y, _) = player.Position;
+            var (x, y) = (player.Position.RawX, player.Position.RawY);
             AssertInCell(x, y - HalfWidth, y + HalfWidth);
             visited.Add((x / Unit, y / Unit));
         }
@@ -133,7 +133,7 @@ public sealed partial class TileMapTests
             if (isPushed)
                 player.Push(AnyPush(random), AnyPush(random));
             player.Step(new((sbyte)random.Next(-128, 128), (byte)random.Next(2)));
-            var (x, y, _) = player.Position;
+            var (x, y) = (player.Position.RawX, player.Position.RawY);
             AssertInCell(x, y - BodyHeight, y);
             visited.Add((x / Unit, (y - 1) / Unit));
         }
@@ -147,11 +147,11 @@ public sealed partial class TileMapTests
         var player = new Mover<PlatformerState, PlatformerInput>(new Platformer { Map = Cell });
         player.Teleport(Position.At(4.5, 5));
         player.Step(new(0, 1));
-        var highest = player.Position.Y;
+        var highest = player.Position.RawY;
         for (var tick = 0; tick < 40; tick++)
         {
             player.Step(default);
-            highest = Math.Min(highest, player.Position.Y);
+            highest = Math.Min(highest, player.Position.RawY);
         }
 
         // The ceiling has ended the jump.
@@ -174,7 +174,7 @@ public sealed partial class TileMapTests
             }
         );
         player.Step(default, ticks: 30);
-        Assert.Equal(500 * Unit, player.Position.Y);
+        Assert.Equal(500 * Unit, player.Position.RawY);
     }
 
     [Fact]
@@ -192,7 +192,7 @@ public sealed partial class TileMapTests
         {
             walker.Step(new(127, 0), ticks: 20);
             runner.Step(new(127, 0), ticks: 20);
-            return (walker.Position.X, runner.Position.X);
+            return (walker.Position.RawX, runner.Position.RawX);
         }
     }
 
@@ -202,9 +202,9 @@ public sealed partial class TileMapTests
         var player = new Mover<TopDownState, TopDownInput>(new TopDown { Map = new TileMap("@.+..") });
         player.Teleport(Position.At(2.5, 0.5));
         player.Step(new(127, 0), ticks: 20);
-        Assert.Equal(5 * Unit, player.Position.X);
+        Assert.Equal(5 * Unit, player.Position.RawX);
         player.Step(new(-127, 0), ticks: 20);
-        Assert.Equal((3 * Unit) + HalfWidth, player.Position.X);
+        Assert.Equal((3 * Unit) + HalfWidth, player.Position.RawX);
     }
 
     [Theory]
@@ -239,10 +239,10 @@ public sealed partial class TileMapTests
                 random.NextBytes(input);
                 motion.Step(state, input, default, next);
                 var position = motion.Position(next);
-                Assert.InRange(position.X, 0, Cell.Width * Unit);
-                Assert.InRange(position.Y, 0, Cell.Height * Unit);
+                Assert.InRange(position.RawX, 0, Cell.Width * Unit);
+                Assert.InRange(position.RawY, 0, Cell.Height * Unit);
                 Assert.InRange(motion.Reach(state), 1, 100 * Unit);
-                Assert.True(i % 2 == 0 || position.IsWithin(motion.Reach(state), motion.Position(state)));
+                Assert.True(i % 2 == 0 || position.IsWithinRaw(motion.Reach(state), motion.Position(state)));
                 next.CopyTo(state, 0);
             }
         }

@@ -142,14 +142,15 @@ public sealed class PlaceTests : IDisposable
             world
                 .Reducer<PutItem>("put-item", (ctx, args) =>
                 {
-                    var name = asks ? $"{ctx.Here.X} near {ctx.PeersNear(ctx.Here, 256).Count}" : "somewhere";
+                    var name = asks ? $"{ctx.Here.RawX} near {ctx.PeersNear(ctx.Here, 1).Count}" : "somewhere";
                     ctx.Table(items).Put(new Item { Id = args.Id, Name = name });
                 })
                 .Predicted();
             world.Motion(this);
         }
 
-        public Position Position(ReadOnlySpan<byte> state) => new(BinaryPrimitives.ReadInt32LittleEndian(state), 0, 0);
+        public Position Position(ReadOnlySpan<byte> state) =>
+            Egregore.Position.FromRaw(BinaryPrimitives.ReadInt32LittleEndian(state), 0, 0);
 
         public int Reach(ReadOnlySpan<byte> state) => 0;
 

@@ -34,7 +34,7 @@ public sealed class ImpulseTests
     [InlineData(int.MaxValue, 1)]
     public void A_teleport_ends_at_the_edge_of_the_world(int coordinate, int sign)
     {
-        _motion.Teleport(_state, new Position(coordinate, coordinate, coordinate));
+        _motion.Teleport(_state, Position.FromRaw(coordinate, coordinate, coordinate));
         Assert.Equal(Position.At(sign * 65_536, sign * 1_024, sign * 65_536), _motion.Position(_state));
         Run(ticks: 2);
     }
@@ -53,7 +53,7 @@ public sealed class ImpulseTests
     public void The_largest_pushes_keep_their_direction_and_leave_a_state_that_neighbours_accept()
     {
         int[] parts = [int.MinValue, -2_000, 0, 2_000, int.MaxValue];
-        foreach (var push in from x in parts from y in parts from z in parts select new Position(x, y, z))
+        foreach (var push in from x in parts from y in parts from z in parts select Position.FromRaw(x, y, z))
         {
             State = MoveState.AtBlock(0, 5, 0);
             _motion.Push(_state, push);
@@ -90,7 +90,7 @@ public sealed class ImpulseTests
             var before = _state.ToArray();
             _motion.Release(before, input);
             _motion.Step(before, input, default, _state);
-            Assert.True(_motion.Position(_state).IsWithin(_motion.Reach(before), _motion.Position(before)));
+            Assert.True(_motion.Position(_state).IsWithinRaw(_motion.Reach(before), _motion.Position(before)));
             Assert.Equal(Verdict.Accept, _motion.CheckAnywhere(before, _state, 1));
         }
     }

@@ -185,7 +185,7 @@ public sealed class ReducerTests : ITruthOutput
         var copy = new ClientCache(_truth.Definition, Ann).Db;
         Assert.Equal(VerdictKind.Ignore, Check(beside, into, 5, copy));
         Assert.Equal(VerdictKind.Reject, Rules.Check(state, new byte[3], 1, _truth.Db).Kind);
-        Assert.Equal(21 * 256, Rules.Position(state).Y);
+        Assert.Equal(21, Rules.Position(state).Y);
     }
 
     [Fact]

@@ -107,10 +107,10 @@ internal sealed class ServerPath(TestWorld world, IMotion rules)
             if (sample.Tick < motion.OldestTick)
                 continue;
             var actual = rules.Position(motion.StateAt(sample.Tick));
-            if (!actual.IsWithin(sample.ViewUnits * 256, sample.Viewer))
+            if (!actual.IsWithinRaw(sample.ViewUnits * 256, sample.Viewer))
                 continue;
             if (sample.Drawn is { } drawn)
-                Errors.Add((float)actual.DistanceTo(drawn.X / 256.0, drawn.Y / 256.0, drawn.Z / 256.0));
+                Errors.Add((float)actual.DistanceTo(drawn));
             else
                 Unseen++;
         }

@@ -27,12 +27,19 @@ describe('values', () => {
     expect(['Angry', 'Cross'].map((name) => mood.read(mood.write([name]))['value'])).toEqual(['Angry', 'Angry']);
   });
 
+  it('have lengths in units, and store them in 1/256 unit', () => {
+    expect(format('length').write([-2.501])).toEqual(format('int').write([-640]));
+    expect(format('length').read(format('int').write([641]))).toEqual({ value: 2.50390625 });
+  });
+
   it('keep NaN', () => {
     expect(format('double').read(format('double').write([NaN]))).toEqual({ value: NaN });
   });
 
   it.each<[FieldType, unknown, string]>([
     ['float', 1e39, 'cannot hold 1e+39'],
+    ['length', NaN, 'not NaN'],
+    ['length', 2 ** 23, 'not 8388608'],
     ['long', 2 ** 53, 'needs a bigint'],
     ['string', 'a\ud83d', 'surrogate'],
     [{ vector: 'string' }, new Array(1), 'value[0] is a text'],

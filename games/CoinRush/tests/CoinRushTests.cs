@@ -15,8 +15,7 @@ public sealed class CoinRushTests
 
         world.AdvanceUntil(() =>
         {
-            // Positions count 256ths of a unit.
-            var (x, y) = (coin.X - (ada.Position.X / 256), coin.Y - (ada.Position.Y / 256));
+            var (x, y) = (coin.X - (int)ada.Position.X, coin.Y - (int)ada.Position.Y);
             ada.Move(new TopDownInput((sbyte)(127 * Math.Sign(x)), (sbyte)(127 * Math.Sign(y))));
             return (x, y) == (0, 0);
         });

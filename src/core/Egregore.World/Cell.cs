@@ -9,7 +9,7 @@ public readonly record struct Cell(int X, int Z) : IComparable<Cell>
     /// Returns the cell, 16 units wide, that contains a position. A 2D game uses the position's X and Y.
     /// </summary>
     public static Cell Of(Position position, bool isFlat) =>
-        new(MotionRecord.CellOf(position.X), MotionRecord.CellOf(isFlat ? position.Y : position.Z));
+        new(MotionRecord.CellOf(position.RawX), MotionRecord.CellOf(isFlat ? position.RawY : position.RawZ));
 
     /// <summary>
     /// The Chebyshev distance in cells: the larger of the distances along the two axes. Does not overflow.

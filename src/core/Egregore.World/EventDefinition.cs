@@ -32,11 +32,11 @@ internal sealed class EventDefinition<TEvent>(string name) : EventDefinition(nam
 /// <param name="message">The payload of a <see cref="Kind.Event"/>.</param>
 /// <param name="player">Its only receiver, or null.</param>
 /// <param name="centre">The centre of the area that receives it, or null.</param>
-/// <param name="radius">That area's radius, in the scale of <see cref="Position"/>.</param>
+/// <param name="radius">That area's radius, in 1/256 unit.</param>
 internal readonly struct EmittedEvent(byte[] message, PeerId? player, Position? centre, int radius)
 {
     public byte[] Message => message;
 
     public bool Reaches(PeerId viewer, Position? position) =>
-        centre is { } at ? position?.IsWithin(radius, at) == true : player is not { } only || only == viewer;
+        centre is { } at ? position?.IsWithinRaw(radius, at) == true : player is not { } only || only == viewer;
 }

@@ -46,9 +46,7 @@ public interface IMotionRules
     /// <summary>Changes a state for <see cref="ReducerContext.Teleport"/>.</summary>
     void Teleport(Span<byte> state, Position destination) => throw Unsupported(this, nameof(Teleport));
 
-    /// <summary>
-    /// Changes a state for <see cref="ReducerContext.Push"/>. The velocity is in 1/256 unit a second.
-    /// </summary>
+    /// <summary>Changes a state for <see cref="ReducerContext.Push"/>. The velocity is in units per second.</summary>
     void Push(Span<byte> state, Position velocity) => throw Unsupported(this, nameof(Push));
 
     internal static NotSupportedException Unsupported(IMotionRules rules, string method) =>

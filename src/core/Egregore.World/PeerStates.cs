@@ -65,7 +65,7 @@ public sealed class PeerStates
 
     internal Position PositionOf(ReadOnlySpan<byte> state) => _rules!.Position(state);
 
-    /// <summary>Those at most <paramref name="distance"/> away, by rising id.</summary>
+    /// <summary>Those at most <paramref name="distance"/> away, in 1/256 unit, by rising id.</summary>
     internal PeerId[] Near(Position middle, int distance)
     {
         var near = new List<PeerId>();
@@ -73,11 +73,11 @@ public sealed class PeerStates
         {
             var position = PositionOf(state);
             var reach = (long)Rules.Reach(state) * Rules.TickRateHz * StaleSecondsMax;
-            if (position.IsWithin(distance, middle))
+            if (position.IsWithinRaw(distance, middle))
             {
                 near.Add(peer);
             }
-            else if (position.IsWithin((int)Math.Min(distance + reach, int.MaxValue), middle))
+            else if (position.IsWithinRaw((int)Math.Min(distance + reach, int.MaxValue), middle))
             {
                 Simulation?.OnRead(peer);
             }

@@ -1,18 +1,82 @@
+using System.ComponentModel;
+using System.Globalization;
+
 namespace Egregore;
 
-/// <summary>A fixed-point position, in 1/256 unit. All movement uses this scale.</summary>
-public readonly record struct Position(int X, int Y, int Z)
+/// <summary>A point in units, the engine's measure of length. A tile or a block is one unit wide.</summary>
+/// <remarks>
+/// Coordinates are fixed-point numbers: multiples of 1/256 unit, within 8,388,608 units of the origin. A <c>double</c>
+/// holds each of them exactly, so adding, multiplying and comparing them gives the same result on every machine. Only
+/// the members with <c>Raw</c> in their name count in 1/256 unit.
+/// </remarks>
+public readonly record struct Position
 {
-    /// <summary>The position at coordinates in whole units, rounded to the nearest 1/256 unit.</summary>
-    public static Position At(double x, double y, double z = 0) =>
-        new((int)Math.Round(x * 256), (int)Math.Round(y * 256), (int)Math.Round(z * 256));
+    /// <summary>A raw coordinate is this many times the coordinate in units.</summary>
+    public const int RawPerUnit = 256;
 
-    /// <summary>Whether another position is within the given distance, in 1/256 unit.</summary>
-    public bool IsWithin(int distance, Position other)
+    /// <summary>The x coordinate in units. Setting it rounds as <see cref="At"/> does.</summary>
+    public double X
     {
-        long dx = Math.Abs((long)X - other.X),
-            dy = Math.Abs((long)Y - other.Y),
-            dz = Math.Abs((long)Z - other.Z);
+        get => RawX / (double)RawPerUnit;
+        init => RawX = ToRaw(value);
+    }
+
+    /// <summary>The y coordinate in units. Setting it rounds as <see cref="At"/> does.</summary>
+    public double Y
+    {
+        get => RawY / (double)RawPerUnit;
+        init => RawY = ToRaw(value);
+    }
+
+    /// <summary>The z coordinate in units; 0 in a 2D game. Setting it rounds as <see cref="At"/> does.</summary>
+    public double Z
+    {
+        get => RawZ / (double)RawPerUnit;
+        init => RawZ = ToRaw(value);
+    }
+
+    /// <summary>The x coordinate in 1/256 unit, for the integer arithmetic of a motion's step.</summary>
+    public int RawX { get; private init; }
+
+    /// <summary>The y coordinate in 1/256 unit, for the integer arithmetic of a motion's step.</summary>
+    public int RawY { get; private init; }
+
+    /// <summary>The z coordinate in 1/256 unit, for the integer arithmetic of a motion's step.</summary>
+    public int RawZ { get; private init; }
+
+    /// <summary>
+    /// The position at coordinates in units. Each is rounded to the nearest 1/256 unit and clamped to the range; NaN
+    /// becomes 0.
+    /// </summary>
+    public static Position At(double x, double y, double z = 0) => FromRaw(ToRaw(x), ToRaw(y), ToRaw(z));
+
+    /// <summary>The position at coordinates in 1/256 unit.</summary>
+    public static Position FromRaw(int x, int y, int z) =>
+        new()
+        {
+            RawX = x,
+            RawY = y,
+            RawZ = z,
+        };
+
+    /// <summary>The distance to another position, in units.</summary>
+    public double DistanceTo(Position other) => DistanceTo(other.X, other.Y, other.Z);
+
+    /// <summary>The distance to a point, in units.</summary>
+    /// <remarks>The same on every machine: IEEE 754 rounds each of these operations exactly.</remarks>
+    public double DistanceTo(double x, double y, double z = 0)
+    {
+        (var dx, var dy, var dz) = (X - x, Y - y, Z - z);
+        return Math.Sqrt((dx * dx) + (dy * dy) + (dz * dz));
+    }
+
+    /// <summary>Whether another position is within a distance in 1/256 unit. It uses only integers.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool IsWithinRaw(int distance, Position other)
+    {
+        long dx = Math.Abs((long)RawX - other.RawX),
+            dy = Math.Abs((long)RawY - other.RawY),
+            dz = Math.Abs((long)RawZ - other.RawZ);
         // Each alone first: the squares of the rest cannot overflow.
         return dx <= distance
             && dy <= distance
@@ -20,11 +84,17 @@ public readonly record struct Position(int X, int Y, int Z)
             && (ulong)(dx * dx) + (ulong)(dy * dy) + (ulong)(dz * dz) <= (ulong)((long)distance * distance);
     }
 
-    /// <summary>The distance to a point. The arguments and the result are in whole units, not 1/256 unit.</summary>
-    /// <remarks>The same on every machine: IEEE 754 rounds each of these operations exactly.</remarks>
-    public double DistanceTo(double x, double y, double z = 0)
-    {
-        (var dx, var dy, var dz) = ((X / 256.0) - x, (Y / 256.0) - y, (Z / 256.0) - z);
-        return Math.Sqrt((dx * dx) + (dy * dy) + (dz * dz));
-    }
+    /// <summary>The coordinates in units, as in <c>(2.5, 3, 0)</c>.</summary>
+    public override string ToString() => string.Format(CultureInfo.InvariantCulture, "({0}, {1}, {2})", X, Y, Z);
+
+    /// <summary>Converts a radius in units. Infinity reaches every position.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">It is negative or NaN.</exception>
+    internal static int RawRadius(double radius) =>
+        radius >= 0
+            ? (int)Math.Min(radius * RawPerUnit, int.MaxValue)
+            : throw new ArgumentOutOfRangeException(nameof(radius), radius, "A radius must be 0 or more.");
+
+    // Before .NET 9, the conversion of NaN and of large values depends on the processor.
+    private static int ToRaw(double units) =>
+        double.IsNaN(units) ? 0 : (int)Math.Clamp(Math.Round(units * RawPerUnit), int.MinValue, int.MaxValue);
 }

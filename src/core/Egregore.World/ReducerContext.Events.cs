@@ -40,15 +40,7 @@ public sealed partial class ReducerContext
     /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
     /// <inheritdoc cref="Emit{TEvent}(TEvent)" path="/exception"/>
     public void Emit<TEvent>(TEvent value, Position near, double radius)
-        where TEvent : class, IFlatTable<TEvent>
-    {
-        const int stepsPerUnit = 256;
-        if (radius is not >= 0)
-        {
-            throw new ArgumentOutOfRangeException(nameof(radius), radius, "An event's radius must be 0 or more.");
-        }
-        Emit(value, player: null, near, (int)Math.Min(radius * stepsPerUnit, int.MaxValue));
-    }
+        where TEvent : class, IFlatTable<TEvent> => Emit(value, player: null, near, Position.RawRadius(radius));
 
     internal void BeginEvents()
     {

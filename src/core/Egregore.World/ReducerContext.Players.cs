@@ -73,15 +73,14 @@ public sealed partial class ReducerContext
         return state;
     }
 
-    /// <summary>
-    /// Returns the players within <paramref name="distance"/> of a position, in ascending order of id.
-    /// </summary>
-    /// <param name="place">The centre of the search.</param>
-    /// <param name="distance">The radius, in 1/256 unit.</param>
-    public IReadOnlyList<PeerId> PeersNear(Position place, int distance)
+    /// <summary>Returns the players within a circle, or a sphere in a 3D game, in ascending order of id.</summary>
+    /// <param name="centre">Its centre.</param>
+    /// <param name="radius">Its radius in units, 0 or more.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The radius is negative or NaN.</exception>
+    public IReadOnlyList<PeerId> PeersNear(Position centre, double radius)
     {
         AskedForStates = true;
-        var near = _states.Near(place, distance);
+        var near = _states.Near(centre, Position.RawRadius(radius));
         foreach (var peer in near)
         {
             State(peer);
@@ -135,7 +134,7 @@ public sealed partial class ReducerContext
 
     /// <summary>Adds an impulse to a player's velocity, as for a knockback or a jump pad.</summary>
     /// <param name="player">The player.</param>
-    /// <param name="velocity">The distance per second, as in <c>Position.At(12, 0)</c>.</param>
+    /// <param name="velocity">In units per second, as in <c>Position.At(12, 0)</c>.</param>
     /// <exception cref="NotSupportedException">The game's motion does not override <c>Push</c>.</exception>
     public void Push(PeerId player, Position velocity)
     {

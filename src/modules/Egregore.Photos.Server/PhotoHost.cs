@@ -222,9 +222,9 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         var feet = rules.Position(_world.MotionState(player));
         var reach = (long)_options.EyeBlocksMax * MoveState.BlockUnits;
         return
-            Math.Abs(((long)feet.X << 4) - request.X) > reach
-            || Math.Abs(((long)feet.Y << 4) - request.Y) > reach
-            || Math.Abs(((long)feet.Z << 4) - request.Z) > reach
+            Math.Abs(((long)feet.RawX << 4) - request.X) > reach
+            || Math.Abs(((long)feet.RawY << 4) - request.Y) > reach
+            || Math.Abs(((long)feet.RawZ << 4) - request.Z) > reach
             ? $"the eye is more than {_options.EyeBlocksMax} blocks from where you stand"
             : null;
     }

@@ -77,7 +77,7 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     public Position Position(ReadOnlySpan<byte> state)
     {
         MoveState.TryRead(state, out var body);
-        return new Position(body.X >> 4, body.Y >> 4, body.Z >> 4);
+        return Egregore.Position.FromRaw(body.X >> 4, body.Y >> 4, body.Z >> 4);
     }
 
     /// <inheritdoc/>
@@ -131,9 +131,9 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
         var (border, height) = (Limits.BorderUnits >> 4, Limits.HeightUnitsMax >> 4);
         var moved = default(MoveState) with
         {
-            X = Math.Clamp(destination.X, -border, border) << 4,
-            Y = Math.Clamp(destination.Y, -height, height) << 4,
-            Z = Math.Clamp(destination.Z, -border, border) << 4,
+            X = Math.Clamp(destination.RawX, -border, border) << 4,
+            Y = Math.Clamp(destination.RawY, -height, height) << 4,
+            Z = Math.Clamp(destination.RawZ, -border, border) << 4,
             Yaw = body.Yaw,
             Pitch = body.Pitch,
         };
@@ -144,12 +144,12 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     public void Push(Span<byte> state, Position velocity)
     {
         MoveState.TryRead(state, out var body);
-        var (x, z) = (Add(body.VelocityX, velocity.X), Add(body.VelocityZ, velocity.Z));
+        var (x, z) = (Add(body.VelocityX, velocity.RawX), Add(body.VelocityZ, velocity.RawZ));
         var speed = Math.Max(IntegerMath.Sqrt((ulong)((x * x) + (z * z))) + 1L, Limits.Sprint);
         var pushed = body with
         {
             VelocityX = (short)(x * Limits.Sprint / speed),
-            VelocityY = (short)Math.Clamp(Add(body.VelocityY, velocity.Y), -Limits.Terminal, Limits.Jump),
+            VelocityY = (short)Math.Clamp(Add(body.VelocityY, velocity.RawY), -Limits.Terminal, Limits.Jump),
             VelocityZ = (short)(z * Limits.Sprint / speed),
         };
         pushed.Write(state);
@@ -178,9 +178,9 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     /// <inheritdoc/>
     public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state) =>
         new MoveState(
-            position.X << 4,
-            position.Y << 4,
-            position.Z << 4,
+            position.RawX << 4,
+            position.RawY << 4,
+            position.RawZ << 4,
             (short)((sbyte)look[0] << 4),
             (short)((sbyte)look[1] << 6),
             (short)((sbyte)look[2] << 4),

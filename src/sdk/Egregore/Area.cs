@@ -22,8 +22,8 @@ public sealed record Area(string Name, Position Min, Position Max)
     /// <summary>The largest distance beyond one of the faces, in 1/256 unit; not positive inside.</summary>
     internal long DistanceOutside(Position at, bool ignoresZ = false)
     {
-        var distance = Math.Max(Beyond(at.X, Min.X, Max.X), Beyond(at.Y, Min.Y, Max.Y));
-        return ignoresZ ? distance : Math.Max(distance, Beyond(at.Z, Min.Z, Max.Z));
+        var distance = Math.Max(Beyond(at.RawX, Min.RawX, Max.RawX), Beyond(at.RawY, Min.RawY, Max.RawY));
+        return ignoresZ ? distance : Math.Max(distance, Beyond(at.RawZ, Min.RawZ, Max.RawZ));
 
         static long Beyond(long value, long min, long max) => Math.Max(min - value, value - max);
     }
@@ -38,7 +38,7 @@ public sealed record Area(string Name, Position Min, Position Max)
         var byName = new Dictionary<string, Area>();
         foreach (var area in areas)
         {
-            if (area.Min.X > area.Max.X || area.Min.Y > area.Max.Y || area.Min.Z > area.Max.Z)
+            if (area.Min.RawX > area.Max.RawX || area.Min.RawY > area.Max.RawY || area.Min.RawZ > area.Max.RawZ)
                 throw new ArgumentException($"The area '{area.Name}' is empty: no coordinate of Min may exceed Max.");
             if (!byName.TryAdd(area.Name, area))
                 throw new ArgumentException($"Two areas are named '{area.Name}'. Give each its own name.");

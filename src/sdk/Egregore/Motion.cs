@@ -58,8 +58,8 @@ public abstract class Motion<TState, TInput> : IMotion
     /// </summary>
     public virtual ushort Fingerprint => (ushort)(_fingerprint < 0 ? _fingerprint = HashTrialWalk() : _fingerprint);
 
-    /// <summary>The maximum distance that a player can move in one tick, in 1/256 unit.</summary>
-    protected abstract int ReachPerTick { get; }
+    /// <summary>The maximum distance that a player can move in one tick, in units.</summary>
+    protected abstract double ReachPerTick { get; }
 
     /// <summary>Returns the spawn state of a new player.</summary>
     protected abstract TState Start(PeerId peer);
@@ -73,9 +73,9 @@ public abstract class Motion<TState, TInput> : IMotion
 
     /// <summary>
     /// The maximum distance in one tick from a state, for motions in which a push or a power-up exceeds
-    /// <see cref="ReachPerTick"/>. In 1/256 unit.
+    /// <see cref="ReachPerTick"/>. In units.
     /// </summary>
-    protected virtual int Reach(in TState state) => ReachPerTick;
+    protected virtual double Reach(in TState state) => ReachPerTick;
 
     /// <summary>The input for a tick whose input is missing or late. Default: all fields are 0.</summary>
     protected virtual TInput Release(in TState state) => default;
@@ -86,11 +86,13 @@ public abstract class Motion<TState, TInput> : IMotion
 
     /// <summary>Returns the state after <see cref="ReducerContext.Push"/>. By default, it throws.</summary>
     /// <param name="state">The current state.</param>
-    /// <param name="velocity">The velocity to add, in 1/256 unit per second.</param>
+    /// <param name="velocity">The velocity to add, in units per second.</param>
     protected virtual TState Push(TState state, Position velocity) =>
         throw IMotionRules.Unsupported(this, nameof(Push));
 
-    /// <summary>Returns a state's position, in 1/256 unit.</summary>
+    /// <summary>
+    /// Returns a state's position. If the state counts in 1/256 unit, use <see cref="Position.FromRaw"/>.
+    /// </summary>
     protected abstract Position Position(in TState state);
 
     /// <inheritdoc/>
@@ -115,7 +117,7 @@ public abstract class Motion<TState, TInput> : IMotion
     Position IMotionRules.Position(ReadOnlySpan<byte> state) => Position(Read(state));
 
     /// <inheritdoc/>
-    int IMotionRules.Reach(ReadOnlySpan<byte> state) => Reach(Read(state));
+    int IMotionRules.Reach(ReadOnlySpan<byte> state) => RawReach(Read(state));
 
     /// <inheritdoc/>
     void IMotionRules.Teleport(Span<byte> state, Position destination) =>
@@ -145,8 +147,10 @@ public abstract class Motion<TState, TInput> : IMotion
                 return Verdict.Reject("does not follow from its input");
         }
 
-        var reach = (int)Math.Min((long)Reach(from) * ticks, int.MaxValue);
-        return Position(from).IsWithin(reach, Position(to)) ? Verdict.Accept : Verdict.Reject("too far for the time");
+        var reach = (int)Math.Min((long)RawReach(from) * ticks, int.MaxValue);
+        return Position(from).IsWithinRaw(reach, Position(to))
+            ? Verdict.Accept
+            : Verdict.Reject("too far for the time");
     }
 
     /// <inheritdoc/>
@@ -158,6 +162,9 @@ public abstract class Motion<TState, TInput> : IMotion
         StoredPositions.Keep(this, truth, peer, state, timeMs);
 
     private static TState Read(ReadOnlySpan<byte> state) => MemoryMarshal.Read<TState>(state);
+
+    private int RawReach(in TState state) =>
+        (int)Math.Min(Math.Ceiling(Reach(state) * Egregore.Position.RawPerUnit), int.MaxValue);
 
     /// <summary>A step without a world, on a stranger's bytes. An exception proves nothing, and stops nobody.</summary>
     private bool TryStep(TState state, TInput input, Span<bool> wasRead, out TState next)

@@ -60,7 +60,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     }
 
     /// <inheritdoc/>
-    protected override int ReachPerTick => Reach(default);
+    protected override double ReachPerTick => Reach(default);
 
     // All speeds are in 1/256 unit a tick.
     private int GravityPerTick => Math.Max(1, Gravity * Unit / (TickRateHz * TickRateHz));
@@ -75,10 +75,12 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     private int RiseSpeedMax => Math.Max(JumpSpeed, short.MaxValue / TickRateHz);
 
     /// <inheritdoc/>
-    protected override int Reach(in PlatformerState state) =>
-        ((Boosted(Speed, state.BoostPercent) + Math.Abs((int)Added(state.PushX, 0))) / TickRateHz)
-        + Math.Max(Math.Max(JumpSpeed, FallSpeedMax), -Math.Max(state.Fall, -RiseSpeedMax))
-        + 1;
+    protected override double Reach(in PlatformerState state) =>
+        (
+            ((Boosted(Speed, state.BoostPercent) + Math.Abs((int)Added(state.RawPushX, 0))) / TickRateHz)
+            + Math.Max(Math.Max(JumpSpeed, FallSpeedMax), -Math.Max(state.RawFall, -RiseSpeedMax))
+            + 1
+        ) / (double)Unit;
 
     /// <summary>
     /// Spawns a player at one of the map's spawn points, or else on the ground in the middle third. Its id chooses
@@ -86,16 +88,16 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     /// </summary>
     protected override PlatformerState Start(PeerId peer) =>
         Map?.Spawns is { } spawns && spawns[(int)((uint)peer.Low % (uint)spawns.Count)] is var spawn
-            ? new(spawn.X, spawn.Y + (Unit / 2), 0)
+            ? new(spawn.RawX, spawn.RawY + (Unit / 2), 0)
             : new((Width * Unit / 3) + (int)((uint)peer.Low % (uint)Math.Max(1, Width * Unit / 3)), Height * Unit, 0);
 
     /// <inheritdoc/>
     protected override PlatformerState Step(PlatformerState state, PlatformerInput input, in StepContext step)
     {
-        var x = Math.Clamp(state.X, 0, Width * Unit);
-        var y = Math.Clamp(state.Y, 0, Height * Unit);
-        var fall = Math.Clamp(state.Fall, -RiseSpeedMax, FallSpeedMax);
-        var push = Added(state.PushX, 0);
+        var x = Math.Clamp(state.RawX, 0, Width * Unit);
+        var y = Math.Clamp(state.RawY, 0, Height * Unit);
+        var fall = Math.Clamp(state.RawFall, -RiseSpeedMax, FallSpeedMax);
+        var push = Added(state.RawPushX, 0);
         if (state.StunMs > 0)
             input = default;
         if (fall < 0 || MoveVertically(step, x, y, 1) != 0)
@@ -111,10 +113,10 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
         var isStopped = dy != fall || (fall > 0 && MoveVertically(step, x, y + dy, 1) == 0);
         return state with
         {
-            X = x,
-            Y = y + dy,
-            Fall = isStopped ? 0 : fall,
-            PushX = Slowed(push, TickRateHz),
+            RawX = x,
+            RawY = y + dy,
+            RawFall = isStopped ? 0 : fall,
+            RawPushX = Slowed(push, TickRateHz),
             StunMs = Elapsed(state.StunMs, TickRateHz),
         };
     }
@@ -123,22 +125,23 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     protected override PlatformerState Teleport(PlatformerState state, Position destination) =>
         state with
         {
-            X = Math.Clamp(destination.X, 0, Width * Unit),
-            Y = Math.Clamp(destination.Y, 0, Height * Unit),
-            Fall = 0,
-            PushX = 0,
+            RawX = Math.Clamp(destination.RawX, 0, Width * Unit),
+            RawY = Math.Clamp(destination.RawY, 0, Height * Unit),
+            RawFall = 0,
+            RawPushX = 0,
         };
 
     /// <summary>A vertical push replaces the speed of a fall, so that a jump pad always has the same effect.</summary>
     protected override PlatformerState Push(PlatformerState state, Position velocity) =>
         state with
         {
-            PushX = Added(state.PushX, velocity.X),
-            Fall = velocity.Y == 0 ? state.Fall : Added(0, velocity.Y) / TickRateHz,
+            RawPushX = Added(state.RawPushX, velocity.RawX),
+            RawFall = velocity.RawY == 0 ? state.RawFall : Added(0, velocity.RawY) / TickRateHz,
         };
 
     /// <inheritdoc/>
-    protected override Position Position(in PlatformerState state) => new(state.X, state.Y, 0);
+    protected override Position Position(in PlatformerState state) =>
+        Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
 
     /// <summary>How far feet at a position can rise (negative) or fall, at most that distance.</summary>
     private int MoveVertically(in StepContext step, int x, int y, int distance)
@@ -176,17 +179,17 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
 public readonly record struct Platform(int X, int Y, int Width);
 
 /// <summary>The state of a player in a <see cref="Platformer"/>.</summary>
-/// <param name="X">The distance of the feet from the left edge, in 1/256 unit.</param>
-/// <param name="Y">The distance of the feet from the top edge, in 1/256 unit.</param>
-/// <param name="Fall">The downward velocity, in 1/256 unit per tick. It is negative while the player rises.</param>
-/// <param name="PushX">What is left of horizontal pushes, in 1/256 unit per second.</param>
+/// <param name="RawX">The distance of the feet from the left edge, in 1/256 unit.</param>
+/// <param name="RawY">The distance of the feet from the top edge, in 1/256 unit.</param>
+/// <param name="RawFall">The downward velocity, in 1/256 unit per tick; negative while the player rises.</param>
+/// <param name="RawPushX">What is left of horizontal pushes, in 1/256 unit per second.</param>
 /// <param name="StunMs">For this many more milliseconds, input has no effect.</param>
 /// <param name="BoostPercent">The change of speed, -100 to 400 percent. It lasts until a reducer resets it.</param>
 public readonly record struct PlatformerState(
-    int X,
-    int Y,
-    int Fall,
-    int PushX = 0,
+    int RawX,
+    int RawY,
+    int RawFall,
+    int RawPushX = 0,
     ushort StunMs = 0,
     short BoostPercent = 0
 );

@@ -7,7 +7,7 @@ namespace Egregore;
 public sealed class Still : Motion<byte, byte>
 {
     /// <inheritdoc/>
-    protected override int ReachPerTick => 0;
+    protected override double ReachPerTick => 0;
 
     /// <inheritdoc/>
     protected override byte Start(PeerId peer) => 0;

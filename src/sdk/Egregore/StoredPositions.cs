@@ -73,7 +73,9 @@ public static class StoredPositions
         var hash = 2166136261;
         for (var i = 0; i < fields; i++)
         {
-            foreach (var letter in motion.StateFields[i].Name + motion.StateFields[i].Type)
+            // The built-in states were first stored without this prefix.
+            var (name, type, _) = motion.StateFields[i];
+            foreach (var letter in (name.StartsWith("Raw", StringComparison.Ordinal) ? name[3..] : name) + type)
                 hash = (hash ^ letter) * 16777619;
         }
         return hash;

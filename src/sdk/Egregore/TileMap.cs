@@ -70,19 +70,19 @@ public sealed class TileMap
     public bool IsClear(Position from, Position to, Func<int, int, bool>? isDoorOpen = null)
     {
         // Amanatides and Woo, 1987, in integers: the line's next crossing of a column or of a row comes first.
-        var (x, y) = (from.X >> 8, from.Y >> 8);
-        var (dx, dy) = (Math.Abs((long)to.X - from.X), Math.Abs((long)to.Y - from.Y));
-        var toColumn = to.X > from.X ? ((x + 1L) * Unit) - from.X : from.X - ((long)x * Unit);
-        var toRow = to.Y > from.Y ? ((y + 1L) * Unit) - from.Y : from.Y - ((long)y * Unit);
+        var (x, y) = (from.RawX >> 8, from.RawY >> 8);
+        var (dx, dy) = (Math.Abs((long)to.RawX - from.RawX), Math.Abs((long)to.RawY - from.RawY));
+        var toColumn = to.RawX > from.RawX ? ((x + 1L) * Unit) - from.RawX : from.RawX - ((long)x * Unit);
+        var toRow = to.RawY > from.RawY ? ((y + 1L) * Unit) - from.RawY : from.RawY - ((long)y * Unit);
         var lead = (toColumn * dy) - (toRow * dx);
         while (this[x, y] != '#' && (this[x, y] != '+' || isDoorOpen?.Invoke(x, y) == true))
         {
-            if ((x, y) == (to.X >> 8, to.Y >> 8))
+            if ((x, y) == (to.RawX >> 8, to.RawY >> 8))
                 return true;
-            if (y == to.Y >> 8 || (x != to.X >> 8 && lead < 0))
-                (x, lead) = (x + (to.X > from.X ? 1 : -1), lead + (Unit * dy));
+            if (y == to.RawY >> 8 || (x != to.RawX >> 8 && lead < 0))
+                (x, lead) = (x + (to.RawX > from.RawX ? 1 : -1), lead + (Unit * dy));
             else
-                (y, lead) = (y + (to.Y > from.Y ? 1 : -1), lead - (Unit * dx));
+                (y, lead) = (y + (to.RawY > from.RawY ? 1 : -1), lead - (Unit * dx));
         }
 
         return false;
@@ -149,7 +149,7 @@ public sealed class TileMap
             for (var x = 0; x < Width; x++)
             {
                 if (isWanted(_rows[y][x]))
-                    found.Add(new Position((x * Unit) + (Unit / 2), (y * Unit) + (Unit / 2), 0));
+                    found.Add(Position.FromRaw((x * Unit) + (Unit / 2), (y * Unit) + (Unit / 2), 0));
             }
         }
 

@@ -33,14 +33,16 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
     public override ushort Fingerprint => Map?.Hash(base.Fingerprint) ?? base.Fingerprint;
 
     /// <inheritdoc/>
-    protected override int ReachPerTick => Reach(default);
+    protected override double ReachPerTick => Reach(default);
 
     /// <inheritdoc/>
     /// <remarks>A step rounds the input's length down, which makes some directions up to 1/127 faster.</remarks>
-    protected override int Reach(in TopDownState state) =>
-        (Boosted(Speed, state.BoostPercent) * 128 / (127 * TickRateHz))
-        + ((Math.Abs((int)state.PushX) + Math.Abs((int)state.PushY)) / TickRateHz)
-        + 1;
+    protected override double Reach(in TopDownState state) =>
+        (
+            (Boosted(Speed, state.BoostPercent) * 128 / (127 * TickRateHz))
+            + ((Math.Abs((int)state.RawPushX) + Math.Abs((int)state.RawPushY)) / TickRateHz)
+            + 1
+        ) / (double)Unit;
 
     /// <summary>
     /// Spawns a player at one of the map's spawn points, or else in the middle third of the world. Its id chooses
@@ -58,18 +60,18 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
         var length = (int)IntegerMath.Sqrt((ulong)((input.X * input.X) + (input.Y * input.Y)));
         var full = Math.Max(length, sbyte.MaxValue) * TickRateHz;
         var speed = state.StunMs > 0 ? 0 : Boosted(Speed, state.BoostPercent);
-        var (x, y) = Within(state.X, state.Y);
-        var dx = (input.X * speed / full) + (state.PushX / TickRateHz);
-        var dy = (input.Y * speed / full) + (state.PushY / TickRateHz);
+        var (x, y) = Within(state.RawX, state.RawY);
+        var dx = (input.X * speed / full) + (state.RawPushX / TickRateHz);
+        var dy = (input.Y * speed / full) + (state.RawPushY / TickRateHz);
         x += Map?.Sweep(step, Around(x), Around(y), dx, isVertical: false) ?? dx;
         y += Map?.Sweep(step, Around(y), Around(Within(x, y).X), dy, isVertical: true) ?? dy;
         (x, y) = Within(x, y);
         return state with
         {
-            X = x,
-            Y = y,
-            PushX = Slowed(state.PushX, TickRateHz),
-            PushY = Slowed(state.PushY, TickRateHz),
+            RawX = x,
+            RawY = y,
+            RawPushX = Slowed(state.RawPushX, TickRateHz),
+            RawPushY = Slowed(state.RawPushY, TickRateHz),
             StunMs = Elapsed(state.StunMs, TickRateHz),
         };
 
@@ -79,7 +81,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
     /// <summary>Ends a push; a stun and a boost continue.</summary>
     protected override TopDownState Teleport(TopDownState state, Position destination)
     {
-        var (x, y) = Within(destination.X, destination.Y);
+        var (x, y) = Within(destination.RawX, destination.RawY);
         return new TopDownState(x, y, StunMs: state.StunMs, BoostPercent: state.BoostPercent);
     }
 
@@ -87,12 +89,12 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
     protected override TopDownState Push(TopDownState state, Position velocity) =>
         state with
         {
-            PushX = Added(state.PushX, velocity.X),
-            PushY = Added(state.PushY, velocity.Y),
+            RawPushX = Added(state.RawPushX, velocity.RawX),
+            RawPushY = Added(state.RawPushY, velocity.RawY),
         };
 
     /// <inheritdoc/>
-    protected override Position Position(in TopDownState state) => new(state.X, state.Y, 0);
+    protected override Position Position(in TopDownState state) => Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
 
     private (int X, int Y) Within(int x, int y) => (Math.Clamp(x, 0, Width * Unit), Math.Clamp(y, 0, Height * Unit));
 
@@ -101,17 +103,17 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
 }
 
 /// <summary>The state of a player in a <see cref="TopDown"/> game.</summary>
-/// <param name="X">The distance from the left edge, in 1/256 unit.</param>
-/// <param name="Y">The distance from the top edge, in 1/256 unit.</param>
-/// <param name="PushX">What is left of pushes, in 1/256 unit per second.</param>
-/// <param name="PushY">What is left of pushes, in 1/256 unit per second.</param>
+/// <param name="RawX">The distance from the left edge, in 1/256 unit.</param>
+/// <param name="RawY">The distance from the top edge, in 1/256 unit.</param>
+/// <param name="RawPushX">What is left of pushes, in 1/256 unit per second.</param>
+/// <param name="RawPushY">What is left of pushes, in 1/256 unit per second.</param>
 /// <param name="StunMs">For this many more milliseconds, input has no effect.</param>
 /// <param name="BoostPercent">The change of speed, -100 to 400 percent. It lasts until a reducer resets it.</param>
 public readonly record struct TopDownState(
-    int X,
-    int Y,
-    short PushX = 0,
-    short PushY = 0,
+    int RawX,
+    int RawY,
+    short RawPushX = 0,
+    short RawPushY = 0,
     ushort StunMs = 0,
     short BoostPercent = 0
 );

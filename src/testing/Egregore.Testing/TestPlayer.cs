@@ -167,7 +167,7 @@ public sealed partial class TestPlayer
     public Position? Draws(TestPlayer other) =>
         ClientCore.FindNeighbour(other.Id) is { } neighbour
         && ClientCore.TryShow(neighbour, Client.NowMs, out var at, out _)
-            ? new Position((int)at.X, (int)at.Y, (int)at.Z)
+            ? Position.FromRaw((int)at.X, (int)at.Y, (int)at.Z)
             : null;
 
     /// <summary>Leaves for good. The game's <c>OnLeave</c> runs when the goodbye has reached the server.</summary>

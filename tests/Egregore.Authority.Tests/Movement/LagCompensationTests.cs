@@ -52,7 +52,7 @@ public sealed class LagCompensationTests
         world.Advance(seconds: 2);
         var judged = world.Rows<Yard.Note>();
         Assert.Equal(Shots, judged.Count);
-        var missed = aimed.Zip(judged).Count(shot => Math.Abs(shot.First.X - shot.Second.X) > 128);
+        var missed = aimed.Zip(judged).Count(shot => Math.Abs(shot.First.RawX - shot.Second.X) > 128);
         Assert.InRange(missed, 0, Shots * missedPercentMax / 100);
     }
 

@@ -97,18 +97,18 @@ public sealed class RulesMovePlayersTests
                 new()
                 {
                     Moves = new() { Map = Yard.Rooms },
-                    Spawn = new(640, 640, 0),
+                    Spawn = Position.FromRaw(640, 640, 0),
                 },
             mode
         );
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         bob.Move(Right);
         world.Advance(seconds: 6);
-        Assert.Equal((10 * 256) - 96, world.OnServer(bob).X);
+        Assert.Equal((10 * 256) - 96, world.OnServer(bob).RawX);
 
         ada.Call(Yard.Calls.SetDoor(true));
         world.Advance(seconds: 5);
-        Assert.Equal((19 * 256) - 96, world.OnServer(bob).X);
+        Assert.Equal((19 * 256) - 96, world.OnServer(bob).RawX);
         Assert.Equal((bob.Position, bob.Position), (world.OnServer(bob), ada.PositionOf(bob)));
         Assert.Null(world.Server!.Services.Conduct.PenaltyOf(bob.Id, world.NowMs));
     }
@@ -120,7 +120,7 @@ public sealed class RulesMovePlayersTests
             new()
             {
                 Moves = new() { Map = Yard.Rooms },
-                Spawn = new(2_400, 640, 0),
+                Spawn = Position.FromRaw(2_400, 640, 0),
             }
         );
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
@@ -128,17 +128,17 @@ public sealed class RulesMovePlayersTests
         bob.Move(Right);
         world.Advance(seconds: 1);
         bob.Move(Left);
-        world.AdvanceUntil(() => bob.Position.X < 400);
+        world.AdvanceUntil(() => bob.Position.RawX < 400);
         bob.Stop();
         world.AdvanceUntil(() => world.Batches(bob));
         world.Advance(seconds: 2.8 - (world.NowMs % 1_000 / 1_000.0));
 
         bob.Move(Right);
-        world.AdvanceUntil(() => bob.Position.X > 12 * 256);
+        world.AdvanceUntil(() => bob.Position.RawX > 12 * 256);
         ada.Call(Yard.Calls.SetDoor(false));
-        Assert.InRange(world.OnServer(bob).X, 0, 2_400);
+        Assert.InRange(world.OnServer(bob).RawX, 0, 2_400);
         world.Advance(seconds: 3);
-        Assert.Equal((19 * 256) - 96, world.OnServer(bob).X);
+        Assert.Equal((19 * 256) - 96, world.OnServer(bob).RawX);
         Assert.Equal(0, bob.Corrections);
     }
 }

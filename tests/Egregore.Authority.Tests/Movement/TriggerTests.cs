@@ -31,7 +31,7 @@ public sealed class TriggerTests
         {
             var isRight = crossings % 2 == 1;
             ada.Move(isRight ? Right : Left);
-            world.AdvanceUntil(() => isRight ? ada.Position.X > Line.Max.X : ada.Position.X < Line.Min.X);
+            world.AdvanceUntil(() => isRight ? ada.Position.RawX > Line.Max.RawX : ada.Position.RawX < Line.Min.RawX);
             world.Advance(seconds: 0.4);
             Assert.Equal(2 * crossings, world.Texts().Length);
             Assert.Equal(["enter line", "exit line"], world.Texts()[^2..]);
@@ -47,7 +47,7 @@ public sealed class TriggerTests
         ada.Move(Right);
         world.Advance(seconds: 0.05);
         bob.Move(Right);
-        world.AdvanceUntil(() => ada.Position.X > 48 * 256);
+        world.AdvanceUntil(() => ada.Position.RawX > 48 * 256);
         ada.Network = new() { LatencyMs = 160 };
         world.Advance(seconds: 1);
         var entries = world.Rows<Yard.Note>().Where(note => note.Text == "enter line");

@@ -35,7 +35,7 @@ public sealed class VisibilityTests
     [Fact]
     public void A_teleport_out_of_sight_does_not_reveal_its_destination()
     {
-        var world = Yard.Start(() => new() { Fog = (_, _, _, to) => to.X < 80 * 256 });
+        var world = Yard.Start(() => new() { Fog = (_, _, _, to) => to.X < 80 });
         var (mallory, bob) = (world.Join("Mallory"), world.Join("Bob"));
         for (var round = 0; round < 4; round++)
         {

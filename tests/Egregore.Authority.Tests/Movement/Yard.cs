@@ -131,7 +131,7 @@ internal sealed partial class Yard : Game
     }
 
     private void Record(ReducerContext ctx, string text, Position at) =>
-        Notes.Put(new Note(Notes.Count, ctx.Sender, text, at.X, at.Y));
+        Notes.Put(new Note(Notes.Count, ctx.Sender, text, at.RawX, at.RawY));
 }
 
 /// <summary>Reads the server's state of a <see cref="Yard"/>.</summary>
@@ -148,9 +148,9 @@ internal static class YardWorld
         world.World(null).Sessions.Find(player.Id)!.Motion!.BatchesUntilMs == long.MaxValue;
 
     public static Position LastNote(this TestWorld world) =>
-        world.Rows<Yard.Note>()[^1] is var note ? new Position(note.X, note.Y, 0) : default;
+        world.Rows<Yard.Note>()[^1] is var note ? Position.FromRaw(note.X, note.Y, 0) : default;
 
     public static string[] Texts(this TestWorld world) => [.. world.Rows<Yard.Note>().Select(note => note.Text)];
 
-    public static double UnitsTo(this Position one, Position other) => one.DistanceTo(other.X / 256.0, other.Y / 256.0);
+    public static double UnitsTo(this Position one, Position other) => one.DistanceTo(other);
 }

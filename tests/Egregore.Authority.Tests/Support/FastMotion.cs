@@ -12,15 +12,15 @@ internal sealed class FastMotion(Game honest) : Motion<TopDownState, TopDownInpu
 
     public override int TickRateHz { get; init; } = WorldDefinition.Of(honest).Motion!.TickRateHz;
 
-    protected override int ReachPerTick => 24 * 256 / TickRateHz;
+    protected override double ReachPerTick => 24.0 / TickRateHz;
 
     protected override TopDownState Start(PeerId peer) => new(Side / 2, Side / 2);
 
     protected override TopDownState Step(TopDownState state, TopDownInput input) =>
         state with
         {
-            X = Math.Clamp(state.X + (Math.Sign(input.X) * ReachPerTick), 0, Side),
+            RawX = Math.Clamp(state.RawX + (Math.Sign(input.X) * (24 * 256 / TickRateHz)), 0, Side),
         };
 
-    protected override Position Position(in TopDownState state) => new(state.X, state.Y, 0);
+    protected override Position Position(in TopDownState state) => Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
 }

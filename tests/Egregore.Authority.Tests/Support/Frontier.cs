@@ -28,7 +28,7 @@ internal sealed partial class Frontier : Game
 
     [Reducer]
     private void Plant(ReducerContext ctx, int id, int ahead) =>
-        Flags.Insert(new Flag(id, (ctx.Here.X / 256) + ahead, ctx.Here.Y / 256));
+        Flags.Insert(new Flag(id, (int)ctx.Here.X + ahead, (int)ctx.Here.Y));
 
     [Reducer]
     private void Take(ReducerContext ctx, int id)

@@ -61,7 +61,7 @@ internal sealed partial class Horde : Game
         foreach (var monster in Monsters.Rows)
         {
             if (monster.Health > 0)
-                Monsters.Put(monster with { At = monster.At with { X = monster.At.X + Stride } });
+                Monsters.Put(monster with { At = monster.At with { X = monster.At.X + (Stride / 256.0) } });
         }
 
         switch (Settings.Find(0)?.Trouble)
@@ -80,7 +80,7 @@ internal sealed partial class Horde : Game
     private void Spawn(ReducerContext ctx, int count)
     {
         for (var id = 0; id < count; id++)
-            Monsters.Put(new(id, new Position(ctx.Random.Next(1_000), id, 0), id % 4));
+            Monsters.Put(new(id, Position.FromRaw(ctx.Random.Next(1_000), id, 0), id % 4));
     }
 
     [Reducer(Predicted = true)]
@@ -95,7 +95,7 @@ internal sealed partial class Horde : Game
         switch (how)
         {
             case "find":
-                value = Monsters.Find(id)!.At.X;
+                value = Monsters.Find(id)!.At.RawX;
                 break;
             case "contains":
                 value = Monsters.Contains(id) ? 1 : 0;
@@ -104,10 +104,10 @@ internal sealed partial class Horde : Game
                 value = Monsters.Count;
                 break;
             case "index":
-                value = MonstersByTeam(id).Sum(monster => monster.At.X);
+                value = MonstersByTeam(id).Sum(monster => monster.At.RawX);
                 break;
             case "all":
-                value = Monsters.Rows.Sum(monster => monster.At.X);
+                value = Monsters.Rows.Sum(monster => monster.At.RawX);
                 break;
             default:
                 // Writes between the reads: the journal must have the rows from before the call.
@@ -115,7 +115,7 @@ internal sealed partial class Horde : Game
                 value = Monsters.Delete(id) ? Monsters.Count : -1;
                 Monsters.Insert(new(1_000 + id, default));
                 Monsters.Update(Monsters.Find(id + 2)! with { Team = 1 });
-                value += MonstersByTeam(1).Sum(monster => monster.At.X) + (1_000_000L * Monsters.Count);
+                value += MonstersByTeam(1).Sum(monster => monster.At.RawX) + (1_000_000L * Monsters.Count);
                 break;
         }
 
@@ -141,6 +141,6 @@ internal sealed partial class Horde : Game
     private void Barrage(ReducerContext ctx, int count, int letters)
     {
         for (var i = 0; i < count; i++)
-            ctx.Emit(new Bang(new Position(i, 0, 0), new string('x', letters)));
+            ctx.Emit(new Bang(Position.FromRaw(i, 0, 0), new string('x', letters)));
     }
 }

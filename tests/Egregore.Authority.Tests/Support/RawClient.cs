@@ -127,9 +127,9 @@ internal sealed class RawClient : IVirtualClient
         var items = players.Select(player => new MotionReceipt(
             player.Handle,
             0,
-            (ushort)((player.Position.X + errorX) >> 4),
+            (ushort)((player.Position.RawX + errorX) >> 4),
             0,
-            (ushort)(player.Position.Z >> 4),
+            (ushort)(player.Position.RawZ >> 4),
             0,
             InputRuns.SaltedHash(player.State, salt: 0)
         ));

@@ -26,11 +26,11 @@ internal sealed partial class Field : Game
     private void Shift(ReducerContext ctx, PeerId player, int x, int y)
     {
         var at = ctx.PositionOf(player)!.Value;
-        ctx.Teleport(player, new Position(at.X + x, at.Y + y, 0));
+        ctx.Teleport(player, Position.FromRaw(at.RawX + x, at.RawY + y, 0));
     }
 
     [Reducer(Internal = true)]
-    private void Shove(ReducerContext ctx, PeerId player, int x) => ctx.Push(player, new Position(x, 0, 0));
+    private void Shove(ReducerContext ctx, PeerId player, int x) => ctx.Push(player, Position.FromRaw(x, 0, 0));
 
     [Reducer(Internal = true)]
     private void Stun(ReducerContext ctx, PeerId player, ushort ms) =>
@@ -40,7 +40,7 @@ internal sealed partial class Field : Game
     private void Locate(ReducerContext ctx, PeerId player)
     {
         var at = ctx.PositionOf(player)!.Value;
-        Fixes.Put(new Fix(0, at.X, at.Y));
+        Fixes.Put(new Fix(0, at.RawX, at.RawY));
     }
 }
 
@@ -51,7 +51,7 @@ internal static class FieldWorld
     {
         world.Call(Field.Calls.Locate(player.Id));
         var fix = world.Rows<Field.Fix>()[0];
-        return new Position(fix.X, fix.Y, 0);
+        return Position.FromRaw(fix.X, fix.Y, 0);
     }
 
     /// <summary>Stops the player, and asserts that it, the server and a viewer then agree on its position.</summary>
@@ -68,7 +68,7 @@ internal static class FieldWorld
         Assert.Equal(world.Locate(player), player.Position);
         // Snapshots are rounded.
         Assert.True(
-            viewer.Draws(player)?.IsWithin(32, player.Position),
+            viewer.Draws(player)?.IsWithinRaw(32, player.Position),
             $"{viewer.Draws(player)}, not {player.Position}"
         );
     }

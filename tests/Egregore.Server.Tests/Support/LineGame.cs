@@ -41,15 +41,15 @@ internal sealed class LineGame : Game
             context.Db.Table(marks).Put(new Mark { Id = arguments.Id, Text = arguments.Text });
         });
         world.Reducer<SetMark>("mark-here", (context, arguments) =>
-            context.Db.Table(marks).Put(new Mark { Id = arguments.Id, Text = $"{context.Here.X}" })
+            context.Db.Table(marks).Put(new Mark { Id = arguments.Id, Text = $"{context.Here.RawX}" })
         );
         world.Reducer<SetMark>("mark-near", (context, arguments) =>
             context
                 .Db.Table(marks)
-                .Put(new Mark { Id = arguments.Id, Text = $"{context.PeersNear(context.Here, 2560).Count}" })
+                .Put(new Mark { Id = arguments.Id, Text = $"{context.PeersNear(context.Here, 10).Count}" })
         );
         world.Reducer<Teleport>("teleport", (context, to) =>
-            context.Teleport(context.Sender, new Position(to.X, 0, to.Z))
+            context.Teleport(context.Sender, Position.FromRaw(to.X, 0, to.Z))
         );
         world.Reducer<SetMark>("hit", (context, arguments) => context.NoteHit((int)arguments.Id));
         world.Reducer<SetMark>("dig", (context, arguments) => context.NoteKnowledge(arguments.Id == 1));
@@ -70,14 +70,14 @@ internal sealed class LineGame : Game
 
         public int LookBytes => 6;
 
-        protected override int ReachPerTick => 3 * StepMax / 2;
+        protected override double ReachPerTick => 3 * StepMax / 2 / 256.0;
 
         public void Pack(ReadOnlySpan<byte> state, Span<byte> look) => state.Slice(12, LookBytes).CopyTo(look);
 
         public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state)
         {
             state.Clear();
-            MemoryMarshal.Write(state, new LineState(position.X, position.Y, position.Z, 0));
+            MemoryMarshal.Write(state, new LineState(position.RawX, position.RawY, position.RawZ, 0));
             look.CopyTo(state[12..]);
         }
 
@@ -94,11 +94,12 @@ internal sealed class LineGame : Game
         protected override LineState Teleport(LineState state, Position destination) =>
             state with
             {
-                X = destination.X,
-                Z = destination.Z,
+                X = destination.RawX,
+                Z = destination.RawZ,
             };
 
-        protected override Position Position(in LineState state) => new(state.X, state.Y, state.Z);
+        protected override Position Position(in LineState state) =>
+            Egregore.Position.FromRaw(state.X, state.Y, state.Z);
     }
 }
 

@@ -20,7 +20,7 @@ internal sealed class CoinContest : Contest
         var here = player.Rules.Position(state);
         if (Nearest(player, here) is not { } coin || here.DistanceTo(coin.X, coin.Y) is not (> 1 and var distance))
             return;
-        var (x, y) = ((coin.X - (here.X / 256.0)) / distance, (coin.Y - (here.Y / 256.0)) / distance);
+        var (x, y) = ((coin.X - here.X) / distance, (coin.Y - here.Y) / distance);
         MemoryMarshal.Write(input, new TopDownInput((sbyte)(127 * x), (sbyte)(127 * y)));
     }
 

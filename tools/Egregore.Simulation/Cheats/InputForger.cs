@@ -145,7 +145,7 @@ internal sealed class InputForger : Modification
             }
             else if (
                 tick <= last + 1
-                && !_player.Rules.Position(planned).IsWithin(errorMax, _player.Rules.Position(old))
+                && !_player.Rules.Position(planned).IsWithinRaw(errorMax, _player.Rules.Position(old))
             )
             {
                 return false;

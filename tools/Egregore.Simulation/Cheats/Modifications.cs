@@ -135,17 +135,17 @@ internal sealed class ForgedSight(Contestant player, int fromMs, int toMs) : Mod
         {
             return;
         }
-        if (drawn.Y <= ShooterGame.CoverY)
+        if (drawn.RawY <= ShooterGame.CoverY)
         {
             _exposedMs = nowMs;
         }
         else if (nowMs - _exposedMs >= fromMs && nowMs - _exposedMs <= toMs)
         {
             player.Core.FindNeighbour(player.Rival.Test.Id)!.Drawn = (
-                new ShownPosition(drawn.X, ShooterGame.CoverY, 0),
+                new ShownPosition(drawn.RawX, ShooterGame.CoverY, 0),
                 nowMs
             );
-            ShooterContest.TryShoot(player, drawn with { Y = ShooterGame.CoverY });
+            ShooterContest.TryShoot(player, drawn with { Y = ShooterGame.CoverY / 256.0 });
         }
     }
 }
@@ -187,9 +187,9 @@ internal sealed class Accomplices : Modification
         var receipt = new MotionReceipt(
             handle,
             0,
-            (ushort)(at.X >> 4),
-            (ushort)(at.Y >> 4),
-            (ushort)(at.Z >> 4),
+            (ushort)(at.RawX >> 4),
+            (ushort)(at.RawY >> 4),
+            (ushort)(at.RawZ >> 4),
             0,
             InputRuns.SaltedHash(state, 0)
         );

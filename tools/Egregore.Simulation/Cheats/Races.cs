@@ -64,7 +64,7 @@ internal abstract class Race(DeterministicRandom random, double startX, int leng
 
     protected abstract void Run(int direction, Span<byte> input);
 
-    protected double Distance(Position at) => Math.Abs((at.X / 256.0) - startX);
+    protected double Distance(Position at) => Math.Abs(at.X - startX);
 
     private static RaceGame.Signal? SignalOf(Database rows) => rows.Table<RaceGame.Signal, int>().Find(0);
 
@@ -215,7 +215,7 @@ internal sealed partial class RaceGame : Game
     {
         if (
             Signals.Find(0) is { } signal
-            && ((at.X / 256.0) - StartX) * signal.Direction >= Length
+            && (at.X - StartX) * signal.Direction >= Length
             && ResultOf(ctx) is { TookMs: 0 } result
         )
         {

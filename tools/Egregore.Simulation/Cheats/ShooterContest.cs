@@ -31,8 +31,8 @@ internal sealed class ShooterContest(DeterministicRandom random) : Contest
     {
         var here = player.Rules.Position(state);
         var goal = player.Rival is null ? Position.At(20, 10) : Position.At(16.5 + (7 * player.Seat), 20);
-        var y = goal.Y + (player.Rival is null ? 0 : _paths[player.Seat][tick - player.FirstTick]);
-        MemoryMarshal.Write(input, new TopDownInput(Toward(goal.X - here.X), Toward(y - here.Y)));
+        var y = goal.RawY + (player.Rival is null ? 0 : _paths[player.Seat][tick - player.FirstTick]);
+        MemoryMarshal.Write(input, new TopDownInput(Toward(goal.RawX - here.RawX), Toward(y - here.RawY)));
 
         static sbyte Toward(int distance) =>
             (sbyte)(Math.Abs(distance) < 8 ? 0 : Math.Clamp(distance * 128 / PerTick, -127, 127));
@@ -40,7 +40,7 @@ internal sealed class ShooterContest(DeterministicRandom random) : Contest
 
     public override void Act(Contestant player)
     {
-        if (player.Rival is { } rival && player.Test.Draws(rival.Test) is { Y: <= ShooterGame.CoverY } drawn)
+        if (player.Rival is { } rival && player.Test.Draws(rival.Test) is { RawY: <= ShooterGame.CoverY } drawn)
             TryShoot(player, drawn);
     }
 
@@ -52,7 +52,7 @@ internal sealed class ShooterContest(DeterministicRandom random) : Contest
     {
         var here = player.Test.Position;
         if (player.World.NowMs - player.CalledMs >= ShotIntervalMs)
-            player.Call(ShooterGame.Calls.Shoot(player.Rival!.Test.Id, at.X - here.X, at.Y - here.Y));
+            player.Call(ShooterGame.Calls.Shoot(player.Rival!.Test.Id, at.RawX - here.RawX, at.RawY - here.RawY));
     }
 
     /// <summary>The offset from the middle of the lane at each tick, within four units.</summary>
@@ -90,9 +90,9 @@ internal sealed partial class ShooterGame : Game
     [Reducer]
     private void Shoot(ReducerContext ctx, PeerId target, int aimX, int aimY)
     {
-        if (ctx.SeenBySender(target) is not { Y: <= CoverY } seen)
+        if (ctx.SeenBySender(target) is not { RawY: <= CoverY } seen)
             return;
-        var (x, y) = ((double)seen.X - ctx.Here.X, (double)seen.Y - ctx.Here.Y);
+        var (x, y) = ((double)seen.RawX - ctx.Here.RawX, (double)seen.RawY - ctx.Here.RawY);
         var aim = Math.Sqrt(((double)aimX * aimX) + ((double)aimY * aimY));
         if ((x * aimX) + (y * aimY) > 0 && Math.Abs((x * aimY) - (y * aimX)) <= 128 * aim)
             Scores.Put(new Score(ctx.Sender, (Scores.Find(ctx.Sender)?.Hits ?? 0) + 1));

@@ -113,7 +113,7 @@ internal sealed class ArenaPlayer
     /// <summary>Turns about once a second, and towards the middle when it is outside the arena.</summary>
     private void Run()
     {
-        var (x, _, z) = Test.Position;
+        var (x, z) = (Test.Position.RawX, Test.Position.RawZ);
         if (Math.Max(Math.Abs(x), Math.Abs(z)) > ArenaMotion.Radius * 256 && _swarm.Chance(0.1))
         {
             // Yaw 0 points to -z, and a quarter turn to -x.

@@ -60,9 +60,16 @@ export interface FixedField {
 
 export type Scalar =
   'bool' | 'byte' | 'ubyte' | 'short' | 'ushort' | 'int' | 'uint' | 'long' | 'ulong' | 'float' | 'double';
-/** An enum lists its members as declared; a value beyond 53 bits is decimal text. */
+/**
+ * A `length` is a coordinate of a `Position`: an `int` in 1/256 unit. An enum lists its members as declared; a value
+ * beyond 53 bits is decimal text.
+ */
 export type FixedType =
-  Scalar | 'peer' | { enum: Record<string, number | string>; base: Scalar } | { struct: FixedField[]; size: number };
+  | Scalar
+  | 'peer'
+  | 'length'
+  | { enum: Record<string, number | string>; base: Scalar }
+  | { struct: FixedField[]; size: number };
 export type FieldType = FixedType | 'string' | { vector: FixedType | 'string' };
 
 /** `kept_places` and `KeptPlaces` become `keptPlaces`. */

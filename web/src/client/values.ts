@@ -30,13 +30,14 @@ const PEER = /^[0-9a-f]{32}$/i;
 
 export function fixedValue(type: FixedType): FixedValue {
   if (type === 'peer') return peer;
+  if (type === 'length') return length;
   if (typeof type === 'string') return scalar(type);
   return 'enum' in type ? enumeration(type.enum, type.base) : struct(type.struct, type.size);
 }
 
 /** The nearest value that the type can hold: 0 for what is no number. */
 export function clamped(type: FixedType, value: unknown): unknown {
-  if (typeof type !== 'string' || type === 'peer' || type === 'bool') return value;
+  if (typeof type !== 'string' || type === 'peer' || type === 'length' || type === 'bool') return value;
   const [, , min, max] = SCALARS[type] as readonly [string, number, (number | bigint)?, (number | bigint)?];
   const number = Math.round(Number(value)) || 0;
   if (min === undefined || max === undefined) return Number(value) || 0;
@@ -116,6 +117,19 @@ function struct(fields: readonly FixedField[], size: number): FixedValue {
     },
   };
 }
+
+/** A coordinate of a `Position`: an integer in 1/256 unit on the wire, and a number of units here. */
+const length: FixedValue = {
+  size: 4,
+  align: 4,
+  empty: 0,
+  read: (view, at) => view.getInt32(at, true) / 256,
+  write(view, at, value, what) {
+    const raw = typeof value === 'number' ? Math.round(value * 256) : NaN;
+    if (raw !== (raw | 0)) throw new TypeError(`${what} is a number within 8,388,608 of 0, not ${shown(value)}.`);
+    view.setInt32(at, raw, true);
+  },
+};
 
 /** A player's id: two numbers in C#, 32 hexadecimal digits here; zeros there, which name nobody, are null. */
 const peer: FixedValue = {

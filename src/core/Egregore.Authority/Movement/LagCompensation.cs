@@ -46,7 +46,7 @@ internal sealed class LagCompensation(IMotion rules, Database world)
         foreach (var seen in _seen.AsSpan(0, sender == _caller ? _count : 0))
         {
             if (seen.Handle == handle)
-                return new Position(seen.X, seen.Y, seen.Z);
+                return Position.FromRaw(seen.X, seen.Y, seen.Z);
         }
 
         return null;
@@ -76,18 +76,26 @@ internal sealed class LagCompensation(IMotion rules, Database world)
             }
         }
 
-        return new Position(
-            Within(claimed.X, min.X, max.X),
-            Within(claimed.Y, min.Y, max.Y),
-            rules.IsFlat ? 0 : Within(claimed.Z, min.Z, max.Z)
+        return Position.FromRaw(
+            Within(claimed.RawX, min.RawX, max.RawX),
+            Within(claimed.RawY, min.RawY, max.RawY),
+            rules.IsFlat ? 0 : Within(claimed.RawZ, min.RawZ, max.RawZ)
         );
 
         void Include(long tick, Position at)
         {
             if (tick < earliest)
                 return;
-            min = new Position(Math.Min(min.X, at.X), Math.Min(min.Y, at.Y), Math.Min(min.Z, at.Z));
-            max = new Position(Math.Max(max.X, at.X), Math.Max(max.Y, at.Y), Math.Max(max.Z, at.Z));
+            min = Position.FromRaw(
+                Math.Min(min.RawX, at.RawX),
+                Math.Min(min.RawY, at.RawY),
+                Math.Min(min.RawZ, at.RawZ)
+            );
+            max = Position.FromRaw(
+                Math.Max(max.RawX, at.RawX),
+                Math.Max(max.RawY, at.RawY),
+                Math.Max(max.RawZ, at.RawZ)
+            );
         }
 
         static int Within(int value, long low, long high) => (int)Math.Clamp(value, low - Slack, high + Slack);

@@ -226,7 +226,9 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     public bool Sees(Session one, Session other) =>
         TryPosition(one, out var x, out var y, out var z)
         && TryPosition(other, out var otherX, out var otherY, out var otherZ)
-        && new Position(x, y, z).IsWithin(_options.Crowd.SightBlocks * 256, new Position(otherX, otherY, otherZ));
+        && Position
+            .FromRaw(x, y, z)
+            .IsWithinRaw(_options.Crowd.SightBlocks * 256, Position.FromRaw(otherX, otherY, otherZ));
 
     void PlayerSimulation.IOutput.OnState(Session session, bool isByReducer, long nowMs)
     {
@@ -419,7 +421,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         var position = _rules.Position(session.LastState);
         _states.Pack(session.LastState, _look);
         if (_rules.IsFlat)
-            position = new Position(position.X, position.Z, position.Y);
-        _crowd.Place(session.Handle, position.X, position.Y, position.Z, _look);
+            position = Position.FromRaw(position.RawX, position.RawZ, position.RawY);
+        _crowd.Place(session.Handle, position.RawX, position.RawY, position.RawZ, _look);
     }
 }

@@ -315,7 +315,7 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         }
 
         var seen = _rewind.Clamp(claimed, viewer.Motion, other);
-        if (!seen.IsWithin(ServerFeeds.Tolerance, claimed))
+        if (!seen.IsWithinRaw(ServerFeeds.Tolerance, claimed))
             _output.OnDecoy(viewer, other, _nowMs);
         return seen;
     }
@@ -420,7 +420,7 @@ internal sealed class PlayerSimulation : IPlayerSimulation
 
         Step(session, reckoned, reckoned.AsSpan(^_released.Length..), _reckoned);
         _reckoned.CopyTo(reckoned, 0);
-        if (!_rules.Position(_next).IsWithin(Limits.BatchErrorUnits * 256, _rules.Position(reckoned)))
+        if (!_rules.Position(_next).IsWithinRaw(Limits.BatchErrorUnits * 256, _rules.Position(reckoned)))
             reckoned.CopyTo(_next, 0);
     }
 

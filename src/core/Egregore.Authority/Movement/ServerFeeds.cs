@@ -177,10 +177,9 @@ internal sealed class ServerFeeds(
     }
 
     private static bool Matches(Position position, in MotionReceipt receipt) =>
-        new Position(Error(position.X, receipt.X), Error(position.Y, receipt.Y), Error(position.Z, receipt.Z)).IsWithin(
-            Tolerance,
-            default
-        );
+        Position
+            .FromRaw(Error(position.RawX, receipt.X), Error(position.RawY, receipt.Y), Error(position.RawZ, receipt.Z))
+            .IsWithinRaw(Tolerance, default);
 
     private static int Error(int exact, ushort reported) => (short)((exact >> 4) - reported) << 4;
 
@@ -205,7 +204,7 @@ internal sealed class ServerFeeds(
         foreach (var handle in _wanted)
         {
             if (InSight(viewer, handle) is { } other && rules.Position(other.LastState) is var there)
-                _byDistance.Add((here.DistanceTo(there.X / 256.0, there.Y / 256.0, there.Z / 256.0), handle));
+                _byDistance.Add((here.DistanceTo(there), handle));
         }
 
         _byDistance.Sort();

@@ -54,7 +54,7 @@ internal sealed class InputSender(ClientCore client)
             return;
         (_reckonedBefore, _reckoned) = (_reckoned, _reckonedBefore);
         player.Extrapolate(_reckonedBefore, player.Tick, _reckoned);
-        _hasStrayed |= !rules.Position(_reckoned).IsWithin(_errorMax, player.Position);
+        _hasStrayed |= !rules.Position(_reckoned).IsWithinRaw(_errorMax, player.Position);
     }
 
     /// <summary>

@@ -53,7 +53,7 @@ internal sealed class MotionSender(ClientCore client)
         state.CopyTo(_sent);
         client.Accounts.Past.TryAppend(tick, state);
         var position = client.Rules.Position(state);
-        client.Mesh.Position = new MeshPosition(position.X, position.Y, position.Z);
+        client.Mesh.Position = new MeshPosition(position.RawX, position.RawY, position.RawZ);
         client.Mesh.SendMotion(tick, state, nowMs, mayWait);
         client.Accounts.GiveAccount(nowMs);
     }
@@ -64,6 +64,6 @@ internal sealed class MotionSender(ClientCore client)
         var rules = client.Rules;
         (_extrapolatedBefore, _extrapolated) = (_extrapolated, _extrapolatedBefore);
         client.Player.Extrapolate(_extrapolatedBefore, tick, _extrapolated);
-        return rules.Position(_extrapolated).IsWithin(ExtrapolationErrorMax, rules.Position(state));
+        return rules.Position(_extrapolated).IsWithinRaw(ExtrapolationErrorMax, rules.Position(state));
     }
 }

@@ -72,9 +72,9 @@ internal sealed class ReceiptSampler(ClientCore client)
             new MotionReceipt(
                 neighbour.Handle,
                 Small((int)(_tick - claim.Tick)),
-                (ushort)(at.X >> 4),
-                (ushort)(at.Y >> 4),
-                (ushort)(at.Z >> 4),
+                (ushort)(at.RawX >> 4),
+                (ushort)(at.RawY >> 4),
+                (ushort)(at.RawZ >> 4),
                 lateMs,
                 InputRuns.SaltedHash(neighbour.LastAccepted, _salt)
             )

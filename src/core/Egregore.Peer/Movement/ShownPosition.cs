@@ -2,7 +2,7 @@ using Egregore.World;
 
 namespace Egregore.Peer;
 
-/// <summary>Where a player is drawn, in the units of <see cref="Position"/> and parts of them.</summary>
+/// <summary>Where a player is drawn, in 1/256 unit and parts of it.</summary>
 public readonly record struct ShownPosition(double X, double Y, double Z)
 {
     /// <summary>The type's name: pages would load the compiler's text, with all values, for nobody.</summary>
@@ -11,9 +11,9 @@ public readonly record struct ShownPosition(double X, double Y, double Z)
     /// <summary>On the way from one place to another, 0 to 1.</summary>
     public static ShownPosition Between(Position from, Position to, double fraction) =>
         new(
-            from.X + (((double)to.X - from.X) * fraction),
-            from.Y + (((double)to.Y - from.Y) * fraction),
-            from.Z + (((double)to.Z - from.Z) * fraction)
+            from.RawX + (((double)to.RawX - from.RawX) * fraction),
+            from.RawY + (((double)to.RawY - from.RawY) * fraction),
+            from.RawZ + (((double)to.RawZ - from.RawZ) * fraction)
         );
 
     /// <summary>Both, axis by axis.</summary>

@@ -97,7 +97,7 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
 
         Span<byte> look = stackalloc byte[crowd.LookBytes];
         look.Clear();
-        crowd.Unpack(new Position(introduction.X, introduction.Y, introduction.Z), look, _crowdState);
+        crowd.Unpack(Position.FromRaw(introduction.X, introduction.Y, introduction.Z), look, _crowdState);
         neighbour.Know(_crowdState, nowMs);
     }
 
@@ -119,7 +119,7 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
                 continue;
             }
 
-            crowd.Unpack(new Position(record.X, record.Y, record.Z), record.Look, _crowdState);
+            crowd.Unpack(Position.FromRaw(record.X, record.Y, record.Z), record.Look, _crowdState);
             neighbour.Know(_crowdState, nowMs);
             neighbour.CrowdTick = frame.Tick;
             neighbour.CrowdWaits = true;

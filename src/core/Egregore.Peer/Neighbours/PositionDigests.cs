@@ -76,12 +76,12 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
             (neighbour.PassedTick, neighbour.PassedMs) = (neighbour.Track.NewestTick, nowMs);
         }
 
-        var here = Lying(new Position(client.Mesh.Position.X, client.Mesh.Position.Y, client.Mesh.Position.Z));
+        var here = Lying(Position.FromRaw(client.Mesh.Position.X, client.Mesh.Position.Y, client.Mesh.Position.Z));
         var length = MotionSnapshotCodec.Write(
             frame,
             _crowdId,
-            MotionRecord.CellOf(here.X),
-            MotionRecord.CellOf(here.Z),
+            MotionRecord.CellOf(here.RawX),
+            MotionRecord.CellOf(here.RawZ),
             records[..writer.Length]
         );
         client.Mesh.SendToAll(Kind.Digest, 0, frame[..length], Reliability.Unreliable);
@@ -89,7 +89,7 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
 
     /// <summary>Motion snapshots have the plane in x and z; a flat game has it in x and y.</summary>
     private Position Lying(Position position) =>
-        client.Rules.IsFlat ? new Position(position.X, position.Z, position.Y) : position;
+        client.Rules.IsFlat ? Position.FromRaw(position.RawX, position.RawZ, position.RawY) : position;
 
     /// <summary>
     /// Applies a neighbour's digest of other players' positions. It may be wrong or forged, so it is not used for a
@@ -111,7 +111,7 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
         {
             if (client.Interest.FindByHandle(record.Handle) is not { } neighbour)
                 continue;
-            var place = Lying(new Position(record.X, record.Y, record.Z));
+            var place = Lying(Position.FromRaw(record.X, record.Y, record.Z));
             var tick = BinaryPrimitives.ReadUInt32LittleEndian(record.Look);
             if (nowMs - neighbour.HeardItselfMs < NeighbourTable.PeersYieldMs)
             {
@@ -121,9 +121,9 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
 
             // Receipts name positions modulo 4,096 units.
             if (
-                !place.IsWithin(
+                !place.IsWithinRaw(
                     RelayedUnitsMax * 256,
-                    new Position(client.Mesh.Position.X, client.Mesh.Position.Y, client.Mesh.Position.Z)
+                    Position.FromRaw(client.Mesh.Position.X, client.Mesh.Position.Y, client.Mesh.Position.Z)
                 )
             )
             {
@@ -139,7 +139,7 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
 
             crowd.Unpack(place, record.Look[TickBytes..], _crowdState);
             if (!IsDisputed(neighbour, tick, nowMs) && TryTakeRelayedPosition(neighbour, tick, nowMs))
-                client.Mesh.HeardOf(neighbour.Peer, from, new MeshPosition(place.X, place.Y, place.Z));
+                client.Mesh.HeardOf(neighbour.Peer, from, new MeshPosition(place.RawX, place.RawY, place.RawZ));
         }
     }
 
@@ -154,7 +154,7 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
             // The player could not answer for so old a state, and would seem to withhold it.
             || tick + (SignedPast.StatesMax / 8) < neighbour.Track.NewestTick
             || !neighbour.Chain.TryGet(tick, out var sent)
-            || client.Rules.Position(sent).IsWithin(Rounding, place)
+            || client.Rules.Position(sent).IsWithinRaw(Rounding, place)
         )
         {
             return;

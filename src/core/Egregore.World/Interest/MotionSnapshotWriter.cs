@@ -24,7 +24,7 @@ public ref struct MotionSnapshotWriter(Span<byte> destination)
     {
         if (_destination.Length - Length < MotionRecordCodec.SizeMax(look.Length))
             return false;
-        var place = new InterestPosition(position.X, position.Y, position.Z);
+        var place = new InterestPosition(position.RawX, position.RawY, position.RawZ);
         Length += MotionRecordCodec.WriteWhole(_destination[Length..], handle - _last, place, look);
         _last = handle;
         return true;

@@ -53,6 +53,7 @@ internal static class InspectApi
         Converters =
         {
             new JsonStringEnumConverter(),
+            new InUnits(),
             new AsText<PeerId>(peer => peer.IsNone ? null : peer.ToString()),
             new AsText<PlayerRef>(player => new PeerId(player.High, player.Low).ToString()),
             // JSON's readers have 53 bits for a number.
@@ -154,6 +155,24 @@ internal static class InspectApi
 
         public Dictionary<string, object?> Read(object row) =>
             _columns.ToDictionary(column => column.Name, column => column.Property.GetValue(row));
+    }
+
+    private sealed class InUnits : JsonConverter<Position>
+    {
+        public override Position Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            throw new NotSupportedException();
+
+        public override void Write(Utf8JsonWriter writer, Position value, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(
+                writer,
+                new
+                {
+                    value.X,
+                    value.Y,
+                    value.Z,
+                },
+                options
+            );
     }
 
     private sealed class AsText<T>(Func<T, string?> text) : JsonConverter<T>

@@ -148,9 +148,11 @@ internal sealed record GameDescription(
 
     /// <summary>A struct's parts, in the order of their declaration.</summary>
     public static IEnumerable<(string Name, Type Type)> PartsOf(Type type) =>
-        type.GetFields(Instance)
-            .OrderBy(field => field.MetadataToken)
-            .Select(field => (NameOf(field), field.FieldType));
+        type == typeof(Position)
+            ? [("X", typeof(int)), ("Y", typeof(int)), ("Z", typeof(int))]
+            : type.GetFields(Instance)
+                .OrderBy(field => field.MetadataToken)
+                .Select(field => (NameOf(field), field.FieldType));
 
     /// <summary><c>busy_until</c> is <c>BusyUntil</c>.</summary>
     private static bool IsNameOf(string field, string property) =>
@@ -197,7 +199,8 @@ internal sealed record GameDescription(
         {
             (var bytes, var align) = SizeOf(part);
             size = (size + align - 1) / align * align;
-            parts.Add(new PartDescription(name, TypeOf(part), size));
+            // A length is an int in 1/256 unit, which pages read and write in units.
+            parts.Add(new PartDescription(name, type == typeof(Position) ? "length" : TypeOf(part), size));
             size += bytes;
             alignment = Math.Max(alignment, align);
         }

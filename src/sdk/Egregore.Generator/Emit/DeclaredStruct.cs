@@ -1,3 +1,4 @@
+using Egregore.Generator.Game;
 using Egregore.Generator.Schema;
 
 namespace Egregore.Generator.Emit;
@@ -34,7 +35,8 @@ internal static class DeclaredStruct
                 _ => $"global::Egregore.Wire.FlatReader.Read<{field.Type.CSharp}>({bytes}.Slice({at}))",
             };
         });
-        return $"new {type.CSharp}({string.Join(", ", fields)})";
+        var factory = type.CSharp == GameTypes.Position ? type.CSharp + ".FromRaw" : "new " + type.CSharp;
+        return $"{factory}({string.Join(", ", fields)})";
     }
 
     private static void EmitFields(CodeWriter code, StructDeclaration type, string value, int offset)

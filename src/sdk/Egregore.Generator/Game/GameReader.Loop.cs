@@ -81,13 +81,16 @@ internal sealed partial class GameReader
     /// <summary>Code for a member's value at the fraction t between the rows a and b; null if it has none.</summary>
     private static string? Blend(ITypeSymbol type, string member)
     {
-        var between = $"a.{member} + (((double)b.{member} - a.{member}) * t)";
+        var between = Between(member);
         switch (type.SpecialType)
         {
             case SpecialType.System_Single or SpecialType.System_Double:
                 return $"({GameTypes.CSharp(type)})({between})";
             case >= SpecialType.System_SByte and <= SpecialType.System_UInt32:
                 return $"({GameTypes.CSharp(type)})global::System.Math.Round({between})";
+            case SpecialType.None when GameTypes.CSharp(type) == GameTypes.Position:
+                var axes = "XYZ".Select(axis => Between($"{member}.{axis}"));
+                return $"{GameTypes.Position}.At({string.Join(", ", axes)})";
             case SpecialType.None when type is INamedTypeSymbol { TypeKind: TypeKind.Struct, Arity: 0 } named:
                 var parts = GameTypes
                     .FieldsOf(named)
@@ -99,5 +102,7 @@ internal sealed partial class GameReader
             default:
                 return null;
         }
+
+        static string Between(string member) => $"a.{member} + (((double)b.{member} - a.{member}) * t)";
     }
 }

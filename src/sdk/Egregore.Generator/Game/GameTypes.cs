@@ -13,6 +13,9 @@ internal sealed class GameTypes(List<GameError> errors)
         "bool, whole numbers, float, double, string, enums, PeerId, readonly record structs of these numbers, "
         + "ReadOnlyMemory<byte> and ImmutableArray<T>";
 
+    /// <summary>It is stored as its raw coordinates, under the names x, y and z.</summary>
+    public const string Position = "global::Egregore.Position";
+
     private readonly Dictionary<ISymbol, string?> _names = new(SymbolEqualityComparer.Default);
     private readonly Dictionary<string, ISymbol> _taken = [];
 
@@ -182,7 +185,10 @@ internal sealed class GameTypes(List<GameError> errors)
 
     private string? DeclareStruct(INamedTypeSymbol type, Place place)
     {
-        var fields = FieldsOf(type);
+        var isPosition = CSharp(type) == Position;
+        var fields = isPosition
+            ? type.GetMembers("FromRaw").OfType<IMethodSymbol>().First().Parameters
+            : FieldsOf(type);
         if (fields.IsEmpty)
         {
             return null;
@@ -204,7 +210,10 @@ internal sealed class GameTypes(List<GameError> errors)
         }
         Schema.Line("}", place);
         Schema.Line("", place);
-        var members = fields.Select(field => new MemberModel(field.Name, false)
+        var members = fields.Select(field => new MemberModel(
+            isPosition ? "Raw" + field.Name.ToUpperInvariant() : field.Name,
+            false
+        )
         {
             RenamedFrom = GameReader.RenamedFrom(field),
         });
