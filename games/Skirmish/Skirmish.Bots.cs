@@ -12,19 +12,11 @@ public sealed partial class Skirmish
     /// <summary>A living bot or monster.</summary>
     /// <param name="Id">New for each life.</param>
     /// <param name="At">Its position.</param>
-    /// <param name="Drawn">Follows the position by about 200 ms, as screens do. Players' shots are tested here.</param>
     /// <param name="Velocity">In units a second, including knockback.</param>
     /// <param name="Goal">The pickup that it walks to.</param>
     /// <param name="AimMs">How long it has been preparing its next attack.</param>
     [Table(Durable = false)]
-    public partial record Body(
-        [Key(Auto = true)] int Id,
-        [Smooth] Vec At,
-        Vec Drawn,
-        Vec Velocity,
-        int Goal,
-        int AimMs
-    );
+    public partial record Body([Key(Auto = true)] int Id, [Smooth] Vec At, Vec Velocity, int Goal, int AimMs);
 
     private void Think(ReducerContext ctx, Fighter self, Body body, List<Target> living)
     {
@@ -69,7 +61,7 @@ public sealed partial class Skirmish
         var velocity = (body.Velocity * 0.75f) + (wish.Unit() * (speed * 0.25f));
         var step = velocity * (TickMs / 1000f);
         at = Slide(ctx, Slide(ctx, at, step with { Y = 0 }), step with { X = 0 });
-        Bodies.Put(new Body(body.Id, at, (body.Drawn * 0.8f) + (at * 0.2f), velocity, goal, aimMs));
+        Bodies.Put(new Body(body.Id, at, velocity, goal, aimMs));
     }
 
     /// <summary>Takes a step along one axis, unless a wall or a closed door stops the body's front edge.</summary>

@@ -70,7 +70,7 @@ public sealed partial class Skirmish
     {
         var fighter = Fighters.Find(target.Seat)!;
         if (Bodies.Find(fighter.BodyId) is { } body)
-            return body.Drawn;
+            return ctx.SeenBySender(body).At;
         return fighter.Player != ctx.Sender && ctx.SeenBySender(fighter.Player) is { } seen ? Vec.Of(seen) : target.At;
     }
 

@@ -232,7 +232,7 @@ public sealed partial class Skirmish : Game
         if (fighter.Player.IsNone)
         {
             // A new key keeps clients from interpolating between the grave and the spawn point.
-            var body = new Body(0, Vec.Of(at), Vec.Of(at), default, ctx.Random.Next(_pickups.Length), 0);
+            var body = new Body(0, Vec.Of(at), default, ctx.Random.Next(_pickups.Length), 0);
             fighter = fighter with { BodyId = Bodies.Insert(body).Id };
         }
         else

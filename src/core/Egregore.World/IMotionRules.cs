@@ -32,7 +32,7 @@ public interface IMotionRules
     ushort Fingerprint => 0;
 
     /// <summary>
-    /// The limit of lag compensation, in milliseconds, 0 to 1,000; see <see cref="ReducerContext.SeenBySender"/>.
+    /// The limit of lag compensation, in milliseconds, 0 to 1,000; see <c>ctx.SeenBySender</c>.
     /// Default 0: none.
     /// </summary>
     int RewindMs => 0;

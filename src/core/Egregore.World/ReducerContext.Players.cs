@@ -99,10 +99,7 @@ public sealed partial class ReducerContext
     /// <exception cref="InvalidOperationException">The motion's <c>RewindMs</c> is 0.</exception>
     public Position? SeenBySender(PeerId target)
     {
-        if (_states.Rules.RewindMs == 0)
-        {
-            throw new InvalidOperationException("ctx.SeenBySender needs RewindMs on the game's motion, such as 250.");
-        }
+        RequireRewind();
         var state = State(target);
         if (state.IsEmpty || FindMove(target) is not null)
         {

@@ -19,6 +19,7 @@ public sealed class Table<TRow, TKey> : Table
     private readonly TableIndex<TRow, TKey>[] _indexes;
     private readonly TableIndex<TRow, TKey, Cell>? _cells;
     private readonly Func<TRow, TKey> _key;
+    private SmoothTracks<TRow, TKey>? _tracks;
 
     internal Table(TableDefinition<TRow, TKey> definition, Database database, TableIndex<TRow, TKey>[] indexes)
         : base(definition, database)
@@ -172,6 +173,32 @@ public sealed class Table<TRow, TKey> : Table
 
     /// <summary>Null until a step on the server reads the table.</summary>
     internal RowHistory<TRow, TKey>? History { get; set; }
+
+    internal override void TrackSmooth(in RowChange change, long atMs) =>
+        (_tracks ??= new(Typed, Database.Definition.SmoothDelayMs)).Change(
+            (TRow?)change.Before,
+            (TRow?)change.After,
+            atMs
+        );
+
+    internal override object? Rewind(object row, long? atMs)
+    {
+        if (row is not TRow current)
+        {
+            return null;
+        }
+        var key = _key(current);
+        var seen = atMs is { } timeMs
+            ? _tracks?.At(current, timeMs)
+            : (TRow?)SeenRows?.Find(one => _key((TRow)one).CompareTo(key) == 0);
+        if (seen is null || ReferenceEquals(seen, current))
+        {
+            return current;
+        }
+        Database.Reads?.NoteSeen(this, key, seen);
+        // Only the smoothed fields count, also when a replay has the row from another call with the same key.
+        return Typed.Blend!(seen, seen, 0, current);
+    }
 
     internal override void Undo(in RowChange change) =>
         SetRow(_key((TRow)(change.Before ?? change.After)!), (TRow?)change.After, (TRow?)change.Before);

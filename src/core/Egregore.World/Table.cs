@@ -30,6 +30,9 @@ public abstract class Table
     /// <summary>In a replay: the rows of a non-durable table that the reducer counted, but did not read.</summary>
     internal int UnreadCount { get; set; }
 
+    /// <summary>In a replay: the rows that <see cref="Rewind"/> has returned on the server.</summary>
+    internal List<object>? SeenRows { get; set; }
+
     /// <summary>Where a client's copy is complete; null on truth: everywhere.</summary>
     internal KnownArea[]? Known { get; set; }
 
@@ -52,6 +55,15 @@ public abstract class Table
         }
         return false;
     }
+
+    /// <summary>Records a published change of a table with smoothed fields, for <see cref="Rewind"/>.</summary>
+    internal abstract void TrackSmooth(in RowChange change, long atMs);
+
+    /// <summary>
+    /// The row with its smoothed fields as of a server time; without a time, as in <see cref="SeenRows"/>. Null if it
+    /// is not of this table.
+    /// </summary>
+    internal abstract object? Rewind(object row, long? atMs);
 
     /// <summary>Puts back what a change replaced.</summary>
     internal abstract void Undo(in RowChange change);

@@ -63,8 +63,13 @@ public sealed partial class Truth
     private void Publish(ulong transaction, List<RowChange> changes, List<EmittedEvent> events, long smoothTimeMs)
     {
         DurableTransaction = transaction;
+        var rewinds = Definition.Motion?.RewindMs > 0;
         foreach (var change in changes)
         {
+            if (rewinds && change.Table.Definition.SmoothFields.Count > 0)
+            {
+                change.Table.TrackSmooth(change, smoothTimeMs);
+            }
             _publisher.Record(transaction, change);
             foreach (var watch in _watches)
             {
@@ -74,6 +79,15 @@ public sealed partial class Truth
         _events.AddRange(events);
         _publisher.SmoothTimeMs = Math.Max(_publisher.SmoothTimeMs, smoothTimeMs);
     }
+
+    /// <summary>
+    /// The server time of the smoothed fields that a player drew when it made the running call. The player's measured
+    /// delay stands for both directions, since the time on the way to a client is only that client's claim.
+    /// </summary>
+    private long? DrawnAtMs(PeerId player) =>
+        States.Simulation?.DelayMsOf(player) is { } delayMs
+            ? WorldTimeMs + LagMs - Math.Min(States.Rules.RewindMs, (2 * delayMs) + Definition.SmoothDelayMs)
+            : null;
 
     private void SendEvents()
     {

@@ -53,6 +53,7 @@ public sealed partial class Truth
             RandomSource = _random.NextUInt64,
             Events = [],
             EventBytesMax = options.EventBytesMax,
+            DrawnAtMs = DrawnAtMs,
         };
         _loops = [.. db.Definition.Reducers.Where(reducer => reducer.EveryMs > 0).Select(reducer => new Loop(reducer))];
         States = new PeerStates(db.Definition.Motion);

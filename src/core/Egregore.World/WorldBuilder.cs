@@ -136,6 +136,9 @@ public sealed class WorldBuilder
     /// <param name="sideCells">Cells along one side, at least 32; 0: the world stays whole.</param>
     internal void Zones(int sideCells) => _zoneCells = sideCells;
 
+    /// <summary>The interpolation delay of smoothed fields.</summary>
+    internal int SmoothDelayMs { get; set; }
+
     internal static void CheckName(string name, string what)
     {
         var good = name.Length is > 0 and <= 48;
@@ -165,6 +168,7 @@ public sealed class WorldBuilder
             Queries = [.. _queries],
             Events = [.. _events],
             ZoneCells = _zoneCells,
+            SmoothDelayMs = SmoothDelayMs,
             RemovedTables = _removedTables,
         };
     }

@@ -74,6 +74,9 @@ public sealed class WorldDefinition
     /// <summary>What the game was told of the world.</summary>
     public WorldOptions Options { get; }
 
+    /// <summary>The interpolation delay of smoothed fields.</summary>
+    internal int SmoothDelayMs { get; init; }
+
     internal ImmutableArray<TableDefinition> AllTables { get; }
 
     /// <summary>The tables that the journal knows.</summary>
@@ -114,6 +117,7 @@ public sealed class WorldDefinition
             Queries = Queries,
             Events = Events,
             ZoneCells = ZoneCells,
+            SmoothDelayMs = SmoothDelayMs,
             RemovedTables = RemovedTables,
             Moved = Moved,
         };
@@ -135,6 +139,7 @@ public sealed class WorldDefinition
             Queries = Queries,
             Events = Events,
             ZoneCells = ZoneCells,
+            SmoothDelayMs = SmoothDelayMs,
             RemovedTables = RemovedTables,
             Moved = moved,
         };

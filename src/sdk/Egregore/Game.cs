@@ -149,6 +149,7 @@ public abstract class Game
                 OnEnter(ctx, area);
         });
         world.Zones(ZoneCells);
+        world.SmoothDelayMs = SmoothDelayMs;
         foreach (var module in ActiveModules)
             module.Define(world);
         world.OnConnect(ctx =>

@@ -41,7 +41,7 @@ public abstract class Motion<TState, TInput> : IMotion
 
     /// <summary>
     /// The limit of lag compensation, in milliseconds, 0 to 1,000; 250 is usual. Above 0,
-    /// <see cref="ReducerContext.SeenBySender"/> works, and players who see each other send their inputs at every tick.
+    /// <c>ctx.SeenBySender</c> works, and players who see each other send their inputs at every tick.
     /// Default 0.
     /// </summary>
     public int RewindMs { get; init; }

@@ -16,9 +16,16 @@ internal struct InputDelay(int maxMs)
     private int _leastBefore = int.MaxValue;
     private long _bucketMs;
     private long _updatedMs;
+    private (int Least, int Before, long StartMs) _period = (maxMs, maxMs, 0);
 
     /// <summary>In milliseconds. It is the limit until the first input arrives.</summary>
     public readonly int Ms => (int)_ms;
+
+    /// <summary>
+    /// The least delay of the last 6 to 12 s, which is closer to the network's own than <see cref="Ms"/>. A player at
+    /// rest sends inputs only with its calls, up to a tick late, and on time with its ping, every five seconds.
+    /// </summary>
+    public readonly int NetworkMs => Math.Min(_period.Least, _period.Before);
 
     /// <summary>Whether recent inputs were faster than <see cref="Ms"/>.</summary>
     public readonly bool IsFalling => Recent < Ms;
@@ -34,6 +41,9 @@ internal struct InputDelay(int maxMs)
         _least = Math.Min(_least, (int)Math.Clamp(delayMs, 0, maxMs));
         _ms = isFirst ? Recent : Math.Max(Recent, _ms - (Math.Min(nowMs - _updatedMs, BucketMs) * FallRate));
         _updatedMs = nowMs;
+        if (nowMs - _period.StartMs >= 12 * BucketMs)
+            _period = (maxMs, _period.Least, nowMs);
+        _period.Least = (int)Math.Clamp(delayMs, 0, _period.Least);
     }
 
     /// <summary>Lets the delay fall at once. A player at rest gains nothing by that.</summary>

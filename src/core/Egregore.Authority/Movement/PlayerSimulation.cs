@@ -301,6 +301,8 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     ReadOnlySpan<byte> IPlayerSimulation.StateOfAbsent(PeerId player) =>
         _sessions.Find(player) is { Motion: { } motion } ? motion.State : [];
 
+    int? IPlayerSimulation.DelayMsOf(PeerId player) => _sessions.Find(player)?.Motion?.Delay.NetworkMs;
+
     void IPlayerSimulation.OnKicked(PeerId player, string reason) => _output.OnKicked(player, reason);
 
     Position? IPlayerSimulation.SeenBy(PeerId sender, PeerId target)

@@ -6,14 +6,17 @@ namespace Egregore.World.Journal;
 
 /// <summary>
 /// What one reducer call has read that a replay cannot derive from the journal: rows of non-durable tables as they were
-/// before the call, and the answers of <see cref="Table{TRow, TKey}.IsLocal"/>.
+/// before the call, rows that lag compensation has rewound, and the answers of <see cref="Table{TRow, TKey}.IsLocal"/>.
 /// </summary>
 /// <remarks>
 /// Format: <c>u32 bytes that follow | u32 answers | one byte each</c>, then for each table <c>u32 id | u32 rows that it
-/// had | (u32 length | row)* | u32 0</c>.
+/// had | (u32 length | row)* | u32 0</c>. With all ones in place of the number of rows, the row is a rewound one.
 /// </remarks>
 internal sealed class ReadLog
 {
+    private const uint SeenMark = uint.MaxValue;
+
+    private readonly Dictionary<(Table Table, object Key), object> _seen = [];
     private readonly Dictionary<Table, TableReads> _all = [];
     private readonly List<TableReads> _open = [];
     private readonly List<byte> _answers = [];
@@ -25,6 +28,7 @@ internal sealed class ReadLog
         _open.ForEach(static reads => reads.Clear());
         _open.Clear();
         _answers.Clear();
+        _seen.Clear();
         return this;
     }
 
@@ -47,10 +51,12 @@ internal sealed class ReadLog
 
     public void NoteIsLocal(bool answer) => _answers.Add(answer ? (byte)1 : (byte)0);
 
+    public void NoteSeen(Table table, object key, object row) => _seen.TryAdd((table, key), row);
+
     /// <summary>The encoded reads, valid until the next call; empty if there are none.</summary>
     public ReadOnlySpan<byte> Write()
     {
-        if (_open.Count + _answers.Count == 0)
+        if (_open.Count + _answers.Count + _seen.Count == 0)
         {
             return default;
         }
@@ -62,6 +68,16 @@ internal sealed class ReadLog
         {
             reads.Write(_bytes);
         }
+        foreach (var ((table, _), row) in _seen)
+        {
+            _bytes.UInt32(table.Definition.Id);
+            _bytes.UInt32(SeenMark);
+            var room = _bytes.Room(sizeof(uint) + table.RowSizeMax(row));
+            var length = table.WriteRow(row, room[sizeof(uint)..]);
+            BinaryPrimitives.WriteInt32LittleEndian(room, length);
+            _bytes.Advance(sizeof(uint) + length);
+            _bytes.UInt32(0);
+        }
         BinaryPrimitives.WriteInt32LittleEndian(_bytes.Written.Span, _bytes.Length - sizeof(uint));
         return _bytes.Written.Span;
     }
@@ -71,6 +87,7 @@ internal sealed class ReadLog
     {
         foreach (var table in db.Tables)
         {
+            table.SeenRows = null;
             if (!table.Definition.IsDurable)
             {
                 table.DeleteAll();
@@ -84,13 +101,17 @@ internal sealed class ReadLog
         while (!reader.IsEnd)
         {
             // If this version of the game cannot use the rows, the replay reports a difference.
-            var table = db.Find(reader.UInt32()) is { Definition.IsDurable: false } found ? found : null;
-            var count = (int)reader.UInt32();
+            var (found, count) = (db.Find(reader.UInt32()), reader.UInt32());
+            var table = count != SeenMark && found is { Definition.IsDurable: false } ? found : null;
             while (reader.Raw(reader.UInt32()) is { IsEmpty: false } row)
             {
                 table?.TryPutBytes(row);
+                if (count == SeenMark && found?.ReadRow(row) is { } seen)
+                {
+                    (found.SeenRows ??= []).Add(seen);
+                }
             }
-            table?.UnreadCount = count - table.Count;
+            table?.UnreadCount = (int)count - table.Count;
         }
     }
 }

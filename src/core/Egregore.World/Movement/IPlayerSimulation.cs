@@ -21,4 +21,7 @@ internal interface IPlayerSimulation
 
     /// <summary>Where the sender of the running call drew the target; null if the call does not say.</summary>
     Position? SeenBy(PeerId sender, PeerId target);
+
+    /// <summary>The measured one-way delay of a player's inputs; null if it has no session.</summary>
+    int? DelayMsOf(PeerId player);
 }

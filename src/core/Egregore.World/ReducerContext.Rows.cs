@@ -1,0 +1,44 @@
+using Egregore.Wire;
+
+namespace Egregore;
+
+/// <content>Lag compensation for rows with smoothed fields.</content>
+public sealed partial class ReducerContext
+{
+    /// <summary>The server time at which a player draws smoothed fields; null in predictions and replays.</summary>
+    internal Func<PeerId, long?>? DrawnAtMs { get; init; }
+
+    /// <summary>
+    /// Lag compensation: a row as the sender's screen showed it at the moment of the call. Test hits against it. Its
+    /// <c>[Smooth]</c> fields are rewound by the round trip that the server has measured plus the game's
+    /// <c>SmoothDelayMs</c>, but by no more than the motion's <c>RewindMs</c>.
+    /// </summary>
+    /// <param name="row">A current row of a table with <c>[Smooth]</c> fields.</param>
+    /// <returns>
+    /// The row with the earlier values of those fields; do not write it back. The row itself in a prediction, and if
+    /// the sender is not a player.
+    /// </returns>
+    /// <exception cref="InvalidOperationException">The motion's <c>RewindMs</c> is 0.</exception>
+    /// <exception cref="ArgumentException">The record is not a table with a <c>[Smooth]</c> field.</exception>
+    public TRow SeenBySender<TRow>(TRow row)
+        where TRow : class, IFlatTable<TRow>
+    {
+        RequireRewind();
+        foreach (var table in Db.Tables)
+        {
+            if (table.Definition.SmoothFields.Count > 0 && table.Rewind(row, DrawnAtMs?.Invoke(Sender)) is TRow seen)
+            {
+                return seen;
+            }
+        }
+        throw new ArgumentException($"{typeof(TRow).Name} is not a table with a [Smooth] field.", nameof(row));
+    }
+
+    private void RequireRewind()
+    {
+        if (Db.Definition.Motion is not { RewindMs: > 0 })
+        {
+            throw new InvalidOperationException("ctx.SeenBySender needs RewindMs on the game's motion, such as 250.");
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using System.ComponentModel;
+using Egregore.Wire;
+
+namespace Egregore.World;
+
+/// <summary>
+/// The recent values of one table's smoothed fields. Clients draw from them, and the server repeats that for lag
+/// compensation. Pages do the same in <c>web/src/client/smooth.ts</c>.
+/// </summary>
+/// <param name="table">A table with smoothed fields.</param>
+/// <param name="delayMs">The game's interpolation delay.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class SmoothTracks<TRow, TKey>(TableDefinition<TRow, TKey> table, int delayMs)
+    where TRow : class, IFlatTable<TRow>
+    where TKey : notnull, IComparable<TKey>
+{
+    /// <summary>How much longer than the delay a row's versions are kept: the largest <c>RewindMs</c>.</summary>
+    private const int SlackMs = 1_000;
+
+    // Each list is oldest first.
+    private readonly Dictionary<TKey, List<(long AtMs, TRow Row)>> _tracks = [];
+
+    /// <summary>
+    /// Returns the row with its smoothed fields as of a server time, or the same object if they have not changed since.
+    /// </summary>
+    public TRow At(TRow row, double timeMs)
+    {
+        if (!_tracks.TryGetValue(table.Key(row), out var track) || timeMs >= track[^1].AtMs)
+        {
+            return row;
+        }
+        var next = 0;
+        while (track[next].AtMs <= timeMs)
+        {
+            next++;
+        }
+        var (from, to) = (track[Math.Max(0, next - 1)], track[next]);
+        var fraction = next == 0 ? 0 : (timeMs - from.AtMs) / (to.AtMs - from.AtMs);
+        return table.Blend!(from.Row, to.Row, fraction, row);
+    }
+
+    /// <summary>Records an insert, an update or a delete.</summary>
+    /// <param name="before">Null for an insert.</param>
+    /// <param name="after">Null for a delete.</param>
+    /// <param name="atMs">The server time of the new values; with 0, they apply at once.</param>
+    public void Change(TRow? before, TRow? after, long atMs)
+    {
+        if (before is null || (after is not null && !table.DiffersSmoothly(before, after)))
+        {
+            return;
+        }
+        var key = table.Key(before);
+        if (after is null || atMs == 0)
+        {
+            _tracks.Remove(key);
+            return;
+        }
+        if (!_tracks.TryGetValue(key, out var track))
+        {
+            _tracks[key] = track = [];
+        }
+        // A row that has rested starts to move one delay before its new value.
+        if (track.Count == 0 || track[^1].AtMs < atMs - delayMs)
+        {
+            track.Add((atMs - delayMs, before));
+        }
+        // Clients get only the last of several values with one time.
+        else if (track[^1].AtMs >= atMs && track.Count > 1)
+        {
+            track[^1] = (track[^1].AtMs, after);
+            return;
+        }
+        track.Add((Math.Max(atMs, track[^1].AtMs), after));
+        while (track[1].AtMs < atMs - delayMs - SlackMs)
+        {
+            track.RemoveAt(0);
+        }
+    }
+}
