@@ -40,11 +40,11 @@ internal static class CoinRushPlayer
                     return { x: world.me.x, tick: world.figures().tick };
                   };
                   // The page presses the key itself: the wall is only a second away.
-                  const [start, key] = [world.me.x, world.me.x < 20 ? 'ArrowRight' : 'ArrowLeft'];
-                  dispatchEvent(new KeyboardEvent('keydown', { key }));
+                  const [start, code] = [world.me.x, world.me.x < 20 ? 'ArrowRight' : 'ArrowLeft'];
+                  dispatchEvent(new KeyboardEvent('keydown', { code }));
                   const begin = await until(() => world.me.x !== start);
                   const end = await until(() => world.figures().tick >= begin.tick + 8);
-                  dispatchEvent(new KeyboardEvent('keyup', { key }));
+                  dispatchEvent(new KeyboardEvent('keyup', { code }));
                   return (20 * Math.abs(end.x - begin.x)) / (end.tick - begin.tick);
                 })()
                 """

@@ -50,6 +50,56 @@ public sealed class CoinRushTests(BrowserFixture browser)
 
     [Fact]
     [Trait("Suite", "Full")]
+    public async Task One_player_gives_a_name_and_uses_wasd_and_another_wins_a_round_by_touch()
+    {
+        const string World = $"(await {CoinRushPlayer.World})";
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("CoinRush"));
+        await using var ada = await browser.VisitAsync(server.Address, "window.prompt = () => 'Ada'");
+        await ada.Page.SetViewportSizeAsync(1280, 720);
+        await using var bob = await browser.VisitAsync(server.Address + "/?name=Bob", isPhone: true);
+        await bob.UntilAsync($"{World}.players.some((p) => p.name === 'Ada')");
+        await ada.UntilAsync(CoinRushPlayer.IsLive);
+
+        await ada.Page.Keyboard.DownAsync("w");
+        await bob.UntilAsync($"{World}.players.some((p) => p.name === 'Ada' && p.y < 12)");
+        await ada.Page.Keyboard.UpAsync("w");
+
+        // Bob keeps a finger on the nearest coin.
+        var screen = await bob.Page.Context.NewCDPSessionAsync(bob.Page);
+        for (var (type, isPictured) = ("touchStart", false); ; type = "touchMove")
+        {
+            var at = await bob.EvaluateAsync<double[]>(
+                $$"""
+                (async () => {
+                  const { me, coins, scores, self } = {{World}};
+                  const far = (coin) => Math.hypot(coin.x - me.x, coin.y - me.y);
+                  const [coin] = [...coins].sort((a, b) => far(a) - far(b));
+                  const { left, top, width } = document.querySelector('canvas').getBoundingClientRect();
+                  if (performance.now() > 180_000) throw new Error('no win within three minutes');
+                  if (/won/.test(document.querySelector('#news').innerText)) return [];
+                  return [left + (coin.x * width) / 40, top + (coin.y * width) / 40, scores.get(self)?.coins ?? 0];
+                })()
+                """
+            );
+            if (at is not [var x, var y, var coins])
+                break;
+            await screen.SendAsync(
+                "Input.dispatchTouchEvent",
+                new() { ["type"] = type, ["touchPoints"] = new[] { new { x, y } } }
+            );
+            if (coins < 3 || isPictured)
+                continue;
+            await ada.PictureAsync("coin-rush-desktop");
+            await bob.PictureAsync("coin-rush-phone");
+            isPictured = true;
+        }
+
+        await ada.UntilAsync("/Bob won/.test(document.body.innerText)");
+        Assert.All([ada, bob], player => Assert.Empty(player.Errors));
+    }
+
+    [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_page_that_loads_while_the_server_restarts_begins_when_it_is_back()
     {
         var game = ServerProcess.Game("CoinRush");

@@ -29,6 +29,23 @@ public sealed class CoinRushTests
         Assert.Equal(20, coins.Count);
     }
 
+    [Fact]
+    public void The_tenth_coin_ends_the_round_and_the_next_starts_at_once()
+    {
+        var run = new GameRun(new CoinRush());
+        run.Join(Ann);
+        List<int> scores = [];
+        for (var i = 0; i < 11; i++)
+        {
+            var coin = run.Db.Table<CoinRush.Coin, int>().Find(3)!;
+            Stand(run, coin.X, coin.Y);
+            Assert.Equal("", run.Call(Ann, CoinRush.Calls.Take(3)));
+            scores.Add(run.Db.Table<CoinRush.Score, PeerId>().Find(Ann)?.Coins ?? 0);
+        }
+
+        Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8, 9, 0, 1], scores);
+    }
+
     /// <summary>The player's state: a place in 1/256 unit, and no input.</summary>
     private static void Stand(GameRun run, int x, int y)
     {
