@@ -59,16 +59,9 @@ public sealed partial class Skirmish
             wish += (at - other.At).Unit() * 0.6f;
         var speed = (isMonster ? MonsterSpeed : BotSpeed) * (self.BoostUntilMs > 0 ? 1 + (BoostPercent / 100f) : 1);
         var velocity = (body.Velocity * 0.75f) + (wish.Unit() * (speed * 0.25f));
-        var step = velocity * (TickMs / 1000f);
-        at = Slide(ctx, Slide(ctx, at, step with { Y = 0 }), step with { X = 0 });
+        var wanted = at + (velocity * (TickMs / 1000f));
+        at = Vec.Of(_level.Slide(at.ToPosition(), wanted.ToPosition(), IsOpen(ctx)));
         Bodies.Put(new Body(body.Id, at, velocity, goal, aimMs));
-    }
-
-    /// <summary>Takes a step along one axis, unless a wall or a closed door stops the body's front edge.</summary>
-    private Vec Slide(ReducerContext ctx, Vec at, Vec step)
-    {
-        var (front, side) = (step + (step.Unit() * 0.35f), step.Unit().Sideways() * 0.3f);
-        return IsClear(ctx, at, at + front + side) && IsClear(ctx, at, at + front - side) ? at + step : at;
     }
 
     /// <summary>The centre of the adjacent tile that is nearest to the goal, without cutting a corner.</summary>

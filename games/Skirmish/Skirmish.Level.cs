@@ -35,10 +35,14 @@ public sealed partial class Skirmish
 
     private static int TileId(int x, int y) => (y << 16) | x;
 
-    private bool IsOpen(ReducerContext ctx, int x, int y) => Doors.Find(TileId(x, y))?.OpenUntilMs > ctx.WorldTimeMs;
+    private Func<int, int, bool> IsOpen(ReducerContext ctx) =>
+        (x, y) => Doors.Find(TileId(x, y))?.OpenUntilMs > ctx.WorldTimeMs;
 
-    private bool IsClear(ReducerContext ctx, Vec from, Vec to) =>
-        _level.IsClear(from.ToPosition(), to.ToPosition(), (x, y) => IsOpen(ctx, x, y));
+    private bool IsClear(ReducerContext ctx, Vec from, Vec to) => Impact(ctx, from, to) is null;
+
+    /// <summary>Where a line meets a wall or a closed door; null if it does not.</summary>
+    private Vec? Impact(ReducerContext ctx, Vec from, Vec to) =>
+        _level.Raycast(from.ToPosition(), to.ToPosition(), IsOpen(ctx)) is { } at ? Vec.Of(at) : null;
 
     // A door opens early enough for the row to reach a running player's client before the player reaches the door.
     private void OpenDoors(ReducerContext ctx, List<Target> living)
@@ -70,7 +74,7 @@ public sealed partial class Skirmish
     {
         ctx.Emit(new Gain(fighter.Seat, item, at));
         if (item == Item.Health)
-            Fighters.Put(fighter with { Health = 100 });
+            Fighters.Put(fighter with { Health = 100, HitBy = null });
         else if (item == Item.Rockets)
             Fighters.Put(fighter with { Ammo = Math.Min(AmmoMax, fighter.Ammo + 2) });
         else

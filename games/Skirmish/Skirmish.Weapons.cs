@@ -30,6 +30,10 @@ public sealed partial class Skirmish
     [Event]
     public partial record Hit(int By, int Seat, Vec At, int Damage, bool IsKill);
 
+    /// <summary>A wounded player has disconnected, so the fighter in another seat gets the kill.</summary>
+    [Event]
+    public partial record Desertion(int By, int Seat);
+
     /// <summary>Fires the rifle. An angle of 65,536 is a full turn, clockwise from the right.</summary>
     [Reducer]
     private void Shoot(ReducerContext ctx, ushort angle)
@@ -76,9 +80,7 @@ public sealed partial class Skirmish
 
     private void FireRifle(ReducerContext ctx, Fighter shooter, Vec from, Vec aim, IEnumerable<Target> targets)
     {
-        var range = 0f;
-        while (range < RifleRange && IsClear(ctx, from, from + (aim * (range + 0.25f))))
-            range += 0.25f;
+        var range = Impact(ctx, from, from + (aim * RifleRange))?.DistanceTo(from) ?? RifleRange;
         Target? nearest = null;
         foreach (var target in targets.Where(target => target.Team != shooter.Team))
         {
@@ -106,8 +108,8 @@ public sealed partial class Skirmish
             var at = rocket.From + (rocket.Velocity * (ageMs / 1000f));
             var before = rocket.From + (rocket.Velocity * (Math.Max(0, ageMs - TickMs) / 1000f));
             var enemies = living.Where(target => target.Team != TeamOf(rocket.Seat)).ToList();
-            if (!IsClear(ctx, before, at))
-                at = before;
+            if (Impact(ctx, before, at) is { } impact)
+                at = impact;
             else if (ageMs < RocketLifeMs && !enemies.Any(enemy => enemy.At.DistanceTo(at) < 0.8f))
                 continue;
 
@@ -124,30 +126,45 @@ public sealed partial class Skirmish
 
     private void Hurt(ReducerContext ctx, int by, Target target, int damage, Vec push)
     {
-        var now = ctx.WorldTimeMs;
-        if (Fighters.Find(target.Seat) is not { Health: > 0 } victim || now < victim.ShieldUntilMs)
+        if (Fighters.Find(target.Seat) is not { Health: > 0 } victim || ctx.WorldTimeMs < victim.ShieldUntilMs)
             return;
         ctx.Emit(new Hit(by, victim.Seat, target.At, damage, IsKill: damage >= victim.Health));
-        if (damage < victim.Health)
+        if (damage >= victim.Health)
         {
-            Fighters.Put(victim with { Health = victim.Health - damage });
-            if (Bodies.Find(victim.BodyId) is { } body)
-                Bodies.Put(body with { Velocity = body.Velocity + push });
-            else
-                ctx.Push(victim.Player, push.ToPosition());
+            Kill(ctx, by, victim, target.At);
             return;
         }
 
+        var hitBy = TeamOf(by) == Team.Monsters ? victim.HitBy : by;
+        Fighters.Put(victim with { Health = victim.Health - damage, HitBy = hitBy });
+        if (Bodies.Find(victim.BodyId) is { } body)
+            Bodies.Put(body with { Velocity = body.Velocity + push });
+        else
+            ctx.Push(victim.Player, push.ToPosition());
+    }
+
+    /// <summary>A player who disconnects or leaves dies. The last enemy who wounded it gets the kill.</summary>
+    private void Forfeit(ReducerContext ctx, Fighter? fighter)
+    {
+        if (!IsPlaying || fighter is not { Health: > 0 })
+            return;
+        if (fighter.HitBy is { } by)
+            ctx.Emit(new Desertion(by, fighter.Seat));
+        Kill(ctx, fighter.HitBy, fighter, default);
+    }
+
+    private void Kill(ReducerContext ctx, int? by, Fighter victim, Vec at)
+    {
         var isMonster = victim.Team == Team.Monsters;
-        var respawnAtMs = now + (isMonster ? MonsterRespawnMs : RespawnMs);
+        var respawnAtMs = ctx.WorldTimeMs + (isMonster ? MonsterRespawnMs : RespawnMs);
         Fighters.Put(victim with { Health = 0, Deaths = victim.Deaths + 1, RespawnAtMs = respawnAtMs, BodyId = 0 });
         if (!Bodies.Delete(victim.BodyId))
             ctx.Change<TopDownState>(victim.Player, state => state with { StunMs = RespawnMs });
-        if (Fighters.Find(by) is not { Team: not Team.Monsters } killer || Rounds.Find(0) is not { } round)
+        if (Fighters.Find(by ?? -1) is not { Team: not Team.Monsters } killer || Rounds.Find(0) is not { } round)
             return;
         if (isMonster)
         {
-            Give(ctx, killer, Item.Rockets, target.At);
+            Give(ctx, killer, Item.Rockets, at);
             return;
         }
 

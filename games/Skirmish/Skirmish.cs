@@ -106,7 +106,8 @@ public sealed partial class Skirmish : Game
         long ReloadedAtMs = 0,
         long RespawnAtMs = 0,
         long ShieldUntilMs = 0,
-        long BoostUntilMs = 0
+        long BoostUntilMs = 0,
+        int? HitBy = null
     );
 
     /// <summary>The kills that win a round. Default 20.</summary>
@@ -143,6 +144,7 @@ public sealed partial class Skirmish : Game
         if (Members.Find(ctx.Sender) is not { } member)
             return;
         Members.Delete(ctx.Sender);
+        Forfeit(ctx, Fighters.Find(member.Seat));
         Seat(ctx, member.Seat, default);
     }
 
@@ -197,7 +199,10 @@ public sealed partial class Skirmish : Game
     {
         foreach (var fighter in Fighters.Rows)
         {
-            if (fighter.Health == 0 && ctx.WorldTimeMs >= fighter.RespawnAtMs)
+            // A disconnected player has no position.
+            if (!fighter.Player.IsNone && ctx.PositionOf(fighter.Player) is null)
+                Forfeit(ctx, fighter);
+            else if (fighter.Health == 0 && ctx.WorldTimeMs >= fighter.RespawnAtMs)
                 Spawn(ctx, fighter);
             else if (fighter.BoostUntilMs != 0 && ctx.WorldTimeMs >= fighter.BoostUntilMs)
                 Boost(ctx, fighter, forMs: 0);
@@ -248,6 +253,7 @@ public sealed partial class Skirmish : Game
                 Ammo = 1,
                 ShieldUntilMs = isMonster ? 0 : ctx.WorldTimeMs + ShieldMs,
                 BoostUntilMs = 0,
+                HitBy = null,
             }
         );
     }

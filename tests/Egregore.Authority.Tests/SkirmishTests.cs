@@ -94,6 +94,89 @@ public sealed class SkirmishTests
         Assert.Equal((spawn, 100, 1), (_bob.Position, Of(_bob).Health, Of(_bob).Deaths));
     }
 
+    [Theory]
+    [InlineData("offline", 1)]
+    [InlineData("leave", 1)]
+    [InlineData("leave", 0)]
+    [InlineData("offline", 0)]
+    public void A_wounded_player_who_disconnects_gives_its_attacker_the_kill(string how, int shots)
+    {
+        Duel("b.......r.");
+        for (var i = 0; i < shots; i++)
+            _ada.Call(Calls.Shoot(Right));
+
+        if (how == "offline")
+            _bob.IsOffline = true;
+        else
+            _bob.Leave();
+        _world.AdvanceUntil(() => !_world.Rows<Fighter>().Any(one => one.Player == _bob.Id && one.Health > 0));
+        _world.Advance(seconds: 0.3);
+
+        Assert.Equal((shots, shots), (Of(_ada).Kills, _ada.Sees<Round>(0)!.Blue));
+        Assert.Equal(shots, _ada.Events<Desertion>().Count);
+        Assert.True(
+            JournalReplay.Run(WorldDefinition.Of(new Skirmish(Corridor("b.......r."))), _world.Journal("")).IsEqual
+        );
+    }
+
+    [Fact]
+    public void A_wounded_player_who_rejoins_at_once_gives_its_attacker_the_kill()
+    {
+        Duel("b...r");
+        _ada.Call(Calls.Shoot(Right));
+
+        var again = _bob.Reload();
+
+        Assert.Equal((100, 1, 1), (Of(again).Health, Of(_ada).Kills, _world.Rows<Round>()[0].Blue));
+    }
+
+    [Fact]
+    public void A_disconnected_player_dies_once_and_respawns_when_it_is_back()
+    {
+        Duel("b...r");
+
+        _bob.IsOffline = true;
+        _world.AdvanceUntil(() => Of(_bob).Health == 0);
+        _world.Advance(seconds: 6);
+        _bob.IsOffline = false;
+        _world.AdvanceUntil(() => Of(_bob).Health == 100);
+
+        Assert.Equal(1, Of(_bob).Deaths);
+    }
+
+    [Fact]
+    public void Shots_at_the_drawn_position_of_a_running_monster_hit()
+    {
+        const string Field = """
+            ################
+            #h............h#
+            #......m.......#
+            #..............#
+            #b.............#
+            ##############r#
+            ################
+            """;
+        _world = new TestWorld(() => new Skirmish(Field));
+        _ada = _world.Join("Ada", network: new() { LatencyMs = 45 });
+        _world.Join("Bob");
+        _ada.FrameMs = 1_000 / 60.0;
+        var shots = 0;
+        for (var endMs = _world.NowMs + 90_000; _world.NowMs < endMs; _world.Advance(seconds: 0.9))
+        {
+            var here = _ada.Position;
+            if (_ada.Smoothed<Body, int>() is not [var monster] || Of(_ada).Health <= 15)
+                continue;
+            var (x, y) = (monster.At.X - here.X, monster.At.Y - here.Y);
+            if ((x * x) + (y * y) is < 4 or > 81 || monster.At.Y > 4.5)
+                continue;
+            _ada.Call(Calls.Shoot((ushort)(int)Math.Round(Math.Atan2(y, x) / Math.Tau * 65_536)));
+            shots++;
+        }
+
+        Assert.InRange(shots, 10, 100);
+        Assert.Equal(shots, _ada.Events<Hit>().Count(hit => hit.By == 0));
+    }
+
     [Fact]
     public void A_player_runs_through_a_door_without_a_correction_and_takes_a_pickup()
     {
@@ -123,7 +206,7 @@ public sealed class SkirmishTests
         AssertReplays();
         _world.StartServer();
         _world.AdvanceUntil(() => _ada.IsConnected && _bob.IsConnected);
-        _world.Advance(seconds: 2.5);
+        _world.Advance(seconds: 5);
         KillBob();
         _world.Advance(seconds: 0.5);
 

@@ -43,6 +43,34 @@ public sealed partial class TileMapTests
     public void A_bad_map_says_what_is_wrong(string text, string message) =>
         Assert.Equal(message, Assert.Throws<ArgumentException>(() => new TileMap(text)).Message);
 
+    [Theory]
+    [InlineData(9, 1.5, 4 - (1.0 / Unit), 1.5)]
+    [InlineData(-9, 1.5, 1, 1.5)]
+    [InlineData(2.5, -0.5, 1.75, 1)]
+    [InlineData(3, 4.5, 2.25, 3 - (1.0 / Unit))]
+    public void A_ray_ends_at_the_last_free_point(double toX, double toY, double x, double y)
+    {
+        var map = new TileMap("######\n#...+#\n#...##\n######");
+        Assert.Equal(Position.At(x, y), map.Raycast(Position.At(1.5, 1.5), Position.At(toX, toY)));
+    }
+
+    [Fact]
+    public void A_ray_passes_an_open_door_and_does_not_leave_a_wall()
+    {
+        var (map, left, right) = (new TileMap(".+.#"), Position.At(0.5, 0.5), Position.At(2.5, 0.5));
+        Assert.False(map.IsClear(left, right));
+        Assert.Null(map.Raycast(left, right, (x, y) => (x, y) == (1, 0)));
+        Assert.Equal(Position.At(3.5, 0.5), map.Raycast(Position.At(3.5, 0.5), right));
+    }
+
+    [Fact]
+    public void A_body_slides_along_walls_and_closed_doors_and_stays_on_the_map()
+    {
+        var (map, from) = (new TileMap("..+.\n..#.\n####"), Position.At(0.5, 0.5));
+        Assert.Equal(Position.At(1.625, 1.625), map.Slide(from, Position.At(1e9, 1e9)));
+        Assert.Equal(Position.At(4, 0), map.Slide(from, Position.At(1e9, -1e9), (_, _) => true));
+    }
+
     [Fact]
     public void A_side_has_at_most_ten_thousand_tiles()
     {

@@ -7,7 +7,7 @@ export const sticks = {};
 const canvas = document.querySelector('#field');
 const keys = new Set();
 const mouse = { x: innerWidth, y: innerHeight / 2, buttons: 0 };
-let angle = 0;
+let angle = null; // until the player first aims or moves
 let isScoreboardOpen = false;
 // A click can begin and end between two frames, so it is kept until the next one.
 let tapped = {};

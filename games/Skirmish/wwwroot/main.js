@@ -62,7 +62,8 @@ world.onFrame(() => {
   const mine = figures.find((figure) => figure.seat === me.seat);
   if (mine) {
     const enemies = figures.filter((figure) => figure.team !== me.team);
-    mine.angle = input.hasMouse ? input.angle : assist(input.angle, enemies);
+    const angle = input.angle ?? (me.team === 'Blue' ? 0 : Math.PI); // towards the other team
+    mine.angle = input.hasMouse ? angle : assist(angle, enemies);
     if (!round.winner && world.status === 'live') fire(input, mine, enemies, now);
   }
   view.draw(figures, me, seconds);
@@ -146,14 +147,24 @@ world.onHit(({ by, seat, at, damage, isKill }) => {
     play(isKill ? 'kill' : 'hit');
   }
   if (victim.player === world.self) {
-    killer = nameOf(attacker);
+    if (isKill) killer = nameOf(attacker);
     view.shake(0.4);
     play('hurt');
   }
   if (!isKill) return;
   view.wave(at, COLOURS[victim.team], 1.3);
   playAt('death', at);
-  if (victim.team === 'Monsters') return;
+  if (victim.team !== 'Monsters') announce(attacker, victim);
+});
+
+world.onDesertion(({ by, seat }) => {
+  const [attacker, victim] = [world.fighters.get(by), world.fighters.get(seat)];
+  if (attacker?.player !== world.self) return;
+  view.float(world.me, victim?.player ? `+1 KILL: ${nameOf(victim)} fled` : '+1 KILL: your target fled', '#ffd45e');
+  play('kill');
+});
+
+function announce(attacker, victim) {
   const entry = element(
     'li',
     '',
@@ -163,7 +174,7 @@ world.onHit(({ by, seat, at, damage, isKill }) => {
   );
   $('#feed').append(entry);
   setTimeout(() => entry.remove(), 5000);
-});
+}
 
 world.onGain(({ seat, item, at }) => {
   view.wave(at, COLOURS[item], 1);
@@ -189,15 +200,17 @@ function showStatus(me, round, input, now) {
   $('#rocket').classList.toggle('empty', me.ammo === 0);
   Object.assign($('#health i').style, { width: `${me.health}%`, background: me.health > 40 ? '' : COLOURS.Red });
 
+  if (me.health > 0) killer = '';
   let [title, text] = ['', ''];
   if (round.winner) [title, text] = [`${round.winner} wins`, `Next round in ${left}`];
-  else if (me.health === 0) [title, text] = [`${killer || 'Somebody'} got you`, 'Back in a moment…'];
+  else if (me.health === 0) [title, text] = [killer ? `${killer} got you` : 'You were away', 'Back in a moment…'];
   else if (now < briefingUntilMs) {
     [title, text] = [
       `You are ${me.team}`,
       `Shoot the ${me.team === 'Blue' ? 'red' : 'blue'} team. First to ${goal} kills wins.`,
     ];
   }
+  $('footer').classList.toggle('briefing', now < briefingUntilMs + 5000);
   setText('#banner h2', title);
   setText('#banner p', text);
   $('#banner h2').className = round.winner ?? (me.health > 0 ? me.team : '');

@@ -67,25 +67,63 @@ public sealed class TileMap
     /// <param name="from">One end.</param>
     /// <param name="to">The other end.</param>
     /// <param name="isDoorOpen">Takes a door's column and row. Default null: all doors block the line.</param>
-    public bool IsClear(Position from, Position to, Func<int, int, bool>? isDoorOpen = null)
+    public bool IsClear(Position from, Position to, Func<int, int, bool>? isDoorOpen = null) =>
+        Raycast(from, to, isDoorOpen) is null;
+
+    /// <summary>Finds where a straight line first meets a wall or a closed door, as for a shot's impact.</summary>
+    /// <param name="from">The start.</param>
+    /// <param name="to">The end.</param>
+    /// <param name="isDoorOpen">Takes a door's column and row. Default null: all doors block the line.</param>
+    /// <returns>
+    /// The line's last free point, at most 1/256 unit from that tile; the start if its own tile blocks. Null if the
+    /// line is clear.
+    /// </returns>
+    public Position? Raycast(Position from, Position to, Func<int, int, bool>? isDoorOpen = null)
     {
         // Amanatides and Woo, 1987, in integers: the line's next crossing of a column or of a row comes first.
         var (x, y) = (from.RawX >> 8, from.RawY >> 8);
         var (dx, dy) = (Math.Abs((long)to.RawX - from.RawX), Math.Abs((long)to.RawY - from.RawY));
-        var toColumn = to.RawX > from.RawX ? ((x + 1L) * Unit) - from.RawX : from.RawX - ((long)x * Unit);
-        var toRow = to.RawY > from.RawY ? ((y + 1L) * Unit) - from.RawY : from.RawY - ((long)y * Unit);
+        var (signX, signY) = (to.RawX > from.RawX ? 1 : -1, to.RawY > from.RawY ? 1 : -1);
+        var toColumn = signX > 0 ? ((x + 1L) * Unit) - from.RawX : from.RawX - ((long)x * Unit);
+        var toRow = signY > 0 ? ((y + 1L) * Unit) - from.RawY : from.RawY - ((long)y * Unit);
         var lead = (toColumn * dy) - (toRow * dx);
+        // The last free tile, and the fraction of the line at which it leaves that tile.
+        var (freeX, freeY, fraction) = (x, y, 0.0);
         while (this[x, y] != '#' && (this[x, y] != '+' || isDoorOpen?.Invoke(x, y) == true))
         {
             if ((x, y) == (to.RawX >> 8, to.RawY >> 8))
-                return true;
+                return null;
+            (freeX, freeY) = (x, y);
             if (y == to.RawY >> 8 || (x != to.RawX >> 8 && lead < 0))
-                (x, lead) = (x + (to.RawX > from.RawX ? 1 : -1), lead + (Unit * dy));
+                (x, lead, fraction, toColumn) = (x + signX, lead + (Unit * dy), toColumn / (double)dx, toColumn + Unit);
             else
-                (y, lead) = (y + (to.RawY > from.RawY ? 1 : -1), lead - (Unit * dx));
+                (y, lead, fraction, toRow) = (y + signY, lead - (Unit * dx), toRow / (double)dy, toRow + Unit);
         }
 
-        return false;
+        return Position.FromRaw(Within(freeX, from.RawX, to.RawX), Within(freeY, from.RawY, to.RawY), from.RawZ);
+
+        int Within(int tile, double start, double end) =>
+            (int)Math.Clamp(Math.Round(start + ((end - start) * fraction)), tile * Unit, (tile * Unit) + (Unit - 1));
+    }
+
+    /// <summary>
+    /// Moves a body as <see cref="TopDown"/> moves a player, for monsters and bots: a square of 3/4 unit goes along x
+    /// and then along y, and slides along walls and closed doors. It stays on the map.
+    /// </summary>
+    /// <param name="from">The body's centre.</param>
+    /// <param name="to">Where it would be without walls.</param>
+    /// <param name="isDoorOpen">Takes a door's column and row. Default null: all doors are closed.</param>
+    /// <returns>Its new centre.</returns>
+    public Position Slide(Position from, Position to, Func<int, int, bool>? isDoorOpen = null)
+    {
+        isDoorOpen ??= static (_, _) => false;
+        var ((x, y), (toX, toY)) = (OnMap(from), OnMap(to));
+        x += Sweep(default, Around(x), Around(y), toX - x, isVertical: false, isDoorOpen: isDoorOpen);
+        y += Sweep(default, Around(y), Around(x), toY - y, isVertical: true, isDoorOpen: isDoorOpen);
+        return Position.FromRaw(x, y, from.RawZ);
+
+        (int, int) OnMap(Position at) => (Math.Clamp(at.RawX, 0, Width * Unit), Math.Clamp(at.RawY, 0, Height * Unit));
+        static (int, int) Around(int centre) => (centre - MotionEffects.HalfWidth, centre + MotionEffects.HalfWidth);
     }
 
     /// <summary>Mixes the tiles into a motion's fingerprint.</summary>
@@ -110,13 +148,15 @@ public sealed class TileMap
     /// <param name="distance">Negative for left and up.</param>
     /// <param name="isVertical">Whether the axis of movement is y.</param>
     /// <param name="landsOnPlatforms">Whether platforms stop it.</param>
+    /// <param name="isDoorOpen">Replaces <see cref="IsOpen"/>, outside of a step.</param>
     internal int Sweep(
         in StepContext step,
         (int Start, int End) along,
         (int Start, int End) across,
         int distance,
         bool isVertical,
-        bool landsOnPlatforms = false
+        bool landsOnPlatforms = false,
+        Func<int, int, bool>? isDoorOpen = null
     )
     {
         var (direction, edge) = distance > 0 ? (1, along.End - 1) : (-1, along.Start);
@@ -129,7 +169,7 @@ public sealed class TileMap
                 var isSolid = this[x, y] switch
                 {
                     '#' => true,
-                    '+' => IsOpen is null || !IsOpen(step, x, y),
+                    '+' => (isDoorOpen?.Invoke(x, y) ?? IsOpen?.Invoke(step, x, y)) != true,
                     '-' => landsOnPlatforms,
                     _ => false,
                 };

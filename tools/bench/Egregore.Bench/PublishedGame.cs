@@ -30,7 +30,7 @@ internal sealed class PublishedGame : IDisposable
             await using var publish = ChildProcess.Start(
                 "dotnet",
                 ["publish", "-o", made.Published, "-p:RestoreAdditionalProjectSources=" + packages],
-                Path.Combine(made._folder.FullName, "content"),
+                Path.Combine(made._folder.FullName, "content", "coinrush"),
                 // Another build of the packages may be in the common folder under the same version.
                 ("NUGET_PACKAGES", Path.Combine(made._folder.FullName, "packages")),
                 // No process stays behind that would keep the output open.

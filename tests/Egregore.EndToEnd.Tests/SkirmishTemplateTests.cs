@@ -1,0 +1,72 @@
+using Microsoft.Playwright;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>The shooter template, created and built from the packages alone.</summary>
+[Collection(nameof(Alone))]
+[Trait("Suite", "Full")]
+public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+{
+    private const string World = $"(await {CoinRushPlayer.World})";
+
+    [Fact]
+    public async Task A_maker_creates_a_shooter_and_two_players_fight_with_mouse_and_touch()
+    {
+        using var maker = new Maker();
+        await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
+        await maker.RunAsync("new", "egregore-skirmish", "-n", "MyGame");
+        Assert.Contains("data/", await File.ReadAllLinesAsync(Path.Combine(maker.Game, ".gitignore")));
+        Assert.All(Directory.GetFiles(maker.Game, "*", SearchOption.AllDirectories), file =>
+            Assert.DoesNotContain("Skirmish", file + File.ReadAllText(file), StringComparison.OrdinalIgnoreCase)
+        );
+        await maker.RunAsync("build", "MyGame", "-warnaserror");
+        using var server = maker.Start("run", "--no-build", "--", "--url", maker.Address);
+        await server.SaysAsync("Open it in two windows");
+
+        await using var ada = await EnterAsync(maker.Address, "Ada", isPhone: false);
+        await using var bob = await EnterAsync(maker.Address, "Bob", isPhone: true);
+        await ada.UntilAsync($"{World}.bodies.size > 0");
+        await bob.Page.EvaluateAsync(
+            $$"""
+            async () => {
+              const world = {{World}};
+              window.shooters = new Set();
+              world.onShot(({ seat }) => shooters.add(world.nameOf(world.fighters.get(seat)?.player ?? '')));
+              world.onHit(() => (window.hasHit = true));
+            }
+            """
+        );
+
+        // Ada walks up and shoots with the mouse. Bob shoots with his right thumb.
+        await ada.Page.Keyboard.DownAsync("w");
+        await bob.UntilAsync($"{World}.players.some((p) => p.name === 'Ada' && p.y < 9)");
+        await ada.Page.Keyboard.UpAsync("w");
+        await ada.Page.Mouse.MoveAsync(900, 300);
+        await ada.Page.Mouse.DownAsync();
+        var screen = await bob.Page.Context.NewCDPSessionAsync(bob.Page);
+        await screen.SendAsync(
+            "Input.dispatchTouchEvent",
+            new() { ["type"] = "touchStart", ["touchPoints"] = new[] { new { x = 280, y = 560 } } }
+        );
+        await bob.UntilAsync("shooters.has('Ada') && shooters.has('Bob') && window.hasHit");
+        await ada.PictureAsync("skirmish-Ada-fight");
+        await bob.PictureAsync("skirmish-Bob-fight");
+
+        await ada.Page.Keyboard.DownAsync("Tab");
+        await Assertions.Expect(ada.Page.Locator("#scores")).ToContainTextAsync("Bob");
+        await ada.PictureAsync("skirmish-Ada-scores");
+        Assert.All([ada, bob], player => Assert.Empty(player.Errors));
+    }
+
+    private async Task<Player> EnterAsync(string address, string name, bool isPhone)
+    {
+        var player = await browser.VisitAsync(address, isPhone: isPhone);
+        if (!isPhone)
+            await player.Page.SetViewportSizeAsync(1280, 720);
+        await player.Page.FillAsync("#name", name);
+        await player.Page.ClickAsync("#start button");
+        await player.UntilAsync("/Shoot the (red|blue) team/.test(document.querySelector('#banner').innerText)");
+        await player.PictureAsync($"skirmish-{name}-briefing");
+        return player;
+    }
+}
