@@ -4,6 +4,19 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPE
 say() { printf '\033[1m%s\033[0m\n' "$*" >&2; }
 die() { printf 'error: %s\n' "$*" >&2; exit 1; }
 
+# Runtime settings for processes that live for seconds on busy cores: the compiler, MSBuild and the gate's tests. With
+# .NET's defaults, they spend a third to half of their CPU time on optimizing code that is hardly used again, on garbage
+# collection and on spinning. Servers and whatever measures speed must keep the defaults.
+short_lived=(
+  DOTNET_TieredPGO=0
+  DOTNET_TC_CallCountThreshold=0x400
+  DOTNET_EnableWriteXorExecute=0
+  DOTNET_gcServer=0
+  DOTNET_gcConcurrent=0
+  DOTNET_GCgen0size=0x4000000
+  DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+)
+
 need_sdk() {
   command -v dotnet >/dev/null || die "the .NET 10 SDK is not on PATH; install it from https://dotnet.microsoft.com and run this again"
   command -v npm >/dev/null || die "Node (20 or later) with npm is not on PATH; install it from https://nodejs.org and run this again"
