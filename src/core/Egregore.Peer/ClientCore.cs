@@ -460,7 +460,7 @@ public sealed class ClientCore
         if (welcome.State.Length == Rules.StateSizeBytes)
         {
             Stats.Corrections += Player.Reconcile(welcome.StateTick, welcome.State.Span) ? 1 : 0;
-            Inputs.OnWelcome(welcome.StateTick);
+            Inputs.OnWelcome(welcome.StateTick, new MotionClock(Rules.TickRateHz).TickAt((long)welcome.Time));
         }
 
         Interest.OnWelcome(NowMs);

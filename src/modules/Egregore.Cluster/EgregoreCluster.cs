@@ -83,6 +83,7 @@ public static class EgregoreCluster
         services.AddSingleton(options);
         services.AddSingleton(_ => data);
         services.AddSingleton<INodes, ClusterNodes>();
+        services.AddSingleton<EndedNodes>();
         services.AddSingleton<SharedRooms>();
         services.AddSingleton<NewRooms>();
         services.AddSingleton<SchemaCheck>();

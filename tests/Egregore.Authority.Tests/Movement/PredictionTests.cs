@@ -33,6 +33,27 @@ public sealed class PredictionTests
         Assert.Equal((0, 0), (ada.Corrections, bob.Corrections));
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(20)]
+    [InlineData(60)]
+    public void After_a_restart_the_call_of_a_player_at_rest_does_not_wait_for_its_idle_ticks(int rateHz)
+    {
+        var world = Yard.Start(() => new() { Moves = new() { TickRateHz = rateHz } });
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 6);
+        world.StopServer(kill: true);
+        world.AdvanceUntil(() => !ada.IsConnected);
+        // The inputs that answer the welcome are those of the last frame: older than the input window.
+        (ada.Network, ada.FrameMs) = (new TestNetwork { LatencyMs = 100 }, 250);
+        var call = ada.BeginCall(Yard.Calls.Mark());
+        world.StartServer();
+        world.AdvanceUntil(() => ada.IsConnected);
+        var resumedMs = world.NowMs;
+        call.Wait();
+        Assert.InRange(world.NowMs - resumedMs, 200, 1_000);
+    }
+
     [Fact]
     public void Inputs_go_in_batches_only_while_a_neighbour_confirms_them_and_no_rule_needs_them()
     {

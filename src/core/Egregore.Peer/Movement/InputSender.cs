@@ -20,6 +20,7 @@ internal sealed class InputSender(ClientCore client)
     // Later ticks have to be sent.
     private long _doneTick;
     private long _sentTick;
+    private long _catchUpTick;
     private bool _mayBatch;
     private long _second;
 
@@ -29,8 +30,10 @@ internal sealed class InputSender(ClientCore client)
     /// <summary>The server needs the inputs after this tick.</summary>
     public void Restart(long tick) => _doneTick = _sentTick = tick;
 
-    public void OnWelcome(long stateTick)
+    public void OnWelcome(long stateTick, long welcomeTick)
     {
+        // After an outage or a handoff, calls wait for the inputs up to the server's present, idle ones included.
+        _catchUpTick = stateTick < welcomeTick ? welcomeTick + 2 : 0;
         _mayBatch = false;
         Restart(stateTick);
         Flush();
@@ -48,7 +51,7 @@ internal sealed class InputSender(ClientCore client)
     public void OnTick(bool isIdle)
     {
         var (player, rules) = (client.Player, client.Rules);
-        if (isIdle && _doneTick == player.Tick - 1)
+        if (isIdle && _doneTick == player.Tick - 1 && _sentTick >= _catchUpTick)
             _doneTick++;
         if (!_mayBatch)
             return;

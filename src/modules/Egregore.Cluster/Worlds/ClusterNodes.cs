@@ -17,6 +17,7 @@ namespace Egregore.Cluster.Worlds;
 internal sealed class ClusterNodes(
     IGrainFactory grains,
     IClusterMembershipService membership,
+    EndedNodes ended,
     NpgsqlDataSource data,
     NewRooms rooms,
     ServerOptions server,
@@ -114,7 +115,13 @@ internal sealed class ClusterNodes(
         {
             try
             {
-                return await ask().WaitAsync(TimeSpan.FromMilliseconds(options.CallMs), cancel);
+                var answer = ask().WaitAsync(TimeSpan.FromMilliseconds(options.CallMs), cancel);
+                await ((Task)answer)
+                    .WaitAsync(TimeSpan.FromMilliseconds(RetryMs), cancel)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (!answer.IsCompletedSuccessfully)
+                    ended.Look();
+                return await answer;
             }
             // Whatever went wrong on the way to another node or on it, the next attempt may find it well again.
 #pragma warning disable CA1031
