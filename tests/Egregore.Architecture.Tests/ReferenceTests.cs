@@ -163,6 +163,14 @@ public sealed class ReferenceTests
             "Egregore.Physics",
             "Egregore.Voxels",
         ],
+        ["Egregore.Bench.Fight"] =
+        [
+            "Egregore.Generator",
+            "Egregore.Wire",
+            "Egregore.World",
+            "Egregore",
+            "Egregore.Voxels",
+        ],
         ["Egregore.Bench.Tab"] =
         [
             "Egregore.Generator",
@@ -174,6 +182,7 @@ public sealed class ReferenceTests
         ],
         ["Egregore.Bench"] =
         [
+            "Egregore.Bench.Fight",
             "Egregore.Bench.Tab",
             "Egregore",
             "Egregore.Client",

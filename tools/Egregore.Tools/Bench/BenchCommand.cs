@@ -19,6 +19,10 @@ internal sealed class BenchCommand : Command
         DefaultValueFactory = _ => 3,
     };
 
+    private readonly Option<RoomPart?> _part = new("--part")
+    {
+        Description = "room: only the lines room.hybrid_* or room.fight_cpu",
+    };
     private readonly Option<string?> _ratings = new("--ratings")
     {
         Description = "preferences: a file of ratings, as MovieLens 100k has in u.data",
@@ -34,6 +38,7 @@ internal sealed class BenchCommand : Command
         Add(_area);
         Add(_json);
         Add(_repeats);
+        Add(_part);
         Add(_ratings);
         Add(_folds);
         SetAction(RunAsync);
@@ -50,6 +55,7 @@ internal sealed class BenchCommand : Command
             var context = new BenchContext(BenchContext.FindPeers(AppContext.BaseDirectory), Console.Error.WriteLine)
             {
                 Repeats = Math.Clamp(result.GetValue(_repeats), 1, 100),
+                RoomPart = result.GetValue(_part),
                 RatingsFile = result.GetValue(_ratings),
                 FoldsDirectory = result.GetValue(_folds),
             };

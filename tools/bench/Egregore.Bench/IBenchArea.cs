@@ -30,6 +30,9 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
     /// <summary>How often a measure is repeated; the median counts.</summary>
     public int Repeats { get; init; } = 3;
 
+    /// <summary>The one part of the area <c>room</c> to run; null: all.</summary>
+    public RoomPart? RoomPart { get; init; }
+
     /// <summary>A file of ratings, as MovieLens writes <c>u.data</c>; null: none.</summary>
     public string? RatingsFile { get; init; }
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Egregore.Bench.Fight;
 
 namespace Egregore.Bench;
 
@@ -12,22 +13,27 @@ namespace Egregore.Bench;
 /// by attention. On a busy machine both sides fall behind their 20 Hz, colyseus by leaving patches out: cost is taken
 /// for each message that reached a client, and given for the full rate. Bytes are those of messages, without WebSocket
 /// and TCP framing, on both sides. <c>room.hybrid_cpu</c> is the same load where peers exchange movement among
-/// themselves.
+/// themselves, and <c>room.fight_cpu</c> the same comparison while everybody shoots (<see cref="Firefight"/>).
 /// </summary>
 public sealed class RoomArea : IBenchArea
 {
     private const int Clients = 200;
     private const int RateHz = 20;
     private const int SightBlocks = 64;
-    private const int SideBlocks = 250;
+    private const int SideBlocks = Firefight.SideBlocks;
     private const int SmallCrowd = 21;
     private const int SmallSideBlocks = 40;
 
     // From the spawn to the farthest home it is 180 blocks: half a minute's run, and trees and lakes on the way.
     private const int SpreadSeconds = 60;
     private const int SmallSpreadSeconds = 10;
+
+    // Fighters spawn at home, and only need their links and a server that has compiled its code.
+    private const int FightSpreadSeconds = 20;
     private const int WindowSeconds = 10;
     private const int WarmSeconds = 10;
+
+    private const string ServerPeer = "the same under server authority";
 
     private const string Transport =
         "Colyseus on its ws transport without compression, a StateView for each client. Its uWebSockets "
@@ -36,6 +42,19 @@ public sealed class RoomArea : IBenchArea
         + "ws throughout. A profile gave ws and Node's sockets about a third of Colyseus' CPU: more it cannot save";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    private static readonly Load Crowd = new(Clients, SpreadSeconds, [], ["--walk-only", "--side", $"{SideBlocks}"]);
+    private static readonly Load Few = new(
+        SmallCrowd,
+        SmallSpreadSeconds,
+        [],
+        ["--walk-only", "--side", $"{SmallSideBlocks}"]
+    );
+    private static readonly string FightGame = typeof(Firefight).Assembly.Location;
+    private static readonly Load Fighters = new(Clients, FightSpreadSeconds, [FightGame], ["--game", FightGame]);
+
+    /// <summary>Bots, their time before the first window, and arguments for <c>serve</c> and <c>bots</c>.</summary>
+    private sealed record Load(int Count, int SpreadSeconds, string[] Serve, string[] Bots);
 
     private sealed record BotsLine(
         int Live,
@@ -68,7 +87,7 @@ public sealed class RoomArea : IBenchArea
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("CPU and bytes of a server with 200 walking players, beside Colyseus", "Node, Linux", Seconds: 660);
+        new("CPU and bytes of a server with 200 players, beside Colyseus", "Node, Linux", Seconds: 780);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -76,9 +95,39 @@ public sealed class RoomArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
+        var server = new List<Window>();
+        if (context.RoomPart is null)
+        {
+            await foreach (var measure in BesideColyseusAsync(context, server, cancellation).ConfigureAwait(false))
+                yield return measure;
+        }
+
+        if (context.RoomPart is RoomPart.Hybrid)
+            server = await OursAsync(context, "server", Crowd, cancellation).ConfigureAwait(false);
+        if (context.RoomPart is not RoomPart.Fight)
+        {
+            var hybrid = await OursAsync(context, "hybrid", Crowd, cancellation).ConfigureAwait(false);
+            foreach (var measure in Savings(hybrid, server))
+                yield return measure;
+        }
+
+        if (context.RoomPart is not RoomPart.Hybrid)
+        {
+            server = await OursAsync(context, "server", Fighters, cancellation).ConfigureAwait(false);
+            var hybrid = await OursAsync(context, "hybrid", Fighters, cancellation).ConfigureAwait(false);
+            yield return SavedCpu("room.fight_cpu", hybrid, server, "that shoot twice a second");
+        }
+    }
+
+    /// <summary>Adds the windows of the server with rates by attention to <paramref name="attention"/>.</summary>
+    private static async IAsyncEnumerable<Measure> BesideColyseusAsync(
+        BenchContext context,
+        List<Window> attention,
+        [EnumeratorCancellation] CancellationToken cancellation
+    )
+    {
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
-        var small = await OursAsync(context, "server", [], SmallCrowd, SmallSideBlocks, cancellation)
-            .ConfigureAwait(false);
+        var small = await OursAsync(context, "server", Few, cancellation).ConfigureAwait(false);
         yield return Measure.Alone(
             "room.client_bytes",
             "bytes/s",
@@ -86,11 +135,11 @@ public sealed class RoomArea : IBenchArea
             $"down to a client with {Others(small):0.0} others around, all of them walking, "
                 + $"{Median(small).Messages / SmallCrowd:0} messages/s"
         );
-        var ours = await OursAsync(context, "server", ["--full-rate"], Clients, SideBlocks, cancellation)
+        var ours = await OursAsync(context, "server", Crowd with { Serve = ["--full-rate"] }, cancellation)
             .ConfigureAwait(false);
         // Colyseus before and after the next of ours, so that a machine that grows busier or slower shows.
         var peer = await ColyseusAsync(context, Others(ours), cancellation).ConfigureAwait(false);
-        var attention = await OursAsync(context, "server", [], Clients, SideBlocks, cancellation).ConfigureAwait(false);
+        attention.AddRange(await OursAsync(context, "server", Crowd, cancellation).ConfigureAwait(false));
         peer.AddRange(await ColyseusAsync(context, Others(ours), cancellation).ConfigureAwait(false));
         var name = NodePeers.Named(context, "@colyseus/core");
 
@@ -102,31 +151,28 @@ public sealed class RoomArea : IBenchArea
             + "at the full rate";
         yield return Cpu("room.attention_cpu", attention, name, peer, Policy);
         yield return Bytes("room.attention_bytes", attention, name, peer, Policy);
-        var hybrid = await OursAsync(context, "hybrid", [], Clients, SideBlocks, cancellation).ConfigureAwait(false);
-        foreach (var measure in Savings(hybrid, attention))
-            yield return measure;
     }
+
+    private static Measure SavedCpu(string name, List<Window> ours, List<Window> server, string doing) =>
+        Measure.LessIsBetter(
+            name,
+            "CPU s/s",
+            Figure.Of(ours.Select(window => window.Cpu)),
+            ServerPeer,
+            Figure.Of(server.Select(window => window.Cpu)),
+            $"{Clients} bots {doing}, with direct links; others in view {Others(ours):0.0} and {Others(server):0.0}; "
+                + $"clients' process {Median(ours).ClientsCpu:0.00} and {Median(server).ClientsCpu:0.00} CPU s/s"
+        );
 
     /// <summary>What the server saves where peers carry the crowd, beside the same load without them.</summary>
     private static IEnumerable<Measure> Savings(List<Window> ours, List<Window> server)
     {
-        const string Peer = "the same under server authority";
-        var note =
-            $"{Clients} bots with direct links, {Others(ours):0.0} others in view; clients' process "
-            + $"{Median(ours).ClientsCpu:0.00} CPU s/s";
-        yield return Measure.LessIsBetter(
-            "room.hybrid_cpu",
-            "CPU s/s",
-            Figure.Of(ours.Select(window => window.Cpu)),
-            Peer,
-            Figure.Of(server.Select(window => window.Cpu)),
-            note
-        );
+        yield return SavedCpu("room.hybrid_cpu", ours, server, "that walk");
         yield return Measure.LessIsBetter(
             "room.hybrid_bytes",
             "bytes/s",
             Figure.Of(ours.Select(window => window.Bytes)),
-            Peer,
+            ServerPeer,
             Figure.Of(server.Select(window => window.Bytes)),
             "down to all clients"
         );
@@ -134,7 +180,7 @@ public sealed class RoomArea : IBenchArea
             "room.hybrid_players",
             "players",
             Figure.Of(ours.Select(window => Clients / window.Cpu)),
-            Peer,
+            ServerPeer,
             Figure.Of(server.Select(window => Clients / window.Cpu)),
             $"that one core would carry if each costs as much as one of {Clients}; not tried"
         );
@@ -192,28 +238,19 @@ public sealed class RoomArea : IBenchArea
     private static async Task<List<Window>> OursAsync(
         BenchContext context,
         string authority,
-        string[] more,
-        int clients,
-        int side,
+        Load load,
         CancellationToken cancellation
     )
     {
+        var clients = load.Count;
         await using var server = await ServedGame
-            .StartAsync(cancellation, ["--authority", authority, "--sessions", "1024", .. more])
+            .StartAsync(cancellation, [.. load.Serve, "--authority", authority, "--sessions", "1024"])
             .ConfigureAwait(false);
-        await using var bots = ChildProcess.StartCli(
-            "bots",
-            server.Url,
-            "--count",
-            $"{clients}",
-            "--walk-only",
-            "--side",
-            $"{side}",
-            "--json"
-        );
+        string[] arguments = ["bots", server.Url, "--count", $"{clients}", "--json", .. load.Bots];
+        await using var bots = ChildProcess.StartCli(arguments);
         var line = await BotsAsync(bots, cancellation).ConfigureAwait(false);
-        context.Log($"room, {authority}: {line.Live} bots joined; they walk home ...");
-        for (var second = 0; second < (clients == Clients ? SpreadSeconds : SmallSpreadSeconds); second++)
+        context.Log($"room, {authority}: {line.Live} bots joined; they spread and link ...");
+        for (var second = 0; second < load.SpreadSeconds; second++)
             line = await BotsAsync(bots, cancellation).ConfigureAwait(false);
         if (line.Live < clients)
         {
