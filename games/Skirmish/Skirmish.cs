@@ -110,6 +110,10 @@ public sealed partial class Skirmish : Game
         int? HitBy = null
     );
 
+    /// <summary>When a player who has left would have respawned.</summary>
+    [Table(Durable = false, Private = true)]
+    private partial record Grave([Key] PeerId Player, long UntilMs);
+
     /// <summary>The kills that win a round. Default 20.</summary>
     public int KillsToWin { get; init; } = 20;
 
@@ -137,6 +141,13 @@ public sealed partial class Skirmish : Game
             throw ctx.Reject("The arena is full. Add ?room=NAME to the address to open another one.");
         Members.Put(new Member(ctx.Sender, seat));
         Seat(ctx, seat, ctx.Sender);
+        // Leaving and joining again must not be faster than respawning.
+        if (Graves.Find(ctx.Sender) is { } grave && grave.UntilMs > ctx.WorldTimeMs)
+        {
+            var waitMs = (ushort)(grave.UntilMs - ctx.WorldTimeMs);
+            Fighters.Put(Fighters.Find(seat)! with { Health = 0, RespawnAtMs = grave.UntilMs });
+            ctx.Change<TopDownState>(ctx.Sender, state => state with { StunMs = waitMs });
+        }
     }
 
     protected override void OnLeave(ReducerContext ctx)
@@ -145,6 +156,9 @@ public sealed partial class Skirmish : Game
             return;
         Members.Delete(ctx.Sender);
         Forfeit(ctx, Fighters.Find(member.Seat));
+        foreach (var grave in Graves.Rows.Where(grave => grave.UntilMs <= ctx.WorldTimeMs))
+            Graves.Delete(grave.Player);
+        Graves.Put(new Grave(ctx.Sender, Fighters.Find(member.Seat)?.RespawnAtMs ?? 0));
         Seat(ctx, member.Seat, default);
     }
 

@@ -146,6 +146,9 @@ public sealed class ReferenceTests
         ],
         ["Egregore.Simulation"] =
         [
+            "CoinRush",
+            "Skirmish",
+            "VoxelArena",
             "Egregore",
             "Egregore.Generator",
             "Egregore.Authority",

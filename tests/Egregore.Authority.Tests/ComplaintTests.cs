@@ -40,9 +40,12 @@ public sealed class ComplaintTests
     public void The_nearest_players_get_the_allowance()
     {
         Start(allowance: 2);
-        _players[7].Walk(new(100));
-        _players[13].Walk(new(110));
-        _eve.Walk(new(200));
+        foreach (var (player, step) in new[] { (_players[7], 100), (_players[13], 110), (_eve, 200) })
+        {
+            player.Walk(new((short)step));
+            player.Walk(default);
+        }
+
         PlaySecond();
         Complain(Kind.MissingPlayers);
         PlaySecond();

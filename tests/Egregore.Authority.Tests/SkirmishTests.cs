@@ -1,4 +1,5 @@
 using Egregore.Testing;
+using Egregore.Wire;
 using Egregore.World;
 using static Skirmish;
 
@@ -120,14 +121,32 @@ public sealed class SkirmishTests
     }
 
     [Fact]
-    public void A_wounded_player_who_rejoins_at_once_gives_its_attacker_the_kill()
+    public void A_wounded_player_who_rejoins_at_once_gives_its_attacker_the_kill_and_waits_to_respawn()
     {
         Duel("b...r");
         _ada.Call(Calls.Shoot(Right));
 
         var again = _bob.Reload();
 
-        Assert.Equal((100, 1, 1), (Of(again).Health, Of(_ada).Kills, _world.Rows<Round>()[0].Blue));
+        _world.Advance(seconds: 2);
+        Assert.Equal((0, 1, 1), (Of(again).Health, Of(_ada).Kills, _world.Rows<Round>()[0].Blue));
+        _world.Advance(seconds: 1);
+        Assert.Equal(100, Of(again).Health);
+    }
+
+    [Fact]
+    public void The_rows_of_bots_do_not_crowd_out_the_snapshots_of_players()
+    {
+        _world = new TestWorld(
+            () => new Skirmish(),
+            options: new() { Server = new() { Authority = AuthorityMode.Server } }
+        );
+        (_ada, _bob) = (_world.Join("Ada"), _world.Join("Bob"));
+        _world.Advance(seconds: 2);
+        _ada.Move(new TopDownInput(0, -127));
+        _world.Advance(seconds: 1);
+
+        Assert.InRange(_bob.Draws(_ada)!.Value.Y, 8, 8.5);
     }
 
     [Fact]

@@ -13,7 +13,13 @@ public sealed class TickRateTests
         var time = new FastClock();
         await using var server = await GameServer.StartAsync(
             () => new Walk60(),
-            options => options with { Authority = AuthorityMode.Server },
+            // Each jump of the clock makes inputs late by its length.
+            options =>
+                options with
+                {
+                    Authority = AuthorityMode.Server,
+                    Movement = new() { InputWindowMs = 1_000 },
+                },
             time
         );
         await using var ada = await server.JoinAsync("Ada", new() { Direct = false });

@@ -40,6 +40,27 @@ public sealed class GossipTests
         Assert.Equal(2, b.Node.Stats.GossipCopies);
     }
 
+    [Theory]
+    [InlineData(10, false)]
+    [InlineData(1_000, true)]
+    public void A_request_for_pushes_that_its_cancellation_has_overtaken_is_ignored(int laterMs, bool pushes)
+    {
+        var mesh = new Mesh();
+        var (a, b, c) = (mesh.Add(1), mesh.Add(2), mesh.Add(3));
+        mesh.Link(a, b);
+        mesh.Link(b, c);
+        mesh.Run(500);
+        a.Node.Publish(1, Body, mesh.NowMs);
+
+        var nowMs = mesh.NowMs + laterMs;
+        b.Node.Receive(c.Id, Wired.Envelope(Kind.Heartbeat, new Heartbeat().ToArray(), sequence: 901), mesh.NowMs);
+        // A second later, the lower number is that of a peer who has restarted.
+        b.Node.Receive(c.Id, Wired.Envelope(Kind.Heartbeat, new Heartbeat { Flags = 1 }.ToArray(), 900), nowMs);
+        b.Node.Receive(a.Id, Assert.Single(a.Of(Kind.Gossip)), nowMs);
+
+        Assert.Equal(pushes ? 1 : 0, b.Of(Kind.Gossip, c.Id).Count);
+    }
+
     [Fact]
     public void The_cache_of_seen_ids_keeps_its_bound()
     {

@@ -125,7 +125,7 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void Whoever_was_too_fast_is_seen_again_once_they_keep_time()
+    public void A_player_who_was_too_fast_is_accepted_again_once_it_keeps_time()
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
@@ -153,9 +153,11 @@ public sealed class ClientCoreTests
         var state = new byte[MoveState.SizeBytes];
         walker.State.Write(state);
         var envelope = new byte[EnvelopeCodec.SizeMax(state.Length)];
-        var length = EnvelopeCodec.Write(envelope, Kind.Motion, seen.Track.NewestTick + 1, state);
-        bob.ClientCore.ReceiveLink(ada.Id, envelope.AsSpan(0, length), seen.Track.NewestAtMs + 49);
+        var length = EnvelopeCodec.Write(envelope, Kind.Motion, seen.HeardTick + 1, state);
+        bob.ClientCore.ReceiveLink(ada.Id, envelope.AsSpan(0, length), seen.LastAcceptedMs + 49);
         Assert.Equal(accepted + 1, seen.Accepted);
+        // Its ticks are still seconds ahead of the clock, so they are not drawn.
+        Assert.True(seen.Track.NewestTick < seen.HeardTick - 20);
     }
 
     [Fact]
@@ -454,7 +456,7 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void Whoever_says_goodbye_is_gone_at_once_and_may_come_back()
+    public void A_player_who_says_goodbye_is_gone_with_the_servers_next_tick_and_may_come_back()
     {
         var arena = new Arena();
         var (ada, bob) = Linked(arena);
@@ -463,8 +465,9 @@ public sealed class ClientCoreTests
         arena.Run(3_000, walker.Step);
         ada.ClientCore.Leave(arena.NowMs);
         Assert.Equal((uint)ada.ClientCore.Player.Tick, ada.InputsSent[^1].Tick);
+        ada.Client.Flush();
         ada.Client.IsOffline = true;
-        arena.Run(50);
+        arena.Run(100);
         Assert.Empty(bob.ClientCore.Neighbours);
 
         arena.Join(ada);

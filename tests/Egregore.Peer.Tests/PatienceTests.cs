@@ -11,7 +11,7 @@ public sealed class PatienceTests
         var arena = new Arena();
         var ada = arena.Add("Ada");
         ada.ClientCore.TruthOpened("ticket", ada.NowMs);
-        arena.Run(4_900);
+        arena.Run(6_400);
         Assert.False(ada.ClientCore.IsTruthSilent);
         arena.Run(100);
         Assert.True(ada.ClientCore.IsTruthSilent);

@@ -43,7 +43,14 @@ public sealed class GameFilesTests
         Assert.Equal(2, motion.GetProperty("inputBytes").GetInt32());
         Assert.Equal(16, motion.GetProperty("stateBytes").GetInt32());
         Assert.Equal(
-            ["X int 0", "Y int 4", "PushX short 8", "PushY short 10", "StunMs ushort 12", "BoostPercent short 14"],
+            [
+                "RawX int 0",
+                "RawY int 4",
+                "RawPushX short 8",
+                "RawPushY short 10",
+                "StunMs ushort 12",
+                "BoostPercent short 14",
+            ],
             motion
                 .GetProperty("state")
                 .EnumerateArray()

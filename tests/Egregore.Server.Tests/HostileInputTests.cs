@@ -251,7 +251,9 @@ public sealed class HostileInputTests
         {
             Assert.InRange(i, 1u, 1_000u);
             await neighbour.SendAsync(Kind.Gossip, gossip, victim.Key.Id);
-            await neighbour.PingAsync(i, before => refusal = before.As<Refusal>());
+            await neighbour.PingAsync(i, before =>
+                refusal ??= before.Kind == Kind.Refusal ? before.As<Refusal>() : null
+            );
         }
 
         Assert.Equal((RefusalCode.Overloaded, victim.Key.Id), (refusal.Code, refusal.Target));

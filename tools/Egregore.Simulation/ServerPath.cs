@@ -17,8 +17,8 @@ internal sealed class ServerPath(TestWorld world, IMotion rules)
     private PlayerMotion? _motion;
     private long _tick;
 
-    /// <summary>Called with the start and the end of each step.</summary>
-    public Action<Position, Position>? Stepped { get; set; }
+    /// <summary>Called with the start and the end of each step, and the time at which it was due.</summary>
+    public Action<PeerId, Position, Position, long>? Stepped { get; set; }
 
     /// <summary>Steps that do not follow from their input, or that are ahead of the server's clock.</summary>
     public int IllegalSteps { get; private set; }
@@ -86,7 +86,7 @@ internal sealed class ServerPath(TestWorld world, IMotion rules)
             var before = motion.StateAt(_tick);
             var after = motion.StateAt(_tick + 1);
             var (from, to) = (rules.Position(before), rules.Position(after));
-            if (from == to)
+            if (from == to || _tick + 1 == motion.TeleportTick)
                 continue;
             var step = new StepContext(world.World(null).Truth.Db, player, _clock.TimeOf(_tick + 1));
             rules.Step(before, after[^rules.InputSizeBytes..], step, _expected);
@@ -98,7 +98,7 @@ internal sealed class ServerPath(TestWorld world, IMotion rules)
                     IllegalSteps++;
             }
 
-            Stepped?.Invoke(from, to);
+            Stepped?.Invoke(player, from, to, _clock.TimeOf(_tick + 1) + motion.Delay.Ms);
         }
 
         while (_samples.TryPeek(out var sample) && sample.Tick <= motion.Tick)

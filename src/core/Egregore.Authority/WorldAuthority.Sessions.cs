@@ -47,6 +47,8 @@ internal sealed partial class WorldAuthority
         var opening = _truth.Open(greeting.Peer, hello.Session, hello.LastTransaction, now);
         if (opening.Code != RefusalCode.None)
         {
+            if (old is not null)
+                _crowd?.Hide(old);
             _truth.States.Remove(greeting.Peer);
             if (old is not null && _truth.PeerOf(old.Id) is null)
                 End(old);
@@ -61,7 +63,11 @@ internal sealed partial class WorldAuthority
         if (session is null || session.Id != opening.Session)
         {
             if (old is not null)
+            {
+                _crowd?.Hide(old);
                 End(old);
+            }
+
             session = new Session(opening.Session, greeting.Peer, name, now) { Address = connection.Address };
             _sessions.Add(session);
             ServerMeter.SessionsOpened.Add(1);
@@ -102,7 +108,7 @@ internal sealed partial class WorldAuthority
     private void SendOn(Session session, Handoff next)
     {
         var connection = session.Connection;
-        Detach(session, NowMs);
+        Detach(session, NowMs, lingers: false);
         End(session);
         if (connection is not null)
             HandOff(connection, next);
@@ -226,11 +232,12 @@ internal sealed partial class WorldAuthority
 
     private void Detach(Connection connection)
     {
+        // A player whose connection has timed out has been standing there all along.
         if (connection.Session is { } session && session.Connection == connection)
-            Detach(session, NowMs);
+            Detach(session, NowMs, lingers: NowMs - connection.LastReceivedMs <= _options.IdleSeconds * 1000L);
     }
 
-    private void Detach(Session session, long nowMs)
+    private void Detach(Session session, long nowMs, bool lingers = true)
     {
         _crowd?.Simulation.Detach(session, nowMs);
         DropBacklog(session);
@@ -239,7 +246,10 @@ internal sealed partial class WorldAuthority
         session.Links = [];
         foreach (var module in _modules)
             module.PlayerLeft(session.Peer);
-        _crowd?.Leave(session);
+        if (lingers)
+            _crowd?.Linger(session, nowMs);
+        else
+            _crowd?.Leave(session);
         _truth.Disconnected(session.Id, nowMs);
     }
 
@@ -253,7 +263,7 @@ internal sealed partial class WorldAuthority
     private void EndNow(Session session, RefusalCode code, string text, CloseStatus status, long nowMs)
     {
         var connection = session.Connection;
-        Detach(session, nowMs);
+        Detach(session, nowMs, lingers: false);
         _truth.End(session.Id, nowMs);
         End(session);
         _seats?.Update(nowMs);
@@ -285,6 +295,7 @@ internal sealed partial class WorldAuthority
 
     private void End(Session session)
     {
+        _crowd?.Leave(session);
         session.IsOpen = false;
         _sessions.Remove(session);
     }

@@ -89,6 +89,9 @@ internal sealed class Link(PeerId peer, int slot, MeshOptions options, long nowM
     /// <summary>The peer asked us to push to it.</summary>
     public bool PushTo { get; set; }
 
+    /// <summary>The heartbeat from which the peer's flags were taken.</summary>
+    public (uint Sequence, long AtMs) NewestFlags { get; set; }
+
     public byte Flags => (byte)((PushedFrom ? FlagPush : 0) | (LongMine ? FlagLong : 0));
 
     // Heartbeat and clock.

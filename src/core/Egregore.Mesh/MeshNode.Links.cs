@@ -328,7 +328,7 @@ public sealed partial class MeshNode
         _context.Send(link, _context.Encode(Kind.Heartbeat, heartbeat), Reliability.Unreliable);
     }
 
-    private ReceiveResult ReceiveHeartbeat(Link link, ReadOnlySpan<byte> payload, long nowMs)
+    private ReceiveResult ReceiveHeartbeat(Link link, uint sequence, ReadOnlySpan<byte> payload, long nowMs)
     {
         if (HeartbeatView.TryRead(payload, out var view) != VerifyError.None)
             return ReceiveResult.Malformed;
@@ -336,8 +336,14 @@ public sealed partial class MeshNode
         link.Member.HasPosition = true;
         link.Member.DirectLinks = view.Links;
         var wasLong = link.Long;
-        link.PushTo = (view.Flags & Link.FlagPush) != 0;
-        link.LongTheirs = (view.Flags & Link.FlagLong) != 0;
+        // Heartbeats overtake each other. A lower number after a longer time is that of a peer who has restarted.
+        if ((int)(sequence - link.NewestFlags.Sequence) >= 0 || nowMs - link.NewestFlags.AtMs > Options.PushLostMs)
+        {
+            link.NewestFlags = (sequence, nowMs);
+            link.PushTo = (view.Flags & Link.FlagPush) != 0;
+            link.LongTheirs = (view.Flags & Link.FlagLong) != 0;
+        }
+
         if (link.Long != wasLong)
             ChoosePushers(nowMs);
         if (view.ReplyTo == 0)

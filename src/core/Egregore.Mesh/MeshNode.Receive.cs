@@ -89,7 +89,7 @@ public sealed partial class MeshNode
             case Kind.GossipWant:
                 return _gossip.ReceiveWant(link, envelope.Payload, nowMs);
             case Kind.Heartbeat:
-                return ReceiveHeartbeat(link, envelope.Payload, nowMs);
+                return ReceiveHeartbeat(link, envelope.Header.Sequence, envelope.Payload, nowMs);
             case Kind.StateSync:
                 return _state.Receive(link, envelope.Payload, nowMs);
             case Kind.PeerJoin:

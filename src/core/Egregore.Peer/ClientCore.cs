@@ -23,6 +23,9 @@ public sealed class ClientCore
     /// <summary>The gossip topic of chat while the server is down. The body is the text in UTF-8.</summary>
     public const byte SayTopic = 1;
 
+    // An honest state leaves up to a frame after its tick.
+    private const int FrameMs = 17;
+
     private readonly MeshOutput _meshOutput;
     private readonly ServerMessages _serverMessages;
     private uint _request;
@@ -78,7 +81,9 @@ public sealed class ClientCore
         Modules = new ClientModules(this, seed);
         _serverMessages = new ServerMessages(this);
         _meshOutput = new MeshOutput(this);
-        Mesh = new MeshNode(Self, name, options.Mesh, seed, _meshOutput, nowMs);
+        // A shot counts only if its target was drawn from a recent state.
+        var focus = Math.Max(options.Mesh.MotionFocus, Rules.RewindMs > 0 ? ProtocolLimits.SeenPlayersMax : 0);
+        Mesh = new MeshNode(Self, name, options.Mesh with { MotionFocus = focus }, seed, _meshOutput, nowMs);
     }
 
     /// <summary>Raised when a session is live, new or resumed. Subscribe to rows here.</summary>
@@ -236,11 +241,11 @@ public sealed class ClientCore
             Receipts.Sample(nowMs);
         }
 
+        Interest.AskForMissingPlayers(nowMs);
         if (!isNewSecond)
             return;
         Interest.ForgetNeighbours(nowMs);
         Signalling.Sweep(nowMs);
-        Interest.AskForMissingPlayers(nowMs);
     }
 
     /// <summary>The socket to the server is open. Sends the hello, with the ticket.</summary>
@@ -330,7 +335,8 @@ public sealed class ClientCore
     internal double LagMs(Neighbour neighbour) =>
         neighbour.Path switch
         {
-            NeighbourPath.Direct => Math.Max(0, neighbour.DirectRttMs / 2),
+            // A player who holds its states back must not be drawn in the past.
+            NeighbourPath.Direct => Math.Max(Math.Max(0, neighbour.DirectRttMs / 2), neighbour.LeastLateMs - FrameMs),
             NeighbourPath.Relay or NeighbourPath.Truth => Math.Max(0, TruthRttMs),
             _ => 0,
         };

@@ -27,10 +27,10 @@ public sealed record ClientCoreOptions
     public int PingMs { get; init; } = 5_000;
 
     /// <summary>
-    /// Truth that has left a ping unanswered for so long hangs, and the host connects anew. Milliseconds, default
-    /// 5,000.
+    /// After a ping has gone unanswered for this many milliseconds, the host reconnects. Default 6,500: TCP may take
+    /// 6.2 s to get over a stall of five.
     /// </summary>
-    public int TruthSilenceMs { get; init; } = 5_000;
+    public int TruthSilenceMs { get; init; } = 6_500;
 
     /// <summary>
     /// After so long without a session, chat goes over the mesh, and the client links to players that the server has

@@ -34,7 +34,6 @@ public sealed class ServerClock(ClientCore core, int delayMs)
         _nowMs = nowMs;
         _isSet |= core.TruthLive;
         Follow(ref _offsetMs, core.TruthOffsetMs, stepMs);
-        // Until the first ping, the offset comes from the welcome, and already lags by its travel time.
         Follow(ref _smoothOffsetMs, core.TruthOffsetMs - (Math.Max(0, core.TruthRttMs) / 2) - delayMs, stepMs);
     }
 

@@ -48,6 +48,18 @@ public static class ProtocolLimits
     /// <summary>The value of <see cref="MotionReceipt.LateMs"/> for a position that other peers have relayed.</summary>
     public const short RelayedReceipt = short.MinValue;
 
+    /// <summary>The value of <see cref="MotionReceipt.LateMs"/> if the viewer has refused a state.</summary>
+    public const short RefusedReceipt = short.MaxValue;
+
+    /// <summary>
+    /// Clients make up for at most this delay of another player's states, in milliseconds. A player whose states take
+    /// longer is drawn in the past.
+    /// </summary>
+    public const int LeadMsMax = 100;
+
+    /// <summary>Within this many units, a player that the mesh does not deliver is replaced without delay.</summary>
+    public const int NearUnits = 20;
+
     /// <summary>Players whose drawn position a reducer call carries.</summary>
     public const int SeenPlayersMax = 16;
 

@@ -71,15 +71,14 @@ public sealed class PeerStates
         var near = new List<PeerId>();
         foreach ((var peer, var state) in _states)
         {
-            var position = PositionOf(state);
             var reach = (long)Rules.Reach(state) * Rules.TickRateHz * StaleSecondsMax;
-            if (position.IsWithinRaw(distance, middle))
-            {
-                near.Add(peer);
-            }
-            else if (position.IsWithinRaw((int)Math.Min(distance + reach, int.MaxValue), middle))
+            if (PositionOf(state).IsWithinRaw((int)Math.Min(distance + reach, int.MaxValue), middle))
             {
                 Simulation?.OnRead(peer);
+            }
+            if (PositionOf(state).IsWithinRaw(distance, middle))
+            {
+                near.Add(peer);
             }
         }
         near.Sort();

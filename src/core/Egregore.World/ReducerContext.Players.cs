@@ -31,11 +31,14 @@ public sealed partial class ReducerContext
     /// <summary>What the reducer has read, as <see cref="PeerStates.Load"/> takes it.</summary>
     internal ReadOnlySpan<byte> AskedStates => _asked.WrittenSpan;
 
-    /// <summary>A player's newest position on the server; null if the player is not connected.</summary>
+    /// <summary>
+    /// A player's newest position on the server. Null if the player is not in the world: it has left, or has been
+    /// disconnected for longer than the server's <c>Movement:LingerSeconds</c> (default 5).
+    /// </summary>
     public Position? PositionOf(PeerId player) =>
         State(player) is { IsEmpty: false } state ? _states.PositionOf(state) : null;
 
-    /// <summary>A player's newest motion state on the server; null if the player is not connected.</summary>
+    /// <summary>A player's newest motion state on the server; null if the player is not in the world.</summary>
     /// <typeparam name="TState">The state of the game's motion, such as <c>TopDownState</c>.</typeparam>
     /// <exception cref="ArgumentException">The game's motion has another type of state.</exception>
     public TState? State<TState>(PeerId player)
@@ -43,8 +46,8 @@ public sealed partial class ReducerContext
         State(player) is { IsEmpty: false } state ? MemoryMarshal.Read<TState>(state[..SizeOf<TState>()]) : null;
 
     /// <summary>
-    /// The bytes of a player's motion state; empty if the player is not connected. Reading more players' states than
-    /// the limit per transaction rejects the call.
+    /// The bytes of a player's motion state; empty if the player is not in the world. Reading more players' states
+    /// than the limit per transaction rejects the call.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ReadOnlySpan<byte> State(PeerId peer)
@@ -53,11 +56,10 @@ public sealed partial class ReducerContext
         {
             return move.State;
         }
-        var state = _states.Find(peer);
         AskedForStates = true;
         if (_askedPeers.Contains(peer))
         {
-            return state;
+            return _states.Find(peer);
         }
         if (_askedPeers.Count >= _statesMax)
         {
@@ -65,10 +67,11 @@ public sealed partial class ReducerContext
         }
         _askedPeers.Add(peer);
         // OnJoin places a player before it has moved, which needs none of its inputs.
-        if (Running != Db.Definition.OnConnect)
+        if (Running != Db.Definition.OnConnect || peer != Sender)
         {
             _states.Simulation?.OnRead(peer);
         }
+        var state = _states.Find(peer);
         PeerStates.Write(_asked, peer, state);
         return state;
     }
@@ -93,7 +96,7 @@ public sealed partial class ReducerContext
     /// it. The server bounds it by the delays that it has measured, and by the motion's <c>RewindMs</c>.
     /// </summary>
     /// <returns>
-    /// Null if the target is not connected. Its newest position in a prediction, and if the target was neither
+    /// Null if the target is not in the world. Its newest position in a prediction, and if the target was neither
     /// an argument of the call nor among the 16 players nearest to the sender.
     /// </returns>
     /// <exception cref="InvalidOperationException">The motion's <c>RewindMs</c> is 0.</exception>

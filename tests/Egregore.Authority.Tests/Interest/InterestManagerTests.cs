@@ -77,6 +77,15 @@ public sealed class InterestManagerTests
     }
 
     [Fact]
+    public void Snapshots_keep_a_quarter_of_the_budget_however_much_else_is_sent()
+    {
+        var crowd = new Crowd(new InterestOptions(), 21, radiusBlocks: 20) { OtherBytesPerTick = 1_000 };
+        crowd.Run(ticks: 40);
+        var bytes = crowd.Run(ticks: 400);
+        Assert.All(crowd.Handles, viewer => Assert.InRange(bytes[viewer] / 20.0, 900, 1_050));
+    }
+
+    [Fact]
     public void A_record_reads_back_where_it_was_from_any_cell_in_sight()
     {
         var options = new InterestOptions();

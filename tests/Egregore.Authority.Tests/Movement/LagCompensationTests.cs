@@ -57,7 +57,7 @@ public sealed class LagCompensationTests
     }
 
     [Theory]
-    [InlineData(-20, 0, 1.5, 2.1)]
+    [InlineData(-20, 0, 0.7, 1.2)]
     [InlineData(20, 0, 0, 0.8)]
     [InlineData(0, 5, 0, 0.4)]
     public void A_forged_view_is_clamped_to_the_path_of_the_target(int dx, int dy, double unitsMin, double unitsMax)

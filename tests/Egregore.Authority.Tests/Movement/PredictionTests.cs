@@ -99,10 +99,16 @@ public sealed class PredictionTests
 
     /// <summary>Mallory stands still on the mesh, and then tells the server that she has run for a second.</summary>
     [Theory]
-    [InlineData(1, 255, 1.2, 2.7)]
-    [InlineData(1, 1, 1.2, 2.7)]
+    [InlineData(0, 255, 0.7, 1.3)]
+    [InlineData(0.25, 255, 0.7, 1.5)]
+    [InlineData(0.25, 1, 0.7, 1.5)]
     [InlineData(1_000, 255, 7, 8.5)]
-    public void Rewriting_a_batch_gains_its_error_bound_at_most(int units, int ticksPerMessage, double min, double max)
+    public void Rewriting_a_batch_gains_its_error_bound_at_most(
+        double units,
+        int ticksPerMessage,
+        double min,
+        double max
+    )
     {
         var world = new TestWorld(
             () => new Yard { Spawn = Position.At(10, 50) },
@@ -122,6 +128,135 @@ public sealed class PredictionTests
 
         mallory.Call(Yard.Calls.Mark());
         Assert.InRange(world.LastNote().UnitsTo(Position.At(10, 50)), min, max);
+    }
+
+    /// <summary>Mallory runs, and then wishes that she had stopped a second ago.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Withholding_a_batch_does_not_undo_it(bool disconnects)
+    {
+        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) });
+        var (mallory, _) = (world.Join("Mallory"), world.Join("Bob"));
+        world.AdvanceUntil(() => world.Batches(mallory));
+        mallory.Move(Right);
+        world.Advance(seconds: 2.95 - (world.NowMs % 1_000 / 1_000.0));
+        var reached = mallory.Position;
+        mallory.IsOffline = disconnects;
+        mallory.Client.Filter = (to, message, send) =>
+        {
+            if (!to.IsNone)
+                send(message);
+        };
+
+        world.Advance(seconds: 4);
+        // Dead reckoning goes on until the batch is overdue, but not for ever.
+        Assert.InRange(world.OnServer(mallory).X - reached.X, -0.5, 12);
+    }
+
+    [Fact]
+    public void A_distant_player_is_not_delayed_by_the_rough_clock_of_its_first_moments()
+    {
+        var world = Yard.Start(() => new(), AuthorityMode.Server, new() { LatencyMs = 100 });
+        var ada = world.Join("Ada");
+        ada.Move(Right);
+        world.Advance(seconds: 2);
+        // Its frames are a tick apart, so an input may wait that long before it leaves.
+        Assert.InRange(world.World(null).Sessions.Find(ada.Id)!.Motion!.Delay.Ms, 100, 150);
+    }
+
+    [Fact]
+    public void A_page_with_four_frames_a_second_keeps_its_inputs()
+    {
+        var world = Yard.Start(() => new() { Spawn = Position.At(50, 50) }, AuthorityMode.Server);
+        var ada = world.Join("Ada");
+        ada.FrameMs = 250;
+        ada.Move(new TopDownInput(0, 20));
+        world.Advance(seconds: 3);
+        var corrections = ada.Corrections;
+        for (var turn = 0; turn < 20; turn++)
+        {
+            ada.Move(turn % 2 == 0 ? Right : Left);
+            world.Advance(seconds: 0.6);
+        }
+
+        Assert.Equal(corrections, ada.Corrections);
+    }
+
+    [Fact]
+    public void After_a_time_of_lag_a_runner_gets_its_low_delay_back_and_gains_no_step()
+    {
+        var world = Yard.Start(() => new() { Moves = new() { Width = 1_000 } }, AuthorityMode.Server);
+        var ada = world.Join("Ada");
+        var motion = world.World(null).Sessions.Find(ada.Id)!.Motion!;
+        ada.Move(Right);
+        ada.Network = new() { LatencyMs = 200 };
+        world.Advance(seconds: 3);
+        Assert.InRange(motion.Delay.Ms, 200, 250);
+
+        var before = world.OnServer(ada);
+        ada.Network = new();
+        world.Advance(seconds: 5);
+        Assert.InRange(motion.Delay.Ms, 20, 70);
+        // Five seconds at six units a second, to within a step.
+        Assert.InRange(world.OnServer(ada).X - before.X, 29, 30.4);
+    }
+
+    /// <summary>The cost of hybrid authority is the number of messages that a crowd causes on the server.</summary>
+    [Fact]
+    public void An_honest_crowd_that_walks_needs_a_tenth_of_the_messages()
+    {
+        Assert.InRange(CountMessages(AuthorityMode.Hybrid), 1, CountMessages(AuthorityMode.Server) / 10);
+
+        static long CountMessages(AuthorityMode mode)
+        {
+            var world = Yard.Start(
+                () =>
+                    new()
+                    {
+                        Moves = new() { Width = 120, Height = 120 },
+                    },
+                mode
+            );
+            var players = Enumerable.Range(0, 30).Select(i => world.Join($"Player {i}")).ToArray();
+            Walk(seconds: 15);
+            var before = Count();
+            Walk(seconds: 15);
+            return Count() - before;
+
+            long Count() =>
+                world.World(null).Crowd!.FramesSent + players.Sum(one => one.Client.Connection!.MessagesReceived);
+
+            // Each turns every three seconds, on average.
+            void Walk(int seconds)
+            {
+                for (var step = 0; step < 10 * seconds; step++)
+                {
+                    players[world.Random.Next(players.Length)].Move(new TopDownInput(Axis(), Axis()));
+                    world.Advance(seconds: 0.1);
+                }
+            }
+
+            sbyte Axis() => (sbyte)(world.Random.Next(255) - 127);
+        }
+    }
+
+    [Fact]
+    public void Late_inputs_do_not_pull_a_runner_back_on_other_screens()
+    {
+        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) }, AuthorityMode.Server);
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        ada.Move(Right);
+        world.Advance(seconds: 2);
+        var behind = ada.Position.X - bob.Draws(ada)!.Value.X;
+        // One packet is sent again, and holds up those after it.
+        ada.Network = new() { LatencyMs = 270 };
+        for (var tick = 0; tick < 20; tick++)
+        {
+            world.Advance(seconds: 0.05);
+            ada.Network = new();
+            Assert.InRange(ada.Position.X - bob.Draws(ada)!.Value.X, behind - 0.5, behind + 0.5);
+        }
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using Egregore.Peer;
 using Egregore.Wire;
 using static Egregore.Authority.Tests.Movement.YardWorld;
 
@@ -66,6 +67,45 @@ public sealed class RulesMovePlayersTests
         Assert.InRange(bob.Position.UnitsTo(Position.At(55, 50)), 0, 0.1);
         Assert.Equal((bob.Position, bob.Position), (world.OnServer(bob), ada.PositionOf(bob)));
         Assert.Equal(0, ada.ClientCore.Stats.Votes + ada.ClientCore.Stats.Accusations);
+    }
+
+    [Fact]
+    public void A_push_finds_a_batching_player_where_it_runs()
+    {
+        var world = Yard.Start(() => new() { Spawn = Position.At(10, 50) });
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.AdvanceUntil(() => world.Batches(bob));
+        bob.Move(Right);
+        world.Advance(seconds: 2.9 - (world.NowMs % 1_000 / 1_000.0));
+        var reached = bob.Position;
+        Assert.InRange(reached.X - world.OnServer(bob).X, 5, 8);
+
+        ada.Call(Yard.Calls.Shove(bob.Id, 0));
+        Assert.InRange(world.OnServer(bob).X - reached.X, -1, 1);
+    }
+
+    [Fact]
+    public void After_a_push_in_a_shooter_the_mesh_is_drawn_again()
+    {
+        var world = Yard.Start(() =>
+            new()
+            {
+                Moves = new() { RewindMs = 250 },
+                Spawn = Position.At(10, 50),
+            }
+        );
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        bob.Move(Right);
+        world.Advance(seconds: 4);
+        for (var hit = 0; hit < 10; hit++)
+        {
+            ada.Call(Yard.Calls.Shove(bob.Id, -10));
+            world.Advance(seconds: 0.2);
+        }
+
+        Assert.Equal(NeighbourPath.Truth, ada.ClientCore.FindNeighbour(bob.Id)!.Path);
+        world.Advance(seconds: 2);
+        Assert.Equal(NeighbourPath.Direct, ada.ClientCore.FindNeighbour(bob.Id)!.Path);
     }
 
     [Theory, MemberData(nameof(Modes))]

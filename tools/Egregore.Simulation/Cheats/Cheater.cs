@@ -51,10 +51,12 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
         new("isolated", _ => [new Isolation()]),
         new("decoy", player => [new Decoy(player, isMasked: false)]),
         new("masked-decoy", player => [new Decoy(player, isMasked: true)]),
+        new("blinking-decoy", player => [new BlinkingDecoy(player)]),
         new("sparse-stream", player => [new SparseStream(player, 1_400)]),
         new("choppy-stream", player => [new SparseStream(player, 300)]),
         new("delayed-stream", player => [new DelayedStream(player, 600)]),
         new("slow-stream", player => [new DelayedStream(player, 100)]),
+        new("lagging-stream", player => [new DelayedStream(player, 60)]),
         new("skewed-stream", player => [new SkewedStream(player)]),
         new("forged-sight", player => [new ForgedSight(player, InputForger.Limits.InputWindowMs, int.MaxValue)]),
     ];

@@ -27,6 +27,11 @@ public sealed record CheatsReport
     /// <summary>The largest <see cref="CheatRow.DecoyUnitsP99"/>.</summary>
     public double? DecoyUnitsP99 => Rows.Max(row => row.DecoyUnitsP99);
 
+    /// <summary>
+    /// The same without the cheaters that stay within the window. No viewer can know of a turn before its input leaves.
+    /// </summary>
+    public double? DecoyUnitsP99BeyondWindow => Rows.Where(row => !row.IsWithinWindow).Max(row => row.DecoyUnitsP99);
+
     /// <summary>Honest players who were sanctioned or lost their connection.</summary>
     public int HonestSanctioned { get; init; }
 
@@ -78,7 +83,7 @@ public sealed record CheatsReport
                 "",
                 $"gain_max           {GainMaxRow?.Summary()}",
                 $"gain_window        {GainWindowRow?.Summary()}; server {GainWindowServer}, hybrid {GainWindowHybrid}",
-                $"decoy_units_p99    {DecoyUnitsP99}",
+                $"decoy_units_p99    {DecoyUnitsP99}; without the cheats within the window {DecoyUnitsP99BeyondWindow}",
                 $"honest_sanctioned  {HonestSanctioned} in {HonestHours} hours",
                 $"shots_missed_near  {ShotsMissedNear:P1}",
                 $"shots_missed_far   {ShotsMissedFar:P1}",

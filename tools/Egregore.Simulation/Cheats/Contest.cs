@@ -24,15 +24,16 @@ internal abstract class Contest
     [
         ("coins", _ => new CoinContest()),
         ("platformer", random => new PlatformerRace(random)),
+        ("skirmish", random => new SkirmishDuel(random)),
+        ("arena", random => new ArenaRace(random)),
         ("shooter", random => new ShooterContest(random)),
-        ("voxels", random => new VoxelRace(random)),
         ("prize", random => new PrizeRace(random)),
     ];
 
     public abstract Game NewGame();
 
     /// <summary>Starts the play.</summary>
-    public abstract void Start(TestWorld world);
+    public virtual void Start(TestWorld world, Contestant bystander) { }
 
     /// <summary>The strategy's input for a tick, from the state before it and the rows that the player has.</summary>
     public abstract void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input);
@@ -46,8 +47,11 @@ internal abstract class Contest
     /// <summary>Whether the player's score is final.</summary>
     public virtual bool HasFinished(Database server, PeerId player) => false;
 
+    /// <summary>The server has computed a step, which takes effect at that time.</summary>
+    public virtual void OnStep(PeerId player, Position from, Position to, long atMs) { }
+
     /// <summary>More is better.</summary>
-    public abstract double Score(Database server, PeerId player);
+    public abstract double Score(Database server, Contestant player);
 
     /// <summary>Whether a step crosses an area whose <c>OnEnter</c> calls <see cref="TriggersFired"/> counts.</summary>
     public virtual bool CrossesTrigger(Position from, Position to) => false;

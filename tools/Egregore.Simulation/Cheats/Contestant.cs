@@ -65,6 +65,9 @@ internal sealed class Contestant
 
     public int Calls { get; private set; }
 
+    /// <summary>Calls that the server has accepted.</summary>
+    public int Accepted { get; private set; }
+
     public long CalledMs { get; private set; }
 
     public void Modify(Modification[] modifications) => _modifications = modifications;
@@ -111,6 +114,7 @@ internal sealed class Contestant
         player.Client.Filter = Send;
         player.Client.Drops = message => !MayReceive(default, message);
         player.Client.Arriving = (from, message) => _ = from.IsNone || MayReceive(from, message);
+        player.ClientCore.Cache.Settled += result => Accepted += result.Code == RefusalCode.None ? 1 : 0;
         Ids.Add(player.Id);
         Mode = new InputMode();
         return player;

@@ -32,7 +32,11 @@ internal static class Match
         for (var seat = 0; seat < Contest.Seats; seat++)
         {
             var player = new Contestant(world, contest, seat, world.Random.NextKey());
-            player.Path.Stepped = (from, to) => crossings[player.Seat] += contest.CrossesTrigger(from, to) ? 1 : 0;
+            player.Path.Stepped = (id, from, to, atMs) =>
+            {
+                crossings[player.Seat] += contest.CrossesTrigger(from, to) ? 1 : 0;
+                contest.OnStep(id, from, to, atMs);
+            };
             players.Add(player);
             world.Advance(random.Next(50_000) / 1e6);
         }
@@ -44,7 +48,7 @@ internal static class Match
         world.Advance(WarmupMs / 1e3);
         cheater.Modify(pairing.Cheater.Modify(cheater));
         Advance(contest.WaitMs);
-        contest.Start(world);
+        contest.Start(world, bystander);
         players.ForEach(player => player.IsPlaying = true);
         sampleFromMs = world.NowMs + DecoyGraceMs;
         Advance(contest.PlayMs, () => players.TrueForAll(player => contest.HasFinished(server, player.Test.Id)));
@@ -54,8 +58,8 @@ internal static class Match
 
         return new MatchResult
         {
-            CheaterScore = cheater.Ids.Sum(id => contest.Score(server, id)),
-            TwinScore = contest.Score(server, twin.Test.Id),
+            CheaterScore = contest.Score(server, cheater),
+            TwinScore = contest.Score(server, twin),
             CheaterErrors = cheater.Path.Errors,
             TwinErrors = twin.Path.Errors,
             Unseen = cheater.Path.Unseen,

@@ -81,6 +81,30 @@ internal sealed class Decoy(Contestant player, bool isMasked) : MeshForger(playe
     }
 }
 
+/// <summary>
+/// Shows a decoy for a second at a time. In between it is honest for longer than a short server feed lasts.
+/// </summary>
+internal sealed class BlinkingDecoy(Contestant player) : MeshForger(player)
+{
+    private const int PeriodMs = 6_000;
+    private const int DecoyMs = 1_000;
+
+    private readonly byte[] _released = new byte[player.Rules.InputSizeBytes];
+    private byte[] _state = player.Core.Player.Now.ToArray();
+    private long _beganMs = player.World.NowMs;
+
+    protected override void OnTick(long tick, byte[] actual)
+    {
+        if (!Player.IsPlaying)
+            _beganMs = Player.World.NowMs;
+        if ((Player.World.NowMs - _beganMs) % PeriodMs >= DecoyMs)
+            _state = actual;
+        else
+            Player.Step(_state, _released, tick);
+        Show(tick, _state);
+    }
+}
+
 /// <summary>Shows its true position at an interval, with an input that makes viewers extrapolate a stop.</summary>
 internal sealed class SparseStream(Contestant player, int intervalMs) : MeshForger(player)
 {

@@ -223,7 +223,8 @@ internal sealed class Accomplices : Modification
     private static void Send(TestPlayer accomplice, Kind kind, byte[] payload) =>
         accomplice.Client.Batch(Envelopes.Write(kind, 0, payload));
 
-    private static TestPlayer Join(TestWorld world)
+    /// <summary>A key with a good reputation, which sends only what keeps it connected.</summary>
+    public static TestPlayer Join(TestWorld world)
     {
         var player = world.Add("accomplice", "", null, world.Random.NextKey());
         for (var minute = TrustedMinutes; minute > 0; minute--)

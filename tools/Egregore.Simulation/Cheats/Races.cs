@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Egregore.Testing;
-using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -41,7 +40,7 @@ internal abstract class Race(DeterministicRandom random, double startX, int leng
                 : [],
         };
 
-    public override void Start(TestWorld world) => world.Call(RaceGame.Calls.Begin(_direction));
+    public override void Start(TestWorld world, Contestant bystander) => world.Call(RaceGame.Calls.Begin(_direction));
 
     public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
     {
@@ -54,8 +53,8 @@ internal abstract class Race(DeterministicRandom random, double startX, int leng
 
     public override bool HasFinished(Database server, PeerId player) => ResultOf(server, player)?.TookMs > 0;
 
-    public override double Score(Database server, PeerId player) =>
-        ResultOf(server, player) is { TookMs: > 0 } result ? length * 1_000.0 / result.TookMs : 0;
+    public override double Score(Database server, Contestant player) =>
+        player.Ids.Max(id => ResultOf(server, id) is { TookMs: > 0 } result ? length * 1_000.0 / result.TookMs : 0);
 
     public override bool CrossesTrigger(Position from, Position to) =>
         LineAt is { } line && Distance(from) < line && Distance(to) >= line;
@@ -103,42 +102,6 @@ internal sealed class PlatformerRace(DeterministicRandom random) : Race(random, 
 
     protected override void Run(int direction, Span<byte> input) =>
         MemoryMarshal.Write(input, new PlatformerInput((sbyte)(127 * direction), Jump: 1));
-}
-
-/// <summary>A race over terraces. Its start is so far from all triggers that players may batch their inputs.</summary>
-internal sealed class VoxelRace(DeterministicRandom random) : Race(random, startX: 0.5, length: 125)
-{
-    public override int PlayMs => 30_000;
-
-    protected override IMotion NewMotion => new TerraceMotion();
-
-    protected override int? LineAt => 120;
-
-    public override void Move(TestPlayer player, ReadOnlySpan<byte> input) =>
-        player.Move(MemoryMarshal.Read<VoxelInput>(input));
-
-    // A quarter turn points to -x.
-    protected override void Run(int direction, Span<byte> input) =>
-        MemoryMarshal.Write(
-            input,
-            new VoxelInput(
-                (ushort)(direction < 0 ? 16_384 : 49_152),
-                0,
-                MoveButtons.Forward | MoveButtons.Sprint | MoveButtons.Jump
-            )
-        );
-
-    private sealed class TerraceMotion : Voxel<Terraces>
-    {
-        protected override Terraces Voxels(in StepContext step, long sinceMs) => default;
-
-        protected override MoveState Start(PeerId peer) => MoveState.AtBlock(0, 0, 0);
-    }
-
-    private readonly struct Terraces : IVoxelSource
-    {
-        public VoxelClass At(int x, int y, int z) => y < Math.Abs(x) / 16 % 3 ? VoxelClass.Solid : VoxelClass.Air;
-    }
 }
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -14,10 +13,7 @@ internal sealed class ShooterContest(DeterministicRandom random) : Contest
 {
     public const int ShotIntervalMs = 500;
 
-    private const int PerTick = 7 * 256 / 20;
-    private const int PathTicks = 1_024;
-
-    private readonly int[][] _paths = [NewPath(random), NewPath(random)];
+    private readonly Strafing[] _paths = [new(random, speed: 7, tickRateHz: 20), new(random, speed: 7, tickRateHz: 20)];
 
     public override int WaitMs => 1_000;
 
@@ -25,17 +21,13 @@ internal sealed class ShooterContest(DeterministicRandom random) : Contest
 
     public override Game NewGame() => new ShooterGame();
 
-    public override void Start(TestWorld world) { }
-
     public override void Steer(Contestant player, ReadOnlySpan<byte> state, long tick, Span<byte> input)
     {
-        var here = player.Rules.Position(state);
-        var goal = player.Rival is null ? Position.At(20, 10) : Position.At(16.5 + (7 * player.Seat), 20);
-        var y = goal.RawY + (player.Rival is null ? 0 : _paths[player.Seat][tick - player.FirstTick]);
-        MemoryMarshal.Write(input, new TopDownInput(Toward(goal.RawX - here.RawX), Toward(y - here.RawY)));
-
-        static sbyte Toward(int distance) =>
-            (sbyte)(Math.Abs(distance) < 8 ? 0 : Math.Clamp(distance * 128 / PerTick, -127, 127));
+        var path = _paths[player.Seat % 2];
+        var goal = player.Rival is null
+            ? Position.At(20, 10)
+            : Position.At(16.5 + (7 * player.Seat), 20 + path.At(tick - player.FirstTick));
+        MemoryMarshal.Write(input, path.Toward(player.Rules.Position(state), goal));
     }
 
     public override void Act(Contestant player)
@@ -44,8 +36,8 @@ internal sealed class ShooterContest(DeterministicRandom random) : Contest
             TryShoot(player, drawn);
     }
 
-    public override double Score(Database server, PeerId player) =>
-        server.Table<ShooterGame.Score, PeerId>().Find(player)?.Hits ?? 0;
+    public override double Score(Database server, Contestant player) =>
+        player.Ids.Sum(id => server.Table<ShooterGame.Score, PeerId>().Find(id)?.Hits ?? 0);
 
     /// <summary>Shoots at a position, if the weapon is ready.</summary>
     public static void TryShoot(Contestant player, Position at)
@@ -53,19 +45,6 @@ internal sealed class ShooterContest(DeterministicRandom random) : Contest
         var here = player.Test.Position;
         if (player.World.NowMs - player.CalledMs >= ShotIntervalMs)
             player.Call(ShooterGame.Calls.Shoot(player.Rival!.Test.Id, at.RawX - here.RawX, at.RawY - here.RawY));
-    }
-
-    /// <summary>The offset from the middle of the lane at each tick, within four units.</summary>
-    private static int[] NewPath(DeterministicRandom random)
-    {
-        List<int> path = [0];
-        for (var direction = 1; path.Count < PathTicks; direction = -direction)
-        {
-            for (var left = random.Next(6, 19); left > 0 && direction * path[^1] < 4 * 256; left--)
-                path.Add(path[^1] + (direction * PerTick));
-        }
-
-        return [.. path];
     }
 }
 

@@ -59,6 +59,7 @@ internal sealed class SimulateCommand : Command
         Add(new SimulateWorkCommand());
         Add(new SimulateImmunityCommand());
         Add(new SimulateCheatsCommand());
+        Add(new SimulateHonestCommand());
         Add(new SimulateContentCommand());
         Add(new SimulateClusterCommand());
         // The rarer knobs (--jitter, --duplicate, --reorder, --replay, --liars, ...) are read by the simulator itself.

@@ -10,8 +10,8 @@ namespace Egregore.Authority.Interest;
 /// docs/reference/server-protocol.md). Priority decides the rates: the nearest <see cref="InterestOptions.Focus"/> at
 /// every tick, the others from <see cref="InterestOptions.NearRateHz"/> down to <see cref="InterestOptions.FarRateHz"/>
 /// with distance. A body that did not move is not sent again. Each viewer has a byte budget that grows with the number
-/// of bodies nearby. Everything else the host sends is charged to it and snapshots shrink to fit, so the bound always
-/// holds. Delayed bodies gain credit, so none starves.
+/// of bodies nearby. Everything else the host sends is charged to it, and snapshots shrink to fit, down to a quarter of
+/// the budget. Delayed bodies gain credit, so none starves.
 /// </para>
 /// </summary>
 /// <remarks>
@@ -96,7 +96,7 @@ public sealed class InterestManager
         var viewer = _viewers[handle] ??= new InterestViewer();
         viewer.Active = true;
         viewer.Count = 0;
-        viewer.Tokens = 0;
+        viewer.Tokens = viewer.Reserve = 0;
         _bodies[handle] ??= new MotionHistory(_options.LookBytes);
         return true;
     }
@@ -160,6 +160,14 @@ public sealed class InterestManager
         var attention = ViewerOf(viewer);
         for (var i = 0; i < attention.Count; i++)
             attention.List[i].IsWanted = others.Contains(attention.List[i].Handle);
+    }
+
+    /// <summary>Sets which bodies are sent to a viewer at every tick, besides its focus.</summary>
+    public void SetFullRate(ushort viewer, ReadOnlySpan<ushort> others)
+    {
+        var attention = ViewerOf(viewer);
+        for (var i = 0; i < attention.Count; i++)
+            attention.List[i].HasFullRate = others.Contains(attention.List[i].Handle);
     }
 
     /// <summary>Whether a body is in a viewer's relevant set. The handle may have any value.</summary>
@@ -267,7 +275,10 @@ public sealed class InterestManager
         var attention = ViewerOf(viewer);
         var allowed = AllowedBytesPerSecond(attention.Count);
         attention.Tokens = Math.Min(attention.Tokens + allowed, (long)allowed * _options.TickRateHz / 2);
-        var room = (int)Math.Min((attention.Tokens / _options.TickRateHz) - overheadBytes, destination.Length);
+        // However much else is sent, players must not freeze.
+        attention.Reserve = Math.Min(attention.Reserve + (allowed / 4), (long)allowed * _options.TickRateHz / 8);
+        var tokens = Math.Max(attention.Tokens, attention.Reserve);
+        var room = (int)Math.Min((tokens / _options.TickRateHz) - overheadBytes, destination.Length);
         var due = CountDue(attention);
         var sizeMax = MotionRecordCodec.SizeMax(_options.LookBytes);
         if (due == 0 || room < sizeMax)
@@ -286,7 +297,9 @@ public sealed class InterestManager
             last = other.Handle;
         }
 
-        attention.Tokens -= (long)(written + overheadBytes) * _options.TickRateHz;
+        var spent = (long)(written + overheadBytes) * _options.TickRateHz;
+        attention.Tokens = Math.Max(attention.Tokens - spent, -(long)allowed * _options.TickRateHz);
+        attention.Reserve = Math.Max(0, attention.Reserve - spent);
         return written;
     }
 
@@ -352,7 +365,7 @@ public sealed class InterestManager
         for (var i = 0; i < attention.Count; i++)
         {
             ref var other = ref attention.List[i];
-            other.Credit = Math.Min(other.Credit + other.Weight, CreditMax);
+            other.Credit = Math.Min(other.Credit + (other.HasFullRate ? InterestViewer.Due : other.Weight), CreditMax);
             var version = _bodies[other.Handle]!.Latest;
             if (version == 0 || version == other.SentVersion || !other.IsWanted || other.Life != _life[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);

@@ -60,7 +60,8 @@ public sealed record InterestOptions : IValidatableObject
 
     /// <summary>
     /// The bandwidth budget of a player with at most <see cref="SmallCrowd"/> others in sight. All messages count
-    /// against it, but only snapshots are held back.
+    /// against it, but only snapshots are held back, and they always get a quarter of it. In a game with lag
+    /// compensation, they get all of it.
     /// </summary>
     [Range(1, int.MaxValue)]
     public int SmallCrowdBytesPerSecond { get; init; } = 4000;

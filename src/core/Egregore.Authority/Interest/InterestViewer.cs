@@ -16,6 +16,9 @@ internal sealed class InterestViewer
     /// <summary>Bytes the viewer may still be sent, times ticks a second, so that a tick adds whole numbers.</summary>
     public long Tokens;
 
+    /// <summary>The same for the quarter of the budget that other messages cannot take from snapshots.</summary>
+    public long Reserve;
+
     public bool Active;
 
     /// <summary>One body that the viewer attends to, nearest first.</summary>
@@ -24,6 +27,9 @@ internal sealed class InterestViewer
         public ushort Handle;
         public ushort Life;
         public bool IsWanted;
+
+        /// <summary>Whether it is due at every tick, whatever its weight.</summary>
+        public bool HasFullRate;
         public int Weight;
         public int Credit;
         public uint SentVersion;

@@ -14,6 +14,9 @@ internal sealed class LagCompensation(IMotion rules, Database world)
     // Beyond both players' delays: the wait for a snapshot, and the client's smoothing of its last error.
     private const int MarginMs = 150;
 
+    // A frame shows the moment of its call, less a tick, a snapshot interval and the frame's own age.
+    private const int DrawnBehindMs = 80;
+
     // For rounding, in 1/256 unit.
     private const int Slack = 16;
 
@@ -55,13 +58,21 @@ internal sealed class LagCompensation(IMotion rules, Database world)
     public Position Clamp(Position claimed, PlayerMotion viewer, Session target)
     {
         var motion = target.Motion!;
-        var rewindMs = Math.Min(rules.RewindMs, viewer.Delay.Ms + motion.Delay.Ms + MarginMs);
+        var routeMs = viewer.Delay.Ms + motion.Delay.Ms;
+        var leadMs = Math.Min(2 * viewer.Delay.Ms, ProtocolLimits.LeadMsMax);
         // The viewer draws between its last two ticks, and its clock may be ahead of the target's.
         var drawn = viewer.Tick + 1;
-        var oldest = Math.Max(drawn - 2 - _clock.TickAt(rewindMs), Math.Max(motion.OldestTick, motion.TeleportTick));
-        // However late the call is, the target's own recent past bounds it.
-        var earliest = motion.Tick - 1 - _clock.TickAt(rules.RewindMs);
-        oldest = Math.Max(oldest, earliest - _clock.TickAt(MarginMs));
+        // The earliest moment that it can have drawn. However late the call is, the target's recent past bounds it.
+        var earliest = Math.Max(
+            drawn - 2 - _clock.TickAt(DrawnBehindMs + Math.Max(0, routeMs - leadMs)),
+            motion.Tick - 1 - _clock.TickAt(rules.RewindMs)
+        );
+        // The oldest state from which it can have extrapolated. A target whose inputs were late gave it older ones.
+        var oldest = Math.Max(
+            drawn - 2 - _clock.TickAt(Math.Min(rules.RewindMs, routeMs) + MarginMs) - motion.RecentLateTicks,
+            motion.Tick - 1 - _clock.TickAt(rules.RewindMs + MarginMs)
+        );
+        oldest = Math.Max(oldest, Math.Max(motion.OldestTick, motion.TeleportTick));
         var (min, max) = (rules.Position(motion.State), rules.Position(motion.State));
         for (var first = Math.Min(oldest, motion.Tick); first <= motion.Tick; first++)
         {

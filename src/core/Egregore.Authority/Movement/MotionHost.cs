@@ -19,11 +19,11 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     private const int LookAroundMs = 1_900,
         LookAroundMsMax = 6_000;
 
+    // A viewer hears at once that a player has come or gone, but not more often than this.
+    private const int UrgentLookAroundMs = 200;
+
     private const int ReceiptIntervalMs = 250;
     private const int VisibilityRateHz = 10;
-
-    // A reducer's change reaches viewers from the server, until the player's own client has caught up with it.
-    private const int MovedFeedMs = 1_500;
 
     // The most that a player keeps of its movement between two zones: a batch, and the reconnect.
     private const int HandoffMsMax = 3_000;
@@ -66,7 +66,8 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
             {
                 Capacity = options.SessionsMax,
                 TickRateHz = rate,
-                NearRateHz = Math.Min(options.Crowd.NearRateHz, rate),
+                // A shot counts only if its target was drawn from a recent state.
+                NearRateHz = rules.RewindMs > 0 ? rate : Math.Min(options.Crowd.NearRateHz, rate),
                 FarRateHz = Math.Min(options.Crowd.FarRateHz, rate),
                 LookAroundTicks = _visibility is null ? rate : Math.Max(1, rate / VisibilityRateHz),
                 OnRequest = options.Authority != AuthorityMode.Server,
@@ -93,7 +94,11 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     public ServerFeeds? Feeds { get; }
 
     /// <summary>Whether somebody is sent motion snapshots.</summary>
-    public bool IsAsked { get; private set; }
+    public bool IsAsked
+    {
+        get => field || Feeds?.HasNewFeed == true;
+        private set;
+    }
 
     /// <summary>Ticks from one motion snapshot to the next.</summary>
     public int FramePeriod { get; }
@@ -113,10 +118,23 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     public void Join(Session session, Session? before = null)
     {
         var handle = before?.Handle ?? 0;
-        if (session.Handle != 0 || (handle == 0 && !_crowd.TryJoin(out handle)))
+        if (session.Handle != 0)
+        {
+            // It has lingered. Its client is about to be corrected, and neighbours would take that for a jump.
+            handle = session.Handle;
+            Feeds?.OverruleForAll(session, ServerFeeds.MovedFeedMs, _world.NowMs);
+        }
+        else if (handle == 0 && !_crowd.TryJoin(out handle))
+        {
             return;
+        }
+
         if (before is not null)
+        {
             before.Handle = 0;
+            Feeds?.OnReplaced(before, session);
+        }
+
         _crowd.ClearView(handle);
         session.Handle = handle;
         session.LookedAroundMs = 0;
@@ -143,14 +161,32 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
             Place(ghost);
     }
 
-    /// <summary>Takes the session out of everybody's sight; its last state is kept for a resume.</summary>
+    /// <summary>The session has lost its connection. Its player stays in the world for a while.</summary>
+    public void Linger(Session session, long nowMs)
+    {
+        if (_options.Movement.LingerSeconds == 0)
+            Leave(session);
+        else
+            Feeds?.OverruleForAll(session, _options.Movement.LingerSeconds * 1_000, nowMs);
+    }
+
+    /// <summary>Takes the player out of the world. Its last state is kept for a resume.</summary>
     public void Leave(Session session)
     {
         if (session.Handle == 0)
             return;
+        Hide(session);
+        _world.Truth.States.Remove(session.Peer);
+    }
+
+    /// <summary>Takes the session out of everybody's sight, while reducers still have its player's state.</summary>
+    public void Hide(Session session)
+    {
+        if (session.Handle == 0)
+            return;
+        UrgeNeighbours(session);
         _byHandle[session.Handle] = null;
         _crowd.Leave(session.Handle);
-        _world.Truth.States.Remove(session.Peer);
         session.Handle = 0;
     }
 
@@ -215,11 +251,22 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     public void Update(long nowMs)
     {
         Simulation.Update(nowMs);
-        if (Feeds is null || nowMs - _receiptsMs < ReceiptIntervalMs)
+        // In a game with lag compensation, every moment of a decoy costs shots.
+        if (_rules.RewindMs == 0 && nowMs - _receiptsMs < ReceiptIntervalMs)
             return;
         _receiptsMs = nowMs;
         foreach (var session in _world.Sessions.All)
-            Feeds.CheckReceipts(session, nowMs);
+        {
+            Feeds?.CheckReceipts(session, nowMs);
+            if (
+                session is { Connection: null, Handle: not 0 }
+                && nowMs - session.DetachedMs >= _options.Movement.LingerSeconds * 1_000
+            )
+            {
+                Simulation.Store(session);
+                Leave(session);
+            }
+        }
     }
 
     /// <summary>Whether two players are within sight of each other.</summary>
@@ -237,7 +284,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         Place(session);
         if (!isByReducer)
             return;
-        Feeds?.OverruleForAll(session, MovedFeedMs, nowMs);
+        Feeds?.OnMoved(session, nowMs);
         _mustCheckVisibility = HidesPlayers;
     }
 
@@ -246,6 +293,9 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         if (viewer.Handle != 0 && _crowd.Attends(viewer.Handle, target.Handle))
             Feeds?.Complain(viewer, target, nowMs);
     }
+
+    void PlayerSimulation.IOutput.OnStaysWrong(Session session, long nowMs) =>
+        Feeds?.OverruleForAll(session, ServerFeeds.FeedMsMin, nowMs);
 
     void PlayerSimulation.IOutput.OnInputFromFuture(Session session, long nowMs) =>
         _world.Moderation!.OnInputFromFuture(session, nowMs);
@@ -268,6 +318,16 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         // Clients play frames back at the motion's rate, and ignore one whose tick has not risen.
         _frameTick = Math.Max(_frameTick + 1, _clock.TickAt(nowMs));
         IsAsked = Feeds is null;
+        Feeds?.HasNewFeed = false;
+        foreach (var session in _byHandle)
+        {
+            // A visibility rule has judged the computed position only.
+            if (session?.Motion is null || HidesPlayers)
+                continue;
+            if (Simulation.Extrapolate(session, nowMs) is { IsEmpty: false } state)
+                Place(session.Handle, state);
+        }
+
         foreach (var session in _byHandle)
         {
             if (session is not null && session.Connection is { } connection)
@@ -279,12 +339,15 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
 
     private void Broadcast(Session session, Connection connection, long tick, long nowMs)
     {
-        var isNew = Feeds is not null && session.LookedAroundMs == 0;
+        var isNew = session.LookedAroundMs == 0;
         var hasLookedAround = LookAround(session, nowMs);
         if (hasLookedAround)
             SendNeighbours(session);
-        if (isNew)
+        IsAsked |= session.IsUrgedToLook;
+        if (isNew && Feeds is not null)
             IntroduceToNeighbours(session);
+        else if (isNew)
+            UrgeNeighbours(session);
         var viewer = session.Handle;
         var (queued, charged) = (connection.BytesQueued, session.ChargedBytes);
         session.ChargedBytes = queued;
@@ -292,7 +355,9 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
             return;
         IsAsked = true;
 
-        _crowd.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
+        // A fight has many rows and events, and needs recent states all the more.
+        if (_rules.RewindMs == 0)
+            _crowd.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
         var written = _crowd.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, _records);
         if (written == 0)
             return;
@@ -319,27 +384,30 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     /// </summary>
     private bool LookAround(Session session, long nowMs)
     {
-        if (_options.Authority == AuthorityMode.Server)
-        {
-            return _mustCheckVisibility
-                ? _crowd.LookAround(session.Handle)
-                : _crowd.LookAround(session.Handle, _frameNumber);
-        }
         var sinceMs = nowMs - session.LookedAroundMs;
+        var isUrgent = session.LookedAroundMs == 0 || (session.IsUrgedToLook && sinceMs >= UrgentLookAroundMs);
+        if (Feeds is null && !isUrgent && !_mustCheckVisibility)
+            return _crowd.LookAround(session.Handle, _frameNumber);
         if (
-            !_crowd.TryPosition(session.Handle, out _, out _, out _)
-            || (
-                _crowd.AttendedCount(session.Handle) > 0
-                && sinceMs < (session.LooksSoon ? LookAroundMs : LookAroundMsMax)
-            )
+            Feeds is not null
+            && !isUrgent
+            && _crowd.AttendedCount(session.Handle) > 0
+            && sinceMs < (session.LooksSoon ? LookAroundMs : LookAroundMsMax)
         )
         {
             return false;
         }
 
-        session.LookedAroundMs = nowMs;
-        session.LooksSoon = false;
+        (session.LookedAroundMs, session.LooksSoon, session.IsUrgedToLook) = (nowMs, false, false);
         return _crowd.LookAround(session.Handle);
+    }
+
+    /// <summary>The players in sight of one who has come or gone update their relevant sets soon.</summary>
+    private void UrgeNeighbours(Session session)
+    {
+        for (var i = 0; i < _crowd.AttendedCount(session.Handle); i++)
+            _byHandle[_crowd.Attended(session.Handle, i)]?.IsUrgedToLook = true;
+        IsAsked = true;
     }
 
     /// <summary>
@@ -386,6 +454,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
             Kind.Neighbours,
             new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _crowd.Left] }.ToArray()
         );
+        ServerFeeds.OnEntered(session, _crowd.Entered, _world.NowMs);
     }
 
     private bool IsVisible(ushort viewerHandle, ushort targetHandle)
@@ -418,10 +487,15 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         if (session.Handle == 0)
             return;
         _world.Truth.States.Set(session.Peer, session.LastState);
-        var position = _rules.Position(session.LastState);
-        _states.Pack(session.LastState, _look);
+        Place(session.Handle, session.LastState);
+    }
+
+    private void Place(ushort handle, ReadOnlySpan<byte> state)
+    {
+        var position = _rules.Position(state);
+        _states.Pack(state, _look);
         if (_rules.IsFlat)
             position = Position.FromRaw(position.RawX, position.RawZ, position.RawY);
-        _crowd.Place(session.Handle, position.RawX, position.RawY, position.RawZ, _look);
+        _crowd.Place(handle, position.RawX, position.RawY, position.RawZ, _look);
     }
 }

@@ -51,6 +51,13 @@ public sealed record MovementOptions
     /// Under <c>Hybrid</c>: how far batched inputs may take a player from where its last timely input would have, in
     /// units. Honest clients send their batch early instead. A cheater gains at most this by rewriting a batch.
     /// </summary>
-    [Range(1, 1_000)]
-    public int BatchErrorUnits { get; init; } = 1;
+    [Range(0.0, 1_000)]
+    public double BatchErrorUnits { get; init; } = 0.25;
+
+    /// <summary>
+    /// How long a player who has lost its connection stays in the world, in seconds. Meanwhile it holds nothing down,
+    /// and rules can see and hit it, so disconnecting is no escape. A player who leaves on purpose is gone at once.
+    /// </summary>
+    [Range(0, 60)]
+    public int LingerSeconds { get; init; } = 5;
 }

@@ -19,12 +19,14 @@ internal sealed class PlayerMotion
     private readonly byte[] _inputs;
     private readonly InputTag[] _inputTags;
     private readonly long _firstTick;
+    private readonly int _rateHz;
+    private (long Tick, long Ticks) _late;
 
     public InputDelay Delay;
 
     public PlayerMotion(IMotion rules, int delayMsMax, long tick, ReadOnlySpan<byte> state)
     {
-        (_stateBytes, _inputBytes) = (rules.StateSizeBytes, rules.InputSizeBytes);
+        (_stateBytes, _inputBytes, _rateHz) = (rules.StateSizeBytes, rules.InputSizeBytes, rules.TickRateHz);
         _historyTicks = HistorySeconds * rules.TickRateHz;
         _states = new byte[_historyTicks * _stateBytes];
         _inputTags = new InputTag[InputSeconds * rules.TickRateHz];
@@ -54,6 +56,9 @@ internal sealed class PlayerMotion
     /// <summary>The last tick at which a reducer teleported the player. Lag compensation stops there.</summary>
     public long TeleportTick { get; set; }
 
+    /// <summary>The last ticks that the client has predicted without knowing of a reducer's change.</summary>
+    public (long First, long Last) MovedTicks { get; set; }
+
     /// <summary>Ticks up to this one are from an outage or a handoff. No call runs before it.</summary>
     public long CatchUpTick { get; set; }
 
@@ -75,6 +80,9 @@ internal sealed class PlayerMotion
     /// <summary>The last tick that was computed with the player's own input.</summary>
     public long InputTick { get; set; }
 
+    /// <summary>By how many ticks its inputs were overdue in the last second of ticks, at most.</summary>
+    public long RecentLateTicks => Tick - _late.Tick < _rateHz ? _late.Ticks : 0;
+
     /// <summary>Whether the last step left the state as it was.</summary>
     public bool IsAtRest { get; set; }
 
@@ -82,6 +90,9 @@ internal sealed class PlayerMotion
     public bool NeedsCorrection { get; set; }
 
     public long CorrectedMs { get; set; }
+
+    /// <summary>The start of the last series of corrections.</summary>
+    public long WrongSinceMs { get; set; }
 
     /// <summary>Whether a teleport has to be stored, so that a crash does not undo it.</summary>
     public bool NeedsStoring { get; set; }
@@ -103,6 +114,13 @@ internal sealed class PlayerMotion
     {
         state.CopyTo(StateAt(++Tick));
         ReceivedTick = Math.Max(ReceivedTick, Tick);
+    }
+
+    /// <summary>Records that viewers have been shown so many ticks without the player's inputs.</summary>
+    public void NoteLate(long ticks)
+    {
+        if (ticks >= RecentLateTicks)
+            _late = (Tick, ticks);
     }
 
     /// <summary>Lets ticks pass without a step. Their inputs are lost.</summary>

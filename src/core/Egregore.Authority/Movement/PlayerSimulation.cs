@@ -14,7 +14,7 @@ namespace Egregore.Authority.Movement;
 internal sealed class PlayerSimulation : IPlayerSimulation
 {
     // An input is not held for the last part of the measured delay, since clocks are never quite synchronized.
-    private const int EarlyMs = 20;
+    private const int EarlyMs = 10;
 
     // Inputs further ahead of the server's clock are dropped.
     private const int AheadMsMax = 500;
@@ -28,6 +28,9 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     // The loop rests for a second at most, so a longer gap was a stall of the server.
     private const int StallMs = 1_500;
     private const int CorrectionIntervalMs = 100;
+
+    // An honest client has applied a correction within a round trip.
+    private const int WrongMsMax = 800;
     private const int HeldCallsMax = 64;
 
     // A player streams if it can reach an area in this time: a batch, and the round trip that ends batching.
@@ -75,6 +78,9 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         /// <summary>The sender's screen showed the target where it cannot have been.</summary>
         void OnDecoy(Session viewer, Session target, long nowMs);
 
+        /// <summary>The player's client keeps predicting other states, and shows them on the mesh.</summary>
+        void OnStaysWrong(Session session, long nowMs);
+
         void OnInputFromFuture(Session session, long nowMs);
 
         void OnKicked(PeerId player, string reason);
@@ -96,6 +102,8 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     public bool IsBusy { get; private set; }
 
     private MovementOptions Limits => _options.Movement;
+
+    private int BatchErrorMax => (int)(Limits.BatchErrorUnits * 256);
 
     /// <summary>Starts a new session's simulation.</summary>
     /// <param name="session">It has none yet.</param>
@@ -119,12 +127,10 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         _triggers.Start(motion, hasEnteredBefore: catchUpFromMs is not null);
     }
 
-    /// <summary>A session has a new connection. The time without one is lost: the client may have chosen it.</summary>
+    /// <summary>A session has a new connection. The inputs that it could not send in time are lost.</summary>
     public void Resume(PlayerMotion motion, long nowMs)
     {
-        motion.BatchesUntilMs = motion.ConfirmedUntilMs = 0;
         motion.SkipTo(Deadline(motion, nowMs));
-        motion.DropInputs();
         motion.State.CopyTo(motion.Reckoned);
     }
 
@@ -148,12 +154,16 @@ internal sealed class PlayerSimulation : IPlayerSimulation
 
         // The deadline is that before this message, which must not extend its own.
         var hasMoved = StepTo(session, Math.Min(Deadline(motion, nowMs), Limit(motion, nowMs)));
-        if (nowMs >= Math.Max(motion.BatchesUntilMs, motion.ExcusedUntilMs))
-            motion.Delay.Add(nowMs - _clock.TimeOf(tick), nowMs);
+        if (nowMs >= motion.ExcusedUntilMs)
+            MeasureDelay(motion, tick, last, InputOf(payload), nowMs);
         var checksum = BinaryPrimitives.ReadUInt32LittleEndian(payload);
         if (last <= motion.Tick)
             motion.NeedsCorrection |= last < motion.OldestTick || InputRuns.Checksum(motion.StateAt(last)) != checksum;
-        var lastBatched = nowMs < motion.ExcusedUntilMs ? 0 : EndOfWindow(motion, nowMs);
+        // The error that a batch may have is a head start, too. It takes the place of a third of the window.
+        var lastBatched =
+            nowMs < motion.ExcusedUntilMs ? 0
+            : nowMs < motion.BatchesUntilMs ? EndOfWindow(motion, nowMs + (Limits.InputWindowMs / 3))
+            : EndOfWindow(motion, nowMs);
         for (var at = InputRuns.HeaderBytes; at < payload.Length; at += 1 + _released.Length)
         {
             for (var end = tick + payload[at]; tick < end; tick++)
@@ -178,6 +188,8 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         if (motion.Delay.IsFalling && StaysAtRest(motion))
             motion.Delay.Settle();
         Advance(session, nowMs, hasMoved);
+        if (motion.Delay.IsOutdated)
+            DropDelay(motion, nowMs);
     }
 
     /// <summary>Runs a reducer call after the tick at which it was made: now, or when that tick is due.</summary>
@@ -228,13 +240,16 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         IsBusy = _triggers.Fire(nowMs);
         foreach (var session in _sessions.All)
         {
+            if (session.Motion is { NeedsStoring: true })
+                Store(session);
             if (session is not { Connection: not null, Motion: { } motion })
                 continue;
             RunHeldCalls(session, nowMs);
+            // An idle client leaves its ticks out.
+            if (!motion.IsAtRest)
+                motion.NoteLate(Due(motion, nowMs) - 1 - motion.Tick);
             if (motion.NeedsCorrection && nowMs - motion.CorrectedMs >= CorrectionIntervalMs)
                 Correct(session, nowMs);
-            if (motion.NeedsStoring)
-                Store(session);
             var isNearTrigger = _triggers.CanReach(motion, _clock.TickAt(TriggerHorizonMs));
             if (_options.Authority == AuthorityMode.Hybrid)
                 ChooseMode(session, isNearTrigger, nowMs);
@@ -257,9 +272,33 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         if (session.Motion is not { } motion)
             return;
         motion.HeldCalls?.Clear();
+        CloseBatch(session, nowMs);
         Advance(session, nowMs);
         _triggers.Flush(session, nowMs);
         Store(session);
+        motion.DropInputs();
+        motion.BatchesUntilMs = motion.ConfirmedUntilMs = 0;
+    }
+
+    /// <summary>
+    /// The state that a streaming player will have at the tick that is due, if its late inputs bring no change. Viewers
+    /// are shown this, so that a late input does not pull the player back on their screens.
+    /// </summary>
+    /// <returns>Empty if the player's own state is recent enough. Valid until the next call.</returns>
+    public ReadOnlySpan<byte> Extrapolate(Session session, long nowMs)
+    {
+        var motion = session.Motion!;
+        var last = Due(motion, nowMs) - 1;
+        if (motion.IsAtRest || motion.Tick >= last || nowMs < Math.Max(motion.BatchesUntilMs, motion.ExcusedUntilMs))
+            return [];
+        motion.State.CopyTo(_reckoned);
+        for (var tick = motion.Tick + 1; tick <= Math.Min(last, motion.Tick + _rules.TickRateHz); tick++)
+        {
+            Step(session, tick, _reckoned, IsRepeated(motion, tick) ? InputOf(_reckoned) : [], _next);
+            _next.CopyTo(_reckoned, 0);
+        }
+
+        return _reckoned;
     }
 
     /// <summary>Makes a player send its inputs at every tick, until at least that time.</summary>
@@ -273,8 +312,10 @@ internal sealed class PlayerSimulation : IPlayerSimulation
 
     void IPlayerSimulation.OnRead(PeerId player)
     {
-        if (_options.Authority == AuthorityMode.Hybrid && _sessions.Find(player) is { } session)
-            Stream(session, _nowMs + (Limits.StreamSeconds * 1_000L), _nowMs);
+        if (_options.Authority != AuthorityMode.Hybrid || _sessions.Find(player) is not { Motion: not null } session)
+            return;
+        CloseBatch(session, _nowMs);
+        Stream(session, _nowMs + (Limits.StreamSeconds * 1_000L), _nowMs);
     }
 
     void IPlayerSimulation.OnMoved(PeerId player, ReadOnlySpan<byte> state, bool isTeleport)
@@ -301,7 +342,7 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     ReadOnlySpan<byte> IPlayerSimulation.StateOfAbsent(PeerId player) =>
         _sessions.Find(player) is { Motion: { } motion } ? motion.State : [];
 
-    int? IPlayerSimulation.DelayMsOf(PeerId player) => _sessions.Find(player)?.Motion?.Delay.NetworkMs;
+    int? IPlayerSimulation.DelayMsOf(PeerId player) => _sessions.Find(player)?.Motion?.Delay.Ms;
 
     void IPlayerSimulation.OnKicked(PeerId player, string reason) => _output.OnKicked(player, reason);
 
@@ -336,14 +377,54 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         _nowMs = Math.Max(_nowMs, nowMs);
     }
 
+    private void MeasureDelay(PlayerMotion motion, long first, long last, ReadOnlySpan<byte> input, long nowMs)
+    {
+        var (firstMs, lastMs) = (nowMs - _clock.TimeOf(first), nowMs - _clock.TimeOf(last));
+        // A client with long frames sends many ticks together, and the first has to be within the window, too.
+        if (nowMs >= motion.BatchesUntilMs)
+            lastMs = Math.Max(lastMs, firstMs - (Limits.InputWindowMs / 2));
+        var isAtRest = StaysAtRest(motion);
+        if (isAtRest && !motion.State.EndsWith(input))
+        {
+            motion.Delay.AddAfterRest(firstMs, lastMs, nowMs);
+            return;
+        }
+
+        // A client that stands still sends its newest tick with a call, at any time before the next tick.
+        motion.Delay.Add(lastMs, waitedMsMax: isAtRest ? 1_000 / _rules.TickRateHz : 0, nowMs);
+    }
+
+    /// <summary>Lowers the delay at once. The ticks that it held pass without a step, so nothing is gained.</summary>
+    private void DropDelay(PlayerMotion motion, long nowMs)
+    {
+        var due = Due(motion, nowMs);
+        motion.Delay.Settle();
+        motion.SkipTo(motion.Tick + Due(motion, nowMs) - due);
+        (motion.NeedsCorrection, IsBusy) = (true, true);
+    }
+
     private void AdvanceAll(long nowMs)
     {
         _advancedAllMs = nowMs;
         foreach (var session in _sessions.All)
         {
-            if (session is { Connection: not null, Motion: not null })
+            if (session is { Motion: not null } and ({ Connection: not null } or { Handle: not 0 }))
                 Advance(session, nowMs);
         }
+    }
+
+    /// <summary>
+    /// Computes the open batch by dead reckoning. An honest client is within the error bound of the result, or its
+    /// batch is on the way.
+    /// </summary>
+    private void CloseBatch(Session session, long nowMs)
+    {
+        var motion = session.Motion!;
+        var isOpen = nowMs < motion.BatchesUntilMs && motion.Tick < EndOfWindow(motion, nowMs);
+        if (!isOpen || nowMs < motion.ExcusedUntilMs)
+            return;
+        if (StepTo(session, Math.Min(Limit(motion, nowMs), Due(motion, nowMs) - 1)))
+            _output.OnState(session, isByReducer: false, nowMs);
     }
 
     private void Advance(Session session, long nowMs, bool hasMoved = false)
@@ -375,17 +456,17 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     private bool StepTo(Session session, long last)
     {
         var motion = session.Motion!;
-        var (hasMoved, repeatedTicks) = (false, _clock.TickAt(Limits.RepeatInputMs));
+        var hasMoved = false;
         // The next zone computes the ticks after the stored state.
         while (motion.Tick < last && !session.IsMoving)
         {
             var hasInput = motion.TryGetInput(motion.Tick + 1, out var input, out var tag);
-            var isRepeated = motion.Tick == motion.ReceivedTick && motion.Tick - motion.InputTick < repeatedTicks;
+            var isMissing = motion.Tick == motion.ReceivedTick;
             if (hasInput)
                 motion.InputTick = motion.Tick + 1;
             else
-                input = isRepeated ? motion.State[^_released.Length..] : [];
-            Step(session, motion.State, input, _next);
+                input = isMissing && IsRepeated(motion, motion.Tick + 1) ? InputOf(motion.State) : [];
+            Step(session, motion.Tick + 1, motion.State, input, _next);
             // A tick that the client has left out of a batch was its choice, too.
             if (hasInput ? tag.IsBatched : motion.Tick < motion.ReceivedTick && _nowMs < motion.BatchesUntilMs)
                 BoundByReckoning(session);
@@ -398,6 +479,9 @@ internal sealed class PlayerSimulation : IPlayerSimulation
             motion.NeedsCorrection |= hasInput
                 ? tag.Checksum != 0 && tag.Checksum != InputRuns.Checksum(_next)
                 : !motion.IsAtRest;
+            // A batch is overdue, so dead reckoning has to end.
+            if (isMissing && !motion.IsAtRest)
+                motion.ConfirmedUntilMs = 0;
             _triggers.OnStep(session);
             Steps++;
         }
@@ -406,30 +490,38 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     }
 
     /// <summary>
+    /// Whether a missing input is replaced by the last one. That is always so within a batch, or a player could undo
+    /// its last second by withholding the batch.
+    /// </summary>
+    private bool IsRepeated(PlayerMotion motion, long tick) =>
+        tick - motion.InputTick <= _clock.TickAt(Limits.RepeatInputMs)
+        || _clock.TimeOf(tick) + motion.Delay.Ms + Limits.InputWindowMs < motion.BatchesUntilMs;
+
+    /// <summary>States and messages of inputs both end with their last input.</summary>
+    private ReadOnlySpan<byte> InputOf(ReadOnlySpan<byte> bytes) => bytes[^_released.Length..];
+
+    /// <summary>
     /// Keeps the next state near the path that the player had committed to before it could see the future.
     /// </summary>
     private void BoundByReckoning(Session session)
     {
         var reckoned = session.Motion!.Reckoned;
-        if (
-            reckoned.AsSpan().SequenceEqual(session.Motion.State)
-            && reckoned.AsSpan().EndsWith(_next.AsSpan(^_released.Length..))
-        )
+        if (reckoned.AsSpan().SequenceEqual(session.Motion.State) && reckoned.AsSpan().EndsWith(InputOf(_next)))
         {
             _next.CopyTo(reckoned, 0);
             return;
         }
 
-        Step(session, reckoned, reckoned.AsSpan(^_released.Length..), _reckoned);
+        Step(session, session.Motion.Tick + 1, reckoned, InputOf(reckoned), _reckoned);
         _reckoned.CopyTo(reckoned, 0);
-        if (!_rules.Position(_next).IsWithinRaw(Limits.BatchErrorUnits * 256, _rules.Position(reckoned)))
+        if (!_rules.Position(_next).IsWithinRaw(BatchErrorMax, _rules.Position(reckoned)))
             reckoned.CopyTo(_next, 0);
     }
 
-    /// <summary>Computes the player's next tick from a state. An empty input means that it is released.</summary>
-    private void Step(Session session, ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Span<byte> next)
+    /// <summary>Computes a tick from the state before it. An empty input means that it is released.</summary>
+    private void Step(Session session, long tick, ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, Span<byte> next)
     {
-        var timeMs = _clock.TimeOf(session.Motion!.Tick + 1);
+        var timeMs = _clock.TimeOf(tick);
         try
         {
             if (input.IsEmpty)
@@ -481,6 +573,10 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     private void Correct(Session session, long nowMs)
     {
         var motion = session.Motion!;
+        if (nowMs - motion.CorrectedMs > WrongMsMax / 2)
+            motion.WrongSinceMs = nowMs;
+        else if (nowMs - motion.WrongSinceMs > WrongMsMax)
+            _output.OnStaysWrong(session, nowMs);
         (motion.NeedsCorrection, motion.CorrectedMs) = (false, nowMs);
         Corrections++;
         session.Corrections++;
@@ -505,9 +601,6 @@ internal sealed class PlayerSimulation : IPlayerSimulation
             return;
         // The client sends its open batch as soon as it hears of it.
         motion.BatchesUntilMs = mayBatch ? long.MaxValue : nowMs + (2 * motion.Delay.Ms) + Limits.InputWindowMs + 100;
-        session.Send(
-            Kind.InputMode,
-            new InputMode { MayBatch = mayBatch, ErrorMax = Limits.BatchErrorUnits * 256 }.ToArray()
-        );
+        session.Send(Kind.InputMode, new InputMode { MayBatch = mayBatch, ErrorMax = BatchErrorMax }.ToArray());
     }
 }

@@ -30,18 +30,36 @@ internal sealed class ServerFeeds(
     /// <summary>How long a list of missing players holds: slightly longer than clients wait to repeat it.</summary>
     public const int MissingMs = 6_000;
 
+    /// <summary>A reducer's change reaches viewers from the server, until the player's client has caught up.</summary>
+    public const int MovedFeedMs = 1_500;
+
+    /// <summary>The duration of a first feed.</summary>
+    public const int FeedMsMin = 4_000;
+
     private const int ConfirmedMs = 3_500;
     private const int ReceiptsWaitingMax = 3 * ProtocolLimits.ReceiptsMax;
 
     // Clients send up to three states together while they match the extrapolation.
     private const int GatheredTicks = 3;
 
-    // The mesh may be this much slower than the route through the server.
-    private const int SlowerMsMax = 100;
+    // The margin of the comparisons between the delay on the mesh and the delays to the server.
+    private const int DelayMarginMs = 50;
+    private const int LateMsMax = 300;
 
-    // A feed lasts twice as long as the last one, unless that ended longer ago than the limit.
-    private const int FeedMsMin = 4_000;
+    // Findings that are at most this far apart count as one that lasts.
+    private const int DoubtMs = 2_500;
+
+    // A receipt for a tick that is further ahead of the server's clock does not wait for it.
+    private const int AheadMsMax = 100;
+
+    // A feed lasts twice as long as the last one, unless that ended longer ago than the limit. One that is renewed
+    // before its end stops growing sooner, so that it does not outlast a time of lag by much.
+    private const int RunningFeedMsMax = 16_000;
+    private const int LongFeedMsMin = 30_000;
     private const int FeedMsMax = 60_000;
+
+    // Players who have come near each other take this long to learn of it and to link.
+    private const int LinkMs = 5_000;
     private const int RenewStreamsMs = 500;
 
     private readonly MotionClock _clock = new(rules.TickRateHz);
@@ -51,6 +69,9 @@ internal sealed class ServerFeeds(
     /// <summary>Called for players of other zones that a viewer can see only through the server.</summary>
     public Action<PeerId>? GhostWanted { get; set; }
 
+    /// <summary>Whether a feed has begun since the last snapshots were sent.</summary>
+    public bool HasNewFeed { get; set; }
+
     /// <summary>Queues a validated message of receipts. The ticks that it names may not be computed yet.</summary>
     public void ReceiveReceipts(Session viewer, ReadOnlySpan<byte> payload, long nowMs)
     {
@@ -59,7 +80,18 @@ internal sealed class ServerFeeds(
         waiting.RemoveRange(0, Math.Max(0, waiting.Count + receipts.Items.Count - ReceiptsWaitingMax));
         var tick = MotionClock.Expand(receipts.Tick, _clock.TickAt(nowMs));
         for (var i = 0; i < receipts.Items.Count; i++)
-            waiting.Add((tick - receipts.Items[i].AgeTicks, receipts.Salt, receipts.Items[i]));
+        {
+            var receipt = receipts.Items[i];
+            waiting.Add((tick - receipt.AgeTicks, receipts.Salt, receipt));
+            if (
+                receipt.LateMs == ProtocolLimits.RefusedReceipt
+                && InSight(viewer, receipt.Handle) is { Motion: { } motion } target
+                && !WasMoved(motion, tick)
+            )
+            {
+                Complain(viewer, target, nowMs);
+            }
+        }
     }
 
     /// <summary>Replaces the players that a viewer does not get from the mesh, from a validated message.</summary>
@@ -92,14 +124,61 @@ internal sealed class ServerFeeds(
     }
 
     /// <summary>A viewer says that the mesh shows a player wrongly.</summary>
-    public void Complain(Session viewer, Session target, long nowMs)
+    /// <param name="viewer">The viewer.</param>
+    /// <param name="target">The player.</param>
+    /// <param name="nowMs">The server's clock.</param>
+    /// <param name="isLie">Whether no bad connection explains it, so one of the two has a modified client.</param>
+    public void Complain(Session viewer, Session target, long nowMs, bool isLie = false)
     {
+        // A decoy works until it is found, and may begin again after each feed. In a fight, each one costs a shot.
+        var leastMs = isLie || rules.RewindMs > 0 ? LongFeedMsMin : FeedMsMin;
         var state = StateOf(viewer);
         ref var feed = ref Find(state, target, nowMs);
-        if (feed.UntilMs - nowMs > feed.LastsMs / 2 && feed.LastsMs > 0)
+        if (feed.UntilMs - nowMs > feed.LastsMs / 2 && feed.LastsMs >= leastMs)
             return;
-        feed.LastsMs = Math.Clamp(2 * feed.LastsMs, FeedMsMin, FeedMsMax);
+        var isRunning = feed.UntilMs > nowMs;
+        feed.LastsMs = Math.Clamp(
+            isRunning && feed.LastsMs >= RunningFeedMsMax ? feed.LastsMs : 2 * feed.LastsMs,
+            leastMs,
+            FeedMsMax
+        );
         Overrule(viewer, target, feed.LastsMs, nowMs);
+    }
+
+    /// <summary>A reducer has changed a player's state, which its own client does not know yet.</summary>
+    public void OnMoved(Session target, long nowMs)
+    {
+        var motion = target.Motion!;
+        // A feed is renewed when half of it is left.
+        motion.MovedTicks = (
+            WasMoved(motion, motion.Tick) ? motion.MovedTicks.First : motion.Tick,
+            motion.Tick + _clock.TickAt(MovedFeedMs / 2)
+        );
+        OverruleForAll(target, MovedFeedMs, nowMs);
+    }
+
+    /// <summary>Repeats the feeds of players who return into sight, since the client has forgotten them.</summary>
+    public static void OnEntered(Session viewer, ReadOnlySpan<ushort> handles, long nowMs)
+    {
+        if (viewer.Viewer is not { } state)
+            return;
+        foreach (var feed in state.Feeds)
+        {
+            if (feed.UntilMs <= nowMs || !handles.Contains(feed.Target.Handle))
+                continue;
+            state.HasChanged = true;
+            Tell(viewer, feed.Target, feed.UntilMs - nowMs);
+        }
+    }
+
+    /// <summary>A player has crossed the zone's border. Its viewers keep their feeds of it.</summary>
+    public void OnReplaced(Session before, Session after)
+    {
+        foreach (var viewer in byHandle)
+        {
+            foreach (ref var feed in CollectionsMarshal.AsSpan(viewer?.Viewer?.Feeds))
+                feed.Target = feed.Target == before ? after : feed.Target;
+        }
     }
 
     /// <summary>All players in sight of the target draw it from the server's snapshots for a time.</summary>
@@ -129,15 +208,22 @@ internal sealed class ServerFeeds(
         if (nowMs >= state.MissingUntilMs)
             state.Missing.Clear();
         _wanted.Clear();
-        _wanted.AddRange(state.Missing);
         foreach (var feed in state.Feeds)
         {
-            if (feed.UntilMs > nowMs && feed.Target.Handle != 0 && !_wanted.Contains(feed.Target.Handle))
+            if (feed.UntilMs > nowMs && feed.Target.Handle != 0)
                 _wanted.Add(feed.Target.Handle);
         }
 
-        if (mayRenew && _wanted.Count > 0)
+        // The mesh often misses players at the edge of sight. Their batches are recent enough for that distance.
+        foreach (var handle in state.Missing)
+        {
+            if (!_wanted.Contains(handle) && InSight(viewer, handle) is { } other && IsNear(viewer, other))
+                _wanted.Add(handle);
+        }
+
+        if (mayRenew)
             StreamNearest(viewer, nowMs);
+        _wanted.AddRange(state.Missing);
         interest.SetWanted(viewer.Handle, CollectionsMarshal.AsSpan(_wanted));
         state.HasChanged = false;
         return state.IsFed = _wanted.Count > 0;
@@ -146,35 +232,71 @@ internal sealed class ServerFeeds(
     /// <summary>Returns false if the receipt has to wait.</summary>
     private bool TryCheck(Session viewer, long tick, uint salt, in MotionReceipt receipt, long nowMs)
     {
-        if (InSight(viewer, receipt.Handle) is not { Motion: { } motion } target)
+        if (InSight(viewer, receipt.Handle) is not { Motion: { } motion } target || WasMoved(motion, tick))
             return true;
-        if (tick > motion.Tick && tick <= _clock.TickAt(nowMs + SlowerMsMax))
+        if (tick > motion.Tick && tick <= _clock.TickAt(nowMs + AheadMsMax))
             return false;
-        var isDirect = receipt.LateMs != ProtocolLimits.RelayedReceipt;
-        var isFresh = receipt.AgeTicks <= _clock.TickAt(motion.Delay.Ms + options.InputWindowMs) + GatheredTicks;
-        if (
-            tick > motion.Tick
-            || tick < motion.OldestTick
-            || !Matches(rules.Position(motion.StateAt(tick)), receipt)
-            || (isDirect && receipt.Hash != InputRuns.SaltedHash(motion.StateAt(tick), salt))
-            // An old position is a decoy, too. An honest client sends every state to its nearest neighbours.
-            || (isDirect && receipt.LateMs > motion.Delay.Ms + viewer.Motion!.Delay.Ms + SlowerMsMax)
-            || (
-                !isFresh
-                && !motion.StateAt(tick).SequenceEqual(motion.State)
-                && interest.IsInFocus(target.Handle, viewer.Handle)
-            )
-        )
-        {
-            Complain(viewer, target, nowMs);
-        }
-        else if (isDirect && isFresh && nowMs - _clock.TimeOf(tick) < ConfirmedMs)
-        {
+        var finding = Examine(viewer, target, tick, salt, receipt, nowMs);
+        if (finding == Finding.Confirmed)
             motion.ConfirmedUntilMs = nowMs + ConfirmedMs;
-        }
-
+        else if (finding != Finding.None && NeedsFeed(finding, viewer, target, nowMs))
+            Complain(viewer, target, nowMs, isLie: finding == Finding.Lie);
         return true;
     }
+
+    private Finding Examine(Session viewer, Session target, long tick, uint salt, in MotionReceipt receipt, long nowMs)
+    {
+        var motion = target.Motion!;
+        if (tick > motion.Tick || tick < motion.OldestTick)
+            return Finding.Wrong;
+        var state = motion.StateAt(tick);
+        var isDirect = receipt.LateMs != ProtocolLimits.RelayedReceipt;
+        if (!Matches(rules.Position(state), receipt) || (isDirect && receipt.Hash != InputRuns.SaltedHash(state, salt)))
+        {
+            var wasCorrected = motion.NeedsCorrection || nowMs - motion.CorrectedMs < FeedMsMin;
+            return wasCorrected ? Finding.Mispredicted : Finding.Lie;
+        }
+
+        // However late it is, the picture of a player who stands still is right.
+        var isCurrent = state.SequenceEqual(motion.State);
+        // The triangle inequality. A slower mesh is worse than the server's feed. A faster one shows ticks that the
+        // server has not computed when a call about them arrives: the player's delay to the server is faked.
+        var excessMs = isDirect ? Math.Abs(receipt.LateMs - motion.Delay.Ms) - viewer.Motion!.Delay.Ms : 0;
+        if (excessMs > DelayMarginMs)
+        {
+            return isCurrent && motion.IsAtRest ? Finding.None
+                : excessMs > LateMsMax ? Finding.Wrong
+                : Finding.Late;
+        }
+
+        if (receipt.AgeTicks <= _clock.TickAt(motion.Delay.Ms + options.InputWindowMs) + GatheredTicks)
+            return isDirect && nowMs - _clock.TimeOf(tick) < ConfirmedMs ? Finding.Confirmed : Finding.None;
+
+        // An old position is a decoy, too. An honest client sends every state to its nearest neighbours.
+        if (isCurrent || !interest.IsInFocus(target.Handle, viewer.Handle))
+            return Finding.None;
+        return isDirect ? Finding.Late : Finding.Unlinked;
+    }
+
+    /// <summary>
+    /// A feed comes too late for a fault that has passed, and costs as much as server authority. So outside a fight,
+    /// what also happens to honest players has to last.
+    /// </summary>
+    private bool NeedsFeed(Finding finding, Session viewer, Session target, long nowMs)
+    {
+        if (finding is Finding.Wrong or Finding.Lie || rules.RewindMs > 0)
+            return true;
+        ref var feed = ref Find(StateOf(viewer), target, nowMs);
+        if (feed.UntilMs > nowMs)
+            return true;
+        ref var doubt = ref feed.Doubt;
+        doubt = (nowMs - doubt.LastMs > DoubtMs ? nowMs : doubt.FirstMs, nowMs);
+        return nowMs - doubt.FirstMs >= (finding == Finding.Unlinked ? LinkMs : ProtocolLimits.BatchMs / 2);
+    }
+
+    /// <summary>Whether the mesh may be wrong about a tick, which all viewers have drawn from the server.</summary>
+    private static bool WasMoved(PlayerMotion motion, long tick) =>
+        tick >= motion.MovedTicks.First && tick <= motion.MovedTicks.Last;
 
     private static bool Matches(Position position, in MotionReceipt receipt) =>
         Position
@@ -191,9 +313,12 @@ internal sealed class ServerFeeds(
             return;
         if (feed.UntilMs <= nowMs)
             interest.Resend(viewer.Handle, target.Handle);
-        (feed.UntilMs, state.HasChanged) = (nowMs + ms, true);
-        viewer.Send(Kind.ServerFeed, new ServerFeed { Handle = target.Handle, Ms = (ushort)ms }.ToArray());
+        (feed.UntilMs, state.HasChanged, HasNewFeed) = (nowMs + ms, true, true);
+        Tell(viewer, target, ms);
     }
+
+    private static void Tell(Session viewer, Session target, long ms) =>
+        viewer.Send(Kind.ServerFeed, new ServerFeed { Handle = target.Handle, Ms = (ushort)ms }.ToArray());
 
     /// <summary>A feed needs fresh states. Each viewer can ask that of only so many players.</summary>
     private void StreamNearest(Session viewer, long nowMs)
@@ -208,14 +333,21 @@ internal sealed class ServerFeeds(
         }
 
         _byDistance.Sort();
-        for (var i = 0; i < Math.Min(_byDistance.Count, options.StreamsPerViewer); i++)
+        Span<ushort> nearest = stackalloc ushort[Math.Min(_byDistance.Count, options.StreamsPerViewer)];
+        for (var i = 0; i < nearest.Length; i++)
         {
+            nearest[i] = _byDistance[i].Handle;
             if (byHandle[_byDistance[i].Handle] is { Motion: not null } target)
                 simulation.Stream(target, nowMs + (2 * RenewStreamsMs), nowMs);
             else
                 GhostWanted?.Invoke(byHandle[_byDistance[i].Handle]!.Peer);
         }
+
+        interest.SetFullRate(viewer.Handle, nearest);
     }
+
+    private bool IsNear(Session viewer, Session other) =>
+        rules.Position(viewer.LastState).DistanceTo(rules.Position(other.LastState)) <= ProtocolLimits.NearUnits;
 
     private Session? InSight(Session viewer, ushort handle) =>
         viewer.Handle != 0 && interest.Attends(viewer.Handle, handle) ? byHandle[handle] : null;
@@ -228,7 +360,7 @@ internal sealed class ServerFeeds(
         var feeds = viewer.Feeds;
         for (var i = feeds.Count - 1; i >= 0; i--)
         {
-            if (feeds[i].Target.Handle == 0 || nowMs - feeds[i].UntilMs > FeedMsMax)
+            if (feeds[i].Target.Handle == 0 || nowMs - Math.Max(feeds[i].UntilMs, feeds[i].Doubt.LastMs) > FeedMsMax)
                 feeds.RemoveAt(i);
             else if (feeds[i].Target == target)
                 return ref CollectionsMarshal.AsSpan(feeds)[i];
@@ -236,5 +368,28 @@ internal sealed class ServerFeeds(
 
         feeds.Add(new ViewerState.Feed { Target = target, UntilMs = nowMs });
         return ref CollectionsMarshal.AsSpan(feeds)[^1];
+    }
+
+    private enum Finding : byte
+    {
+        None,
+
+        /// <summary>The player has shown this state on time.</summary>
+        Confirmed,
+
+        /// <summary>A near player's position came late through other peers.</summary>
+        Unlinked,
+
+        /// <summary>A state was somewhat late or early.</summary>
+        Late,
+
+        /// <summary>A state was a misprediction, which the server has corrected.</summary>
+        Mispredicted,
+
+        /// <summary>A state was much too early or late.</summary>
+        Wrong,
+
+        /// <summary>A state is not the one that the player has predicted.</summary>
+        Lie,
     }
 }

@@ -41,5 +41,8 @@ internal sealed class ViewerState
 
         /// <summary>The duration that the last complaint gave it.</summary>
         public int LastsMs;
+
+        /// <summary>The first and the last of the recent receipts that were wrong, but no reason for a feed.</summary>
+        public (long FirstMs, long LastMs) Doubt;
     }
 }

@@ -111,8 +111,11 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>When it last heard who is near; 0: not yet.</summary>
     public long LookedAroundMs { get; set; }
 
-    /// <summary>It has moved, or somebody came, since then.</summary>
+    /// <summary>It has moved since then.</summary>
     public bool LooksSoon { get; set; }
+
+    /// <summary>A player in its sight has joined or left since then.</summary>
+    public bool IsUrgedToLook { get; set; }
 
     /// <summary>
     /// Queues a message of truth's; false: no connection, or a consumer too slow, which is then closed.

@@ -20,6 +20,11 @@ internal sealed class MotionJudge(ClientCore client)
     /// <summary>Gaps are judged as if they were at most an hour: rules need not reckon with more.</summary>
     private const int ReachMsMax = 3_600_000;
 
+    /// <summary>A state that is further ahead of the server's clock, beyond a round trip, is not drawn.</summary>
+    private const int AheadMsMax = 50;
+
+    private const int FeedEndsMs = 700;
+
     /// <summary>A tick so far behind the newest one is no late message but a new count.</summary>
     public uint RestartTicks => (uint)(2 * client.Rules.TickRateHz);
 
@@ -46,16 +51,23 @@ internal sealed class MotionJudge(ClientCore client)
         var clock = new MotionClock(client.Rules.TickRateHz);
         var serverMs = nowMs + client.TruthOffsetMs;
         neighbour.Claim.Set(tick, client.Rules.Position(states[^size..]));
-        neighbour.Claim.LateMs += serverMs - clock.TimeOf(MotionClock.Expand(tick, clock.TickAt(serverMs)));
-        neighbour.Claim.DirectCount++;
+        var lateMs = serverMs - clock.TimeOf(MotionClock.Expand(tick, clock.TickAt(serverMs)));
+        var isAhead = client.Server is { IsLive: true, RttMs: >= 0 and var rttMs } && -lateMs > AheadMsMax + rttMs;
+        neighbour.Claim.AddDelay(lateMs);
+        neighbour.LeastLateMs = client.Server.IsLive ? Math.Min(lateMs, neighbour.LeastLateMs + 1) : 0;
         for (var waited = count; waited-- > 0; states = states[size..])
         {
             var atMs = nowMs - (waited * 1_000 / client.Rules.TickRateHz);
-            neighbour.Claim.WasRefused |= !TryAccept(neighbour, tick - waited, states[..size], atMs);
+            neighbour.Claim.WasRefused |= !TryAccept(neighbour, tick - waited, states[..size], atMs, isAhead);
         }
+
+        // The server has to hear of it at once, and again before its feed ends.
+        var feedMs = neighbour.OverruledUntilMs - nowMs;
+        if (neighbour.Handle != 0 && (feedMs > 0 ? feedMs < FeedEndsMs : neighbour.Claim.WasRefused))
+            client.Receipts.SendSoon();
     }
 
-    private bool TryAccept(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs)
+    private bool TryAccept(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs, bool isAhead)
     {
         var from = neighbour.Peer;
         neighbour.Chain.Add(tick, state);
@@ -102,8 +114,8 @@ internal sealed class MotionJudge(ClientCore client)
         state.CopyTo(neighbour.LastAccepted);
         (neighbour.LastAcceptedTick, neighbour.LastAcceptedMs) = (tick, nowMs);
         neighbour.MeshAtMs = neighbour.HeardItselfMs = nowMs;
-        if (nowMs < neighbour.OverruledUntilMs)
-            return true;
+        if (isAhead || nowMs < neighbour.OverruledUntilMs)
+            return !isAhead;
         // Snapshots carry the server's ticks, which are later than the player's own.
         if (neighbour.Path == NeighbourPath.Truth || tick <= neighbour.Track.NewestTick)
             neighbour.Track.Clear();

@@ -34,7 +34,8 @@ internal sealed class MeshOutput(ClientCore client) : IMeshOutput
     public void Disconnect(PeerId peer, DisconnectReason reason)
     {
         client.Signalling.HangUp(peer);
-        if (reason == DisconnectReason.Leaving && client.Nearby.Find(peer) is { } neighbour)
+        // Only the server can take a player out of sight, or a false goodbye would make a cheater invisible.
+        if (reason == DisconnectReason.Leaving && client.Nearby.Find(peer) is { IsInSight: false } neighbour)
             client.Nearby.Forget(neighbour);
     }
 

@@ -72,7 +72,7 @@ internal sealed class InputSender(ClientCore client)
         if (!client.Server.IsLive)
             return;
         var isPingDue = IsNewSecond && client.Server.IsPingDue(nowMs);
-        var hasReceipts = IsNewSecond && client.Receipts.Send(nowMs);
+        var hasReceipts = client.Receipts.Send(nowMs, IsNewSecond);
         if (isPingDue || hasReceipts || _hasStrayed || ((IsNewSecond || !_mayBatch) && _doneTick < client.Player.Tick))
             Flush();
         if (isPingDue)

@@ -9,9 +9,6 @@ namespace Egregore.Peer;
 /// </summary>
 internal sealed class Interpolation(IMotion motion, MotionTrack track, Database world, PeerId player)
 {
-    /// <summary>A neighbour whose states take longer than this is drawn in the past.</summary>
-    private const double LeadMsMax = 100;
-
     /// <summary>The picture makes up for a lead that changed at this part of the time that passes.</summary>
     private const double LeadPace = 0.05;
 
@@ -57,7 +54,7 @@ internal sealed class Interpolation(IMotion motion, MotionTrack track, Database 
             return false;
         var passedMs = double.IsNaN(_shownMs) ? double.PositiveInfinity : Math.Max(0, nowMs - _shownMs);
         (_shownMs, _ownTick) = (nowMs, ownTick);
-        var leadMs = Math.Clamp(lagMs, 0, LeadMsMax);
+        var leadMs = Math.Clamp(lagMs, 0, ProtocolLimits.LeadMsMax);
         _leadMs += Math.Clamp(leadMs - _leadMs, -LeadPace * passedMs, LeadPace * passedMs);
         var tick = track.TickAt(nowMs) + (_leadMs / _tickMs) - 1;
         // A neighbour that sends one state early must not be extrapolated into the future.
@@ -113,7 +110,10 @@ internal sealed class Interpolation(IMotion motion, MotionTrack track, Database 
     private void Slide(ShownPosition? foretold, ShownPosition place, double passedMs)
     {
         _off *= ErrorLeftAfter(passedMs);
-        _off = Smoothed(foretold is { } was ? _off + was - place : _off);
+        // In a long frame, most of the glide has passed already.
+        if (foretold is { } was)
+            _off += (was - place) * ErrorLeftAfter(Math.Max(0, passedMs - SlideMs));
+        _off = Smoothed(_off);
     }
 
     private ShownPosition Mix(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, double fraction) =>

@@ -17,10 +17,10 @@ public sealed class OwnMotion
     private const int PredictedMsMax = 2_000;
 
     // The clock follows a new estimate of the server's time more slowly than the server lets a delay fall.
-    private const double SlewRate = 0.005;
+    private const double SlewRate = 0.0025;
     private const double SlewMsMax = 100;
 
-    // The welcome's estimate is a one-way trip behind, so the first pings replace it at once.
+    // The welcome's estimate is rough, so the first pings replace it at once.
     private const int SettleMs = 2_000;
 
     private readonly ClientCore _client;

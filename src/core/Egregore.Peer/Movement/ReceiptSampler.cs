@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -8,76 +7,119 @@ namespace Egregore.Peer;
 /// Tells the server what the mesh shows this client, so that it can find decoys, and confirm that neighbours fix their
 /// inputs on time. The sample is taken at a random moment of each second, which a neighbour cannot foresee.
 /// </summary>
+/// <remarks>
+/// Direct neighbours are sampled more often in a game with lag compensation, when one of them is not drawn, and
+/// before a server feed ends.
+/// </remarks>
 internal sealed class ReceiptSampler(ClientCore client)
 {
-    private readonly ImmutableArray<MotionReceipt>.Builder _items = ImmutableArray.CreateBuilder<MotionReceipt>();
+    // The interval is between this and twice this.
+    private const int ExtraIntervalMs = 150;
+
+    // Beyond the ticks that a neighbour may send together.
+    private const int SilentMsMax = 200;
+
+    private readonly MotionReceipt[] _items = new MotionReceipt[ProtocolLimits.ReceiptsMax];
+    private int _count;
     private uint _tick;
     private uint _salt;
     private long _sampleAtMs;
+    private long _extraAtMs;
+    private bool _isUrgent;
     private int _turn;
+
+    /// <summary>Takes an extra sample of the direct neighbours, as soon as the rate allows.</summary>
+    public void SendSoon() => _isUrgent = true;
 
     public void Sample(long nowMs)
     {
         if (nowMs < _sampleAtMs)
             return;
         _sampleAtMs = long.MaxValue;
-        (_tick, _salt) = ((uint)client.Player.Tick, (uint)client.Modules.Random.Next(int.MaxValue));
-        _items.Clear();
+        SampleDirect(nowMs);
+        // If not all relayed positions fit, the next second continues with the rest.
         var neighbours = client.Nearby.All;
-        foreach (var neighbour in neighbours)
+        for (var left = neighbours.Count; left > 0 && _count < _items.Length; left--)
         {
-            if (neighbour.Claim.DirectCount > 0)
+            if (neighbours[_turn = (_turn + 1) % neighbours.Count] is { Claim.IsNew: true } neighbour)
                 Add(neighbour);
         }
-
-        // If not all relayed positions fit, the next second continues with the rest.
-        for (var left = neighbours.Count; left > 0 && _items.Count < ProtocolLimits.ReceiptsMax; left--)
-            Add(neighbours[_turn = (_turn + 1) % neighbours.Count]);
     }
 
-    /// <summary>Sends the sample, and schedules the next one. Returns false if there was nothing to send.</summary>
-    public bool Send(long nowMs)
+    /// <summary>Sends the samples that are due. Returns whether there were any.</summary>
+    public bool Send(long nowMs, bool isNewSecond)
     {
-        // A slow frame may have passed over the moment.
-        if (_sampleAtMs != long.MaxValue)
-            _sampleAtMs = nowMs;
-        Sample(nowMs);
-        _sampleAtMs = nowMs + client.Modules.Random.Next(ProtocolLimits.BatchMs);
-        if (_items.Count == 0)
+        if (isNewSecond)
+        {
+            // A slow frame may have passed over the moment.
+            if (_sampleAtMs != long.MaxValue)
+                _sampleAtMs = nowMs;
+            Sample(nowMs);
+            _sampleAtMs = nowMs + client.Modules.Random.Next(ProtocolLimits.BatchMs);
+            return Flush();
+        }
+
+        if (nowMs < _extraAtMs || !(_isUrgent || client.Rules.RewindMs > 0))
             return false;
-        client.Server.Send(
-            Kind.Receipts,
-            new Receipts
-            {
-                Tick = _tick,
-                Salt = _salt,
-                Items = _items.ToImmutable(),
-            }.ToArray()
-        );
+        (_isUrgent, _extraAtMs) = (false, nowMs + ExtraIntervalMs + client.Modules.Random.Next(ExtraIntervalMs));
+        var hasSent = Flush();
+        SampleDirect(nowMs);
+        return Flush() || hasSent;
+    }
+
+    private void SampleDirect(long nowMs)
+    {
+        (_tick, _salt, _count) = ((uint)client.Player.Tick, (uint)client.Modules.Random.Next(int.MaxValue), 0);
+        foreach (var neighbour in client.Nearby.All)
+        {
+            var silentMs = nowMs - neighbour.HeardItselfMs;
+            // A fight cannot wait until the neighbour counts as missing.
+            neighbour.Claim.WasRefused |=
+                client.Rules.RewindMs > 0
+                && silentMs > SilentMsMax + (client.Mesh.Options.MotionTogether * 1_000 / client.Rules.TickRateHz)
+                && silentMs < NeighbourTable.PeersYieldMs;
+            if (neighbour.Claim is { DirectCount: > 0 } or { WasRefused: true })
+                Add(neighbour);
+        }
+    }
+
+    private bool Flush()
+    {
+        if (_count == 0)
+            return false;
+        var receipts = new Receipts
+        {
+            Tick = _tick,
+            Salt = _salt,
+            Items = [.. _items.AsSpan(0, _count)],
+        };
+        client.Server.Send(Kind.Receipts, receipts.ToArray());
+        _count = 0;
         return true;
     }
 
     private void Add(Neighbour neighbour)
     {
         var claim = neighbour.Claim;
-        if (!claim.IsNew || neighbour.Handle == 0 || _items.Count == ProtocolLimits.ReceiptsMax)
+        if (neighbour.Handle == 0 || _count == _items.Length)
             return;
         neighbour.Claim = default;
+        // A refused state may be the jump back from a decoy, so the server checks the last one that was drawn.
+        if (claim.WasRefused && neighbour.LastAcceptedTick is { } tick)
+            claim.Set(tick, client.Rules.Position(neighbour.LastAccepted));
         var lateMs =
-            claim.DirectCount == 0 ? ProtocolLimits.RelayedReceipt
-            : claim.WasRefused ? short.MaxValue
-            : Small(claim.LateMs / claim.DirectCount);
+            claim.WasRefused ? ProtocolLimits.RefusedReceipt
+            : claim.DirectCount == 0 ? ProtocolLimits.RelayedReceipt
+            : Small(claim.LateMs);
         var at = claim.Position;
-        _items.Add(
-            new MotionReceipt(
-                neighbour.Handle,
-                Small((int)(_tick - claim.Tick)),
-                (ushort)(at.RawX >> 4),
-                (ushort)(at.RawY >> 4),
-                (ushort)(at.RawZ >> 4),
-                lateMs,
-                InputRuns.SaltedHash(neighbour.LastAccepted, _salt)
-            )
+        _items[_count++] = new MotionReceipt(
+            neighbour.Handle,
+            Small((int)(_tick - claim.Tick)),
+            (ushort)(at.RawX >> 4),
+            (ushort)(at.RawY >> 4),
+            (ushort)(at.RawZ >> 4),
+            lateMs,
+            InputRuns.SaltedHash(neighbour.LastAccepted, _salt)
         );
     }
 
@@ -87,9 +129,16 @@ internal sealed class ReceiptSampler(ClientCore client)
 /// <summary>What the mesh has said of a neighbour since the last receipt.</summary>
 internal struct MeshClaim
 {
+    private const int JitterMs = 50;
+    private const int SpikeMs = 200;
+
+    private long _leastMs;
+    private long _mostMs;
+    private long _sumMs;
+
     public bool IsNew;
 
-    /// <summary>Whether one of its states was not drawn.</summary>
+    /// <summary>Whether one of its states was not drawn, or has not come.</summary>
     public bool WasRefused;
     public uint Tick;
     public Position Position;
@@ -97,8 +146,14 @@ internal struct MeshClaim
     /// <summary>How many messages came from the neighbour itself.</summary>
     public int DirectCount;
 
-    /// <summary>The sum of their delays.</summary>
-    public long LateMs;
+    /// <summary>Their least delay, by which they are played back. Heavy jitter counts as delay.</summary>
+    public readonly long LateMs => Math.Max(_leastMs, Math.Max((_sumMs / DirectCount) - JitterMs, _mostMs - SpikeMs));
+
+    public void AddDelay(long ms)
+    {
+        (_leastMs, _mostMs) = DirectCount++ == 0 ? (ms, ms) : (Math.Min(_leastMs, ms), Math.Max(_mostMs, ms));
+        _sumMs += ms;
+    }
 
     public void Set(uint tick, Position position) => (IsNew, Tick, Position) = (true, tick, position);
 }

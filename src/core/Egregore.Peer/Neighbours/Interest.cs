@@ -14,12 +14,14 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
     private const int MissingPlayersAfterMs = 4_000;
     private const int MissingPlayersAgainMs = 5_000;
     private const int MissingPlayersFew = 3;
+    private const int CheckEveryMs = 250;
 
     private readonly Dictionary<ushort, PeerId> _handles = [];
     private readonly MotionSnapshotReader _snapshotReader = new(crowd.LookBytes);
     private readonly byte[] _crowdState = new byte[client.Rules.StateSizeBytes];
     private readonly List<ushort> _missingPlayers = [];
     private long _missingPlayersAtMs;
+    private long _checkedMs;
     private int _missingPlayersTold;
 
     /// <summary>The neighbour that has this handle on the current connection, or null.</summary>
@@ -42,8 +44,7 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
         {
             if (_handles.Remove(handle, out var peer) && client.Nearby.Find(peer) is { } neighbour)
             {
-                neighbour.Handle = 0;
-                neighbour.IsInSight = false;
+                (neighbour.Handle, neighbour.IsInSight, neighbour.OverruledUntilMs) = (0, false, 0);
                 // Nobody else would say where it is now.
                 if (!client.Mesh.IsLinked(peer))
                     client.Nearby.Forget(neighbour);
@@ -197,6 +198,9 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
     {
         if (!client.Server.IsLive || client.Server.Authority == AuthorityMode.Server || client.Rules is Still)
             return;
+        if (nowMs - _checkedMs < CheckEveryMs)
+            return;
+        _checkedMs = nowMs;
         _missingPlayers.Clear();
         var isUrgent = false;
         foreach (var neighbour in client.Nearby.All)
@@ -204,14 +208,21 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
             // A player who was heard itself has fallen silent. Relayed positions have longer gaps.
             var wasHeard = neighbour.MeshAtMs == neighbour.HeardItselfMs && neighbour.MeshAtMs > neighbour.SightedMs;
             var silentMs = nowMs - Math.Max(neighbour.MeshAtMs, neighbour.SightedMs);
-            if (
+            var isNear =
+                !neighbour.Track.IsEmpty
+                && client.Player.Position.DistanceTo(client.Rules.Position(neighbour.Known))
+                    <= ProtocolLimits.NearUnits;
+            var wasMissing = neighbour.IsMissing;
+            neighbour.IsMissing =
                 neighbour.IsInSight
-                && silentMs > (wasHeard ? NeighbourTable.PeersYieldMs : MissingPlayersAfterMs)
-                && _missingPlayers.Count < ProtocolLimits.MissingPlayersMax
-            )
+                && silentMs > (wasHeard || isNear ? NeighbourTable.PeersYieldMs : MissingPlayersAfterMs)
+                && _missingPlayers.Count < ProtocolLimits.MissingPlayersMax;
+            if (neighbour.IsMissing)
             {
                 _missingPlayers.Add(neighbour.Handle);
-                isUrgent |= neighbour.Path is NeighbourPath.Direct or NeighbourPath.Relay && !neighbour.Track.IsEmpty;
+                var wasLinked =
+                    neighbour.Path is NeighbourPath.Direct or NeighbourPath.Relay && !neighbour.Track.IsEmpty;
+                isUrgent |= !wasMissing && (isNear || wasLinked);
             }
         }
 

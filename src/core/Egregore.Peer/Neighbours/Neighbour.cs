@@ -127,6 +127,9 @@ public sealed class Neighbour
     /// </summary>
     public bool IsInSight { get; internal set; }
 
+    /// <summary>Whether the mesh did not deliver it at the last check.</summary>
+    internal bool IsMissing { get; set; }
+
     /// <summary>When truth said so.</summary>
     internal long SightedMs { get; set; }
 
@@ -189,6 +192,9 @@ public sealed class Neighbour
 
     /// <summary>Where it was drawn last, and when.</summary>
     internal (ShownPosition Place, double AtMs) Drawn { get; set; }
+
+    /// <summary>The least recent delay of its own states, by the server's clock.</summary>
+    internal long LeastLateMs { get; set; }
 
     internal MeshClaim Claim;
 

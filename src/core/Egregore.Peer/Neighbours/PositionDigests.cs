@@ -197,6 +197,11 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
 
     private bool TryTakeRelayedPosition(Neighbour neighbour, uint tick, long nowMs)
     {
+        // An old position of a near player must not keep the client from asking the server.
+        var ageMs = (int)((uint)client.Player.Tick - tick) * 1_000L / client.Rules.TickRateHz;
+        var distance = client.Player.Position.DistanceTo(client.Rules.Position(_crowdState));
+        if (client.Server.IsLive && ageMs > FreshMs && distance <= ProtocolLimits.NearUnits)
+            return false;
         var track = neighbour.Track;
         if (
             neighbour.Path == NeighbourPath.Truth

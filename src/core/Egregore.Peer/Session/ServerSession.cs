@@ -20,6 +20,7 @@ internal sealed class ServerSession(ClientCore client)
     private long _leastRttMs;
     private uint _sequence;
     private uint _ping;
+    private long _helloMs;
     private long _pingAtMs;
     private long _listenedAtMs;
     private long _silenceMs;
@@ -70,7 +71,7 @@ internal sealed class ServerSession(ClientCore client)
     {
         State = TruthState.Greeting;
         // A hello asks for an answer, as a ping does.
-        (_isPingOpen, _listenedAtMs) = (true, nowMs);
+        (_isPingOpen, _listenedAtMs, _helloMs) = (true, nowMs, nowMs);
         _silenceMs = 0;
         _sequence = 0;
         RttMs = -1;
@@ -123,10 +124,11 @@ internal sealed class ServerSession(ClientCore client)
         Id = welcome.Session;
         Authority = welcome.Authority;
         Seed = welcome.Seed;
-        // The message took an unknown time, so an earlier estimate is better unless this is another clock.
+        // The server may have been slow to answer, so an earlier estimate is better unless this is another clock.
+        // A clock that starts behind would make the server measure a delay that falls only slowly.
         var offsetMs = (long)welcome.Time - nowMs;
         if (!client.Player.HasBegun || offsetMs > client.TruthOffsetMs || offsetMs < client.TruthOffsetMs - 1_000)
-            client.Mesh.TimeOffsetMs = offsetMs;
+            client.Mesh.TimeOffsetMs = offsetMs + Math.Min((nowMs - _helloMs) / 2, OneWayMsMax / 2);
         _leastRttMs = long.MaxValue / 2;
         _pingAtMs = 0;
         return isSameSession;
@@ -142,7 +144,7 @@ internal sealed class ServerSession(ClientCore client)
             // A peer that left the server and has no direct link to us is no longer a neighbour.
             client.Mesh.LinkClosed(gone, LinkKind.Relay, nowMs);
             client.Mesh.ConnectFailed(gone, nowMs, refused: true);
-            if (!client.IsDirect(gone) && client.Nearby.Find(gone) is { } neighbour)
+            if (!client.IsDirect(gone) && client.Nearby.Find(gone) is { IsInSight: false } neighbour)
                 client.Nearby.Forget(neighbour);
             return;
         }

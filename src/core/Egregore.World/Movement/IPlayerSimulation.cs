@@ -7,7 +7,9 @@ namespace Egregore.World;
 /// </summary>
 internal interface IPlayerSimulation
 {
-    /// <summary>A reducer depends on the player's state, so the server needs its inputs without delay.</summary>
+    /// <summary>
+    /// A reducer depends on the player's state. The first call in a transaction may bring that state up to date.
+    /// </summary>
     void OnRead(PeerId player);
 
     /// <summary>A committed transaction has changed the player's state.</summary>

@@ -95,19 +95,23 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>As <see cref="Wake"/>, but logs why it cannot run, and returns false.</summary>
     public bool TryWake(long nowMs)
     {
-        var wasUnavailable = _isUnavailable;
-        try
+        // The reason is in the log before anybody is refused.
+        lock (_gate)
         {
-            Wake(nowMs);
-            return true;
-        }
-        // Also a module's CreateWorld: one room must not stop the server.
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            var isBug = e is not (JournalStoreException or SchemaRefusedException or EgregoreEnvironmentException);
-            if (!wasUnavailable)
-                LogUnavailable(waker.LogOf(Name), e.Message, isBug ? e : null);
-            return false;
+            var wasUnavailable = _isUnavailable;
+            try
+            {
+                Wake(nowMs);
+                return true;
+            }
+            // Also a module's CreateWorld: one room must not stop the server.
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                var isBug = e is not (JournalStoreException or SchemaRefusedException or EgregoreEnvironmentException);
+                if (!wasUnavailable)
+                    LogUnavailable(waker.LogOf(Name), e.Message, isBug ? e : null);
+                return false;
+            }
         }
     }
 
