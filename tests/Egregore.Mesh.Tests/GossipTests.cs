@@ -9,17 +9,17 @@ public sealed class GossipTests
     private static readonly byte[] Body = Encoding.UTF8.GetBytes("hello");
 
     [Fact]
-    public void Push_crosses_four_links_and_announcements_go_on_behind_it()
+    public void Push_crosses_three_links_and_announcements_go_on_behind_it()
     {
         var mesh = new Mesh();
         var line = Enumerable.Range(1, 7).Select(i => mesh.Add((ulong)i)).ToArray();
         for (var i = 1; i < line.Length; i++)
             mesh.Link(line[i - 1], line[i]);
         mesh.Run(200);
+        var wanted = Array.ConvertAll(line, n => n.Node.Stats.GossipWanted);
         Assert.Equal(SendResult.Sent, line[0].Node.Publish(1, Body, mesh.NowMs));
         mesh.Deliver();
-        Assert.Equal([0, 1, 1, 1, 1, 0, 0], line.Select(n => n.Gossip.Count));
-        mesh.Run(100);
+        Assert.Equal([0, 0, 0, 0, 1, 1, 1], line.Select((n, i) => n.Node.Stats.GossipWanted - wanted[i]));
         Assert.Equal([0, 1, 1, 1, 1, 1, 1], line.Select(n => n.Gossip.Count));
         Assert.Equal(Body, line[6].Gossip[0].Body);
         Assert.Equal(line[0].Id, line[6].Gossip[0].Origin);
@@ -49,7 +49,7 @@ public sealed class GossipTests
         var (a, b, c) = (mesh.Add(1), mesh.Add(2), mesh.Add(3));
         mesh.Link(a, b);
         mesh.Link(b, c);
-        mesh.Run(500);
+        mesh.Run(2 * b.Node.Options.PushLostMs);
         a.Node.Publish(1, Body, mesh.NowMs);
 
         var nowMs = mesh.NowMs + laterMs;
@@ -80,7 +80,7 @@ public sealed class GossipTests
     }
 
     [Fact]
-    public void An_announced_message_is_asked_for_after_a_moment_and_then_of_the_next_announcer()
+    public void An_announced_message_is_asked_for_at_once_and_then_of_the_next_announcer()
     {
         var node = new Wired(1);
         PeerId first = new(2, 1),
@@ -91,11 +91,8 @@ public sealed class GossipTests
         var now = Mesh.StartMs + 100;
         Assert.Equal(ReceiveResult.Accepted, node.Node.Receive(first, have, now));
         Assert.Equal(ReceiveResult.Accepted, node.Node.Receive(second, have, now));
-        Assert.Empty(node.Of(Kind.GossipWant));
-        Assert.True(node.Node.NextDueMs <= now + node.Node.Options.WantDelayMs);
-        node.Node.Tick(now + node.Node.Options.WantDelayMs);
         Assert.Single(node.Of(Kind.GossipWant));
-        node.Node.Tick(now + node.Node.Options.WantDelayMs + node.Node.Options.WantRetryMs);
+        node.Node.Tick(now + node.Node.Options.WantRetryMs);
         Assert.Single(node.Of(Kind.GossipWant, first));
         Assert.Single(node.Of(Kind.GossipWant, second));
         for (var i = 0; i < 20; i++)
@@ -104,8 +101,10 @@ public sealed class GossipTests
         Assert.Equal(1, node.Node.Stats.GossipMissed);
     }
 
-    [Fact]
-    public void No_more_copies_are_asked_for_than_may_come_with_those_under_way()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_more_copies_are_asked_for_than_may_come_with_those_under_way(bool isPublisherUnlinked)
     {
         // Two links may push, the publisher is a third: one request fits under four copies.
         var node = new Wired(1, new MeshOptions { EagerLinks = 2 });
@@ -116,6 +115,9 @@ public sealed class GossipTests
         var others = links.Except(pushers).ToArray();
         Assert.Equal(2, pushers.Length);
         var now = Mesh.StartMs + 100;
+        // A publisher pushes until it notices that its link has closed.
+        if (isPublisherUnlinked)
+            node.Node.LinkClosed(others[0], LinkKind.Direct, now);
         var have = Wired.Envelope(Kind.GossipHave, new GossipIds { Ids = [new GossipId(others[0], 7)] });
         node.Node.Receive(others[1], have, now);
         node.Node.Receive(others[2], have, now);
@@ -148,8 +150,14 @@ public sealed class GossipTests
         node.Node.LinkOpened(other, LinkKind.Direct, Mesh.StartMs);
         Assert.Equal(SendResult.Sent, node.Node.Publish(1, Body, Mesh.StartMs));
         Assert.Empty(node.Of(Kind.Gossip));
-        node.Node.Tick(Mesh.StartMs + node.Node.Options.AnnounceDelayMs);
         Assert.Single(node.Of(Kind.GossipHave, other));
+
+        // Later ids wait for the interval, and share a message.
+        node.Node.Publish(1, Body, Mesh.StartMs + 1);
+        node.Node.Publish(1, Body, Mesh.StartMs + 2);
+        Assert.Single(node.Of(Kind.GossipHave, other));
+        node.Node.Tick(Mesh.StartMs + node.Node.Options.AnnounceIntervalMs);
+        Assert.Equal(2, node.Of(Kind.GossipHave, other).Count);
     }
 
     [Fact]

@@ -143,7 +143,7 @@ internal sealed partial class GossipEngine
                 return;
             }
 
-            want = _wants.Add(id, dueMs, nowMs);
+            want = _wants.Add(id, nowMs);
         }
 
         _wants[want].Announcers |= announcers;

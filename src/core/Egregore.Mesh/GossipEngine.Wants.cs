@@ -38,8 +38,8 @@ internal sealed partial class GossipEngine
                     continue;
                 }
 
-                want = _wants.Add(id, nowMs + _context.Options.WantDelayMs, nowMs);
-                _wantsDueMs = Math.Min(_wantsDueMs, _wants[want].DueMs);
+                want = _wants.Add(id, nowMs);
+                _wantsDueMs = nowMs;
             }
 
             ref var waited = ref _wants[want];
@@ -49,10 +49,12 @@ internal sealed partial class GossipEngine
                 // It announces, so it will not push: there is room for a request.
                 waited.Held = false;
                 waited.DueMs = nowMs;
-                _wantsDueMs = Math.Min(_wantsDueMs, nowMs);
+                _wantsDueMs = nowMs;
             }
         }
 
+        if (nowMs >= _wantsDueMs)
+            Ask(nowMs);
         return ReceiveResult.Accepted;
     }
 
@@ -143,7 +145,8 @@ internal sealed partial class GossipEngine
                 room--;
         }
 
-        return room;
+        var isHalfOpen = _context.Members.Find(want.Id.Origin) is { Link: null } origin && nowMs < origin.HalfOpenUntilMs;
+        return isHalfOpen ? room - 1 : room;
     }
 
     private Link? Choose(ref Want want, long nowMs)

@@ -20,7 +20,7 @@ internal sealed partial class GossipEngine
     private readonly int[] _pending;
     private TokenBucket _urgentBytes;
     private int _pendingCount;
-    private long _announceDueMs = long.MaxValue;
+    private long _announceDueMs;
     private long _reannounceDueMs;
 
     public GossipEngine(MeshContext context, long nowMs)
@@ -44,8 +44,6 @@ internal sealed partial class GossipEngine
     public int WantCount => _wants.Count;
 
     public long StoreBytes => _cache.Bytes;
-
-    public long NextDueMs => Math.Min(Math.Min(_announceDueMs, _reannounceDueMs), _wantsDueMs);
 
     /// <summary>What is done with an accepted message beyond forwarding it; set by the node.</summary>
     public required GossipHandler Handler { get; init; }
@@ -98,7 +96,7 @@ internal sealed partial class GossipEngine
 
         // What is served later to who lacks it has crossed no link yet, but is not to be pushed as far again.
         EnvelopeCodec.TryDecrementTtl(entry.Envelope.AsSpan(0, entry.Length));
-        AnnounceLater(index, nowMs);
+        QueueAnnouncement(index, nowMs);
         return sent > 0 ? SendResult.Sent : SendResult.NoLink;
     }
 
@@ -223,22 +221,23 @@ internal sealed partial class GossipEngine
             }
         }
 
-        AnnounceLater(index, nowMs);
+        QueueAnnouncement(index, nowMs);
     }
 
-    private void AnnounceLater(int index, long nowMs)
+    private void QueueAnnouncement(int index, long nowMs)
     {
         _cache[index].Pending = true;
         if (_pendingCount == _pending.Length)
-            Announce();
+            Announce(nowMs);
         _pending[_pendingCount++] = index;
-        _announceDueMs = Math.Min(_announceDueMs, nowMs + _context.Options.AnnounceDelayMs);
+        if (nowMs >= _announceDueMs)
+            Announce(nowMs);
     }
 
     public void Tick(long nowMs)
     {
-        if (nowMs >= _announceDueMs)
-            Announce();
+        if (_pendingCount > 0 && nowMs >= _announceDueMs)
+            Announce(nowMs);
         if (nowMs >= _wantsDueMs)
             Ask(nowMs);
         if (nowMs >= _reannounceDueMs)
@@ -249,7 +248,7 @@ internal sealed partial class GossipEngine
     }
 
     /// <summary>Announces what arrived since the last time to each link that is not known to have it.</summary>
-    private void Announce()
+    private void Announce(long nowMs)
     {
         foreach (var link in _context.Links.All)
         {
@@ -267,7 +266,7 @@ internal sealed partial class GossipEngine
         for (var i = 0; i < _pendingCount; i++)
             _cache[_pending[i]].Pending = false;
         _pendingCount = 0;
-        _announceDueMs = long.MaxValue;
+        _announceDueMs = nowMs + _context.Options.AnnounceIntervalMs;
     }
 
     /// <summary>

@@ -31,6 +31,9 @@ internal sealed class Member(PeerId id, string name)
 
     public Link? Link { get; set; }
 
+    /// <summary>Until this time, the peer may not have noticed that its last link has closed.</summary>
+    public long HalfOpenUntilMs { get; set; }
+
     /// <summary>How long answers took on the last link to it, milliseconds; -1: there was none.</summary>
     public int AnswerMs { get; set; } = -1;
 

@@ -175,6 +175,7 @@ public sealed partial class MeshNode
 
         link.Direct = link.Relay = false;
         link.Member.Link = null;
+        link.Member.HalfOpenUntilMs = nowMs + Options.LinkTimeoutMs;
         link.Member.AnswerMs = link.Clock.AnswerMs;
         _context.Links.Remove(link);
         _gossip.LinkClosed(link);

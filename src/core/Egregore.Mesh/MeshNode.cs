@@ -64,16 +64,6 @@ public sealed partial class MeshNode
     /// <summary>Counters.</summary>
     public MeshStats Stats => _context.Stats;
 
-    /// <summary>
-    /// When <see cref="Tick"/> has next something to do; a host that cannot sleep to the millisecond calls it once a
-    /// frame.
-    /// </summary>
-    public long NextDueMs =>
-        Math.Min(
-            Math.Min(Math.Min(_maintenanceDueMs, _heartbeatDueMs), _pushersDueMs),
-            Math.Min(_gossip.NextDueMs, _state.NextDueMs)
-        );
-
     /// <summary>Where this peer stands; links are chosen by it and heartbeats carry it.</summary>
     public MeshPosition Position
     {

@@ -96,8 +96,8 @@ public sealed record MeshOptions
     /// <summary>Members introduced to a neighbour with each heartbeat. Default 3.</summary>
     public int IntroductionsPerHeartbeat { get; init; } = 3;
 
-    /// <summary>Links a gossip message crosses by push. Default 4. Announcements and pulls go on behind it.</summary>
-    public int GossipTtl { get; init; } = 4;
+    /// <summary>Links a gossip message crosses by push. Default 3. Announcements and pulls go on behind it.</summary>
+    public int GossipTtl { get; init; } = 3;
 
     /// <summary>
     /// Links from which a node lets itself be pushed to; all others announce. Bounds its pushed copies to this and the
@@ -146,18 +146,14 @@ public sealed record MeshOptions
     /// </summary>
     public int CryptoTimeoutMs { get; init; } = 10_000;
 
-    /// <summary>How long announcements gather before they go out. Milliseconds, default 15.</summary>
-    public int AnnounceDelayMs { get; init; } = 15;
-
     /// <summary>
-    /// How long a node waits after the first announcement before it asks: the push may be on its way. Milliseconds,
-    /// default 25.
+    /// The least time between two announcements; ids that arrive meanwhile go out together. Milliseconds, default 15.
     /// </summary>
-    public int WantDelayMs { get; init; } = 25;
+    public int AnnounceIntervalMs { get; init; } = 15;
 
     /// <summary>
-    /// After how long, at most, it asks the next announcer; sooner where the link's round trip is known. Milliseconds,
-    /// default 100.
+    /// After how long, at most, a node asks the next announcer; sooner where the link's round trip is known.
+    /// Milliseconds, default 100.
     /// </summary>
     public int WantRetryMs { get; init; } = 100;
 
@@ -168,9 +164,9 @@ public sealed record MeshOptions
 
     /// <summary>
     /// How long a push of a peer that knows it is not to push any more, or whose link closed, may still be on its way.
-    /// Milliseconds, default 250.
+    /// Milliseconds, default 500, which allows for a retransmission.
     /// </summary>
-    public int PushLostMs { get; init; } = 250;
+    public int PushLostMs { get; init; } = 500;
 
     /// <summary>Announced ids that are waited for at a time. Default 512.</summary>
     public int WantsMax { get; init; } = 512;

@@ -39,8 +39,6 @@ internal sealed class SharedState
         _dueMs = nowMs + 1 + context.Random.Next(context.Options.SyncMs);
     }
 
-    public long NextDueMs => _dueMs;
-
     public LwwMap Map => _map;
 
     /// <summary>

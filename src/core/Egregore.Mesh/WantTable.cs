@@ -41,12 +41,12 @@ internal sealed class WantTable(int max, ulong key)
 
     public int Find(GossipId id) => _byId.TryGetValue(id, out var index) ? index : -1;
 
-    public int Add(GossipId id, long dueMs, long nowMs)
+    public int Add(GossipId id, long nowMs)
     {
         _wants[Count] = new Want
         {
             Id = id,
-            DueMs = dueMs,
+            DueMs = nowMs,
             WaitsSinceMs = nowMs,
         };
         _byId.Add(id, Count);
