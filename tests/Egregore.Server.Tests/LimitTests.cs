@@ -138,7 +138,6 @@ public sealed class LimitTests(LimitTests.SharedServer shared) : IClassFixture<L
     [InlineData("DelayMsMax", 0, 1_000)]
     [InlineData("OutageSeconds", 0, 120)]
     [InlineData("StreamSeconds", 1, 3_600)]
-    [InlineData("StreamsPerViewer", 1, 128)]
     public void Range_of_a_movement_option(string option, int min, int max)
     {
         foreach (var value in new[] { min - 1, min, max, max + 1 })

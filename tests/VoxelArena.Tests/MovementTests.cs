@@ -82,10 +82,15 @@ public sealed class MovementTests
                 See(walk.Step(land), seen);
                 Assert.NotEqual(VerdictKind.Reject, rules.CheckAnywhere(known, seen, 40 + tick).Kind);
                 Assert.True(MoveState.TryRead(seen, out var body));
-                Assert.Equal(walk.State.Buttons & ~MoveButtons.Jump, body.Buttons);
+                Assert.Equal(walk.State.Buttons, body.Buttons);
+                // A body that touches a wall is not rounded into it.
+                Assert.True(LowestBlock(body.X) >= LowestBlock(walk.State.X));
+                Assert.True(LowestBlock(body.Z) >= LowestBlock(walk.State.Z));
                 Assert.Equal(walk.State.Flags, body.Flags);
             }
         }
+
+        static int LowestBlock(int middle) => (middle - Limits.HalfWidth) >> 12;
 
         void See(in MoveState state, Span<byte> copy)
         {

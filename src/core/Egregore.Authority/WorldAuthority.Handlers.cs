@@ -37,8 +37,13 @@ internal sealed partial class WorldAuthority
     {
         // Calls are answered in order.
         world._crowd?.Simulation.ReleaseCalls(session, nowMs);
+        world.RefuseCall(session, payload);
+    }
+
+    public void RefuseCall(Session session, ReadOnlySpan<byte> payload)
+    {
         if (!session.IsMoving && ActionRequestView.TryRead(payload, out var action) == VerifyError.None)
-            world._truth.Decline(session.Id, action.Request, RefusalCode.RateLimited, "too many actions");
+            _truth.Decline(session.Id, action.Request, RefusalCode.RateLimited, "too many actions");
     }
 
     public static void OnSubscribe(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)

@@ -256,7 +256,7 @@ internal sealed partial class WorldAuthority
     /// <summary>The owner says goodbye: nobody will resume it.</summary>
     private void Leave(Session session, long nowMs)
     {
-        _crowd?.Simulation.ReleaseCalls(session, nowMs);
+        _crowd?.Simulation.Finish(session, nowMs);
         EndNow(session, RefusalCode.None, "goodbye", CloseStatus.Normal, nowMs);
     }
 

@@ -145,7 +145,8 @@ internal sealed partial class GossipEngine
                 room--;
         }
 
-        var isHalfOpen = _context.Members.Find(want.Id.Origin) is { Link: null } origin && nowMs < origin.HalfOpenUntilMs;
+        var isHalfOpen =
+            _context.Members.Find(want.Id.Origin) is { Link: null } origin && nowMs < origin.HalfOpenUntilMs;
         return isHalfOpen ? room - 1 : room;
     }
 

@@ -171,22 +171,25 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
         look[1] = Small(body.VelocityY / 64);
         look[2] = Small(body.VelocityZ / 16);
         look[3] = (byte)(body.Yaw >> 8);
-        look[4] = (byte)body.Pitch;
+        // Viewers extrapolate with the buttons, so jumping takes the lowest bit of the pitch.
+        look[4] = (byte)((body.Pitch & ~1) | (body.Buttons.HasFlag(MoveButtons.Jump) ? 1 : 0));
         look[5] = (byte)((byte)body.Flags | ((byte)(body.Buttons & Going) << 2) | ((byte)(body.Buttons & Pace) << 1));
     }
 
     /// <inheritdoc/>
     public void Unpack(Position position, ReadOnlySpan<byte> look, Span<byte> state) =>
         new MoveState(
-            position.RawX << 4,
+            OutsideWall(position.RawX),
             position.RawY << 4,
-            position.RawZ << 4,
+            OutsideWall(position.RawZ),
             (short)((sbyte)look[0] << 4),
             (short)((sbyte)look[1] << 6),
             (short)((sbyte)look[2] << 4),
             (ushort)(look[3] << 8),
-            (sbyte)look[4],
-            ((MoveButtons)(look[5] >> 2) & Going) | ((MoveButtons)(look[5] >> 1) & Pace),
+            (sbyte)Math.Max((sbyte)look[4] & ~1, -sbyte.MaxValue),
+            ((MoveButtons)(look[5] >> 2) & Going)
+                | ((MoveButtons)(look[5] >> 1) & Pace)
+                | ((look[4] & 1) == 0 ? 0 : MoveButtons.Jump),
             (MoveFlags)look[5] & (MoveFlags.Grounded | MoveFlags.Swimming)
         ).Write(state);
 
@@ -201,6 +204,10 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     // In a look, in this order behind the flags.
     private const MoveButtons Going = MoveButtons.Forward | MoveButtons.Back | MoveButtons.Left | MoveButtons.Right;
     private const MoveButtons Pace = MoveButtons.Sprint | MoveButtons.Crouch;
+
+    /// <summary>Rounding would put a body into a wall that it touches, and extrapolation would let it pass.</summary>
+    private int OutsideWall(int rounded) =>
+        (rounded << 4) + ((rounded & 255) == Limits.HalfWidth >> 4 ? Limits.HalfWidth & 15 : 0);
 
     private static byte Small(int value) => (byte)(sbyte)Math.Clamp(value, sbyte.MinValue, sbyte.MaxValue);
 }

@@ -52,7 +52,7 @@ public sealed class FeedTests
     }
 
     [Fact]
-    public void A_new_session_does_not_freeze_a_fed_player()
+    public void A_new_session_neither_freezes_a_fed_player_nor_ends_its_feed()
     {
         StartFeed();
         _mallory.Client.Filter = (_, message, send) =>
@@ -71,13 +71,58 @@ public sealed class FeedTests
         _mallory.Move(Right);
         _world.Advance(seconds: 3);
         Assert.InRange(_ada.Draws(_mallory)!.Value.DistanceTo(_mallory.Position), 0, 1.5);
+        Assert.Equal(NeighbourPath.Truth, _ada.ClientCore.FindNeighbour(_mallory.Id)!.Path);
     }
 
-    private void StartFeed()
+    [Fact]
+    public void A_fed_player_goes_on_batching_and_is_drawn_where_it_is()
+    {
+        _mallory.Move(Right);
+        _world.Advance(seconds: 2.5);
+        StartFeed(seconds: 0.2);
+        var frames = _world.World(null).Crowd!.FramesSent;
+        for (var i = 0; i < 100; i++)
+        {
+            _world.Advance(seconds: 0.05);
+            Assert.True(_world.Batches(_mallory));
+            Assert.InRange(_ada.Draws(_mallory)!.Value.DistanceTo(_mallory.Position), 0, 1);
+        }
+
+        Assert.Equal(NeighbourPath.Truth, _ada.ClientCore.FindNeighbour(_mallory.Id)!.Path);
+        Assert.InRange(_world.World(null).Crowd!.FramesSent - frames, 5, 25);
+    }
+
+    [Fact]
+    public void A_decoy_under_the_tick_of_a_push_is_not_excused_for_long()
+    {
+        _ada.Call(Yard.Calls.Shove(_mallory.Id, 1));
+        var tick = (uint)_world.World(null).Sessions.Find(_mallory.Id)!.Motion!.MovedTicks.First;
+        _world.Advance(seconds: 2);
+        var decoy = _mallory.ClientCore.Player.Now.ToArray();
+        _mallory.Client.Filter = (to, message, send) =>
+        {
+            EnvelopeCodec.TryRead(message, out var envelope);
+            if (to.IsNone || envelope.Header.Kind != Kind.Motion)
+            {
+                send(message);
+                return;
+            }
+
+            // These wind the link's sequence round, so that the old tick counts as new.
+            send(Envelopes.Write(Kind.Motion, tick + 0x5555_5555, []));
+            send(Envelopes.Write(Kind.Motion, tick + 0xAAAA_AAAA, []));
+            send(Envelopes.Write(Kind.Motion, tick, decoy));
+        };
+        _mallory.Move(Right);
+        _world.Advance(seconds: 3);
+        Assert.InRange(_ada.Draws(_mallory)!.Value.DistanceTo(_mallory.Position), 0, 1);
+    }
+
+    private void StartFeed(double seconds = 1)
     {
         var server = _world.World(null);
         var (viewer, target) = (server.Sessions.Find(_ada.Id)!, server.Sessions.Find(_mallory.Id)!);
         server.Crowd!.Feeds!.Complain(viewer, target, _world.NowMs, isLie: true);
-        _world.Advance(seconds: 1);
+        _world.Advance(seconds);
     }
 }

@@ -1,3 +1,4 @@
+using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
 using static Egregore.Authority.Tests.Movement.YardWorld;
@@ -54,6 +55,45 @@ public sealed class TriggerTests
         Assert.Equal([ada.Id, bob.Id], entries.Select(note => note.Player));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Leaving_does_not_put_a_crossing_before_an_earlier_one(bool saysGoodbye)
+    {
+        var (world, mallory) = StartWithIdlerAt(Line);
+        var ada = world.Join("Ada");
+        world.Advance(seconds: 3);
+        ada.Move(Right);
+        world.Advance(seconds: 0.05);
+        RunTo(world, mallory, x: 50);
+        mallory.Client.Flush();
+        if (saysGoodbye)
+            mallory.Leave();
+        else
+            mallory.Client.Connection!.CloseFromClient();
+        world.Advance(seconds: 1);
+        var entries = world.Rows<Yard.Note>().Where(note => note.Text == "enter line");
+        Assert.Equal([ada.Id, mallory.Id], entries.Select(note => note.Player));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_flood_of_calls_or_a_goodbye_does_not_put_a_call_before_the_callers_own_trap(bool saysGoodbye)
+    {
+        var (world, mallory) = StartWithIdlerAt(Line with { Name = "lava" });
+        RunTo(world, mallory, x: 50.7);
+        mallory.BeginCall(Yard.Calls.Mark());
+        for (var i = 0; !saysGoodbye && i < 70; i++)
+            mallory.Client.Batch(Envelopes.Write(Kind.Action, 0, []));
+        mallory.Client.Flush();
+        if (saysGoodbye)
+            mallory.Leave();
+        world.Advance(seconds: 1);
+        string[] expected = saysGoodbye ? ["enter lava", "mark"] : ["enter lava"];
+        Assert.Equal(expected, world.Texts().Except(["sent", "exit lava"]));
+    }
+
     [Fact]
     public void A_trap_that_teleports_keeps_the_player_from_the_area_behind_it()
     {
@@ -94,5 +134,25 @@ public sealed class TriggerTests
 
         static string Problem(params Area[] areas) =>
             Assert.Throws<ArgumentException>(() => WorldDefinition.Of(new Yard { Triggers = areas })).Message;
+    }
+
+    /// <summary>The idler could cross the area at any moment, so crossings wait for its inputs.</summary>
+    private static (TestWorld World, TestPlayer Mallory) StartWithIdlerAt(Area area)
+    {
+        var world = Yard.Start(() => new() { Triggers = [area], Spawn = Position.At(40, 50) });
+        var (mallory, idler) = (world.Join("Mallory"), world.Join("Idler"));
+        world.Call(Yard.Calls.Send(idler.Id, 49, 60, fails: false));
+        idler.Move(new TopDownInput(20, 0));
+        world.AdvanceUntil(() => idler.Position.X > 49.7);
+        idler.Stop();
+        world.Advance(seconds: 3);
+        return (world, mallory);
+    }
+
+    private static void RunTo(TestWorld world, TestPlayer player, double x)
+    {
+        player.Move(Right);
+        while (player.Position.X < x)
+            world.Advance(seconds: 0.002);
     }
 }

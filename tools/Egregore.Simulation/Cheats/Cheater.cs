@@ -37,6 +37,7 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
         new("new-key", player =>
             [Burst(player), new Periodic(player, 8_000, () => player.Rejoin(player.World.Random.NextKey()))]
         ),
+        new("key-on-death", player => [new NewKeyWhenDead(player)]),
         new("ignore-stun", _ => [new IgnoredCorrections()]),
         new("reload-stun", player => [new ReloadWhenStunned(player)]),
         new("silent", player => [new InputForger(player, () => 7_000) { Tactic = DelayTactic.Exceed }]),
@@ -52,6 +53,7 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
         new("decoy", player => [new Decoy(player, isMasked: false)]),
         new("masked-decoy", player => [new Decoy(player, isMasked: true)]),
         new("blinking-decoy", player => [new BlinkingDecoy(player)]),
+        new("moved-decoy", player => [new MovedDecoy(player)]),
         new("sparse-stream", player => [new SparseStream(player, 1_400)]),
         new("choppy-stream", player => [new SparseStream(player, 300)]),
         new("delayed-stream", player => [new DelayedStream(player, 600)]),

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Immunity;
 using Egregore.Wire;
 using Egregore.World;
@@ -102,6 +103,58 @@ internal sealed class BlinkingDecoy(Contestant player) : MeshForger(player)
         else
             Player.Step(_state, _released, tick);
         Show(tick, _state);
+    }
+}
+
+/// <summary>
+/// Shows a decoy under the tick at which a reducer last moved the player, when an honest client mispredicts. Two empty
+/// messages wind the link's sequence round, so that the old tick counts as new.
+/// </summary>
+internal sealed class MovedDecoy(Contestant player) : Modification
+{
+    private const int HonestMs = 1_000;
+    private const int IntervalMs = 100;
+
+    private uint _movedTick;
+    private long _movedMs = long.MaxValue;
+    private long _shownMs;
+    private byte[]? _decoy;
+
+    public override bool MayReceive(PeerId from, in EnvelopeView envelope)
+    {
+        if (from.IsNone && envelope.Header.Kind == Kind.Motion)
+            (_movedTick, _movedMs, _decoy) = (envelope.Header.Sequence, player.World.NowMs, null);
+        return true;
+    }
+
+    public override bool MaySend(in EnvelopeView envelope, bool isForPeer) =>
+        _decoy is null || !isForPeer || envelope.Header.Kind is not (Kind.Motion or Kind.Checkpoint);
+
+    public override void AfterFrame()
+    {
+        var nowMs = player.World.NowMs;
+        if (nowMs - _movedMs < HonestMs || nowMs - _shownMs < IntervalMs)
+            return;
+        _shownMs = nowMs;
+        _decoy ??= NewDecoy();
+        foreach (var neighbour in player.Core.Neighbours)
+        {
+            player.SendToPeer(neighbour.Peer, Kind.Motion, _movedTick + 0x5555_5555, []);
+            player.SendToPeer(neighbour.Peer, Kind.Motion, _movedTick + 0xAAAA_AAAA, []);
+            player.SendToPeer(neighbour.Peer, Kind.Motion, _movedTick, _decoy);
+        }
+    }
+
+    private byte[] NewDecoy()
+    {
+        var state = player.Core.Player.Now.ToArray();
+        state.AsSpan(^player.Rules.InputSizeBytes..).Clear();
+        if (player.Contest is not SkirmishDuel)
+            return state;
+        // Behind the wall, on its own side.
+        var at = Position.At(player.Test.Position.X < 8.5 ? 7.5 : 9.5, 11.5);
+        MemoryMarshal.Write(state, new TopDownState(at.RawX, at.RawY));
+        return state;
     }
 }
 

@@ -239,3 +239,20 @@ internal sealed class Accomplices : Modification
         return player;
     }
 }
+
+/// <summary>In Skirmish, comes back under a new key as soon as it is dead.</summary>
+internal sealed class NewKeyWhenDead(Contestant player) : Modification
+{
+    public override void BeforeFrame()
+    {
+        if (
+            player is { Contest: SkirmishDuel, IsPlaying: true }
+            && player
+                .Rows.Table<Skirmish.Fighter, int>()
+                .Rows.Any(one => one.Player == player.Test.Id && one.Health == 0)
+        )
+        {
+            player.Rejoin(player.World.Random.NextKey());
+        }
+    }
+}

@@ -162,14 +162,6 @@ public sealed class InterestManager
             attention.List[i].IsWanted = others.Contains(attention.List[i].Handle);
     }
 
-    /// <summary>Sets which bodies are sent to a viewer at every tick, besides its focus.</summary>
-    public void SetFullRate(ushort viewer, ReadOnlySpan<ushort> others)
-    {
-        var attention = ViewerOf(viewer);
-        for (var i = 0; i < attention.Count; i++)
-            attention.List[i].HasFullRate = others.Contains(attention.List[i].Handle);
-    }
-
     /// <summary>Whether a body is in a viewer's relevant set. The handle may have any value.</summary>
     public bool Attends(ushort viewer, ushort handle) => IndexOf(ViewerOf(viewer), handle) >= 0;
 
@@ -365,7 +357,7 @@ public sealed class InterestManager
         for (var i = 0; i < attention.Count; i++)
         {
             ref var other = ref attention.List[i];
-            other.Credit = Math.Min(other.Credit + (other.HasFullRate ? InterestViewer.Due : other.Weight), CreditMax);
+            other.Credit = Math.Min(other.Credit + (_options.OnRequest ? InterestViewer.Due : other.Weight), CreditMax);
             var version = _bodies[other.Handle]!.Latest;
             if (version == 0 || version == other.SentVersion || !other.IsWanted || other.Life != _life[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);

@@ -47,7 +47,9 @@ public sealed record InterestOptions : IValidatableObject
     [Browsable(false), Range(1, 200)]
     public int LookAroundTicks { get; init; } = 20;
 
-    /// <summary>Whether a viewer receives only the players that it asks for. The server sets it.</summary>
+    /// <summary>
+    /// Whether a viewer receives only the players that it asks for, and those at the full rate. The server sets it.
+    /// </summary>
     [Browsable(false)]
     public bool OnRequest { get; init; }
 

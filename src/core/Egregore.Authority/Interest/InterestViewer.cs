@@ -27,9 +27,6 @@ internal sealed class InterestViewer
         public ushort Handle;
         public ushort Life;
         public bool IsWanted;
-
-        /// <summary>Whether it is due at every tick, whatever its weight.</summary>
-        public bool HasFullRate;
         public int Weight;
         public int Credit;
         public uint SentVersion;

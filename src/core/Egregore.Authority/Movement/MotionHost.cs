@@ -129,12 +129,8 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
             return;
         }
 
-        if (before is not null)
-        {
-            before.Handle = 0;
-            Feeds?.OnReplaced(before, session);
-        }
-
+        before?.Handle = 0;
+        Feeds?.OnJoined(session);
         _crowd.ClearView(handle);
         session.Handle = handle;
         session.LookedAroundMs = 0;
@@ -281,6 +277,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     {
         session.Motion!.State.CopyTo(session.LastState);
         (session.MovedMs, session.MovedSinceKept, session.LooksSoon) = (nowMs, true, true);
+        session.Motion.ShownMs = 0;
         Place(session);
         if (!isByReducer)
             return;
@@ -307,6 +304,9 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
 
     void PlayerSimulation.IOutput.RunCall(Session session, ReadOnlySpan<byte> request, long nowMs) =>
         _world.RunCall(session, request, nowMs);
+
+    void PlayerSimulation.IOutput.RefuseCall(Session session, ReadOnlySpan<byte> request) =>
+        _world.RefuseCall(session, request);
 
     void PlayerSimulation.IOutput.OnStepFailed(Exception exception, long nowMs) =>
         _world.OnRuleFailed("the motion's step", exception, nowMs);

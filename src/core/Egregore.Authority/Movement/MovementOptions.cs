@@ -41,13 +41,6 @@ public sealed record MovementOptions
     public int StreamSeconds { get; init; } = 30;
 
     /// <summary>
-    /// Under <c>Hybrid</c>: of the players that a viewer draws from the server's snapshots, this many of the nearest
-    /// send their inputs at every tick. It bounds the cost of one viewer's complaints.
-    /// </summary>
-    [Range(1, 128)]
-    public int StreamsPerViewer { get; init; } = 5;
-
-    /// <summary>
     /// Under <c>Hybrid</c>: how far batched inputs may take a player from where its last timely input would have, in
     /// units. Honest clients send their batch early instead. A cheater gains at most this by rewriting a batch.
     /// </summary>

@@ -74,8 +74,14 @@ internal sealed class PlayerMotion
     /// <summary>Until this time, a neighbour's receipt confirms that the player shows its inputs on time.</summary>
     public long ConfirmedUntilMs { get; set; }
 
-    /// <summary>Until this time, a rule or a viewer needs the inputs at every tick.</summary>
+    /// <summary>Until this time, a rule or another zone needs the inputs at every tick.</summary>
     public long StreamUntilMs { get; set; }
+
+    /// <summary>Until this time, a viewer draws the player from a server feed.</summary>
+    public long FedUntilMs { get; set; }
+
+    /// <summary>When the state in its snapshots was brought up to date; 0 if it may be a batch old.</summary>
+    public long ShownMs { get; set; }
 
     /// <summary>The last tick that was computed with the player's own input.</summary>
     public long InputTick { get; set; }

@@ -22,6 +22,9 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     // A batch leaves with the client's first frame of a second.
     private const int BatchDeadlineMs = ProtocolLimits.BatchMs + 250;
 
+    // Viewers extrapolate a compressed state, and only for so long.
+    private const int ReckonedMsMax = 500;
+
     // The time that a client has to send its inputs of an outage or a handoff.
     private const int CatchUpMs = 2_000;
 
@@ -88,6 +91,9 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         bool HasCompany(Session session);
 
         void RunCall(Session session, ReadOnlySpan<byte> request, long nowMs);
+
+        /// <summary>Answers that the player has made too many calls.</summary>
+        void RefuseCall(Session session, ReadOnlySpan<byte> request);
 
         void OnStepFailed(Exception exception, long nowMs);
     }
@@ -221,13 +227,32 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         RunHeldCalls(session, nowMs);
     }
 
-    /// <summary>Runs the calls that wait for their tick at the player's current position instead.</summary>
+    /// <summary>
+    /// Runs the calls that wait for their tick at the player's current position instead. Calls that wait for a trigger
+    /// must not overtake it, and are refused.
+    /// </summary>
     public void ReleaseCalls(Session session, long nowMs)
     {
         if (session.Motion!.HeldCalls is { Count: > 0 } && StepTo(session, session.Motion.CatchUpTick))
             _output.OnState(session, isByReducer: false, nowMs);
         while (session.Motion.HeldCalls?.TryDequeue(out var call) == true)
-            Run(session, call.Request, nowMs);
+        {
+            if (_triggers.Waits(session))
+                _output.RefuseCall(session, call.Request);
+            else
+                Run(session, call.Request, nowMs);
+        }
+    }
+
+    /// <summary>Runs the triggers and calls of a player who says goodbye.</summary>
+    public void Finish(Session session, long nowMs)
+    {
+        if (session.Motion!.HeldCalls is not { Count: > 0 })
+            return;
+        if (StepTo(session, session.Motion.CatchUpTick))
+            _output.OnState(session, isByReducer: false, nowMs);
+        FlushTriggers(session, nowMs);
+        ReleaseCalls(session, nowMs);
     }
 
     /// <summary>
@@ -274,25 +299,29 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         motion.HeldCalls?.Clear();
         CloseBatch(session, nowMs);
         Advance(session, nowMs);
-        _triggers.Flush(session, nowMs);
+        FlushTriggers(session, nowMs);
         Store(session);
         motion.DropInputs();
         motion.BatchesUntilMs = motion.ConfirmedUntilMs = 0;
     }
 
     /// <summary>
-    /// The state that a streaming player will have at the tick that is due, if its late inputs bring no change. Viewers
-    /// are shown this, so that a late input does not pull the player back on their screens.
+    /// The state that a player will have at the tick that is due, if its outstanding inputs bring no change. Viewers
+    /// are shown this, so that a late input or an open batch does not pull the player back on their screens.
     /// </summary>
     /// <returns>Empty if the player's own state is recent enough. Valid until the next call.</returns>
     public ReadOnlySpan<byte> Extrapolate(Session session, long nowMs)
     {
         var motion = session.Motion!;
-        var last = Due(motion, nowMs) - 1;
-        if (motion.IsAtRest || motion.Tick >= last || nowMs < Math.Max(motion.BatchesUntilMs, motion.ExcusedUntilMs))
+        // Between batches, viewers do the same dead reckoning.
+        if (nowMs < motion.BatchesUntilMs && (nowMs >= motion.FedUntilMs || nowMs - motion.ShownMs < ReckonedMsMax))
+            return [];
+        motion.ShownMs = nowMs;
+        var last = Math.Min(Due(motion, nowMs) - 1, motion.Tick + _clock.TickAt(2 * ProtocolLimits.BatchMs));
+        if (motion.IsAtRest || motion.Tick >= last || nowMs < motion.ExcusedUntilMs)
             return [];
         motion.State.CopyTo(_reckoned);
-        for (var tick = motion.Tick + 1; tick <= Math.Min(last, motion.Tick + _rules.TickRateHz); tick++)
+        for (var tick = motion.Tick + 1; tick <= last; tick++)
         {
             Step(session, tick, _reckoned, IsRepeated(motion, tick) ? InputOf(_reckoned) : [], _next);
             _next.CopyTo(_reckoned, 0);
@@ -401,6 +430,14 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         motion.Delay.Settle();
         motion.SkipTo(motion.Tick + Due(motion, nowMs) - due);
         (motion.NeedsCorrection, IsBusy) = (true, true);
+    }
+
+    private void FlushTriggers(Session session, long nowMs)
+    {
+        if (!_triggers.Waits(session))
+            return;
+        AdvanceAll(nowMs);
+        _triggers.Flush(session, nowMs);
     }
 
     private void AdvanceAll(long nowMs)

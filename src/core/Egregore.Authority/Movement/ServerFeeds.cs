@@ -12,7 +12,8 @@ namespace Egregore.Authority.Movement;
 /// </summary>
 /// <remarks>
 /// A receipt that agrees lets its player batch its inputs. One that disagrees convicts nobody, since either side may
-/// lie: the viewer gets the server's feed, and the nearest few of its fed players stream.
+/// lie: the viewer gets the server's feed. The fed player goes on batching, because it sends a batch whenever dead
+/// reckoning would be wrong.
 /// </remarks>
 internal sealed class ServerFeeds(
     IMotion rules,
@@ -60,11 +61,10 @@ internal sealed class ServerFeeds(
 
     // Players who have come near each other take this long to learn of it and to link.
     private const int LinkMs = 5_000;
-    private const int RenewStreamsMs = 500;
+    private const int RenewMs = 500;
 
     private readonly MotionClock _clock = new(rules.TickRateHz);
     private readonly List<ushort> _wanted = [];
-    private readonly List<(double Distance, ushort Handle)> _byDistance = [];
 
     /// <summary>Called for players of other zones that a viewer can see only through the server.</summary>
     public Action<PeerId>? GhostWanted { get; set; }
@@ -171,13 +171,13 @@ internal sealed class ServerFeeds(
         }
     }
 
-    /// <summary>A player has crossed the zone's border. Its viewers keep their feeds of it.</summary>
-    public void OnReplaced(Session before, Session after)
+    /// <summary>Viewers keep their feeds of a player who starts a new session or crosses the zone's border.</summary>
+    public void OnJoined(Session session)
     {
         foreach (var viewer in byHandle)
         {
             foreach (ref var feed in CollectionsMarshal.AsSpan(viewer?.Viewer?.Feeds))
-                feed.Target = feed.Target == before ? after : feed.Target;
+                feed.Target = feed.Target.Peer == session.Peer ? session : feed.Target;
         }
     }
 
@@ -202,8 +202,7 @@ internal sealed class ServerFeeds(
     {
         if (viewer.Viewer is not { } state)
             return false;
-        var mayRenew = nowMs - state.RenewedMs >= RenewStreamsMs;
-        if (!state.HasChanged && !(state.IsFed && (hasLookedAround || mayRenew)))
+        if (!state.HasChanged && !(state.IsFed && (hasLookedAround || nowMs - state.RenewedMs >= RenewMs)))
             return state.IsFed;
         if (nowMs >= state.MissingUntilMs)
             state.Missing.Clear();
@@ -214,25 +213,26 @@ internal sealed class ServerFeeds(
                 _wanted.Add(feed.Target.Handle);
         }
 
-        // The mesh often misses players at the edge of sight. Their batches are recent enough for that distance.
         foreach (var handle in state.Missing)
         {
-            if (!_wanted.Contains(handle) && InSight(viewer, handle) is { } other && IsNear(viewer, other))
+            if (!_wanted.Contains(handle) && InSight(viewer, handle) is not null)
                 _wanted.Add(handle);
         }
 
-        if (mayRenew)
-            StreamNearest(viewer, nowMs);
-        _wanted.AddRange(state.Missing);
+        foreach (var handle in _wanted)
+            KeepCurrent(viewer, byHandle[handle]!, nowMs);
         interest.SetWanted(viewer.Handle, CollectionsMarshal.AsSpan(_wanted));
-        state.HasChanged = false;
+        (state.HasChanged, state.RenewedMs) = (false, nowMs);
         return state.IsFed = _wanted.Count > 0;
     }
 
     /// <summary>Returns false if the receipt has to wait.</summary>
     private bool TryCheck(Session viewer, long tick, uint salt, in MotionReceipt receipt, long nowMs)
     {
-        if (InSight(viewer, receipt.Handle) is not { Motion: { } motion } target || WasMoved(motion, tick))
+        if (InSight(viewer, receipt.Handle) is not { Motion: { } motion } target)
+            return true;
+        // The player chooses the tick that it shows, so the excuse ends by the viewer's clock.
+        if (WasMoved(motion, tick) && tick + receipt.AgeTicks <= motion.MovedTicks.Last + _clock.TickAt(MovedFeedMs))
             return true;
         if (tick > motion.Tick && tick <= _clock.TickAt(nowMs + AheadMsMax))
             return false;
@@ -257,30 +257,23 @@ internal sealed class ServerFeeds(
             return wasCorrected ? Finding.Mispredicted : Finding.Lie;
         }
 
-        // However late it is, the picture of a player who stands still is right.
-        var isCurrent = state.SequenceEqual(motion.State);
         // The triangle inequality. A slower mesh is worse than the server's feed. A faster one shows ticks that the
         // server has not computed when a call about them arrives: the player's delay to the server is faked.
         var excessMs = isDirect ? Math.Abs(receipt.LateMs - motion.Delay.Ms) - viewer.Motion!.Delay.Ms : 0;
         if (excessMs > DelayMarginMs)
-        {
-            return isCurrent && motion.IsAtRest ? Finding.None
-                : excessMs > LateMsMax ? Finding.Wrong
-                : Finding.Late;
-        }
-
+            return excessMs > LateMsMax ? Finding.Wrong : Finding.Late;
         if (receipt.AgeTicks <= _clock.TickAt(motion.Delay.Ms + options.InputWindowMs) + GatheredTicks)
             return isDirect && nowMs - _clock.TimeOf(tick) < ConfirmedMs ? Finding.Confirmed : Finding.None;
 
         // An old position is a decoy, too. An honest client sends every state to its nearest neighbours.
-        if (isCurrent || !interest.IsInFocus(target.Handle, viewer.Handle))
+        if (!interest.IsInFocus(target.Handle, viewer.Handle))
             return Finding.None;
         return isDirect ? Finding.Late : Finding.Unlinked;
     }
 
     /// <summary>
-    /// A feed comes too late for a fault that has passed, and costs as much as server authority. So outside a fight,
-    /// what also happens to honest players has to last.
+    /// A feed comes too late for a fault that has passed. So outside a fight, what also happens to honest players has
+    /// to last.
     /// </summary>
     private bool NeedsFeed(Finding finding, Session viewer, Session target, long nowMs)
     {
@@ -313,6 +306,7 @@ internal sealed class ServerFeeds(
             return;
         if (feed.UntilMs <= nowMs)
             interest.Resend(viewer.Handle, target.Handle);
+        KeepCurrent(viewer, target, nowMs);
         (feed.UntilMs, state.HasChanged, HasNewFeed) = (nowMs + ms, true, true);
         Tell(viewer, target, ms);
     }
@@ -320,34 +314,19 @@ internal sealed class ServerFeeds(
     private static void Tell(Session viewer, Session target, long ms) =>
         viewer.Send(Kind.ServerFeed, new ServerFeed { Handle = target.Handle, Ms = (ushort)ms }.ToArray());
 
-    /// <summary>A feed needs fresh states. Each viewer can ask that of only so many players.</summary>
-    private void StreamNearest(Session viewer, long nowMs)
+    /// <summary>A feed needs current states.</summary>
+    private void KeepCurrent(Session viewer, Session target, long nowMs)
     {
-        viewer.Viewer!.RenewedMs = nowMs;
-        var here = rules.Position(viewer.LastState);
-        _byDistance.Clear();
-        foreach (var handle in _wanted)
+        if (target.Motion is { } motion)
         {
-            if (InSight(viewer, handle) is { } other && rules.Position(other.LastState) is var there)
-                _byDistance.Add((here.DistanceTo(there), handle));
+            motion.ShownMs = nowMs < motion.FedUntilMs ? motion.ShownMs : 0;
+            motion.FedUntilMs = nowMs + (2 * RenewMs);
         }
-
-        _byDistance.Sort();
-        Span<ushort> nearest = stackalloc ushort[Math.Min(_byDistance.Count, options.StreamsPerViewer)];
-        for (var i = 0; i < nearest.Length; i++)
+        else if (interest.IsInFocus(viewer.Handle, target.Handle))
         {
-            nearest[i] = _byDistance[i].Handle;
-            if (byHandle[_byDistance[i].Handle] is { Motion: not null } target)
-                simulation.Stream(target, nowMs + (2 * RenewStreamsMs), nowMs);
-            else
-                GhostWanted?.Invoke(byHandle[_byDistance[i].Handle]!.Peer);
+            GhostWanted?.Invoke(target.Peer);
         }
-
-        interest.SetFullRate(viewer.Handle, nearest);
     }
-
-    private bool IsNear(Session viewer, Session other) =>
-        rules.Position(viewer.LastState).DistanceTo(rules.Position(other.LastState)) <= ProtocolLimits.NearUnits;
 
     private Session? InSight(Session viewer, ushort handle) =>
         viewer.Handle != 0 && interest.Attends(viewer.Handle, handle) ? byHandle[handle] : null;
@@ -360,7 +339,8 @@ internal sealed class ServerFeeds(
         var feeds = viewer.Feeds;
         for (var i = feeds.Count - 1; i >= 0; i--)
         {
-            if (feeds[i].Target.Handle == 0 || nowMs - Math.Max(feeds[i].UntilMs, feeds[i].Doubt.LastMs) > FeedMsMax)
+            var overMs = nowMs - Math.Max(feeds[i].UntilMs, feeds[i].Doubt.LastMs);
+            if (overMs > (feeds[i].Target.Handle == 0 ? 0 : FeedMsMax))
                 feeds.RemoveAt(i);
             else if (feeds[i].Target == target)
                 return ref CollectionsMarshal.AsSpan(feeds)[i];

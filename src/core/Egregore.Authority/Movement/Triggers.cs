@@ -77,13 +77,7 @@ internal sealed class Triggers(IReadOnlyList<Area> areas, IMotion rules, Session
     public bool Fire(long nowMs)
     {
         while (_waiting.Count > 0 && (nowMs - _waiting[0].AtMs > WaitMsMax || !MayBePreceded(_waiting[0])))
-        {
-            var crossing = _waiting[0];
-            _waiting.RemoveAt(0);
-            if (crossing.Session.IsOpen)
-                crossing.Area.Cross(truth, crossing.Session.Peer, crossing.IsExit, nowMs);
-        }
-
+            FireFirst(nowMs);
         return _waiting.Count > 0;
     }
 
@@ -99,15 +93,19 @@ internal sealed class Triggers(IReadOnlyList<Area> areas, IMotion rules, Session
         return false;
     }
 
-    /// <summary>The player has lost its connection, so its crossings cannot wait.</summary>
+    /// <summary>A player is leaving, so its crossings cannot wait. The earlier ones of others still run first.</summary>
     public void Flush(Session session, long nowMs)
     {
-        while (_waiting.Count > 0 && _waiting.FindIndex(one => one.Session == session) is >= 0 and var index)
-        {
-            var crossing = _waiting[index];
-            _waiting.RemoveAt(index);
-            crossing.Area.Cross(truth, session.Peer, crossing.IsExit, nowMs);
-        }
+        while (Waits(session))
+            FireFirst(nowMs);
+    }
+
+    private void FireFirst(long nowMs)
+    {
+        var crossing = _waiting[0];
+        _waiting.RemoveAt(0);
+        if (crossing.Session.IsOpen)
+            crossing.Area.Cross(truth, crossing.Session.Peer, crossing.IsExit, nowMs);
     }
 
     private bool MayBePreceded(in Crossing crossing)

@@ -22,7 +22,7 @@ internal sealed class ViewerState
 
     public bool HasChanged { get; set; }
 
-    /// <summary>When its fed players were last made to stream.</summary>
+    /// <summary>When its fed players were last chosen.</summary>
     public long RenewedMs { get; set; }
 
     /// <summary>Forgets what a connection was told.</summary>

@@ -23,6 +23,9 @@ internal sealed class MotionJudge(ClientCore client)
     /// <summary>A state that is further ahead of the server's clock, beyond a round trip, is not drawn.</summary>
     private const int AheadMsMax = 50;
 
+    /// <summary>Nor is one that is further behind it.</summary>
+    private const int BehindMsMax = 1_000;
+
     private const int FeedEndsMs = 700;
 
     /// <summary>A tick so far behind the newest one is no late message but a new count.</summary>
@@ -52,13 +55,15 @@ internal sealed class MotionJudge(ClientCore client)
         var serverMs = nowMs + client.TruthOffsetMs;
         neighbour.Claim.Set(tick, client.Rules.Position(states[^size..]));
         var lateMs = serverMs - clock.TimeOf(MotionClock.Expand(tick, clock.TickAt(serverMs)));
-        var isAhead = client.Server is { IsLive: true, RttMs: >= 0 and var rttMs } && -lateMs > AheadMsMax + rttMs;
+        var isUntimely =
+            client.Server is { IsLive: true, RttMs: >= 0 and var rttMs }
+            && Math.Max(-lateMs - AheadMsMax, lateMs - BehindMsMax) > rttMs;
         neighbour.Claim.AddDelay(lateMs);
         neighbour.LeastLateMs = client.Server.IsLive ? Math.Min(lateMs, neighbour.LeastLateMs + 1) : 0;
         for (var waited = count; waited-- > 0; states = states[size..])
         {
             var atMs = nowMs - (waited * 1_000 / client.Rules.TickRateHz);
-            neighbour.Claim.WasRefused |= !TryAccept(neighbour, tick - waited, states[..size], atMs, isAhead);
+            neighbour.Claim.WasRefused |= !TryAccept(neighbour, tick - waited, states[..size], atMs, isUntimely);
         }
 
         // The server has to hear of it at once, and again before its feed ends.
@@ -67,7 +72,7 @@ internal sealed class MotionJudge(ClientCore client)
             client.Receipts.SendSoon();
     }
 
-    private bool TryAccept(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs, bool isAhead)
+    private bool TryAccept(Neighbour neighbour, uint tick, ReadOnlySpan<byte> state, long nowMs, bool isUntimely)
     {
         var from = neighbour.Peer;
         neighbour.Chain.Add(tick, state);
@@ -114,8 +119,8 @@ internal sealed class MotionJudge(ClientCore client)
         state.CopyTo(neighbour.LastAccepted);
         (neighbour.LastAcceptedTick, neighbour.LastAcceptedMs) = (tick, nowMs);
         neighbour.MeshAtMs = neighbour.HeardItselfMs = nowMs;
-        if (isAhead || nowMs < neighbour.OverruledUntilMs)
-            return !isAhead;
+        if (isUntimely || nowMs < neighbour.OverruledUntilMs)
+            return !isUntimely;
         // Snapshots carry the server's ticks, which are later than the player's own.
         if (neighbour.Path == NeighbourPath.Truth || tick <= neighbour.Track.NewestTick)
             neighbour.Track.Clear();

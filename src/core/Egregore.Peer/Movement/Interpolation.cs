@@ -112,7 +112,7 @@ internal sealed class Interpolation(IMotion motion, MotionTrack track, Database 
         _off *= ErrorLeftAfter(passedMs);
         // In a long frame, most of the glide has passed already.
         if (foretold is { } was)
-            _off += (was - place) * ErrorLeftAfter(Math.Max(0, passedMs - SlideMs));
+            _off += Smoothed(was - place) * ErrorLeftAfter(Math.Max(0, passedMs - SlideMs));
         _off = Smoothed(_off);
     }
 
