@@ -98,7 +98,7 @@ public sealed class MovementAttackTests
         Assert.Equal(400, ada.Position.RawX);
         Assert.Equal(400, eve.Drain().Count(message => message.Kind == Kind.ActionResult));
         Assert.InRange(world.Sessions().Find(eve.Id)!.Viewer?.Receipts.Count ?? 0, 0, 3 * ProtocolLimits.ReceiptsMax);
-        Assert.Empty(world.Log);
+        Assert.Contains("is being corrected all the time", Assert.Single(world.Log), StringComparison.Ordinal);
 
         long Tick() =>
             eve.Tick + (random.Next(4) == 0 ? random.Next(int.MinValue, int.MaxValue) : random.Next(-20, 20));

@@ -104,6 +104,31 @@ public sealed partial class RowRewindTests
         Assert.True(report.IsEqual && report.Transactions >= 5, string.Join('\n', report.Mismatches));
     }
 
+    [Fact]
+    public void One_transaction_sees_a_row_as_each_player_does_and_replays()
+    {
+        var world = Start(rewindMs: 400);
+        TestPlayer[] players = [world.Join("Ada"), world.Join("Bob", network: new() { LatencyMs = 100 })];
+        foreach (var player in players)
+        {
+            player.FrameMs = 1_000 / 60.0;
+            player.Move(new TopDownInput(20, 0));
+            Drawn(player);
+        }
+
+        world.Advance(seconds: 12);
+        var drawn = Array.ConvertAll(players, Drawn);
+        // The server computes this moment of each player after its delay, while the hare runs on.
+        world.Call(Range.Calls.Watch(players[0].Id, players[1].Id));
+        var shots = world.Rows<Range.Shot>();
+        Assert.Equal(drawn[0] - (20 * Range.UnitsPerMs), shots[0].Seen, tolerance: 0.3);
+        Assert.Equal(drawn[1] - (100 * Range.UnitsPerMs), shots[1].Seen, tolerance: 0.3);
+
+        world.StopServer(kill: true);
+        var report = JournalReplay.Run(WorldDefinition.Of(new Range { RewindMs = 400 }), world.Journal(""));
+        Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
+    }
+
     [Theory]
     [InlineData(0, "needs RewindMs")]
     [InlineData(250, "Shot is not a table with a [Smooth] field")]
@@ -123,7 +148,7 @@ public sealed partial class RowRewindTests
     /// <summary>A hare runs along the x axis, and each shot records where it was seen.</summary>
     internal sealed partial class Range : Game
     {
-        private const double UnitsPerMs = 0.005;
+        public const double UnitsPerMs = 0.005;
 
         [Table(Durable = false)]
         public partial record Hare([Key] int Id, [Smooth] Position At, long MovedMs);
@@ -151,6 +176,13 @@ public sealed partial class RowRewindTests
             var seen = ctx.SeenBySender(hare).At.X;
             var ageMs = ctx.WorldTimeMs - hare.MovedMs + ((hare.At.X - seen) / UnitsPerMs);
             Shots.Put(new Shot(Shots.Count, seen, hare.At.X, ageMs));
+        }
+
+        [Reducer]
+        private void Watch(ReducerContext ctx, PeerId one, PeerId other)
+        {
+            foreach (var player in (PeerId[])[one, other])
+                Shots.Put(new Shot(Shots.Count, ctx.SeenBy(player, Hares.Find(0)!).At.X, 0, 0));
         }
 
         [Reducer]

@@ -33,6 +33,14 @@ internal sealed partial class WorldAuthority
             LogRule(_log, rule, exception);
     }
 
+    public void OnMispredicts(Session session, long nowMs)
+    {
+        if (nowMs < _mispredictionLineMs)
+            return;
+        _mispredictionLineMs = nowMs + 60_000;
+        LogMispredicts(_log, session.Peer, session.Motion!.Delay.Ms, _options.Movement.InputWindowMs);
+    }
+
     public static void OnExcessCall(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
         // Calls are answered in order.

@@ -46,6 +46,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private readonly Queue<(Connection Connection, Greeting Greeting)> _onTheWay = [];
     private TokenBucket _rejectionLines = new(1, 10, 0);
     private TokenBucket _failureLines = new(1, 1, 0);
+    private long _mispredictionLineMs;
     private int _rejectionsUnlogged;
     private long _tick;
     private long _tickBefore;
@@ -451,6 +452,14 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Rule} failed")]
     private static partial void LogRule(ILogger log, string rule, Exception exception);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "player {Player} is being corrected all the time. Either its inputs take longer than {DelayMs} ms "
+            + "plus the input window of {WindowMs} ms (see Movement:DelayMsMax and Movement:InputWindowMs), "
+            + "or the motion's step is not deterministic, or the client is modified"
+    )]
+    private static partial void LogMispredicts(ILogger log, PeerId player, int delayMs, int windowMs);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "journal: {Failure}; calls and joins are refused")]
     private static partial void LogJournal(ILogger log, string failure);

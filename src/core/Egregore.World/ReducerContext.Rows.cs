@@ -21,12 +21,22 @@ public sealed partial class ReducerContext
     /// <exception cref="InvalidOperationException">The motion's <c>RewindMs</c> is 0.</exception>
     /// <exception cref="ArgumentException">The record is not a table with a <c>[Smooth]</c> field.</exception>
     public TRow SeenBySender<TRow>(TRow row)
+        where TRow : class, IFlatTable<TRow> => SeenBy(Sender, row);
+
+    /// <summary>
+    /// The same for any player: a row as its screen showed it when it was at <see cref="PositionOf"/>. Use it in a game
+    /// loop to test whether a moving hazard touches that player.
+    /// </summary>
+    /// <param name="player">The viewer.</param>
+    /// <param name="row">A current row of a table with <c>[Smooth]</c> fields.</param>
+    /// <inheritdoc cref="SeenBySender{TRow}(TRow)"/>
+    public TRow SeenBy<TRow>(PeerId player, TRow row)
         where TRow : class, IFlatTable<TRow>
     {
         RequireRewind();
         foreach (var table in Db.Tables)
         {
-            if (table.Definition.SmoothFields.Count > 0 && table.Rewind(row, DrawnAtMs?.Invoke(Sender)) is TRow seen)
+            if (table.Definition.SmoothFields.Count > 0 && table.Rewind(row, DrawnAtMs?.Invoke(player)) is TRow seen)
             {
                 return seen;
             }
@@ -38,7 +48,7 @@ public sealed partial class ReducerContext
     {
         if (Db.Definition.Motion is not { RewindMs: > 0 })
         {
-            throw new InvalidOperationException("ctx.SeenBySender needs RewindMs on the game's motion, such as 250.");
+            throw new InvalidOperationException("Lag compensation needs RewindMs on the game's motion, such as 250.");
         }
     }
 }

@@ -52,6 +52,12 @@ public sealed partial class ReducerContext
     /// </summary>
     public long WorldTimeMs { get; private set; }
 
+    /// <summary>
+    /// In <c>OnEnter</c> and <c>OnExit</c>: the world time at which the player crossed the boundary on its own screen, in
+    /// milliseconds. Unlike <see cref="WorldTimeMs"/>, it has no network delay, so use it for lap times. Otherwise 0.
+    /// </summary>
+    public long CrossedAtMs { get; internal set; }
+
     /// <summary>The transaction's number, from 1; 0 in a prediction.</summary>
     public ulong Transaction { get; private set; }
 
@@ -185,7 +191,7 @@ public sealed partial class ReducerContext
     )
     {
         BeginPlayers(states, statesMax);
-        (HitAfterMs, CouldKnow) = (null, null);
+        (HitAfterMs, CouldKnow, CrossedAtMs) = (null, null, 0);
         Sender = Db.ReducerSender = sender;
         WorldTimeMs = Db.ReducerTimeMs = worldTimeMs;
         Transaction = transaction;

@@ -187,17 +187,13 @@ public sealed class Table<TRow, TKey> : Table
         {
             return null;
         }
-        var key = _key(current);
-        var seen = atMs is { } timeMs
-            ? _tracks?.At(current, timeMs)
-            : (TRow?)SeenRows?.Find(one => _key((TRow)one).CompareTo(key) == 0);
-        if (seen is null || ReferenceEquals(seen, current))
-        {
-            return current;
-        }
-        Database.Reads?.NoteSeen(this, key, seen);
-        // Only the smoothed fields count, also when a replay has the row from another call with the same key.
-        return Typed.Blend!(seen, seen, 0, current);
+        var seen =
+            atMs is { } timeMs ? _tracks?.At(current, timeMs) ?? current
+            : SeenRows?.TryDequeue(out var recorded) == true ? (TRow)recorded
+            : current;
+        Database.Reads?.NoteSeen(this, seen);
+        // Only the smoothed fields count.
+        return ReferenceEquals(seen, current) ? current : Typed.Blend!(seen, seen, 0, current);
     }
 
     internal override void Undo(in RowChange change) =>

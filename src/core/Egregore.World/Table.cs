@@ -30,8 +30,8 @@ public abstract class Table
     /// <summary>In a replay: the rows of a non-durable table that the reducer counted, but did not read.</summary>
     internal int UnreadCount { get; set; }
 
-    /// <summary>In a replay: the rows that <see cref="Rewind"/> has returned on the server.</summary>
-    internal List<object>? SeenRows { get; set; }
+    /// <summary>In a replay: the rows that <see cref="Rewind"/> has returned on the server, in order.</summary>
+    internal Queue<object>? SeenRows { get; set; }
 
     /// <summary>Where a client's copy is complete; null on truth: everywhere.</summary>
     internal KnownArea[]? Known { get; set; }

@@ -46,12 +46,24 @@ public sealed record Area(string Name, Position Min, Position Max)
 
         world
             .Reducer<AreaCrossing>(ReducerName, (ctx, crossing) =>
-                run(ctx, byName.GetValueOrDefault(crossing.Name) ?? throw ctx.Reject("No such area."), crossing.IsExit)
-            )
+            {
+                ctx.CrossedAtMs = crossing.AtMs;
+                run(ctx, byName.GetValueOrDefault(crossing.Name) ?? throw ctx.Reject("No such area."), crossing.IsExit);
+            })
             .Internal();
     }
 
     /// <summary>Runs the game's <c>OnEnter</c> or <c>OnExit</c> in a transaction of its own.</summary>
-    internal CallOutcome Cross(Truth truth, PeerId player, bool isExit, long nowMs) =>
-        truth.Run(ReducerName, new AreaCrossing { Name = Name, IsExit = isExit }, player, nowMs);
+    internal CallOutcome Cross(Truth truth, PeerId player, bool isExit, long atMs, long nowMs) =>
+        truth.Run(
+            ReducerName,
+            new AreaCrossing
+            {
+                Name = Name,
+                IsExit = isExit,
+                AtMs = atMs - truth.LagMs,
+            },
+            player,
+            nowMs
+        );
 }

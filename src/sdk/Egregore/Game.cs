@@ -117,7 +117,8 @@ public abstract class Game
 
     /// <summary>
     /// Runs as a reducer on the server when a player has entered one of the <see cref="Areas"/>, or has joined inside
-    /// it. <c>ctx.Sender</c> is the player. If several players cross areas, it runs in the order in which they did.
+    /// it. <c>ctx.Sender</c> is the player. Crossings run in the order in which they reach the server; see
+    /// <see cref="ReducerContext.CrossedAtMs"/> for their times without network delay.
     /// </summary>
     protected virtual void OnEnter(ReducerContext ctx, Area area) { }
 

@@ -54,6 +54,17 @@ public sealed class PredictionTests
         Assert.InRange(world.NowMs - resumedMs, 200, 1_000);
     }
 
+    [Theory]
+    [InlineData(300, 0)]
+    [InlineData(500, 1)]
+    public void The_log_says_once_that_a_players_inputs_are_always_late(int latencyMs, int lines)
+    {
+        var world = Yard.Start(() => new());
+        world.Join("Ada", network: new() { LatencyMs = latencyMs }).Move(Right);
+        world.Advance(seconds: 20);
+        Assert.Equal(lines, world.Log.Count(line => line.Contains("Movement:DelayMsMax", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Inputs_go_in_batches_only_while_a_neighbour_confirms_them_and_no_rule_needs_them()
     {

@@ -56,6 +56,29 @@ public sealed class TriggerTests
     }
 
     [Theory]
+    [InlineData(AuthorityMode.Server)]
+    [InlineData(AuthorityMode.Hybrid)]
+    public void The_time_of_a_crossing_has_no_network_delay(AuthorityMode mode)
+    {
+        var world = Yard.Start(() => new() { Triggers = [Line], Spawn = Position.At(40, 50) }, mode);
+        var (ada, bob) = (world.Join("Ada", network: new() { LatencyMs = 200 }), world.Join("Bob"));
+        world.Advance(seconds: 6);
+        var startMs = world.NowMs;
+        ada.Move(Right);
+        world.Advance(seconds: 0.1);
+        bob.Move(Right);
+        world.Advance(seconds: 2);
+        bob.Call(Yard.Calls.Mark());
+
+        var entries = world.Rows<Yard.Note>().Where(note => note.Text == "enter line").ToArray();
+        Assert.Equal([bob.Id, ada.Id], entries.Select(note => note.Player));
+        // Ten units take 1,250 ms, from the tick in which the input begins.
+        Assert.InRange(entries[1].CrossedAtMs - startMs, 1_150, 1_300);
+        Assert.InRange(entries[0].CrossedAtMs - entries[1].CrossedAtMs, 50, 150);
+        Assert.Equal(0, world.Rows<Yard.Note>()[^1].CrossedAtMs);
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Leaving_does_not_put_a_crossing_before_an_earlier_one(bool saysGoodbye)

@@ -16,7 +16,7 @@ internal sealed partial class Yard : Game
 
     /// <summary>What a reducer has recorded, in order.</summary>
     [Table]
-    public partial record Note([Key] int Id, PeerId Player, string Text, int X, int Y);
+    public partial record Note([Key] int Id, PeerId Player, string Text, int X, int Y, long CrossedAtMs);
 
     [Table]
     public partial record Door([Key] int Row);
@@ -131,7 +131,7 @@ internal sealed partial class Yard : Game
     }
 
     private void Record(ReducerContext ctx, string text, Position at) =>
-        Notes.Put(new Note(Notes.Count, ctx.Sender, text, at.RawX, at.RawY));
+        Notes.Put(new Note(Notes.Count, ctx.Sender, text, at.RawX, at.RawY, ctx.CrossedAtMs));
 }
 
 /// <summary>Reads the server's state of a <see cref="Yard"/>.</summary>

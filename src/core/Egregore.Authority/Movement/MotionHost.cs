@@ -22,6 +22,9 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     // A viewer hears at once that a player has come or gone, but not more often than this.
     private const int UrgentLookAroundMs = 200;
 
+    // Corrections that go on for longer than this are not caused by a bad moment of the network.
+    private const int MispredictsMs = 6_000;
+
     private const int ReceiptIntervalMs = 250;
     private const int VisibilityRateHz = 10;
 
@@ -291,8 +294,12 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
             Feeds?.Complain(viewer, target, nowMs);
     }
 
-    void PlayerSimulation.IOutput.OnStaysWrong(Session session, long nowMs) =>
+    void PlayerSimulation.IOutput.OnStaysWrong(Session session, long nowMs)
+    {
         Feeds?.OverruleForAll(session, ServerFeeds.FeedMsMin, nowMs);
+        if (nowMs - session.Motion!.WrongSinceMs > MispredictsMs)
+            _world.OnMispredicts(session, nowMs);
+    }
 
     void PlayerSimulation.IOutput.OnInputFromFuture(Session session, long nowMs) =>
         _world.Moderation!.OnInputFromFuture(session, nowMs);

@@ -278,7 +278,8 @@ internal sealed class PlayerSimulation : IPlayerSimulation
             var isNearTrigger = _triggers.CanReach(motion, _clock.TickAt(TriggerHorizonMs));
             if (_options.Authority == AuthorityMode.Hybrid)
                 ChooseMode(session, isNearTrigger, nowMs);
-            IsBusy |= motion.NeedsCorrection || motion.HeldCalls is { Count: > 0 } || isNearTrigger;
+            var isWrong = motion.NeedsCorrection || nowMs - motion.CorrectedMs <= CorrectionIntervalMs;
+            IsBusy |= isWrong || motion.HeldCalls is { Count: > 0 } || isNearTrigger;
         }
     }
 

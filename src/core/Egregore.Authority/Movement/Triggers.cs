@@ -105,7 +105,7 @@ internal sealed class Triggers(IReadOnlyList<Area> areas, IMotion rules, Session
         var crossing = _waiting[0];
         _waiting.RemoveAt(0);
         if (crossing.Session.IsOpen)
-            crossing.Area.Cross(truth, crossing.Session.Peer, crossing.IsExit, nowMs);
+            crossing.Area.Cross(truth, crossing.Session.Peer, crossing.IsExit, crossing.StepMs, nowMs);
     }
 
     private bool MayBePreceded(in Crossing crossing)
@@ -135,7 +135,8 @@ internal sealed class Triggers(IReadOnlyList<Area> areas, IMotion rules, Session
     {
         var motion = session.Motion!;
         var (fromMs, toMs) = (_clock.TimeOf(motion.Tick - 1), _clock.TimeOf(motion.Tick));
-        var atMs = fromMs + motion.Delay.Ms + ((toMs - fromMs) * Math.Clamp(fraction, 0, 1));
+        var stepMs = fromMs + ((toMs - fromMs) * Math.Clamp(fraction, 0, 1));
+        var atMs = stepMs + motion.Delay.Ms;
         // A player's own crossings of one area keep their order, even if its delay falls.
         var index = _waiting.Count;
         while (
@@ -147,7 +148,7 @@ internal sealed class Triggers(IReadOnlyList<Area> areas, IMotion rules, Session
         {
             index--;
         }
-        _waiting.Insert(index, new Crossing(atMs, session, area, isExit));
+        _waiting.Insert(index, new Crossing(atMs, (long)stepMs, session, area, isExit));
     }
 
     /// <summary>
@@ -175,5 +176,5 @@ internal sealed class Triggers(IReadOnlyList<Area> areas, IMotion rules, Session
         }
     }
 
-    private readonly record struct Crossing(double AtMs, Session Session, Area Area, bool IsExit);
+    private readonly record struct Crossing(double AtMs, long StepMs, Session Session, Area Area, bool IsExit);
 }

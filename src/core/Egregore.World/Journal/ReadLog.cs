@@ -16,7 +16,7 @@ internal sealed class ReadLog
 {
     private const uint SeenMark = uint.MaxValue;
 
-    private readonly Dictionary<(Table Table, object Key), object> _seen = [];
+    private readonly List<(Table Table, object Row)> _seen = [];
     private readonly Dictionary<Table, TableReads> _all = [];
     private readonly List<TableReads> _open = [];
     private readonly List<byte> _answers = [];
@@ -51,7 +51,7 @@ internal sealed class ReadLog
 
     public void NoteIsLocal(bool answer) => _answers.Add(answer ? (byte)1 : (byte)0);
 
-    public void NoteSeen(Table table, object key, object row) => _seen.TryAdd((table, key), row);
+    public void NoteSeen(Table table, object row) => _seen.Add((table, row));
 
     /// <summary>The encoded reads, valid until the next call; empty if there are none.</summary>
     public ReadOnlySpan<byte> Write()
@@ -68,7 +68,7 @@ internal sealed class ReadLog
         {
             reads.Write(_bytes);
         }
-        foreach (var ((table, _), row) in _seen)
+        foreach (var (table, row) in _seen)
         {
             _bytes.UInt32(table.Definition.Id);
             _bytes.UInt32(SeenMark);
@@ -108,7 +108,7 @@ internal sealed class ReadLog
                 table?.TryPutBytes(row);
                 if (count == SeenMark && found?.ReadRow(row) is { } seen)
                 {
-                    (found.SeenRows ??= []).Add(seen);
+                    (found.SeenRows ??= []).Enqueue(seen);
                 }
             }
             table?.UnreadCount = (int)count - table.Count;
