@@ -87,6 +87,31 @@ public sealed class VoteTests
     }
 
     [Fact]
+    public void Votes_push_out_neither_a_conviction_nor_its_steps()
+    {
+        var world = LineWorld.Start(LineWorld.Hybrid);
+        var keys = Enumerable.Range(0, 60).Select(_ => RawClient.Join(world)).ToArray();
+        var (cheater, conduct) = (keys[0], world.Conduct());
+        world.Advance(seconds: 7);
+        Accuse(1..25, _ => cheater);
+        conduct.Convict(world.Sessions().Find(cheater.Id)!, Offence.Pace, world.NowMs);
+
+        Accuse(25..60, _ => cheater);
+        Accuse(1..60, i => keys[(i % 59) + 1]);
+
+        Assert.Equal(50, conduct.Incidents.Count);
+        var incident = Assert.Single(conduct.Incidents, one => one.Peer == cheater.Id.ToString());
+        Assert.Contains(incident.Steps, step => step.Type == IncidentType.Penalty);
+
+        void Accuse(Range voters, Func<int, RawClient> accused)
+        {
+            for (var i = voters.Start.Value; i < voters.End.Value; i++)
+                keys[i].Send(Kind.Vote, new Vote { Peer = accused(i).Id });
+            world.Advance(seconds: 1);
+        }
+    }
+
+    [Fact]
     public void Votes_and_relayed_times_are_not_held_against_the_sender()
     {
         var world = LineWorld.Start(LineWorld.Streaming with { CallsPerSecond = 1, OffencesMax = 1 });

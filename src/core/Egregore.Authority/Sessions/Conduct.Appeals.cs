@@ -73,7 +73,7 @@ internal sealed partial class Conduct
     private void Note(PeerId player, Appeal appeal, string step, long nowMs)
     {
         Merge(player, appeal);
-        IncidentOf(player, appeal.Name, nowMs).Add(IncidentType.Appealed, step, nowMs);
+        IncidentOf(player, appeal.Name, IncidentBasis.Indication, nowMs).Add(IncidentType.Appealed, step, nowMs);
         _version++;
         Tell(player, isUrgent: true);
     }

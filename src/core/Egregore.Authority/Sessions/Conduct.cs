@@ -93,7 +93,7 @@ internal sealed partial class Conduct
     {
         var text = $"truth suspects {TextOf(offence)}";
         lock (_lock)
-            IncidentOf(player.Peer, player.Name, nowMs).Add(IncidentType.Seen, text, nowMs);
+            IncidentOf(player.Peer, player.Name, IncidentBasis.Indication, nowMs).Add(IncidentType.Seen, text, nowMs);
     }
 
     /// <summary>Counts a vote or a report against a player. It changes no sanction and no reputation.</summary>
@@ -111,7 +111,7 @@ internal sealed partial class Conduct
             var step = _court.Accuse(voter.Peer, accused.Peer, offence, couldSee, nowMs);
             if (step == CourtStep.Refused || _court.Find(accused.Peer, offence) is not { } round)
                 return CourtStep.Refused;
-            var incident = IncidentOf(accused.Peer, accused.Name, nowMs);
+            var incident = IncidentOf(accused.Peer, accused.Name, IncidentBasis.Votes, nowMs);
             var tally =
                 $"{round.Voted(yes: true).Count()} of {round.Count} who are near say so, with "
                 + $"{Percent(round.YesWeight / (double)round.Weight)} of their weight";
@@ -140,7 +140,7 @@ internal sealed partial class Conduct
         lock (_lock)
         {
             Tell(player.Peer, isUrgent: true);
-            var incident = IncidentOf(player.Peer, player.Name, nowMs);
+            var incident = IncidentOf(player.Peer, player.Name, IncidentBasis.Conviction, nowMs);
             if (!incident.Has(IncidentType.Seen))
                 incident.Add(IncidentType.Seen, $"truth sees it ({TextOf(offence)})", nowMs);
             return Convict(incident, offence, TextOf(offence), nowMs);
@@ -213,7 +213,8 @@ internal sealed partial class Conduct
         // Anybody can make keys and prove what they did: that need not fill the other nodes.
         if (name is not null)
             Tell(signed.Peer, isUrgent: true);
-        var incident = IncidentOf(signed.Peer, name ?? "", nowMs);
+        var basis = name is null ? IncidentBasis.Indication : IncidentBasis.Conviction;
+        var incident = IncidentOf(signed.Peer, name ?? "", basis, nowMs);
         incident.Evidence = evidence;
         incident.Add(IncidentType.Proved, $"a proof, signed by the player: {reason}", nowMs);
         return Convict(incident, offence, reason, nowMs);
@@ -247,14 +248,18 @@ internal sealed partial class Conduct
         return penalty;
     }
 
-    private Incident IncidentOf(PeerId peer, string name, long nowMs)
+    /// <summary>A player's open incident, or a new one in place of the oldest with the weakest basis.</summary>
+    private Incident IncidentOf(PeerId peer, string name, IncidentBasis basis, long nowMs)
     {
-        if (Latest(peer, nowMs) is { } open)
-            return open;
-        if (_incidents.Count == IncidentsMax)
-            _incidents.RemoveAt(0);
-        var incident = new Incident(++_lastIncident, peer, name);
-        _incidents.Add(incident);
+        if (Latest(peer, nowMs) is not { } incident)
+        {
+            if (_incidents.Count == IncidentsMax)
+                _incidents.Remove(_incidents.MinBy(other => (other.Basis, other.Id))!);
+            _incidents.Add(incident = new Incident(++_lastIncident, peer, name));
+        }
+
+        if (basis > incident.Basis)
+            incident.Basis = basis;
         return incident;
     }
 

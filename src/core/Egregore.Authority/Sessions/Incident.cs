@@ -3,6 +3,19 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
 
+/// <summary>What an incident rests on, from the cheapest to fake to the dearest.</summary>
+internal enum IncidentBasis : byte
+{
+    /// <summary>Other players' votes and reports only.</summary>
+    Votes,
+
+    /// <summary>The server's suspicion, an appeal, or a proof against a key that is not in the world.</summary>
+    Indication,
+
+    /// <summary>A player in the world was convicted.</summary>
+    Conviction,
+}
+
 /// <summary>What happened around one player who broke the rules, from the first word of it.</summary>
 internal sealed class Incident(int id, PeerId peer, string name)
 {
@@ -21,6 +34,8 @@ internal sealed class Incident(int id, PeerId peer, string name)
     /// <summary>An <see cref="Accusation"/> that proves it.</summary>
     public byte[]? Evidence { get; set; }
 
+    public IncidentBasis Basis { get; set; }
+
     /// <summary>What follows later is an incident of its own.</summary>
     public bool IsOpen(long nowMs) => _steps.Count == 0 || nowMs - _steps[^1].TimeMs < OpenMs;
 
@@ -28,14 +43,18 @@ internal sealed class Incident(int id, PeerId peer, string name)
 
     /// <summary>
     /// Adds what happened, once in a while if it is the same again; beyond the bound, the first words stay and the last
-    /// ones change.
+    /// ones change, votes and reports before all else.
     /// </summary>
     public void Add(IncidentType type, string text, long nowMs)
     {
         if (_steps.Exists(step => step.Type == type && step.Text == text && nowMs - step.TimeMs < AgainMs))
             return;
         if (_steps.Count == StepsMax)
-            _steps.RemoveAt(StepsMax / 2);
+        {
+            var vote = _steps.FindIndex(StepsMax / 2, step => step.Type is IncidentType.Seen or IncidentType.Reported);
+            _steps.RemoveAt(Math.Max(vote, StepsMax / 2));
+        }
+
         _steps.Add(new IncidentStep(nowMs, type, text));
     }
 
