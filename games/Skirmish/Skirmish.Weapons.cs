@@ -155,14 +155,10 @@ public sealed partial class Skirmish
 
     private void Kill(ReducerContext ctx, int? by, Fighter victim, Vec at)
     {
-        var isMonster = victim.Team == Team.Monsters;
-        var respawnAtMs = ctx.WorldTimeMs + (isMonster ? MonsterRespawnMs : RespawnMs);
-        Fighters.Put(victim with { Health = 0, Deaths = victim.Deaths + 1, RespawnAtMs = respawnAtMs, BodyId = 0 });
-        if (!Bodies.Delete(victim.BodyId))
-            ctx.Change<TopDownState>(victim.Player, state => state with { StunMs = RespawnMs });
+        AwaitRespawn(ctx, victim with { Deaths = victim.Deaths + 1 });
         if (Fighters.Find(by ?? -1) is not { Team: not Team.Monsters } killer || Rounds.Find(0) is not { } round)
             return;
-        if (isMonster)
+        if (victim.Team == Team.Monsters)
         {
             Give(ctx, killer, Item.Rockets, at);
             return;

@@ -110,10 +110,6 @@ public sealed partial class Skirmish : Game
         int? HitBy = null
     );
 
-    /// <summary>When a player who has left would have respawned.</summary>
-    [Table(Durable = false, Private = true)]
-    private partial record Grave([Key] PeerId Player, long UntilMs);
-
     /// <summary>The kills that win a round. Default 20.</summary>
     public int KillsToWin { get; init; } = 20;
 
@@ -141,13 +137,7 @@ public sealed partial class Skirmish : Game
             throw ctx.Reject("The arena is full. Add ?room=NAME to the address to open another one.");
         Members.Put(new Member(ctx.Sender, seat));
         Seat(ctx, seat, ctx.Sender);
-        // Leaving and joining again must not be faster than respawning.
-        if (Graves.Find(ctx.Sender) is { } grave && grave.UntilMs > ctx.WorldTimeMs)
-        {
-            var waitMs = (ushort)(grave.UntilMs - ctx.WorldTimeMs);
-            Fighters.Put(Fighters.Find(seat)! with { Health = 0, RespawnAtMs = grave.UntilMs });
-            ctx.Change<TopDownState>(ctx.Sender, state => state with { StunMs = waitMs });
-        }
+        Bench(ctx, seat);
     }
 
     protected override void OnLeave(ReducerContext ctx)
@@ -156,10 +146,8 @@ public sealed partial class Skirmish : Game
             return;
         Members.Delete(ctx.Sender);
         Forfeit(ctx, Fighters.Find(member.Seat));
-        foreach (var grave in Graves.Rows.Where(grave => grave.UntilMs <= ctx.WorldTimeMs))
-            Graves.Delete(grave.Player);
-        Graves.Put(new Grave(ctx.Sender, Fighters.Find(member.Seat)?.RespawnAtMs ?? 0));
         Seat(ctx, member.Seat, default);
+        Bench(ctx, member.Seat);
     }
 
     [Query]
@@ -241,6 +229,21 @@ public sealed partial class Skirmish : Game
         Fighters.Delete(seat);
         if (!player.IsNone || seat < BotSeats || seat >= FirstMonsterSeat)
             Spawn(ctx, new Fighter(seat, player, TeamOf(seat)));
+    }
+
+    /// <summary>During a round, a seat's new fighter waits like the dead: a new key must not be a new life.</summary>
+    private void Bench(ReducerContext ctx, int seat)
+    {
+        if (IsPlaying && Fighters.Find(seat) is { } fighter)
+            AwaitRespawn(ctx, fighter);
+    }
+
+    private void AwaitRespawn(ReducerContext ctx, Fighter fighter)
+    {
+        var waitMs = fighter.Team == Team.Monsters ? MonsterRespawnMs : RespawnMs;
+        Fighters.Put(fighter with { Health = 0, RespawnAtMs = ctx.WorldTimeMs + waitMs, BodyId = 0 });
+        if (!Bodies.Delete(fighter.BodyId))
+            ctx.Change<TopDownState>(fighter.Player, state => state with { StunMs = RespawnMs });
     }
 
     private void Spawn(ReducerContext ctx, Fighter fighter)

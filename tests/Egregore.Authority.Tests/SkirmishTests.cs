@@ -135,6 +135,27 @@ public sealed class SkirmishTests
     }
 
     [Fact]
+    public void A_new_key_is_no_faster_than_a_respawn_and_neither_is_the_bot_that_takes_its_seat()
+    {
+        Duel("b...r");
+        KillBob();
+
+        _bob.Leave();
+        _world.Advance(seconds: 0.2);
+        Assert.Equal(0, _world.Rows<Fighter>().Single(fighter => fighter.Seat == 1).Health);
+        var again = _world.Join("Bob");
+
+        var error = Assert.Throws<ReducerRejectedException>(() => again.Call(Calls.Launch(Left)));
+        Assert.Equal("You are not in the fight.", error.Message);
+        var spawn = again.Position;
+        again.Move(new TopDownInput(-127, 0));
+        _world.Advance(seconds: 1.5);
+        Assert.Equal((0, spawn), (Of(again).Health, again.Position));
+        _world.Advance(seconds: 1.1);
+        Assert.Equal((100, 1, 0), (Of(again).Health, Of(again).Ammo, Of(again).Deaths));
+    }
+
+    [Fact]
     public void The_rows_of_bots_do_not_crowd_out_the_snapshots_of_players()
     {
         _world = new TestWorld(
@@ -250,7 +271,8 @@ public sealed class SkirmishTests
         _world.AdvanceUntil(() => _ada.Sees<Round>(0)?.Winner is not null);
 
         Assert.Equal(7, _world.Rows<Fighter>().Count(one => one.Player.IsNone && one.Team != Team.Monsters));
-        Assert.Contains(_ada.Events<Hit>(), hit => _ada.Sees<Fighter>(hit.By)?.Team == Team.Monsters);
+        // Bots often shoot a monster before it can bite.
+        _world.AdvanceUntil(() => _ada.Events<Hit>().Any(hit => _ada.Sees<Fighter>(hit.By)?.Team == Team.Monsters));
         Assert.Empty(_world.Log);
         Assert.True(JournalReplay.Run(WorldDefinition.Of(new Skirmish { KillsToWin = 3 }), _world.Journal("")).IsEqual);
     }
@@ -273,14 +295,14 @@ public sealed class SkirmishTests
         return $"{wall}\n#h#{row}#\n{wall}";
     }
 
-    /// <summary>Ada is blue and Bob is red. Returns when their shields are gone.</summary>
+    /// <summary>Ada is blue and Bob is red. Returns when both have spawned and their shields are gone.</summary>
     private void Duel(string row, int killsToWin = 20, int others = 0)
     {
         _world = new TestWorld(() => new Skirmish(Corridor(row)) { KillsToWin = killsToWin });
         (_ada, _bob) = (_world.Join("Ada"), _world.Join("Bob"));
         for (var i = 0; i < others; i++)
             _world.Join($"Other {i}");
-        _world.Advance(seconds: 2.2);
+        _world.Advance(seconds: 4.7);
     }
 
     private void KillBob()

@@ -201,19 +201,21 @@ function showStatus(me, round, input, now) {
   Object.assign($('#health i').style, { width: `${me.health}%`, background: me.health > 40 ? '' : COLOURS.Red });
 
   if (me.health > 0) killer = '';
+  // A player who joins a running round waits for the first spawn, and reads the briefing meanwhile.
+  const [isDead, isJoining] = [me.health === 0 && me.deaths > 0, me.health === 0 && me.deaths === 0];
   let [title, text] = ['', ''];
   if (round.winner) [title, text] = [`${round.winner} wins`, `Next round in ${left}`];
-  else if (me.health === 0) [title, text] = [killer ? `${killer} got you` : 'You were away', 'Back in a moment…'];
-  else if (now < briefingUntilMs) {
+  else if (isDead) [title, text] = [killer ? `${killer} got you` : 'You were away', 'Back in a moment…'];
+  else if (isJoining || now < briefingUntilMs) {
     [title, text] = [
-      `You are ${me.team}`,
+      isJoining ? `Joining ${me.team}…` : `You are ${me.team}`,
       `Shoot the ${me.team === 'Blue' ? 'red' : 'blue'} team. First to ${goal} kills wins.`,
     ];
   }
   $('footer').classList.toggle('briefing', now < briefingUntilMs + 5000);
   setText('#banner h2', title);
   setText('#banner p', text);
-  $('#banner h2').className = round.winner ?? (me.health > 0 ? me.team : '');
+  $('#banner h2').className = round.winner ?? (isDead ? '' : me.team);
   $('#scores').hidden = !round.winner && !input.scoreboard;
   if (!$('#scores').hidden) showScores(me);
 }

@@ -116,7 +116,7 @@ export class View {
     }
     pen.restore();
 
-    if (me.health === 0) box(0, 0, innerWidth, innerHeight, '#30040c77');
+    if (me.health === 0 && me.deaths > 0) box(0, 0, innerWidth, innerHeight, '#30040c77');
     for (const figure of figures) if (figure.team !== me.team && figure.team !== 'Monsters') this.#drawArrow(figure);
     for (const { x, y, dx, dy } of Object.values(sticks)) {
       ring(x, y, STICK_RADIUS, 2, '#ffffff55');

@@ -39,7 +39,8 @@ internal sealed class SkirmishDuel(DeterministicRandom random) : Contest
     private readonly Strafing[] _paths = [new(random, Speed, TickRateHz), new(random, Speed, TickRateHz)];
     private TestPlayer? _bystander;
 
-    public override int WaitMs => 1_000;
+    // With the warm-up, this outlasts the second player's wait to spawn, and its shield.
+    public override int WaitMs => 2_000;
 
     public override int PlayMs => 15_000;
 
