@@ -144,17 +144,39 @@ public record AuthorityOptions : IValidatableObject
     /// <summary>Largest message on a socket, bytes. Only helpers' sockets have another bound.</summary>
     internal int MessageBytesMax { get; init; } = ProtocolLimits.MessageBytesMax;
 
-    /// <summary>The rate limit for one session's messages. It allows bursts of two seconds' worth.</summary>
+    /// <summary>The rate limit for one player's messages. It allows bursts of two seconds' worth.</summary>
     [Range(1, 100_000)]
     public int MessagesPerSecond { get; init; } = 200;
 
-    /// <summary>The rate limit for one session's incoming bytes. It allows bursts of four seconds' worth.</summary>
+    /// <summary>The rate limit for one player's incoming bytes. It allows bursts of four seconds' worth.</summary>
     [Range(1_024, 100_000_000)]
     public int BytesPerSecond { get; init; } = 65_536;
 
-    /// <summary>The rate limit for one session's reducer calls. It allows bursts of two seconds' worth.</summary>
+    /// <summary>The rate limit for one player's reducer calls. It allows bursts of two seconds' worth.</summary>
     [Range(1, 100_000)]
     public int CallsPerSecond { get; init; } = 30;
+
+    /// <summary>
+    /// The rate limit for one player's subscription changes and catch-ups after a reconnect, in bytes sent. Each row or
+    /// cell that the server reads for them adds 16 bytes. It allows bursts of 16 seconds' worth. Above it, they wait.
+    /// Updates of subscribed rows do not count.
+    /// </summary>
+    [Range(1_024, 100_000_000)]
+    public int SubscriptionBytesPerSecond { get; init; } = 131_072;
+
+    /// <summary>
+    /// How often a player may load each table, and catch up after a reconnect, without counting against
+    /// <see cref="SubscriptionBytesPerSecond"/>, in seconds. A first join therefore never waits.
+    /// </summary>
+    [Range(0, 86_400)]
+    public int FreeLoadSeconds { get; init; } = 30;
+
+    /// <summary>
+    /// How often a player may move its area of each table by up to three cells without counting against
+    /// <see cref="SubscriptionBytesPerSecond"/>, in milliseconds. The default covers 20 units a second.
+    /// </summary>
+    [Range(0, 3_600_000)]
+    public int FreeAreaStepMs { get; init; } = 1_500;
 
     /// <summary>
     /// The rate limit for the chat of one world, room or zone, in bytes sent: a message counts once for each player. It

@@ -79,6 +79,8 @@ internal sealed partial class WorldAuthority
 
         session.DetachedMs = 0;
         session.IsOpen = true;
+        connection.Allowance = session.Allowance ??= _sessions.TakeAllowance(session.Peer) ?? connection.Allowance;
+        _truth.SetBudget(session.Id, connection.Allowance.Subscriptions);
         connection.Session = session;
         session.Connection = connection;
         _seats?.Joined(session, now);

@@ -170,10 +170,13 @@ public sealed partial class Truth
             _inFlight.AddRange(_writing.Changes);
         }
         _inFlight.AddRange(_open.Changes);
-        _publisher.Flush(DurableTransaction, _inFlight);
+        _publisher.Flush(DurableTransaction, _inFlight, WorldTimeMs);
         _inFlight.Clear();
         SendEvents();
     }
+
+    /// <summary>Makes an open session pay for its subscriptions and catch-ups.</summary>
+    internal void SetBudget(ulong session, SubscriptionBudget budget) => _sessions[session].Feed.Budget = budget;
 
     private void RunScheduled(ScheduledCall call)
     {
@@ -280,7 +283,7 @@ public sealed partial class Truth
         text = "";
         if (view.Cancel)
         {
-            _publisher.Subscribe(state.Feed, view.Id, feed, null);
+            Publisher.Subscribe(state.Feed, view.Id, feed, null);
             return RefusalCode.None;
         }
         if (view.Area && view.Radius > _options.RadiusMax)
@@ -288,9 +291,11 @@ public sealed partial class Truth
             text = $"an area's radius is at most {_options.RadiusMax} cells";
             return RefusalCode.TooLarge;
         }
+        var subscription = id;
         if (
             state.Feed.Find(view.Id) is null
-            && _publisher.SubscriptionCount(state.Feed) >= _options.SubscriptionsPerSessionMax
+            && !state.Feed.Pending.Exists(pending => pending.Id == subscription)
+            && state.Feed.Subscriptions.Count + state.Feed.Pending.Count >= _options.SubscriptionsPerSessionMax
         )
         {
             text = $"a session has at most {_options.SubscriptionsPerSessionMax} subscriptions";
@@ -317,7 +322,7 @@ public sealed partial class Truth
         {
             state.Feed.Unread.Add(feed);
         }
-        _publisher.Subscribe(state.Feed, view.Id, feed, filter);
+        Publisher.Subscribe(state.Feed, view.Id, feed, filter);
         return RefusalCode.None;
     }
 }

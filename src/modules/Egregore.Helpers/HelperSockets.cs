@@ -101,7 +101,7 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
 
     public void Receive(Connection connection, ReadOnlySpan<byte> message, int frameBytes)
     {
-        if (!connection.Bytes.TryTake(frameBytes, connection.LastReceivedMs))
+        if (!connection.Allowance.Bytes.TryTake(frameBytes, connection.LastReceivedMs))
             Refuse(connection, RefusalCode.RateLimited, "too many bytes");
         else
             Route(connection, message, inBatch: false);
@@ -113,7 +113,7 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
     {
         if (connection.IsClosing)
             return;
-        if (!connection.Messages.TryTake(1, connection.LastReceivedMs))
+        if (!connection.Allowance.Messages.TryTake(1, connection.LastReceivedMs))
         {
             Refuse(connection, RefusalCode.RateLimited, "too many messages");
             return;
@@ -251,7 +251,7 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
     private static void Refuse(Connection connection, RefusalCode code, string text)
     {
         ServerMeter.Refused(code);
-        if (!connection.Offences.TryTake(1, connection.LastReceivedMs))
+        if (!connection.Allowance.Offences.TryTake(1, connection.LastReceivedMs))
         {
             connection.Close(code, "too many refused messages: " + text, CloseStatus.Policy);
             return;

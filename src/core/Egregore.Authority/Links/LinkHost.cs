@@ -36,13 +36,13 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
             policy == LinkPolicy.None
             || all.Length <= SmallWorld
             || session.Connection is not { } connection
-            || nowMs < connection.IntroductionsDueMs
+            || nowMs < connection.Allowance.IntroductionsDueMs
         )
         {
             return;
         }
 
-        connection.IntroductionsDueMs = nowMs + ProtocolLimits.IntroductionsIntervalMs;
+        connection.Allowance.IntroductionsDueMs = nowMs + ProtocolLimits.IntroductionsIntervalMs;
         var drawn = new List<Session>();
         for (var i = 0; i < DrawnMax; i++)
         {

@@ -23,21 +23,7 @@ internal enum CloseStatus : ushort
 /// <remarks>One thread at a time reads. Any thread may send and close.</remarks>
 internal abstract class Connection(string address, AuthorityOptions limits, long nowMs)
 {
-    private const int ReportsPerSecond = 30;
-
     // Used by the reading thread only.
-    public TokenBucket Messages = new(limits.MessagesPerSecond, 2 * limits.MessagesPerSecond, nowMs);
-    public TokenBucket Bytes = new(
-        limits.BytesPerSecond,
-        Math.Max(4 * limits.BytesPerSecond, limits.MessageBytesMax),
-        nowMs
-    );
-    public TokenBucket Actions = new(limits.CallsPerSecond, 2 * limits.CallsPerSecond, nowMs);
-
-    /// <summary>Votes and accusations. Neighbours provoke them, so they do not count as reducer calls.</summary>
-    public TokenBucket Reports = new(ReportsPerSecond, 2 * ReportsPerSecond, nowMs);
-    public TokenBucket Chat = new(ProtocolLimits.ChatPerSecond, ProtocolLimits.ChatBurst, nowMs);
-    public TokenBucket Offences = new(1, limits.OffencesMax, nowMs);
     public long RefusedMs;
     public long DroppedMs;
 
@@ -59,8 +45,8 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
     /// <summary>The UDP port on which its host answers STUN for this client; 0: none.</summary>
     public ushort StunPort { get; init; }
 
-    /// <summary>When it may next be introduced to distant players. For the world's loop only.</summary>
-    public long IntroductionsDueMs { get; set; }
+    /// <summary>Its own until the hello is accepted, and then that of the player's key.</summary>
+    public Allowance Allowance { get; set; } = new(limits, nowMs);
 
     /// <summary>Its key in its world's <see cref="SessionTable"/>.</summary>
     public long Number { get; set; }

@@ -99,7 +99,10 @@ internal sealed partial class MessageRouter
         return true;
     }
 
-    /// <summary>Sends each snapshot once, however often it is asked for: it has up to 20 KiB.</summary>
+    /// <summary>
+    /// Sends each snapshot once on a connection: it has up to 20 KiB. A reloaded page needs it again, so the key pays
+    /// for it as if it had sent these bytes itself.
+    /// </summary>
     public static bool OnTrustRequest(
         MessageRouter router,
         Connection connection,
@@ -112,7 +115,12 @@ internal sealed partial class MessageRouter
             return false;
         var snapshot = router._services.Trust.Current(router.NowMs);
         if (snapshot.Time != known.Time && snapshot.Time != connection.TrustMs)
-            connection.Send(Kind.Trust, 0, snapshot.ToArray());
+        {
+            var bytes = snapshot.ToArray();
+            connection.Allowance.Bytes.Charge(bytes.Length);
+            connection.Send(Kind.Trust, 0, bytes);
+        }
+
         connection.TrustMs = snapshot.Time;
         return true;
     }

@@ -56,7 +56,7 @@ internal sealed partial class MessageRouter(
     /// <summary>Takes one binary message: an envelope, or a batch of them.</summary>
     public void Receive(Connection connection, ReadOnlySpan<byte> message, int frameBytes)
     {
-        if (!connection.Bytes.TryTake(frameBytes, connection.LastReceivedMs))
+        if (!connection.Allowance.Bytes.TryTake(frameBytes, connection.LastReceivedMs))
         {
             Refuse(connection, RefusalCode.RateLimited, 0, "too many bytes");
             return;
@@ -69,7 +69,7 @@ internal sealed partial class MessageRouter(
     {
         if (connection.IsClosing)
             return;
-        if (!connection.Messages.TryTake(1, connection.LastReceivedMs))
+        if (!connection.Allowance.Messages.TryTake(1, connection.LastReceivedMs))
         {
             Refuse(connection, RefusalCode.RateLimited, 0, "too many messages");
             return;
@@ -151,9 +151,9 @@ internal sealed partial class MessageRouter(
     private static bool TryCharge(Connection connection, Budget budget) =>
         budget switch
         {
-            Budget.Calls => connection.Actions.TryTake(1, connection.LastReceivedMs),
-            Budget.Reports => connection.Reports.TryTake(1, connection.LastReceivedMs),
-            Budget.Chat => connection.Chat.TryTake(1, connection.LastReceivedMs),
+            Budget.Calls => connection.Allowance.Calls.TryTake(1, connection.LastReceivedMs),
+            Budget.Reports => connection.Allowance.Reports.TryTake(1, connection.LastReceivedMs),
+            Budget.Chat => connection.Allowance.Chat.TryTake(1, connection.LastReceivedMs),
             _ => true,
         };
 
@@ -277,7 +277,7 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        connection.Messages.Charge(Math.Max(1, options.MessagesPerSecond / 20));
+        connection.Allowance.Messages.Charge(Math.Max(1, options.MessagesPerSecond / 20));
         Refuse(connection, RefusalCode.Overloaded, sequence, Text, target);
     }
 
@@ -314,7 +314,7 @@ internal sealed partial class MessageRouter(
     )
     {
         Tell(connection, code, sequence, text, target);
-        if (!connection.Offences.TryTake(1, connection.LastReceivedMs))
+        if (!connection.Allowance.Offences.TryTake(1, connection.LastReceivedMs))
             connection.Close(code, "too many refused messages: " + text, CloseStatus.Policy);
     }
 

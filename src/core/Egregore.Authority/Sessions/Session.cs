@@ -55,6 +55,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>The address that opened it; for limits only, never shown.</summary>
     public required string Address { get; init; }
 
+    /// <summary>The rate limits of its key; null for a player of another zone.</summary>
+    public Allowance? Allowance { get; set; }
+
     /// <summary>When the connection was lost; 0: connected.</summary>
     public long DetachedMs { get; set; }
 

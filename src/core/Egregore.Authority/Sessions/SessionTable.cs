@@ -12,6 +12,9 @@ internal sealed class SessionTable(AuthorityOptions options)
     private readonly ConcurrentDictionary<PeerId, Session> _byPeer = new();
     private readonly ConcurrentDictionary<ulong, Session> _byId = new();
     private readonly ConcurrentDictionary<long, Connection> _connections = new();
+
+    // Of the last SessionsMax keys that left. Pushing one out takes that many other keys, which have their own anyway.
+    private readonly OrderedDictionary<PeerId, Allowance> _departed = [];
     private long _lastConnection;
     private volatile Session[] _all = [];
     private readonly AddressSlots _places = new(options.SessionsMax, options.ConnectionsPerAddressMax);
@@ -39,6 +42,9 @@ internal sealed class SessionTable(AuthorityOptions options)
     /// <summary>Whether an address may have another session.</summary>
     public SlotResult Look(string address) => _places.Look(address);
 
+    /// <summary>Hands over the allowance that a key's last session has left; null if none is remembered.</summary>
+    public Allowance? TakeAllowance(PeerId peer) => _departed.Remove(peer, out var allowance) ? allowance : null;
+
     public void Add(Session session)
     {
         WasUsed = true;
@@ -54,6 +60,10 @@ internal sealed class SessionTable(AuthorityOptions options)
         {
             _places.Return(session.Address);
             _all = [.. _all.Where(other => other != session)];
+            if (session.Allowance is { } allowance)
+                _departed[session.Peer] = allowance;
+            if (_departed.Count > options.SessionsMax)
+                _departed.RemoveAt(0);
         }
 
         _byPeer.TryRemove(KeyValuePair.Create(session.Peer, session));

@@ -20,6 +20,9 @@ internal sealed class BlockArena(int blockBytesMax)
 
     public ReadOnlySpan<byte> Bytes(in Block block) => _bytes.AsSpan(block.Offset, block.Length);
 
+    /// <summary>The bytes encoded since the last <see cref="Clear"/>.</summary>
+    public int Length => _length;
+
     public void Clear() => _length = 0;
 
     /// <summary>Encodes rows as one or more blocks of at most <c>blockBytesMax</c> bytes.</summary>

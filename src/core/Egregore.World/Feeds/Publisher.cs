@@ -12,12 +12,14 @@ internal sealed class Publisher
 
     private const int MessageHeaderBytes = 128;
 
+    /// <summary>An area that follows a player moves by at most this many cells at a time.</summary>
+    private const int StepCellsMax = 3;
+
     private readonly TruthOptions _options;
     private readonly ITruthOutput _output;
     private readonly TableFeed[] _feeds;
     private readonly Dictionary<string, TableFeed> _byName = new(StringComparer.Ordinal);
     private readonly List<SessionFeed> _sessions = [];
-    private readonly List<PendingSubscribe> _pending = [];
     private readonly Queue<(ulong Transaction, RowChange Change)> _recent = new();
     private readonly BlockArena _arena;
     private byte[] _message = new byte[4 * 1024];
@@ -53,7 +55,7 @@ internal sealed class Publisher
     public void Remove(SessionFeed session)
     {
         _sessions.Remove(session);
-        _pending.RemoveAll(pending => ReferenceEquals(pending.Session, session));
+        session.Pending.Clear();
         foreach (var subscription in session.Subscriptions)
         {
             subscription.Feed.Unlisten(session, subscription.Filter, null);
@@ -99,31 +101,22 @@ internal sealed class Publisher
     }
 
     /// <summary>
-    /// A subscription begins, moves (a filter for an id that is there) or ends (null) with the next flush.
+    /// A subscription begins, moves (a filter for an id that is there) or ends (null) with the next flush that the
+    /// session's budget allows.
     /// </summary>
-    public void Subscribe(SessionFeed session, uint id, TableFeed feed, object? filter)
+    public static void Subscribe(SessionFeed session, uint id, TableFeed feed, object? filter)
     {
-        var subscribe = new PendingSubscribe(session, id, feed, filter);
-        var at = _pending.FindIndex(pending => ReferenceEquals(pending.Session, session) && pending.Id == id);
+        var at = session.Pending.FindIndex(pending => pending.Id == id);
         if (at >= 0)
         {
-            _pending[at] = subscribe;
+            var earlier = session.Pending[at];
+            var supersedes = earlier.Supersedes || earlier.Feed != feed || !Equals(earlier.Filter, filter);
+            session.Pending[at] = new PendingSubscribe(id, feed, filter, supersedes);
         }
         else if (filter is not null || session.Find(id) is not null)
         {
-            _pending.Add(subscribe);
+            session.Pending.Add(new PendingSubscribe(id, feed, filter, Supersedes: false));
         }
-    }
-
-    /// <summary>Subscriptions of a session, those that wait for the flush included.</summary>
-    public int SubscriptionCount(SessionFeed session)
-    {
-        var count = session.Subscriptions.Count;
-        foreach (var pending in _pending)
-        {
-            count += ReferenceEquals(pending.Session, session) ? 1 : 0;
-        }
-        return count;
     }
 
     /// <summary>The connection is back, and the client's cache holds everything up to a transaction.</summary>
@@ -133,7 +126,7 @@ internal sealed class Publisher
         session.ResumeFrom = lastTransaction;
     }
 
-    public void Flush(ulong transaction, IReadOnlyList<RowChange> inFlight)
+    public void Flush(ulong transaction, IReadOnlyList<RowChange> inFlight, long nowMs)
     {
         var context = new FlushContext(_arena, inFlight);
         JudgeDependents();
@@ -155,13 +148,16 @@ internal sealed class Publisher
             }
             if (session.ResumeFrom is { } from)
             {
+                // Until it has caught up, any Delta would claim a transaction whose rows the client lacks.
+                if (session.Budget?.TryAdmit(null, isStep: false, nowMs) == false)
+                {
+                    continue;
+                }
+                var before = context.CostBytes;
                 CatchUp(context, session, from);
+                session.Budget?.Charge(context.CostBytes - before);
             }
-            foreach (var feed in session.Unread)
-            {
-                feed.Resync(context, session);
-            }
-            session.Unread.Clear();
+            ResyncUnread(context, session, nowMs);
             var owed = session.Answered || transaction - session.SentTransaction > SilentTransactionsMax;
             if (session.Blocks.Count > 0 || owed)
             {
@@ -171,7 +167,10 @@ internal sealed class Publisher
         }
         SmoothTimeMs = 0;
         EndBatches();
-        ApplySubscribes(context, transaction);
+        for (var i = 0; i < _sessions.Count; i++)
+        {
+            ApplySubscribes(context, _sessions[i], transaction, nowMs);
+        }
         _arena.Clear();
     }
 
@@ -197,6 +196,8 @@ internal sealed class Publisher
         session.Blocks.Clear();
         var diff = from > session.SubscribedTransaction && from >= _recentFrom;
         session.AnswersAgain = !diff;
+        // Skipping a recent change is far cheaper than reading a row.
+        context.Reads += diff ? _recent.Count / SubscriptionBudget.BytesPerRead : 0;
         foreach (var feed in _feeds)
         {
             if (!session.Subscriptions.Exists(subscription => ReferenceEquals(subscription.Feed, feed)))
@@ -220,52 +221,119 @@ internal sealed class Publisher
         session.Answered = true;
     }
 
-    private void ApplySubscribes(FlushContext context, ulong transaction)
+    private static void ResyncUnread(FlushContext context, SessionFeed session, long nowMs)
     {
-        for (var i = 0; i < _pending.Count; i++)
+        if (session.Unread.Count == 0)
         {
-            var pending = _pending[i];
-            var session = pending.Session;
-            if (session.OpenedAt > transaction)
-            {
-                continue;
-            }
-            var old = session.Find(pending.Id);
-            if (old is not null && ReferenceEquals(old.Feed, pending.Feed) && old.Filter.Equals(pending.Filter))
-            {
-                // Asked for again after a reconnect: it goes on. The client may not have heard that its rows are there.
-                if (session.AnswersAgain)
-                {
-                    Send(session, transaction, (ushort)pending.Id);
-                }
-                continue;
-            }
-            if (old is not null && (pending.Filter is null || !ReferenceEquals(old.Feed, pending.Feed)))
-            {
-                session.Subscriptions.Remove(old);
-                old.Feed.Unlisten(session, old.Filter, null);
-                old.Feed.Difference(context, session, old.Filter, null);
-                Send(session, transaction, 0);
-                old = null;
-            }
-            session.SubscribedTransaction = transaction;
-            if (pending.Filter is null)
-            {
-                continue;
-            }
-            if (old is not null)
-            {
-                session.Subscriptions.Remove(old);
-                old.Feed.Unlisten(session, old.Filter, pending.Filter);
-            }
-            session.Subscriptions.Add(new Subscription(pending.Id, pending.Feed, pending.Filter));
-            pending.Feed.Listen(session, pending.Filter, old?.Filter);
-            pending.Feed.Difference(context, session, old?.Filter, pending.Filter);
-            // Also where nothing is other: the client learns that all rows are there.
-            Send(session, transaction, (ushort)pending.Id);
-            EndBatches();
+            return;
         }
-        _pending.RemoveAll(pending => pending.Session.OpenedAt <= transaction);
+        foreach (var feed in session.Unread.ToArray())
+        {
+            if (session.Budget?.TryAdmit(feed, isStep: false, nowMs) != false)
+            {
+                var before = context.CostBytes;
+                feed.Resync(context, session);
+                session.Budget?.Charge(context.CostBytes - before);
+                session.Unread.Remove(feed);
+            }
+        }
+    }
+
+    private void ApplySubscribes(FlushContext context, SessionFeed session, ulong transaction, long nowMs)
+    {
+        if (session.Pending.Count == 0 || session.OpenedAt > transaction || session.ResumeFrom is not null)
+        {
+            return;
+        }
+        var deferred = 0;
+        for (var i = 0; i < session.Pending.Count; i++)
+        {
+            var pending = session.Pending[i];
+            if (!TryApply(context, session, pending, transaction, nowMs))
+            {
+                session.Pending[deferred++] = pending;
+            }
+        }
+        session.Pending.RemoveRange(deferred, session.Pending.Count - deferred);
+    }
+
+    /// <returns>False if the change has to wait for the session's budget.</returns>
+    private bool TryApply(
+        FlushContext context,
+        SessionFeed session,
+        in PendingSubscribe pending,
+        ulong transaction,
+        long nowMs
+    )
+    {
+        var old = session.Find(pending.Id);
+        var isSameTable = ReferenceEquals(old?.Feed, pending.Feed);
+        if (isSameTable && old!.Filter.Equals(pending.Filter))
+        {
+            // Asked for again after a reconnect: it goes on. The client may not have heard that its rows are there.
+            if (session.AnswersAgain || pending.Supersedes)
+            {
+                Send(session, transaction, (ushort)pending.Id);
+            }
+            return true;
+        }
+        var isStep =
+            isSameTable
+            && (old!.Filter, pending.Filter) is (IAreaFilter from, IAreaFilter to)
+            && from.Radius == to.Radius
+            && from.Center.DistanceTo(to.Center) <= StepCellsMax;
+        // A cancel may name any table, but reads the one that it leaves.
+        var feed = pending.Filter is null ? old?.Feed : pending.Feed;
+        if (feed is null)
+        {
+            return true;
+        }
+        if (session.Budget?.TryAdmit(feed, isStep, nowMs) == false)
+        {
+            return false;
+        }
+        var before = context.CostBytes;
+        context.Reads += isStep ? 0 : CellsOf(old?.Filter) + CellsOf(pending.Filter);
+        Apply(context, session, old, pending, transaction);
+        session.Budget?.Charge(context.CostBytes - before);
+        return true;
+    }
+
+    private static int CellsOf(object? filter) =>
+        filter is IAreaFilter area ? ((2 * area.Radius) + 1) * ((2 * area.Radius) + 1) : 0;
+
+    private void Apply(
+        FlushContext context,
+        SessionFeed session,
+        Subscription? old,
+        in PendingSubscribe pending,
+        ulong transaction
+    )
+    {
+        if (old is not null && (pending.Filter is null || !ReferenceEquals(old.Feed, pending.Feed)))
+        {
+            session.Subscriptions.Remove(old);
+            old.Feed.Unlisten(session, old.Filter, null);
+            old.Feed.Difference(context, session, old.Filter, null);
+            Send(session, transaction, 0);
+            old = null;
+        }
+        session.SubscribedTransaction = transaction;
+        if (pending.Filter is null)
+        {
+            return;
+        }
+        if (old is not null)
+        {
+            session.Subscriptions.Remove(old);
+            old.Feed.Unlisten(session, old.Filter, pending.Filter);
+        }
+        session.Subscriptions.Add(new Subscription(pending.Id, pending.Feed, pending.Filter));
+        pending.Feed.Listen(session, pending.Filter, old?.Filter);
+        pending.Feed.Difference(context, session, old?.Filter, pending.Filter);
+        // Also where nothing is other: the client learns that all rows are there.
+        Send(session, transaction, (ushort)pending.Id);
+        EndBatches();
     }
 
     private void EndBatches()
@@ -347,6 +415,4 @@ internal sealed class Publisher
         }
         return position;
     }
-
-    private readonly record struct PendingSubscribe(SessionFeed Session, uint Id, TableFeed Feed, object? Filter);
 }

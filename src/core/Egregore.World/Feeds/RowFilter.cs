@@ -72,8 +72,17 @@ internal sealed class IndexFilter<TRow, TKey, TIndex>(TableIndex<TRow, TKey, TIn
     }
 }
 
+/// <summary>A filter by area, whatever the table.</summary>
+internal interface IAreaFilter
+{
+    Cell Center { get; }
+
+    int Radius { get; }
+}
+
 internal sealed class AreaFilter<TRow, TKey>(TableIndex<TRow, TKey, Cell> cells, Cell center, int radius)
-    : RowFilter<TRow>
+    : RowFilter<TRow>,
+        IAreaFilter
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull, IComparable<TKey>
 {

@@ -44,6 +44,12 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
     /// <summary>By id, in the order of their arrival.</summary>
     public List<Subscription> Subscriptions { get; } = [];
 
+    /// <summary>Changes of subscriptions that wait for a flush or for the budget, at most one for each id.</summary>
+    public List<PendingSubscribe> Pending { get; } = [];
+
+    /// <summary>Null: no limit.</summary>
+    public SubscriptionBudget? Budget { get; set; }
+
     public List<Block> Blocks { get; } = [];
 
     /// <summary>The tables whose patches it reads.</summary>
@@ -70,6 +76,13 @@ internal sealed class SessionFeed(ulong session, PeerId viewer)
 /// <param name="Feed">The table's feed.</param>
 /// <param name="Filter">Its RowFilter.</param>
 internal sealed record Subscription(uint Id, TableFeed Feed, object Filter);
+
+/// <summary>A change of a subscription that has not been applied yet.</summary>
+/// <param name="Id">The subscription's number.</param>
+/// <param name="Feed">The table's feed.</param>
+/// <param name="Filter">Its new RowFilter; null: it ends.</param>
+/// <param name="Supersedes">Whether it replaced a different change, so that the client awaits an answer.</param>
+internal readonly record struct PendingSubscribe(uint Id, TableFeed Feed, object? Filter, bool Supersedes);
 
 /// <summary>A row's patch, and what it stands for, in the bytes of a feed.</summary>
 /// <param name="Key">The row's key.</param>

@@ -501,6 +501,7 @@ internal sealed class TableFeed<TRow, TKey> : TableFeed
         }
         foreach (var row in rows)
         {
+            context.Reads++;
             if (undone?.Find(_table.Typed.Key(row)) is null)
             {
                 yield return row;

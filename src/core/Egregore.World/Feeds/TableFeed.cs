@@ -9,6 +9,12 @@ internal sealed class FlushContext(BlockArena arena, IReadOnlyList<RowChange> in
 
     /// <summary>In order of execution. Undone in thought, they give the durable rows.</summary>
     public IReadOnlyList<RowChange> InFlight { get; } = inFlight;
+
+    /// <summary>The rows and cells that were read for single sessions, whether or not they were sent.</summary>
+    public long Reads { get; set; }
+
+    /// <summary>The work of this flush so far, in the unit of a <see cref="SubscriptionBudget"/>.</summary>
+    public long CostBytes => Arena.Length + (Reads * SubscriptionBudget.BytesPerRead);
 }
 
 /// <summary>Publishes one table's durable changes to its subscribers.</summary>

@@ -320,7 +320,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
                 break;
             case WebSocketFrame.Ping:
                 // A flood of pings is a flood of messages.
-                if (Messages.TryTake(1, LastReceivedMs))
+                if (Allowance.Messages.TryTake(1, LastReceivedMs))
                     _outbox.TryAddFrame(WebSocketFrame.Pong, payload);
                 break;
             case WebSocketFrame.Pong:

@@ -1,0 +1,37 @@
+using Egregore.Wire;
+using Egregore.World.Feeds;
+
+namespace Egregore.Authority.Routing;
+
+/// <summary>
+/// What is left of a client's rate limits. A connection starts with its own. After the hello it uses that of its key,
+/// which outlives connections and sessions, so reconnecting refills nothing.
+/// </summary>
+/// <remarks>
+/// The buckets belong to the reading thread of the key's one connection. A replaced connection is closed first, so it
+/// can race for one last message at most.
+/// </remarks>
+internal sealed class Allowance(AuthorityOptions limits, long nowMs)
+{
+    private const int ReportsPerSecond = 30;
+
+    public TokenBucket Messages = new(limits.MessagesPerSecond, 2 * limits.MessagesPerSecond, nowMs);
+    public TokenBucket Bytes = new(
+        limits.BytesPerSecond,
+        Math.Max(4 * limits.BytesPerSecond, limits.MessageBytesMax),
+        nowMs
+    );
+    public TokenBucket Calls = new(limits.CallsPerSecond, 2 * limits.CallsPerSecond, nowMs);
+
+    /// <summary>Votes and accusations. Neighbours provoke them, so they do not count as reducer calls.</summary>
+    public TokenBucket Reports = new(ReportsPerSecond, 2 * ReportsPerSecond, nowMs);
+    public TokenBucket Chat = new(ProtocolLimits.ChatPerSecond, ProtocolLimits.ChatBurst, nowMs);
+    public TokenBucket Offences = new(1, limits.OffencesMax, nowMs);
+
+    /// <summary>When it may next be introduced to distant players. For the world's loop only.</summary>
+    public long IntroductionsDueMs { get; set; }
+
+    /// <summary>For the world's loop only.</summary>
+    public SubscriptionBudget Subscriptions { get; } =
+        new(limits.SubscriptionBytesPerSecond, limits.FreeLoadSeconds * 1_000L, limits.FreeAreaStepMs);
+}
