@@ -54,6 +54,25 @@ public sealed class PredictionTests
         Assert.InRange(world.NowMs - resumedMs, 200, 1_000);
     }
 
+    [Fact]
+    public void A_first_ping_that_is_retransmitted_does_not_leave_the_clock_wrong()
+    {
+        var world = Yard.Start(() => new());
+        var ada = world.Add("Ada", "", null, world.Random.NextKey());
+        var pings = 0;
+        ada.Client.Filter = (_, message, send) =>
+        {
+            EnvelopeCodec.TryRead(message, out var envelope);
+            if (envelope.Header.Kind == Kind.Ping && pings++ == 0)
+                world.Clock.After(180, () => send(message));
+            else
+                send(message);
+        };
+        world.Advance(seconds: 3);
+        Assert.InRange(new MotionClock(20).TickAt(world.NowMs) - ada.ClientCore.Player.Tick, 0, 1);
+        Assert.InRange(ada.Client.NowMs + ada.ClientCore.TruthOffsetMs - world.NowMs, -10, 10);
+    }
+
     [Theory]
     [InlineData(300, 0)]
     [InlineData(500, 1)]

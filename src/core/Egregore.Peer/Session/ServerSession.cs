@@ -17,6 +17,11 @@ internal sealed class ServerSession(ClientCore client)
     /// <summary>The estimate of the server's clock is never further ahead than this, in milliseconds.</summary>
     private const int OneWayMsMax = 250;
 
+    // A retransmitted ping misleads the clock by 100 ms, so a connection starts with several, as NTP's iburst does.
+    private const int BurstPings = 4;
+    private const int BurstIntervalMs = 400;
+
+    private int _burstLeft;
     private long _leastRttMs;
     private uint _sequence;
     private uint _ping;
@@ -130,7 +135,7 @@ internal sealed class ServerSession(ClientCore client)
         if (!client.Player.HasBegun || offsetMs > client.TruthOffsetMs || offsetMs < client.TruthOffsetMs - 1_000)
             client.Mesh.TimeOffsetMs = offsetMs + Math.Min((nowMs - _helloMs) / 2, OneWayMsMax / 2);
         _leastRttMs = long.MaxValue / 2;
-        _pingAtMs = 0;
+        (_pingAtMs, _burstLeft) = (0, BurstPings);
         return isSameSession;
     }
 
@@ -220,7 +225,8 @@ internal sealed class ServerSession(ClientCore client)
     /// <summary>Pings first after a welcome, and if the host has not advanced the player for too long.</summary>
     public void PingIfIdle(long nowMs)
     {
-        if (IsLive && nowMs - _pingAtMs >= client.Options.PingMs + ProtocolLimits.BatchMs)
+        var intervalMs = _burstLeft > 0 ? BurstIntervalMs : client.Options.PingMs + ProtocolLimits.BatchMs;
+        if (IsLive && nowMs - _pingAtMs >= intervalMs)
             Ping(nowMs);
     }
 
@@ -235,7 +241,7 @@ internal sealed class ServerSession(ClientCore client)
     public void Ping(long nowMs)
     {
         _isClockInDoubt = false;
-        _pingAtMs = nowMs;
+        (_pingAtMs, _burstLeft) = (nowMs, Math.Max(0, _burstLeft - 1));
         _isPingOpen = true;
         var ping = new Ping
         {
