@@ -124,6 +124,18 @@ public sealed partial class TestPlayer
         bytes.CopyTo(_input);
     }
 
+    /// <summary>
+    /// The player's own motion state, such as a <see cref="TopDownState"/>, as its client predicts it.
+    /// </summary>
+    /// <exception cref="ArgumentException">The game's motion has another state.</exception>
+    public TState State<TState>()
+        where TState : unmanaged =>
+        typeof(TState) == _motion.StateType
+            ? MemoryMarshal.Read<TState>(_own.Now)
+            : throw new ArgumentException(
+                $"The state of the game's motion is {_motion.StateType?.Name}, not {typeof(TState).Name}."
+            );
+
     /// <summary>Releases all input.</summary>
     public void Stop() => Array.Clear(_input);
 
