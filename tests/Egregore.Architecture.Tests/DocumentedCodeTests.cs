@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.RegularExpressions;
 using Egregore.Generator;
 using Microsoft.CodeAnalysis;
@@ -62,8 +63,29 @@ public sealed partial class DocumentedCodeTests
     {
         var text = File.ReadAllText(Path.Combine(Repository.Root, page));
         Assert.NotEmpty(Block().Matches(text));
-        var errors = Compile(page, text);
+        var errors = Compile(page, text, out _);
         Assert.True(errors.Length == 0, string.Join('\n', errors));
+    }
+
+    [Fact]
+    public async Task The_tests_in_the_guide_to_action_games_pass()
+    {
+        const string page = "docs/guides/action-games.md";
+        var text = File.ReadAllText(Path.Combine(Repository.Root, page));
+        Assert.Empty(Compile(page, text, out var compilation));
+        using var image = new MemoryStream();
+        Assert.True(compilation.Emit(image).Success);
+        var tests = Assembly
+            .Load(image.ToArray())
+            .GetTypes()
+            .Where(type => type.Name.StartsWith("Line", StringComparison.Ordinal))
+            .Select(type => type.GetMethod("Run", BindingFlags.Instance | BindingFlags.NonPublic))
+            .OfType<MethodInfo>()
+            .ToArray();
+
+        Assert.NotEmpty(tests);
+        foreach (var test in tests)
+            await (Task)test.Invoke(Activator.CreateInstance(test.DeclaringType!), [Array.Empty<string>()])!;
     }
 
     [Theory]
@@ -72,11 +94,11 @@ public sealed partial class DocumentedCodeTests
     [InlineData("<!-- statements: var a = 1; -->", "a.Missing();", "CS1061")]
     public void An_error_is_reported_with_its_line(string comment, string code, string id)
     {
-        var errors = Compile("page.md", $"# Title\n{comment}\n```csharp\n{code}\n```\n");
+        var errors = Compile("page.md", $"# Title\n{comment}\n```csharp\n{code}\n```\n", out _);
         Assert.Contains(errors, error => Regex.IsMatch(error, $@"^page\.md\(4,\d+\): error {id}"));
     }
 
-    private static string[] Compile(string page, string text)
+    private static string[] Compile(string page, string text, out Compilation compilation)
     {
         text = text.ReplaceLineEndings("\n");
         var blocks = Block().Matches(text);
@@ -100,7 +122,7 @@ public sealed partial class DocumentedCodeTests
             .Create(new GameGenerator())
             .RunGeneratorsAndUpdateCompilation(
                 CSharpCompilation.Create("Page", files, References, options),
-                out var compilation,
+                out compilation,
                 out var generated
             );
         return

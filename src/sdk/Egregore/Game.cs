@@ -109,10 +109,15 @@ public abstract class Game
     /// <summary>Creates a bot for load tests. The default bot changes its input at random every 20 ticks.</summary>
     public virtual IBot NewBot(BotOptions options) => new RestlessBot(options.Seed);
 
-    /// <summary>Runs as a reducer when a player joins; <c>ctx.Sender</c> is the player.</summary>
+    /// <summary>
+    /// Runs as a reducer when a player joins, and again after each page reload; <c>ctx.Sender</c> is the player.
+    /// </summary>
     protected virtual void OnJoin(ReducerContext ctx) { }
 
-    /// <summary>Runs as a reducer when a player has left and its session has ended.</summary>
+    /// <summary>
+    /// Runs as a reducer when a player's session has ended. A page reload runs it too, followed by
+    /// <see cref="OnJoin"/>, so keep the rows that a reload must not reset.
+    /// </summary>
     protected virtual void OnLeave(ReducerContext ctx) { }
 
     /// <summary>

@@ -185,7 +185,10 @@ public sealed partial class TestPlayer
     /// <summary>Leaves for good. The game's <c>OnLeave</c> runs when the goodbye has reached the server.</summary>
     public void Leave() => End(mayReturn: false);
 
-    /// <summary>Reloads the page: the same player joins again with a new client, which this method returns.</summary>
+    /// <summary>
+    /// Reloads the page: the same player joins again with a new client, which this method returns. The game's
+    /// <c>OnLeave</c> and <c>OnJoin</c> run.
+    /// </summary>
     /// <inheritdoc cref="TestWorld.Join" path="/exception"/>
     public TestPlayer Reload()
     {
