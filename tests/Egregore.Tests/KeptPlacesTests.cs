@@ -103,7 +103,7 @@ public sealed class KeptPlacesTests
     private sealed class Standing<TState> : Motion<TState, byte>
         where TState : unmanaged
     {
-        protected override double ReachPerTick => 0;
+        protected override double ReachPerTick => 1;
 
         protected override TState Start(PeerId peer) => default;
 

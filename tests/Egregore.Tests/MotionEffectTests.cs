@@ -167,7 +167,7 @@ public sealed partial class MotionEffectTests
     private sealed class Earlier<TState> : Motion<TState, TopDownInput>
         where TState : unmanaged, IPlaced
     {
-        protected override double ReachPerTick => 0;
+        protected override double ReachPerTick => 1;
 
         protected override TState Start(PeerId peer) => default;
 

@@ -8,7 +8,7 @@ namespace Egregore.Client;
 /// <param name="X">The X coordinate, in units.</param>
 /// <param name="Y">The Y coordinate, in units.</param>
 /// <param name="Z">The Z coordinate, in units; 0 in a 2D game.</param>
-/// <param name="State">The latest motion state, in the format of the game's motion.</param>
+/// <param name="State">The latest state of the game's motion, with interpolated <c>[Smooth]</c> fields.</param>
 public readonly record struct GamePlayer(
     PeerId Id,
     string Name,

@@ -13,7 +13,7 @@ internal sealed class PlayerViews(ClientCore core)
         var own = core.Player;
         if (!own.HasBegun)
             yield break;
-        yield return View(core.Self, core.Name, own.Place(nowMs), own.Now);
+        yield return View(core.Self, core.Name, own.Place(nowMs), own.ShownState(nowMs));
         foreach (var neighbour in core.Neighbours)
         {
             // Truth or the mesh says the name in a moment.

@@ -34,7 +34,7 @@ internal sealed class PlayerFeed(ClientCore core, LinkMetrics links, FrameRecord
 
         var size = Unsafe.SizeOf<PlayerHead>() + own.Now.Length;
         var body = records.Add(RecordType.Players, 0, size * (1 + _shown.Count));
-        Write(body, default, own.Place(nowMs), own.Now);
+        Write(body, default, own.Place(nowMs), own.ShownState(nowMs));
         foreach ((var neighbour, var shown) in _shown)
         {
             body = body[size..];

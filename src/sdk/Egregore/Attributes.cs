@@ -127,6 +127,10 @@ public sealed class EventAttribute : Attribute;
 /// <see cref="Game.SmoothDelayMs"/> in the past. It is a <c>float</c>, a <c>double</c>, an integer of up to 32 bits, or
 /// a struct of these such as <see cref="Position"/>. It cannot be nullable, or the key.
 /// </summary>
+/// <remarks>
+/// It also marks a field of a motion's state, which is then interpolated with the player's position, without that
+/// delay. Such a field is an integer of up to 32 bits. If it is unsigned, it wraps around like an angle.
+/// </remarks>
 [AttributeUsage(AttributeTargets.Parameter)]
 public sealed class SmoothAttribute : Attribute;
 

@@ -171,6 +171,7 @@ public abstract class Game
                 module.Left(ctx);
         });
         world.Motion(_motion ??= Motion);
+        (_motion as IValidatedMotion)?.Validate();
     }
 
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>

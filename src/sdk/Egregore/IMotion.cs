@@ -40,10 +40,35 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <param name="state">The previous state, for inputs that persist, such as a heading.</param>
     /// <param name="input">Receives <see cref="InputSizeBytes"/> bytes.</param>
     void Release(ReadOnlySpan<byte> state, Span<byte> input) => input.Clear();
+
+    /// <summary>
+    /// Interpolates the fields with <see cref="SmoothAttribute"/>, for drawing. By default, it changes nothing.
+    /// </summary>
+    /// <param name="previous">The earlier state.</param>
+    /// <param name="fraction">0 at the earlier state, and 1 at the later one.</param>
+    /// <param name="state">Holds the later state, and receives the state to draw.</param>
+    void Interpolate(ReadOnlySpan<byte> previous, double fraction, Span<byte> state) { }
+}
+
+/// <summary>A motion with settings that its constructor cannot check, because they are not initialized yet.</summary>
+internal interface IValidatedMotion
+{
+    /// <exception cref="InvalidOperationException">A setting is invalid.</exception>
+    void Validate();
 }
 
 /// <summary>An integer field of a motion's state or input.</summary>
 /// <param name="Name">The field's name in the game's struct.</param>
 /// <param name="Type">The FlatBuffers type: byte, ubyte, short, ushort, int, uint, long or ulong.</param>
 /// <param name="Offset">The field's offset in bytes.</param>
-public sealed record MotionField(string Name, string Type, int Offset);
+public sealed record MotionField(string Name, string Type, int Offset)
+{
+    internal int SizeBytes =>
+        Type switch
+        {
+            "byte" or "ubyte" => 1,
+            "short" or "ushort" => 2,
+            "int" or "uint" => 4,
+            _ => 8,
+        };
+}

@@ -13,7 +13,7 @@ namespace Egregore;
 /// </summary>
 /// <typeparam name="TState">A player's position and velocity: integers and enums, without padding.</typeparam>
 /// <typeparam name="TInput">A player's input for one tick: integers and enums, without padding.</typeparam>
-public abstract class Motion<TState, TInput> : IMotion
+public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     where TState : unmanaged
     where TInput : unmanaged
 {
@@ -22,7 +22,11 @@ public abstract class Motion<TState, TInput> : IMotion
 
     private static readonly int StateBytes = Unsafe.SizeOf<TState>();
 
+    private readonly SmoothField[] _smoothFields;
     private int _fingerprint = -1;
+
+    /// <exception cref="ArgumentException">The state or the input has padding, or a field of another type.</exception>
+    protected Motion() => _smoothFields = SmoothField.Of(typeof(TState), StateFields);
 
     /// <inheritdoc/>
     public IReadOnlyList<MotionField> StateFields { get; } = FieldsOf(typeof(TState), StateBytes);
@@ -54,11 +58,12 @@ public abstract class Motion<TState, TInput> : IMotion
 
     /// <summary>
     /// See <see cref="IMotionRules.Fingerprint"/>. The default is the hash of 512 simulated ticks. Override it to
-    /// include anything that this simulation may not reach, such as a level's distant walls.
+    /// include anything that this simulation may not reach, such as a level's distant walls: see
+    /// <see cref="TileMap.Hash"/>.
     /// </summary>
     public virtual ushort Fingerprint => (ushort)(_fingerprint < 0 ? _fingerprint = HashTrialWalk() : _fingerprint);
 
-    /// <summary>The maximum distance that a player can move in one tick, in units.</summary>
+    /// <summary>The maximum distance that a player can move in one tick, in units. It must be above 0.</summary>
     protected abstract double ReachPerTick { get; }
 
     /// <summary>Returns the spawn state of a new player.</summary>
@@ -112,6 +117,25 @@ public abstract class Motion<TState, TInput> : IMotion
     /// <inheritdoc/>
     void IMotion.Release(ReadOnlySpan<byte> state, Span<byte> input) =>
         MemoryMarshal.Write(input, Release(Read(state)));
+
+    /// <inheritdoc/>
+    void IMotion.Interpolate(ReadOnlySpan<byte> previous, double fraction, Span<byte> state)
+    {
+        foreach (var field in _smoothFields)
+            field.Interpolate(previous, fraction, state);
+    }
+
+    /// <inheritdoc/>
+    void IValidatedMotion.Validate()
+    {
+        if (ReachPerTick is not > 0 && this is not Still)
+        {
+            throw new InvalidOperationException(
+                $"{GetType().Name}.ReachPerTick is {ReachPerTick}; it must be above 0. Return the top speed in units "
+                    + "per second divided by the tick rate, as in 12.0 / TickRateHz."
+            );
+        }
+    }
 
     /// <inheritdoc/>
     Position IMotionRules.Position(ReadOnlySpan<byte> state) => Position(Read(state));
@@ -203,26 +227,36 @@ public abstract class Motion<TState, TInput> : IMotion
     {
         // A number alone has no name.
         if (type.IsPrimitive)
-            return [];
+            return NameOf(type) is null ? throw Unsupported("A motion's state or input", type) : [];
         var fields = type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-            .Select(field => new MotionField(
+            .Select(field =>
+            {
                 // A record's or property's own field is named <X>k__BackingField.
-                field.Name
-                    is ['<', .. var rest]
-                    ? rest[..rest.IndexOf('>')]
-                    : field.Name,
-                NameOf(field.FieldType)
-                    ?? throw new ArgumentException($"{type.Name}.{field.Name}: use an integer or an enum."),
-                (int)Marshal.OffsetOf(type, field.Name)
-            ))
+                var name = field.Name is ['<', .. var rest] ? rest[..rest.IndexOf('>')] : field.Name;
+                var typeName = NameOf(field.FieldType) ?? throw Unsupported($"{type.Name}.{name}", field.FieldType);
+                return new MotionField(name, typeName, (int)Marshal.OffsetOf(type, field.Name));
+            })
             .OrderBy(field => field.Offset)
             .ToArray();
-        return fields.Sum(field => SizeOf(field.Type)) == sizeBytes
+        return fields.Sum(field => field.SizeBytes) == sizeBytes
             ? fields
             : throw new ArgumentException(
-                $"{type.Name} has gaps between its fields: order them by size, or mark it "
+                $"{type.Name} has gaps between or after its fields, and states are compared byte by byte: mark it "
                     + "[StructLayout(LayoutKind.Sequential, Pack = 1)]."
             );
+    }
+
+    private static ArgumentException Unsupported(string name, Type type)
+    {
+        var reason = Type.GetTypeCode(type) switch
+        {
+            TypeCode.Boolean => "A client can send any byte for a bool, so use a byte and compare it with 0.",
+            TypeCode.Single or TypeCode.Double =>
+                "Floating-point results can differ between machines, so count in 1/256 unit, for example.",
+            _ when type == typeof(Position) => "Fields cannot be nested, so store its RawX and RawY in two ints.",
+            _ => "Pages and stored positions support no other type.",
+        };
+        return new ArgumentException($"{name} is a {type.Name}: use an integer or an enum. {reason}");
     }
 
     private static string? NameOf(Type type) =>
@@ -237,14 +271,5 @@ public abstract class Motion<TState, TInput> : IMotion
             TypeCode.Int64 => "long",
             TypeCode.UInt64 => "ulong",
             _ => null,
-        };
-
-    private static int SizeOf(string type) =>
-        type switch
-        {
-            "byte" or "ubyte" => 1,
-            "short" or "ushort" => 2,
-            "int" or "uint" => 4,
-            _ => 8,
         };
 }

@@ -107,8 +107,8 @@ public sealed class TileMap
     }
 
     /// <summary>
-    /// Moves a body as <see cref="TopDown"/> moves a player, for monsters and bots: a square of 3/4 unit goes along x
-    /// and then along y, and slides along walls and closed doors. It stays on the map.
+    /// Moves a body as <see cref="TopDown"/> moves a player, for monsters, bots and a motion's step: a square of 3/4
+    /// unit goes along x and then along y, and slides along walls and closed doors. It stays on the map.
     /// </summary>
     /// <param name="from">The body's centre.</param>
     /// <param name="to">Where it would be without walls.</param>
@@ -126,8 +126,9 @@ public sealed class TileMap
         static (int, int) Around(int centre) => (centre - MotionEffects.HalfWidth, centre + MotionEffects.HalfWidth);
     }
 
-    /// <summary>Mixes the tiles into a motion's fingerprint.</summary>
-    internal ushort Hash(int hash)
+    /// <summary>Mixes the tiles into a motion's fingerprint, as in <c>Map.Hash(base.Fingerprint)</c>.</summary>
+    /// <param name="hash">The fingerprint without the map.</param>
+    public ushort Hash(int hash)
     {
         foreach (var row in _rows)
         {

@@ -24,6 +24,7 @@ internal sealed class Interpolation(IMotion motion, MotionTrack track, Database 
     private const int AheadOfClockMsMax = 50;
 
     private readonly double _tickMs = 1000.0 / motion.TickRateHz;
+    private readonly byte[] _shown = new byte[motion.StateSizeBytes];
     private byte[] _before = new byte[motion.StateSizeBytes];
     private byte[] _ahead = new byte[motion.StateSizeBytes];
     private uint _newest;
@@ -44,7 +45,9 @@ internal sealed class Interpolation(IMotion motion, MotionTrack track, Database 
     /// <param name="lagMs">How long its states are under way.</param>
     /// <param name="ownTick">This player's newest tick.</param>
     /// <param name="place">Where.</param>
-    /// <param name="state">The state that it is coming to; valid until the next call.</param>
+    /// <param name="state">
+    /// The state that it is coming to, with interpolated <c>[Smooth]</c> fields; valid until the next call.
+    /// </param>
     /// <returns>False while nothing is known.</returns>
     public bool TryShow(double nowMs, double lagMs, long ownTick, out ShownPosition place, out ReadOnlySpan<byte> state)
     {
@@ -62,26 +65,27 @@ internal sealed class Interpolation(IMotion motion, MotionTrack track, Database 
         tick = Math.Min(tick, present + (AheadOfClockMsMax / _tickMs));
 
         ShownPosition? foretold =
-            _ticksAhead > 0 && track.NewestTick != _newest && passedMs < AheadMsMax ? Extrapolate(tick, out _) : null;
+            _ticksAhead > 0 && track.NewestTick != _newest && passedMs < AheadMsMax ? Extrapolate(tick) : null;
         if (track.NewestTick != _newest)
             (_newest, _ticksAhead) = (track.NewestTick, 0);
-        place = tick > _newest ? Extrapolate(tick, out state) : Between(tick, out state);
+        place = tick > _newest ? Extrapolate(tick) : Between(tick);
+        state = _shown;
         Slide(foretold, place, passedMs);
         place += _off;
         return true;
     }
 
-    private ShownPosition Between(double tick, out ReadOnlySpan<byte> state)
+    private ShownPosition Between(double tick)
     {
-        track.Around(tick, out var older, out state, out var fraction);
-        return Mix(older, state, fraction);
+        track.Around(tick, out var older, out var newer, out var fraction);
+        return Mix(older, newer, fraction);
     }
 
     /// <summary>
     /// Past the newest state, the game's rule goes on for a moment with that state's input; then the player stands
     /// still.
     /// </summary>
-    private ShownPosition Extrapolate(double tick, out ReadOnlySpan<byte> state)
+    private ShownPosition Extrapolate(double tick)
     {
         if (_ticksAhead == 0)
             track.Newest.CopyTo(_ahead);
@@ -103,7 +107,6 @@ internal sealed class Interpolation(IMotion motion, MotionTrack track, Database 
             }
         }
 
-        state = _ahead;
         return Mix(_before, _ahead, Math.Clamp(ahead - _ticksAhead + 1, 0, 1));
     }
 
@@ -116,6 +119,10 @@ internal sealed class Interpolation(IMotion motion, MotionTrack track, Database 
         _off = Smoothed(_off);
     }
 
-    private ShownPosition Mix(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, double fraction) =>
-        ShownPosition.Between(motion.Position(from), motion.Position(to), fraction);
+    private ShownPosition Mix(ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, double fraction)
+    {
+        to.CopyTo(_shown);
+        motion.Interpolate(from, fraction, _shown);
+        return ShownPosition.Between(motion.Position(from), motion.Position(to), fraction);
+    }
 }

@@ -28,6 +28,7 @@ public sealed class OwnMotion
     private readonly MotionClock _clock;
     private readonly int _inputTicks;
     private readonly byte[] _inputs;
+    private readonly byte[] _shown;
     private byte[] _before;
     private byte[] _now;
     private long _settledTick;
@@ -41,6 +42,7 @@ public sealed class OwnMotion
         _clock = new MotionClock(_motion.TickRateHz);
         _inputTicks = ProtocolLimits.OutageSecondsMax * _motion.TickRateHz;
         _inputs = new byte[_inputTicks * _motion.InputSizeBytes];
+        _shown = new byte[_motion.StateSizeBytes];
         _before = new byte[_motion.StateSizeBytes];
         _now = new byte[_motion.StateSizeBytes];
     }
@@ -100,11 +102,17 @@ public sealed class OwnMotion
 
     /// <summary>Where to draw the player: between its last two states, gliding over a small correction.</summary>
     public ShownPosition Place(double nowMs) =>
-        ShownPosition.Between(
-            _motion.Position(_before),
-            Position,
-            Math.Clamp((nowMs + _offsetMs - _clock.TimeOf(Tick)) * _motion.TickRateHz / 1_000, 0, 1)
-        ) + _error;
+        ShownPosition.Between(_motion.Position(_before), Position, FractionAt(nowMs)) + _error;
+
+    /// <summary>
+    /// The state to draw: <see cref="Now"/> with interpolated <c>[Smooth]</c> fields. It is valid until the next call.
+    /// </summary>
+    public ReadOnlySpan<byte> ShownState(double nowMs)
+    {
+        Now.CopyTo(_shown);
+        _motion.Interpolate(_before, FractionAt(nowMs), _shown);
+        return _shown;
+    }
 
     internal Span<byte> InputAt(long tick) =>
         _inputs.AsSpan((int)(tick % _inputTicks) * _motion.InputSizeBytes, _motion.InputSizeBytes);
@@ -141,6 +149,9 @@ public sealed class OwnMotion
         _client.Motion.BreakStream();
         return true;
     }
+
+    private double FractionAt(double nowMs) =>
+        Math.Clamp((nowMs + _offsetMs - _clock.TimeOf(Tick)) * _motion.TickRateHz / 1_000, 0, 1);
 
     private void Step(long tick)
     {
