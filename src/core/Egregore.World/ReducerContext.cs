@@ -53,8 +53,8 @@ public sealed partial class ReducerContext
     public long WorldTimeMs { get; private set; }
 
     /// <summary>
-    /// In <c>OnEnter</c> and <c>OnExit</c>: the world time at which the player crossed the boundary on its own screen, in
-    /// milliseconds. Unlike <see cref="WorldTimeMs"/>, it has no network delay, so use it for lap times. Otherwise 0.
+    /// In <c>OnEnter</c> and <c>OnExit</c>: the world time at which the player crossed the boundary on its own screen,
+    /// in milliseconds. Unlike <see cref="WorldTimeMs"/>, it has no network delay, so it suits lap times. Otherwise 0.
     /// </summary>
     public long CrossedAtMs { get; internal set; }
 

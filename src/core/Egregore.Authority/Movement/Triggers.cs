@@ -93,7 +93,7 @@ internal sealed class Triggers(IReadOnlyList<Area> areas, IMotion rules, Session
         return false;
     }
 
-    /// <summary>A player is leaving, so its crossings cannot wait. The earlier ones of others still run first.</summary>
+    /// <summary>A player is leaving, so its crossings cannot wait. Earlier ones of others still run first.</summary>
     public void Flush(Session session, long nowMs)
     {
         while (Waits(session))
