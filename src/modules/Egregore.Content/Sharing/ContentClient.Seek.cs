@@ -11,7 +11,7 @@ public sealed partial class ContentClient
     private const int SeeksMax = 64;
     private const int SeekMs = 1_000;
     private const int AskedAtOnce = 3;
-    private const int AskedInAllMax = 18;
+    private const int SeekRounds = 6;
     private const int LeadsAtOnce = 32;
     private const int LeadsFollowed = 12;
     private const int FoundBytesMax = 24 * 1024;
@@ -34,14 +34,18 @@ public sealed partial class ContentClient
     private uint _tendAfter;
     private long _tendDueMs;
 
-    /// <summary>One search and the peers that can be asked.</summary>
-    private sealed class Search(ContentId creation, ImmutableArray<ulong> words, Queue<PeerId> keepers)
+    /// <summary>One search and the peers that it has asked.</summary>
+    private sealed class Search(ContentId creation, ImmutableArray<ulong> words, ulong key)
     {
         public ContentId Creation => creation;
 
         public ImmutableArray<ulong> Words => words;
 
-        public Queue<PeerId> Keepers => keepers;
+        public ulong Key => key;
+
+        public HashSet<PeerId> Asked { get; } = [];
+
+        public int Rounds { get; set; }
 
         public long AskedMs { get; set; } = long.MinValue / 2;
 
@@ -85,12 +89,18 @@ public sealed partial class ContentClient
 
     private void Begin(ContentId creation, ImmutableArray<ulong> words, ulong key)
     {
-        if (_searches.Count >= SeeksMax)
-            return;
-        var players = PlayersByKind();
+        if (_searches.Count < SeeksMax)
+            _searches[NextNumber()] = new Search(creation, words, key);
+    }
+
+    /// <summary>The peers to ask next. They are chosen in each round, since a newcomer knows of nobody yet.</summary>
+    private PeerId[] NextKeepers(Search search)
+    {
+        var (players, key) = (PlayersByKind(), search.Key);
         // Many keys near a thing may be one player's who hides it. They are new, as a rule. They also make the world
         // look larger than it is, and so the others too far away: the next nearest are asked as well.
-        var keepers = _known
+        return _known
+            .Where(one => !search.Asked.Contains(one.Key))
             .Select(one =>
                 (
                     one.Key,
@@ -103,8 +113,8 @@ public sealed partial class ContentClient
             .ThenByDescending(one => one.IsNear ? one.Breadth : 0)
             .ThenBy(one => one.IsNear ? (ulong)Host.Random(int.MaxValue) : key ^ one.Key.High)
             .Select(one => one.Key)
-            .Take(AskedInAllMax);
-        _searches[NextNumber()] = new Search(creation, words, new Queue<PeerId>(keepers));
+            .Take(AskedAtOnce)
+            .ToArray();
     }
 
     private ulong NextNumber() => ((ulong)Host.Random(int.MaxValue) << 32) | (uint)Host.Random(int.MaxValue);
@@ -121,7 +131,7 @@ public sealed partial class ContentClient
 
         foreach (var (number, search) in _searches.Where(one => nowMs - one.Value.AskedMs >= SeekMs).ToArray())
         {
-            if (search.Keepers.Count == 0)
+            if (search.Rounds++ == SeekRounds)
             {
                 _searches.Remove(number);
                 continue;
@@ -134,8 +144,11 @@ public sealed partial class ContentClient
                 Creation = search.Words.IsEmpty ? search.Creation.ToArray() : default,
                 Words = search.Words,
             };
-            for (var i = 0; i < AskedAtOnce && search.Keepers.TryDequeue(out var keeper); i++)
+            foreach (var keeper in NextKeepers(search))
+            {
+                search.Asked.Add(keeper);
                 Host.Route(keeper, Pack(Word.Seek(seek)));
+            }
         }
 
         Tend();
