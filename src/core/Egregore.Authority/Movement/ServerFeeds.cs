@@ -261,7 +261,13 @@ internal sealed class ServerFeeds(
         // server has not computed when a call about them arrives: the player's delay to the server is faked.
         var excessMs = isDirect ? Math.Abs(receipt.LateMs - motion.Delay.Ms) - viewer.Motion!.Delay.Ms : 0;
         if (excessMs > DelayMarginMs)
-            return excessMs > LateMsMax ? Finding.Wrong : Finding.Late;
+        {
+            // The delay of a player who stands still is seldom measured, and its picture is right anyway.
+            return motion.IsAtRest && state.SequenceEqual(motion.State) ? Finding.None
+                : excessMs > LateMsMax ? Finding.Wrong
+                : Finding.Late;
+        }
+
         if (receipt.AgeTicks <= _clock.TickAt(motion.Delay.Ms + options.InputWindowMs) + GatheredTicks)
             return isDirect && nowMs - _clock.TimeOf(tick) < ConfirmedMs ? Finding.Confirmed : Finding.None;
 
