@@ -29,7 +29,7 @@ public sealed partial class ReducerContext
     /// </summary>
     /// <param name="player">The viewer.</param>
     /// <param name="row">A current row of a table with <c>[Smooth]</c> fields.</param>
-    /// <inheritdoc cref="SeenBySender{TRow}(TRow)"/>
+    /// <returns>See <see cref="SeenBySender{TRow}(TRow)"/>, which also throws the same exceptions.</returns>
     public TRow SeenBy<TRow>(PeerId player, TRow row)
         where TRow : class, IFlatTable<TRow>
     {
