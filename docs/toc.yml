@@ -9,6 +9,8 @@
       href: guides/game.md
     - name: Run a game loop
       href: guides/game-loop.md
+    - name: Hide information
+      href: guides/hidden-information.md
     - name: Make an action game
       href: guides/action-games.md
     - name: Write a client

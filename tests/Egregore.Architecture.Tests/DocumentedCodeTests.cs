@@ -67,10 +67,11 @@ public sealed partial class DocumentedCodeTests
         Assert.True(errors.Length == 0, string.Join('\n', errors));
     }
 
-    [Fact]
-    public async Task The_tests_in_the_guide_to_action_games_pass()
+    [Theory]
+    [InlineData("docs/guides/action-games.md")]
+    [InlineData("docs/guides/hidden-information.md")]
+    public async Task The_tests_in_a_guide_pass(string page)
     {
-        const string page = "docs/guides/action-games.md";
         var text = File.ReadAllText(Path.Combine(Repository.Root, page));
         Assert.Empty(Compile(page, text, out var compilation));
         using var image = new MemoryStream();

@@ -1,10 +1,13 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
@@ -64,6 +67,40 @@ public sealed class InspectTests
                 await StatusAsync(server, path, from, ("Authorization", $"Bearer {Secret}"))
             );
         }
+    }
+
+    [Fact]
+    public async Task No_public_route_shows_a_hidden_row()
+    {
+        const string Card = "the-ace-of-spades";
+        await using var server = await TestServer.StartAsync(
+            options => options with { ApiKeys = [new ApiKey("maker", Secret)] },
+            game: new HandGame()
+        );
+        await using var ada = await TestClient.JoinAsync(server, name: "Ada");
+        await ada.ActAsync(1, "hold", HandGame.Calls.Hold(Card).Arguments.ToArray());
+        Assert.Equal(RefusalCode.None, (await ada.ReceiveAsync(Kind.ActionResult)).As<ActionResult>().Code);
+        var report = server.WaitAsync(_ => true);
+        server.Time.Advance(TimeSpan.FromSeconds(1));
+        await report;
+
+        // The stream never ends, and repeats the other reports.
+        var paths = server
+            .Server.Services.GetRequiredService<EndpointDataSource>()
+            .Endpoints.OfType<RouteEndpoint>()
+            .Select(endpoint => endpoint.RoutePattern.RawText!.Replace("{table}", "hands"))
+            .Select(path => Regex.Replace(path, "{.*?}", ada.Key.Id.ToString()))
+            .Where(path => path != "/api/stream")
+            .ToArray();
+        Assert.Contains("/api/inspect/hands", paths);
+        foreach (var path in paths)
+        {
+            using var answer = await server.Http.GetAsync(path);
+            Assert.DoesNotContain(Card, await answer.Content.ReadAsStringAsync());
+        }
+
+        server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret);
+        Assert.Contains(Card, await server.Http.GetStringAsync("/api/inspect/hands"));
     }
 
     private static Task<TestServer> StartAsync() =>

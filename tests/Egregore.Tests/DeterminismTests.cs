@@ -35,6 +35,11 @@ public sealed class DeterminismTests
         "((I)new C()).M();",
         "interface I { void M(); } class C : I { public void M() => _ = |DateTime.Now; }"
     )]
+    [InlineData(
+        "EGGAME105",
+        "",
+        "[Table] public partial record A([Key] int Id); bool _isOpen; [Visibility] bool S(PeerId v, A a) => |_isOpen;"
+    )]
     [InlineData("EGGAME102", "", "protected override void OnJoin(ReducerContext ctx) => |Guid.NewGuid();")]
     [InlineData("EGGAME102", "", "protected override void OnLeave(ReducerContext ctx) => |Guid.NewGuid();")]
     public async Task The_warning_stands_at_the_use(string id, string body, string members = "")

@@ -146,6 +146,30 @@ public sealed class GameErrorTests
     public void A_method_is_no_query(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
+    [InlineData("use PeerId in place of int", "[Table] public partial record A([Key, Owner] int |Id);")]
+    [InlineData("one owner", "[Table] public partial record A([Key, Owner] PeerId X, [Owner] PeerId |Y);")]
+    [InlineData("remove Private", "[Table(Private = true)] public partial record A([Key, Owner] PeerId |X);")]
+    [InlineData("to: player", "[Event] public partial record A([Owner] PeerId |X);")]
+    [InlineData("hides nothing", "[Reducer] void Give(ReducerContext ctx, [Owner] PeerId |to) { }")]
+    public void A_field_names_no_owner(string says, string code) => Check("EGGAME016", says, InGame(code));
+
+    [Theory]
+    [InlineData("'bool Sees(PeerId viewer, Row row)'", "int |Sees(PeerId viewer, A a) => 1;")]
+    [InlineData("'bool Sees(PeerId viewer, Row row)'", "bool |Sees(A a, PeerId viewer) => true;")]
+    [InlineData("'bool Sees(PeerId viewer, Row row)'", "bool |Sees(PeerId viewer) => true;")]
+    [InlineData("'bool Sees(PeerId viewer, Row row)'", "bool |Sees(PeerId viewer, ref A a) => true;")]
+    [InlineData("String is not a table", "bool |Sees(PeerId viewer, string a) => true;")]
+    [InlineData("remove Private", "bool |Sees(PeerId viewer, B b) => true;")]
+    [InlineData("One already", "bool One(PeerId v, A a) => true; [Visibility] bool |Two(PeerId v, A a) => true;")]
+    public void A_method_cannot_decide_who_sees_a_row(string says, string code)
+    {
+        const string Tables =
+            "[Table] public partial record A([Key] int Id); "
+            + "[Table(Private = true)] public partial record B([Key] int Id);";
+        Check("EGGAME017", says, InGame($"{Tables} [Visibility] {code}"));
+    }
+
+    [Theory]
     [InlineData("EGGAME004", "int Id, int X")]
     [InlineData("EGGAME005", "[Key] int Id, decimal X")]
     [InlineData("EGGAME012", "[Key] int Id, int X, int x")]

@@ -27,6 +27,9 @@ public sealed class SchemaChangeTests : IDisposable
             [Table] public partial record Item([Key] Code Code, Spot? At, int? Luck, Kind Kind = Kind.Sword);
             [Table] public partial record Route([Key] int Number, ImmutableArray<Leg> Legs);
             [Table(Private = true)] public partial record Secret([Key] int Card, string Text);
+            [Table] public partial record Hand([Key, Owner] PeerId Player);
+            [Table] public partial record Plan([Key] int Team);
+            [Visibility] static bool Sees(PeerId viewer, Plan plan) => false;
             [Table] public partial record Unused([Key] int Nothing);
             [Reducer(Internal = true)] private void Grow(ReducerContext ctx, int crop, int height) { }
             [Reducer] private void Wave(ReducerContext ctx, int hand) { }
@@ -42,6 +45,8 @@ public sealed class SchemaChangeTests : IDisposable
             Items.Put(new(new Code(1, 2), null, 0, Kind.Crown));
             Routes.Put(new(1, [new(new(3, 4), Mark.Hot), new(new(5, 6), Mark.Wet)]));
             Secrets.Put(new(1, "ace"));
+            Hands.Put(new(ctx.Sender));
+            Plans.Put(new(1));
             ctx.Schedule(Calls.Grow(1, 2), ctx.WorldTimeMs + 1000);
         }
         """;
@@ -81,6 +86,8 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("Spot? At -> Spot At", "At is no longer nullable")]
     [InlineData("record Purse -> record Wallet", "has 2 rows, and the game no longer has it")]
     [InlineData("(Private = true) -> ", "[Table(WasPrivate = true)]")]
+    [InlineData("Key, Owner -> Key", "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]")]
+    [InlineData("[Visibility] -> ", "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]")]
     [InlineData("void Grow -> void Ripen", "private void Grow(ReducerContext ctx, int crop, int height) { }")]
     [InlineData("int crop, int height -> int height, int crop", "Grow has 1 scheduled call, and field crop moved")]
     [InlineData("int height -> float height", "write [Gone(1)] on the reducer")]
@@ -144,6 +151,7 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("int Gold -> [RenamedFrom(\"Silver\", \"Gold\")] int Coins")]
     [InlineData("[Table] public partial record Purse -> [Table(Name = \"Purses\")] public partial record Wallet")]
     [InlineData("Private = true -> WasPrivate = true")]
+    [InlineData("] public partial record Hand([Key, Owner -> (WasPrivate = true)] public partial record Hand([Key")]
     [InlineData("record Unused -> record Other")]
     [InlineData("Wave(ReducerContext ctx, int hand) -> Bow(ReducerContext ctx)")]
     [InlineData("int hand -> string hand")]

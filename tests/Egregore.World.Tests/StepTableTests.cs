@@ -73,16 +73,26 @@ public sealed class StepTableTests
         Assert.Equal("now", history.Find(0, "now", 0, Ann));
     }
 
-    [Fact]
-    public void A_step_that_reads_a_private_table_is_told_why_it_cannot()
+    [Theory]
+    [InlineData("private")]
+    [InlineData("owner")]
+    [InlineData("rule")]
+    public void A_step_that_reads_hidden_rows_is_told_why_it_cannot(string how)
     {
         var game = WorldDefinition.Create("private", 1, world =>
-            world.Table<Item, ulong>("item", item => item.Id).Hidden()
-        );
+        {
+            var items = world.Table<Item, ulong>("item", item => item.Id);
+            _ = how switch
+            {
+                "private" => items.Hidden(),
+                "owner" => items.OwnedBy(item => Ann),
+                _ => items.VisibleTo((viewer, item, db) => true),
+            };
+        });
         var error = Assert.Throws<InvalidOperationException>(() =>
             new StepContext(new Database(game), Ann, 0).Table<Item, ulong>()
         );
-        Assert.Equal("A step reads the private table item. Clients predict steps, so make it public.", error.Message);
+        Assert.StartsWith("A step reads the table item, whose rows are hidden", error.Message);
     }
 
     private void Put(PeerId sender, int count, int atMs) =>

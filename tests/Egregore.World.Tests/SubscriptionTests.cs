@@ -169,6 +169,95 @@ public sealed class SubscriptionTests
     }
 
     [Fact]
+    public void A_visibility_rule_does_not_see_changes_that_are_not_durable()
+    {
+        var world = new World();
+        var (owner, other) = (world.Open(1), world.Open(2));
+        var theirs = Attach(world, other, 2);
+        Whole(world, theirs, other, 1, "secret");
+        world.Settle();
+        var secret = new PutSecret
+        {
+            Id = 9,
+            Owner = 1,
+            Text = "the hidden word",
+        };
+        world.Act(owner, 1, "put-secret", secret);
+        world.Persist();
+
+        // The secret is durable, and is gone before the friendship begins.
+        world.Act(owner, 2, "put-secret", secret with { Delete = true });
+        world.Act(
+            owner,
+            3,
+            "put-friend",
+            new PutFriend
+            {
+                Id = 1,
+                A = 1,
+                B = 2,
+            }
+        );
+        var state = world.Truth.Db.StateHash();
+        Whole(world, theirs, other, 2, "secret");
+        world.Truth.Flush();
+        Assert.Equal(state, world.Truth.Db.StateHash());
+        world.Settle();
+
+        Assert.DoesNotContain(world.Output.Sent, message => message.Payload.AsSpan().IndexOf("hidden word"u8) >= 0);
+    }
+
+    [Fact]
+    public void The_work_for_an_owned_row_does_not_grow_with_the_number_of_viewers()
+    {
+        Assert.Equal(Publish(viewers: 1), Publish(viewers: 100));
+
+        static (int OwnerChecks, int Messages) Publish(ulong viewers)
+        {
+            var checks = 0;
+            var definition = WorldDefinition.Create("owned", 1, world =>
+            {
+                var items = world.Table<Item, ulong>("item", item => item.Id).OwnedBy(OwnerOf);
+                world.Reducer<Item>("put", (ctx, item) => ctx.Table(items).Put(item));
+            });
+            var output = new Output();
+            var truth = new Truth(definition, new TruthOptions(), output);
+            var sessions = new List<ulong>();
+            for (var viewer = 1UL; viewer <= viewers; viewer++)
+            {
+                sessions.Add(truth.Open(new PeerId(1, viewer), 0, 0, 0).Session);
+                truth.Subscribe(sessions[^1], new Subscribe { Id = 1, TableName = "item" }.ToArray());
+            }
+            Settle();
+            checks = 0;
+            output.Sent.Clear();
+
+            var call = new ActionRequest
+            {
+                Request = 1,
+                Reducer = "put",
+                Arguments = new Item { Id = 1, Owner = 1 }.ToArray(),
+            };
+            truth.Submit(sessions[0], call.ToArray(), 0);
+            Settle();
+            Assert.NotEqual(0, checks);
+            return (checks, output.Sent.Count);
+
+            PeerId OwnerOf(Item item)
+            {
+                checks++;
+                return new PeerId(1, item.Owner);
+            }
+
+            void Settle()
+            {
+                truth.Persisted(truth.TakeGroup()!);
+                truth.Flush();
+            }
+        }
+    }
+
+    [Fact]
     public void Bad_subscriptions_get_a_clear_answer()
     {
         var world = new World(new TruthOptions { SubscriptionsPerSessionMax = 2, RadiusMax = 3 });

@@ -29,7 +29,7 @@ public sealed class TestGame
             .Cell(block => new Cell(block.X >> 4, block.Z >> 4));
         Items = world.Table<Item, ulong>("item", item => item.Id).Index("owner", item => item.Owner);
         Friends = world.Table<Friend, ulong>("friend", friend => friend.Id).Index("a", friend => friend.A);
-        Secrets = world.Table<Secret, ulong>("secret", secret => secret.Id).VisibleTo(SeesSecret, Friends);
+        Secrets = world.Table<Secret, ulong>("secret", secret => secret.Id).VisibleTo(SeesSecret);
 
         world
             .Reducer<PutBlock>("put-block", (ctx, args) =>

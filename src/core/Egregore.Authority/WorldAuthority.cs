@@ -507,5 +507,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         }
 
         public void ReducerFailed(string reducer, Exception exception) => LogReducer(host._log, reducer, exception);
+
+        public void VisibilityFailed(string table, Exception exception) =>
+            host.OnRuleFailed($"the visibility method of the table {table}", exception, host.NowMs);
     }
 }

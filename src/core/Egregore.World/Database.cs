@@ -40,6 +40,9 @@ public sealed class Database
     /// <summary>Records the reads of non-durable tables while a reducer runs on the server; otherwise null.</summary>
     internal ReadLog? Reads { get; set; }
 
+    /// <summary>While a visibility rule runs: marks the tables that it reads, by ordinal. Otherwise null.</summary>
+    internal bool[]? RuleReads { get; set; }
+
     /// <summary>The world time of the reducer that runs.</summary>
     internal long ReducerTimeMs { get; set; }
 

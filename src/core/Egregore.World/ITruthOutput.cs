@@ -25,6 +25,9 @@ public interface ITruthOutput
     /// <summary>A scheduled call, a run of a loop or OnLeave was rejected. It has no caller to tell.</summary>
     void ReducerRejected(string reducer, string reason) { }
 
+    /// <summary>A table's visibility rule threw: a bug of the game. The row is hidden from that viewer.</summary>
+    void VisibilityFailed(string table, Exception exception) { }
+
     /// <summary>What a reducer noted of a session's action, for the host's detectors.</summary>
     /// <param name="session">Its number.</param>
     /// <param name="hitAfterMs">Of <see cref="ReducerContext.NoteHit"/>, or null.</param>

@@ -18,6 +18,7 @@ public sealed class Table<TRow, TKey> : Table
     private readonly OrderedMap<TKey, TRow> _rows = new();
     private readonly TableIndex<TRow, TKey>[] _indexes;
     private readonly TableIndex<TRow, TKey, Cell>? _cells;
+    private readonly TableIndex<TRow, TKey, PeerId>? _byOwner;
     private readonly Func<TRow, TKey> _key;
     private SmoothTracks<TRow, TKey>? _tracks;
 
@@ -30,6 +31,9 @@ public sealed class Table<TRow, TKey> : Table
         _cells = definition.CellOf is null
             ? null
             : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>());
+        _byOwner = definition.OwnerOf is null
+            ? null
+            : new TableIndex<TRow, TKey, PeerId>("", definition.OwnerOf, KeyCodec.For<PeerId>());
     }
 
     /// <inheritdoc/>
@@ -38,7 +42,7 @@ public sealed class Table<TRow, TKey> : Table
         get
         {
             // The journal stores the count of every non-durable table that a reducer has opened.
-            _ = Reads;
+            BeginRead();
             return _rows.Count + UnreadCount;
         }
     }
@@ -51,19 +55,19 @@ public sealed class Table<TRow, TKey> : Table
     {
         get
         {
-            Reads?.NoteAll();
+            BeginRead()?.NoteAll();
             return _rows;
         }
     }
-
-    /// <summary>Null unless the table is not durable, and a reducer is running on the server.</summary>
-    private TableReads<TRow, TKey>? Reads => Typed.IsDurable ? null : Database.Reads?.Of(this, _rows);
 
     internal TableDefinition<TRow, TKey> Typed { get; }
 
     internal TableIndex<TRow, TKey>[] Indexes => _indexes;
 
     internal TableIndex<TRow, TKey, Cell>? Cells => _cells;
+
+    /// <summary>Null unless the table declares an owner.</summary>
+    internal TableIndex<TRow, TKey, PeerId>? ByOwner => _byOwner;
 
     /// <summary>
     /// When not null: the row that each key had when it was first written, for a cache's net changes.
@@ -74,7 +78,7 @@ public sealed class Table<TRow, TKey> : Table
     public TRow? Find(TKey key)
     {
         var row = _rows.Find(key);
-        Reads?.Note(key, row);
+        BeginRead()?.Note(key, row);
         return row;
     }
 
@@ -165,9 +169,17 @@ public sealed class Table<TRow, TKey> : Table
     /// </summary>
     public bool IsLocal(TRow row) => Database.IsLocal?.Invoke(this, row) ?? true;
 
+    /// <summary>Every read by a game's code calls it, which makes the table a dependency of a running rule.</summary>
+    /// <returns>Null unless the table is not durable, and a reducer is running on the server.</returns>
+    private TableReads<TRow, TKey>? BeginRead()
+    {
+        Database.RuleReads?[Typed.Ordinal] = true;
+        return Typed.IsDurable ? null : Database.Reads?.Of(this, _rows);
+    }
+
     private OrderedMap<TKey, TRow> Read(OrderedMap<TKey, TRow> rows)
     {
-        Reads?.Note(rows);
+        BeginRead()?.Note(rows);
         return rows;
     }
 
@@ -299,7 +311,7 @@ public sealed class Table<TRow, TKey> : Table
         {
             return [];
         }
-        if (owner is TKey key)
+        if (_byOwner is null && owner is TKey key)
         {
             return _rows.Find(key) is { } row ? [row] : [];
         }
@@ -308,10 +320,10 @@ public sealed class Table<TRow, TKey> : Table
 
     /// <summary>Selects the player that a row follows from zone to zone; null: rows stay.</summary>
     private Func<TRow, PeerId>? Owner =>
-        _cells is not null || Typed.IsSystem ? null : _key as Func<TRow, PeerId> ?? Owners?.Selector;
+        _cells is not null || Typed.IsSystem ? null : Typed.OwnerOf ?? _key as Func<TRow, PeerId> ?? Owners?.Selector;
 
     private TableIndex<TRow, TKey, PeerId>? Owners =>
-        _indexes.OfType<TableIndex<TRow, TKey, PeerId>>().FirstOrDefault();
+        _byOwner ?? _indexes.OfType<TableIndex<TRow, TKey, PeerId>>().FirstOrDefault();
 
     internal override void Drop(object row) => ApplyRow(_key((TRow)row), null);
 
@@ -324,7 +336,7 @@ public sealed class Table<TRow, TKey> : Table
         }
     }
 
-    internal override TableFeed CreateFeed() => new TableFeed<TRow, TKey>(this);
+    internal override TableFeed CreateFeed(ITruthOutput output) => new TableFeed<TRow, TKey>(this, output);
 
     internal override TableWatch CreateWatch() => new TableWatch<TRow, TKey>(this);
 
@@ -386,5 +398,6 @@ public sealed class Table<TRow, TKey> : Table
             index.Change(key, before, after);
         }
         _cells?.Change(key, before, after);
+        _byOwner?.Change(key, before, after);
     }
 }

@@ -117,8 +117,8 @@ public abstract class Table
     internal abstract IEnumerable<object> RowsIn(Cell cell);
 
     /// <summary>
-    /// The player that a row follows from zone to zone: its key, or its value in the table's first index of players.
-    /// Null: rows of this table stay where they are.
+    /// The player that a row follows from zone to zone: its declared owner, its key, or its value in the table's first
+    /// index of players. Null: rows of this table stay where they are.
     /// </summary>
     internal abstract PeerId? OwnerOf(object row);
 
@@ -136,7 +136,7 @@ public abstract class Table
 
     internal abstract void CopyFrom(Table other);
 
-    internal abstract TableFeed CreateFeed();
+    internal abstract TableFeed CreateFeed(ITruthOutput output);
 
     internal abstract TableWatch CreateWatch();
 

@@ -111,7 +111,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     public override bool HasCells => CellOf is not null;
 
     /// <inheritdoc/>
-    public override bool IsPrivate => Visible is not null;
+    public override bool IsPrivate => IsHidden || OwnerOf is not null || Visible is not null;
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> IndexNames => _indexNames;
@@ -127,11 +127,11 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     /// <summary>The area-of-interest cell of a row, or null.</summary>
     internal Func<TRow, Cell>? CellOf { get; private set; }
 
+    internal Func<TRow, PeerId>? OwnerOf { get; private set; }
+
     internal Func<PeerId, TRow, Database, bool>? Visible { get; private set; }
 
     internal Func<TRow, long, TRow>? WithKey { get; private set; }
-
-    internal TableDefinition[] VisibleDependsOn { get; private set; } = [];
 
     /// <summary>
     /// Adds a secondary index (not unique): <c>ctx.Table(items).Where("owner", id)</c>, and subscriptions by equality
@@ -169,29 +169,35 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     }
 
     /// <summary>
-    /// Row-level visibility: a row is sent to a viewer only where <paramref name="predicate"/> holds. A row that
-    /// becomes visible is sent as an upsert, one that becomes invisible as a delete.
+    /// Gives each row an owner, who always sees it. Other peers see it only if <see cref="VisibleTo"/> allows that.
     /// </summary>
-    /// <param name="predicate">Pure: depends on the row, the viewer, and the rows of the tables named in
-    /// <paramref name="dependsOn"/>.</param>
-    /// <param name="dependsOn">Tables whose changes may change the answer; after such a change all subscribed rows are
-    /// judged again.</param>
-    public TableDefinition<TRow, TKey> VisibleTo(
-        Func<PeerId, TRow, Database, bool> predicate,
-        params TableDefinition[] dependsOn
-    )
+    /// <param name="selector">A pure function of the row. It returns the default value for a row without owner.</param>
+    public TableDefinition<TRow, TKey> OwnedBy(Func<TRow, PeerId> selector)
     {
         Open();
-        Visible = predicate;
-        VisibleDependsOn = dependsOn;
+        OwnerOf = selector;
+        return this;
+    }
+
+    /// <summary>
+    /// Row-level visibility: a viewer who does not own a row receives it only while <paramref name="rule"/> holds. A
+    /// row that becomes visible is sent as an upsert, one that becomes invisible as a delete.
+    /// </summary>
+    /// <param name="rule">Depends only on the viewer, the row and the tables, and cannot write. It runs again for all
+    /// subscribed rows when a table changes that it has read. If it throws, the row is hidden.</param>
+    public TableDefinition<TRow, TKey> VisibleTo(Func<PeerId, TRow, Database, bool> rule)
+    {
+        Open();
+        Visible = rule;
         return this;
     }
 
     /// <summary>Keeps all rows to truth: no peer is sent any.</summary>
     public TableDefinition<TRow, TKey> Hidden()
     {
+        Open();
         IsHidden = true;
-        return VisibleTo(static (viewer, row, db) => false);
+        return this;
     }
 
     /// <summary>

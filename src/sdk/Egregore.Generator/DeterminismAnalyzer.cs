@@ -9,8 +9,8 @@ namespace Egregore.Generator;
 
 /// <summary>
 /// Warns where a game's rules use a clock, randomness, I/O, threads or state outside the tables (docs/guides/game.md).
-/// The rules are the methods of a game or module that take a <c>ReducerContext</c>, and all code of the same project
-/// that they reach.
+/// The rules are the methods of a game or module that take a <c>ReducerContext</c>, its visibility methods, and all
+/// code of the same project that they reach.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
@@ -141,7 +141,10 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
     private static bool IsRule(ISymbol member) =>
         member is IMethodSymbol method
         && GameReader.IsGameOrModule(method.ContainingType)
-        && method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.ReducerContext");
+        && (
+            method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.ReducerContext")
+            || GameReader.Find(method, "Visibility") is not null
+        );
 
     private static ISymbol Definition(ISymbol symbol) =>
         ((symbol as IMethodSymbol)?.PartialDefinitionPart ?? symbol).OriginalDefinition;

@@ -30,6 +30,8 @@ public sealed class GameGenerator : IIncrementalGenerator
         [GameErrorKind.Query] = Describe("EGGAME013", "A method that cannot be a query"),
         [GameErrorKind.Loop] = Describe("EGGAME014", "A reducer that cannot be a loop"),
         [GameErrorKind.Smooth] = Describe("EGGAME015", "A field that cannot be interpolated"),
+        [GameErrorKind.Owner] = Describe("EGGAME016", "A field that cannot name a row's owner"),
+        [GameErrorKind.Visibility] = Describe("EGGAME017", "A method that cannot decide who sees a row"),
     };
 
     /// <inheritdoc/>
@@ -52,17 +54,21 @@ public sealed class GameGenerator : IIncrementalGenerator
         context.RegisterSourceOutput(games.SelectMany((game, _) => game.Errors!), Report);
         foreach (var attribute in GameReader.Declarations)
         {
+            Check(attribute, symbol => Misplaced(symbol, attribute));
+        }
+        Check("Owner", GameReader.MisplacedOwner);
+
+        void Check(string attribute, Func<ISymbol, GameError?> find) =>
             context.RegisterSourceOutput(
                 context
                     .SyntaxProvider.ForAttributeWithMetadataName(
                         $"Egregore.{attribute}Attribute",
                         (_, _) => true,
-                        (found, _) => Misplaced(found.TargetSymbol, attribute)
+                        (found, _) => find(found.TargetSymbol)
                     )
                     .Where(error => error is not null),
                 (output, error) => Report(output, error!)
             );
-        }
     }
 
     private static (GameModel? Game, ValueList<GameError>? Errors) Read(GeneratorSyntaxContext found)

@@ -24,8 +24,8 @@ public sealed class TableAttribute : Attribute
     public bool Durable { get; init; } = true;
 
     /// <summary>
-    /// Confirms that players may see rows that were stored while the table was private. Without it, the server refuses
-    /// to start when a table with rows becomes public.
+    /// Confirms that players may see rows that were stored while the table was private, or had an owner or a
+    /// visibility method. Without it, the server refuses to start when a table with rows becomes public.
     /// </summary>
     public bool WasPrivate { get; init; }
 }
@@ -63,6 +63,24 @@ public sealed class KeyAttribute : Attribute
     /// </summary>
     public bool Auto { get; init; }
 }
+
+/// <summary>
+/// Marks the <see cref="PeerId"/> field of a table that names a row's owner. Only that player receives the row, unless
+/// a <see cref="VisibilityAttribute">visibility method</see> shows it to others too. The field may be the key.
+/// </summary>
+[AttributeUsage(AttributeTargets.Parameter)]
+public sealed class OwnerAttribute : Attribute;
+
+/// <summary>
+/// Makes a method of a game or module decide which players receive a row of one of its tables, as in
+/// <c>bool Sees(PeerId viewer, Hand hand)</c>. A row's <see cref="OwnerAttribute">owner</see> always receives it.
+/// </summary>
+/// <remarks>
+/// The method runs on the server. It may read all tables, and cannot write. When the row changes, or a table that the
+/// method reads, rows appear and disappear for each player. If it throws, the row is hidden and the error is logged.
+/// </remarks>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class VisibilityAttribute : Attribute;
 
 /// <summary>
 /// Indexes a field or a computed property, so that rows can be found by its value, as in <c>ItemsByOwner(player)</c>.

@@ -24,7 +24,6 @@ internal sealed class Publisher
     private readonly BlockArena _arena;
     private byte[] _message = new byte[4 * 1024];
     private ulong _recentFrom;
-    private bool _judgeAgain;
 
     public Publisher(Database database, TruthOptions options, ITruthOutput output, ulong transaction)
     {
@@ -35,7 +34,7 @@ internal sealed class Publisher
         _feeds = new TableFeed[database.Tables.Length];
         for (var i = 0; i < _feeds.Length; i++)
         {
-            _feeds[i] = database.Tables[i].CreateFeed();
+            _feeds[i] = database.Tables[i].CreateFeed(output);
             if (!_feeds[i].Definition.IsSystem)
             {
                 _byName.Add(_feeds[i].Definition.Name, _feeds[i]);
@@ -90,10 +89,9 @@ internal sealed class Publisher
         }
     }
 
-    /// <summary>Executed transactions were rolled back: access checks that depended on them are repeated.</summary>
+    /// <summary>Executed transactions were rolled back: no session waits for them any longer.</summary>
     public void Undone()
     {
-        _judgeAgain = true;
         foreach (var session in _sessions)
         {
             session.OpenedAt = 0;
@@ -176,19 +174,17 @@ internal sealed class Publisher
 
     private void JudgeDependents()
     {
-        foreach (var feed in _feeds)
+        foreach (var changed in _feeds)
         {
-            var again = _judgeAgain;
-            foreach (var other in _feeds)
+            if (!changed.HasChanges)
             {
-                again |= other.HasChanges && feed.DependsOn(other);
+                continue;
             }
-            if (again)
+            foreach (var feed in _feeds)
             {
-                feed.JudgeAgain();
+                feed.OnTableChanged(changed.Definition);
             }
         }
-        _judgeAgain = false;
     }
 
     private void CatchUp(FlushContext context, SessionFeed session, ulong from)

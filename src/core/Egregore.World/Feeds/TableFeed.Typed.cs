@@ -7,7 +7,7 @@ namespace Egregore.World.Feeds;
 /// once for each channel; tables with row-level visibility once for each viewer, and the rows a viewer was sent are
 /// kept.
 /// </summary>
-internal sealed class TableFeed<TRow, TKey> : TableFeed
+internal sealed partial class TableFeed<TRow, TKey> : TableFeed
     where TRow : class, IFlatTable<TRow>
     where TKey : notnull, IComparable<TKey>
 {
@@ -16,16 +16,16 @@ internal sealed class TableFeed<TRow, TKey> : TableFeed
     private readonly ChannelSet<TRow>[] _indexes;
     private readonly ChannelSet<TRow, Cell>? _cells;
     private readonly List<Channel> _dirty = [];
-    private readonly List<PrivateView> _views = [];
     private readonly ChangeBatch _batch = new();
     private readonly RowBuffer _rows;
     private readonly List<Block> _blocks = [];
     private readonly List<Block> _patchedBlocks = [];
-    private bool _judgeAgain;
 
-    public TableFeed(Table<TRow, TKey> table)
+    public TableFeed(Table<TRow, TKey> table, ITruthOutput output)
     {
         _table = table;
+        _output = output;
+        _ruleReads = new bool[table.Typed.Visible is null ? 0 : table.Database.Tables.Length];
         _rows = new RowBuffer(table.Typed);
         _indexes = [.. table.Indexes.Select(index => index.CreateChannels())];
         _cells = table.Cells is null ? null : new ChannelSet<TRow, Cell>(table.Cells.Selector);
@@ -73,13 +73,7 @@ internal sealed class TableFeed<TRow, TKey> : TableFeed
     {
         if (Definition.IsPrivate)
         {
-            var view = FindView(session);
-            if (view is null)
-            {
-                view = new PrivateView(session);
-                _views.Add(view);
-            }
-            view.Filters.Add((RowFilter<TRow>)filter);
+            (FindView(session) ?? AddView(session)).Filters.Add((RowFilter<TRow>)filter);
             return;
         }
         ForChannels(filter, other, session, add: true);
@@ -94,14 +88,6 @@ internal sealed class TableFeed<TRow, TKey> : TableFeed
         }
         ForChannels(filter, other, session, add: false);
     }
-
-    public override void Forget(SessionFeed session) =>
-        _views.RemoveAll(view => ReferenceEquals(view.Session, session));
-
-    public override bool DependsOn(TableFeed other) =>
-        Definition.IsPrivate && _table.Typed.VisibleDependsOn.Contains(other.Definition);
-
-    public override void JudgeAgain() => _judgeAgain |= Definition.IsPrivate;
 
     public override void Publish(FlushContext context)
     {
@@ -194,11 +180,7 @@ internal sealed class TableFeed<TRow, TKey> : TableFeed
     {
         if (Definition.IsPrivate)
         {
-            var view = FindView(session);
-            if (view is not null)
-            {
-                Judge(context, view, reset: false);
-            }
+            Refresh(context, session, reset: false);
             return;
         }
         var old = (RowFilter<TRow>?)before;
@@ -240,11 +222,7 @@ internal sealed class TableFeed<TRow, TKey> : TableFeed
     {
         if (Definition.IsPrivate)
         {
-            var view = FindView(session);
-            if (view is not null)
-            {
-                Judge(context, view, reset: true);
-            }
+            Refresh(context, session, reset: true);
             return;
         }
         var union = new OrderedMap<TKey, TRow>();
@@ -374,103 +352,6 @@ internal sealed class TableFeed<TRow, TKey> : TableFeed
         }
     }
 
-    private void PublishPrivate(FlushContext context)
-    {
-        foreach (var view in _views)
-        {
-            if (!view.Session.Connected || view.Session.ResumeFrom is not null)
-            {
-                continue;
-            }
-            if (_judgeAgain)
-            {
-                Judge(context, view, reset: false);
-                continue;
-            }
-            var upserts = 0;
-            for (var i = 0; i < _batch.Count; i++)
-            {
-                (var key, _, var after) = _batch[i];
-                if (after is not null && IsVisible(view, after) && !ReferenceEquals(view.Sent.Set(key, after), after))
-                {
-                    _rows.Add(_batch, i, delete: false);
-                    upserts++;
-                }
-            }
-            for (var i = 0; i < _batch.Count; i++)
-            {
-                (var key, _, var after) = _batch[i];
-                if ((after is null || !IsVisible(view, after)) && view.Sent.Set(key, null) is not null)
-                {
-                    _rows.Add(_batch, i, delete: true);
-                }
-            }
-            context.Arena.Encode(
-                Definition.Name,
-                _rows.Slices,
-                upserts,
-                _rows.Bytes,
-                reset: false,
-                view.Session.Blocks
-            );
-            _rows.EndBlock();
-        }
-    }
-
-    /// <summary>
-    /// Judges all subscribed rows for a viewer anew, and sends what differs from what was sent (all, when it is a
-    /// reset).
-    /// </summary>
-    private void Judge(FlushContext context, PrivateView view, bool reset)
-    {
-        var target = new OrderedMap<TKey, TRow>();
-        foreach (var filter in view.Filters)
-        {
-            foreach (var row in Durable(context, filter.Rows(), filter))
-            {
-                if (_table.Typed.Visible!(view.Session.Viewer, row, _table.Database))
-                {
-                    target.Set(_table.Typed.Key(row), row);
-                }
-            }
-        }
-        var upserts = 0;
-        foreach (var row in target)
-        {
-            if (reset || !ReferenceEquals(view.Sent.Find(_table.Typed.Key(row)), row))
-            {
-                _rows.AddRow(row);
-                upserts++;
-            }
-        }
-        if (!reset)
-        {
-            foreach (var row in view.Sent)
-            {
-                var key = _table.Typed.Key(row);
-                if (target.Find(key) is null)
-                {
-                    _rows.AddKey(key);
-                }
-            }
-        }
-        context.Arena.Encode(Definition.Name, _rows.Slices, upserts, _rows.Bytes, reset, view.Session.Blocks);
-        _rows.EndBlock();
-        view.Sent = target;
-    }
-
-    private bool IsVisible(PrivateView view, TRow row)
-    {
-        foreach (var filter in view.Filters)
-        {
-            if (filter.Matches(row))
-            {
-                return _table.Typed.Visible!(view.Session.Viewer, row, _table.Database);
-            }
-        }
-        return false;
-    }
-
     private bool MatchesAny(SessionFeed session, TRow row)
     {
         foreach (var subscription in session.Subscriptions)
@@ -520,19 +401,7 @@ internal sealed class TableFeed<TRow, TKey> : TableFeed
         }
     }
 
-    private PrivateView? FindView(SessionFeed session) => _views.Find(view => ReferenceEquals(view.Session, session));
-
     private sealed record Before(TRow? Row);
-
-    private sealed class PrivateView(SessionFeed session)
-    {
-        public SessionFeed Session { get; } = session;
-
-        public List<RowFilter<TRow>> Filters { get; } = [];
-
-        /// <summary>What the viewer was sent.</summary>
-        public OrderedMap<TKey, TRow> Sent { get; set; } = new();
-    }
 
     /// <summary>Changes by key, in order of first change: the row before all of them and after all of them.</summary>
     private sealed class ChangeBatch

@@ -15,6 +15,24 @@ internal sealed class FlushContext(BlockArena arena, IReadOnlyList<RowChange> in
 
     /// <summary>The work of this flush so far, in the unit of a <see cref="SubscriptionBudget"/>.</summary>
     public long CostBytes => Arena.Length + (Reads * SubscriptionBudget.BytesPerRead);
+
+    /// <summary>Puts all tables back to their durable state, until <see cref="RedoInFlight"/>.</summary>
+    public void UndoInFlight()
+    {
+        for (var i = InFlight.Count - 1; i >= 0; i--)
+        {
+            InFlight[i].Table.Undo(InFlight[i]);
+        }
+    }
+
+    public void RedoInFlight()
+    {
+        for (var i = 0; i < InFlight.Count; i++)
+        {
+            var (table, before, after) = InFlight[i];
+            table.Undo(new RowChange(table, after, before));
+        }
+    }
 }
 
 /// <summary>Publishes one table's durable changes to its subscribers.</summary>
@@ -49,13 +67,8 @@ internal abstract class TableFeed
     /// <summary>Encodes the batch and adds its blocks to the sessions.</summary>
     public abstract void Publish(FlushContext context);
 
-    /// <summary>
-    /// Whether who sees what may have changed without a change of rows (a table it depends on changed, or a group was
-    /// undone).
-    /// </summary>
-    public abstract bool DependsOn(TableFeed other);
-
-    public abstract void JudgeAgain();
+    /// <summary>A table has changed. If the visibility rule has read it, all rows are judged again.</summary>
+    public abstract void OnTableChanged(TableDefinition table);
 
     public abstract void EndBatch();
 

@@ -88,9 +88,9 @@ internal sealed class SchemaComparison(
                 table.Name,
                 $"the table was private, and players would now see its {Count(rows, "row")}. "
                     + (
-                        isCSharp
-                            ? "Write [Table(Private = true)], or [Table(WasPrivate = true)] if they may"
-                            : "Hide it again, or call WasPrivate() on it if they may"
+                        !isCSharp ? "Hide it again, or call WasPrivate() on it if they may"
+                        : old.Privacy == 1 ? "Restore its [Owner] or [Visibility], or write [Table(WasPrivate = true)]"
+                        : "Write [Table(Private = true)], or [Table(WasPrivate = true)] if they may"
                     )
             );
         }

@@ -41,16 +41,17 @@ public readonly ref struct StepContext
 
     /// <summary>A public table, as it was at this tick.</summary>
     /// <exception cref="KeyNotFoundException">The game has no table with these row and key types.</exception>
-    /// <exception cref="InvalidOperationException">The table is private.</exception>
+    /// <exception cref="InvalidOperationException">The table is private, or has hidden rows.</exception>
     public StepTable<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
         var table = Read(_world)?.Table<TRow, TKey>();
-        return table is not { Definition.IsHidden: true }
+        return table is not { Definition.IsPrivate: true }
             ? new StepTable<TRow, TKey>(table, _player, _rowsAsOfMs)
             : throw new InvalidOperationException(
-                $"A step reads the private table {table.Definition.Name}. Clients predict steps, so make it public."
+                $"A step reads the table {table.Definition.Name}, whose rows are hidden from players. Clients predict "
+                    + "steps, so keep what a step needs in a table without Private, [Owner] and [Visibility]."
             );
     }
 

@@ -153,6 +153,8 @@ internal static class GameEmitter
                     + (table.HasAutoKey ? $".AutoKey(static (row, n) => row with {{ {table.Key} = {autoKey} }})" : "")
                     + (table.IsDurable ? "" : ".NotDurable()")
                     + (table.Smoothing.Length > 0 ? $".Smooth({table.Smoothing})" : "")
+                    + (table.Owner.Length > 0 ? $".OwnedBy(static row => {table.Owner})" : "")
+                    + (table.Visibility.Length > 0 ? $".VisibleTo((v, r, _) => @{table.Visibility}(v, r))" : "")
                     + $"{(table.IsPrivate ? ".Hidden()" : "")}{(table.WasPrivate ? ".WasPrivate()" : "")};"
             );
         }

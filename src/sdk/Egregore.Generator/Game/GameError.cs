@@ -52,6 +52,12 @@ internal enum GameErrorKind
 
     /// <summary>EGGAME015: a field that cannot be interpolated.</summary>
     Smooth = 15,
+
+    /// <summary>EGGAME016: a field that cannot name a row's owner.</summary>
+    Owner = 16,
+
+    /// <summary>EGGAME017: a method that cannot decide who sees a row.</summary>
+    Visibility = 17,
 }
 
 /// <summary>An error with its place; equal by value.</summary>

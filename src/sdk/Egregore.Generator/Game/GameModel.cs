@@ -75,6 +75,12 @@ internal sealed record TableModel(
     /// <summary>Whether players may see rows that were stored while the table was private.</summary>
     public bool WasPrivate { get; init; }
 
+    /// <summary>The owner of <c>row</c> as code; empty if rows have none.</summary>
+    public string Owner { get; init; } = "";
+
+    /// <summary>The name of its visibility method; empty if it has none.</summary>
+    public string Visibility { get; init; } = "";
+
     /// <summary>Whether its key is automatic.</summary>
     public bool HasAutoKey { get; init; }
 

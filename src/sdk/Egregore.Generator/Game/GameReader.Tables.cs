@@ -68,6 +68,7 @@ internal sealed partial class GameReader
                 new ValueList<IndexModel>(indexes!)
             )
             {
+                Owner = OwnerOf(record, fields, attribute),
                 WasPrivate = Argument(attribute, "WasPrivate") is true,
                 IsDurable = Argument(attribute, "Durable") is not false,
                 HasAutoKey = key is not null && IsAuto(key),

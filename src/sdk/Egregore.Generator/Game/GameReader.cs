@@ -10,7 +10,7 @@ internal sealed partial class GameReader
     private const string Arguments = "Args";
 
     /// <summary>The attributes that declare something in a game or module.</summary>
-    public static readonly string[] Declarations = ["Table", "Reducer", "Query", "Event"];
+    public static readonly string[] Declarations = ["Table", "Reducer", "Query", "Event", "Visibility"];
 
     /// <summary>What the build adds to each game.</summary>
     private static readonly string[] Added = ["Calls", "Schema"];
@@ -144,6 +144,7 @@ internal sealed partial class GameReader
                 ReadQuery(question);
             }
         }
+        ReadVisibilityMethods();
         var schema = new GameSchemaText();
         schema.Line($"// The rows of {_game.Name}, and what its reducers and queries take.", Place.Of(_game));
         schema.Line("", Place.Of(_game));

@@ -1,0 +1,310 @@
+namespace Egregore.World.Feeds;
+
+/// <content>
+/// Tables with hidden rows. Each session has a view with the rows that it was sent. A change of an owned row goes to
+/// its owner's views only; a visibility rule runs for every view.
+/// </content>
+/// <remarks>
+/// A rule runs while the changes that are not durable yet are undone. Otherwise it would judge a durable row by later
+/// tables, and could reveal a row that the same transaction has deleted, or act on a call that is then rolled back.
+/// </remarks>
+internal sealed partial class TableFeed<TRow, TKey>
+{
+    private readonly ITruthOutput _output;
+    private readonly List<PrivateView> _views = [];
+    private readonly List<PrivateView> _changedViews = [];
+    private readonly List<int> _deletes = [];
+
+    // A player has two sessions while the end of the old one is not durable.
+    private readonly Dictionary<PeerId, List<PrivateView>> _viewsByViewer = [];
+
+    /// <summary>By ordinal: the tables that the rule has ever read. Empty without a rule.</summary>
+    private readonly bool[] _ruleReads;
+    private bool _judgeAgain;
+
+    private bool HasRule => _table.Typed.Visible is not null;
+
+    public override void OnTableChanged(TableDefinition table) => _judgeAgain |= HasRule && _ruleReads[table.Ordinal];
+
+    public override void Forget(SessionFeed session)
+    {
+        if (FindView(session) is not { } view)
+        {
+            return;
+        }
+        _views.Remove(view);
+        var own = _viewsByViewer[session.Viewer];
+        own.Remove(view);
+        if (own.Count == 0)
+        {
+            _viewsByViewer.Remove(session.Viewer);
+        }
+    }
+
+    private PrivateView? FindView(SessionFeed session) =>
+        _viewsByViewer.GetValueOrDefault(session.Viewer)?.Find(view => ReferenceEquals(view.Session, session));
+
+    private PrivateView AddView(SessionFeed session)
+    {
+        var view = new PrivateView(session);
+        _views.Add(view);
+        if (!_viewsByViewer.TryGetValue(session.Viewer, out var own))
+        {
+            _viewsByViewer.Add(session.Viewer, own = []);
+        }
+        own.Add(view);
+        return view;
+    }
+
+    private void PublishPrivate(FlushContext context)
+    {
+        if (Definition.IsHidden || (_batch.Count == 0 && !_judgeAgain))
+        {
+            return;
+        }
+        if (HasRule)
+        {
+            PublishByRule(context);
+        }
+        else
+        {
+            PublishToOwners(context);
+        }
+    }
+
+    private void PublishToOwners(FlushContext context)
+    {
+        for (var i = 0; i < _batch.Count; i++)
+        {
+            (_, var before, var after) = _batch[i];
+            MarkForOwner(before, i);
+            MarkForOwner(after, i);
+        }
+        foreach (var view in _changedViews)
+        {
+            SendEntries(context, view);
+        }
+        _changedViews.Clear();
+    }
+
+    private void MarkForOwner(TRow? row, int entry)
+    {
+        if (row is null || !_viewsByViewer.TryGetValue(_table.Typed.OwnerOf!(row), out var views))
+        {
+            return;
+        }
+        foreach (var view in views)
+        {
+            if (!view.IsLive || (view.Entries.Count > 0 && view.Entries[^1] == entry))
+            {
+                continue;
+            }
+            if (view.Entries.Count == 0)
+            {
+                _changedViews.Add(view);
+            }
+            view.Entries.Add(entry);
+        }
+    }
+
+    private void PublishByRule(FlushContext context)
+    {
+        context.UndoInFlight();
+        foreach (var view in _views)
+        {
+            if (!view.IsLive)
+            {
+                continue;
+            }
+            if (_judgeAgain)
+            {
+                SendDifference(context, view, RowsByRule(context, view), reset: false);
+                continue;
+            }
+            for (var i = 0; i < _batch.Count; i++)
+            {
+                view.Entries.Add(i);
+            }
+            SendEntries(context, view);
+        }
+        context.RedoInFlight();
+    }
+
+    /// <summary>Sends what a view's entries of the batch change for its viewer.</summary>
+    private void SendEntries(FlushContext context, PrivateView view)
+    {
+        var upserts = 0;
+        foreach (var entry in view.Entries)
+        {
+            (var key, _, var after) = _batch[entry];
+            var row = after is not null && view.Wants(after) && Sees(view.Session.Viewer, after) ? after : null;
+            if (ReferenceEquals(view.Sent.Set(key, row), row))
+            {
+                continue;
+            }
+            if (row is null)
+            {
+                _deletes.Add(entry);
+                continue;
+            }
+            _rows.Add(_batch, entry, delete: false);
+            upserts++;
+        }
+        foreach (var entry in _deletes)
+        {
+            _rows.Add(_batch, entry, delete: true);
+        }
+        context.Arena.Encode(Definition.Name, _rows.Slices, upserts, _rows.Bytes, reset: false, view.Session.Blocks);
+        _rows.EndBlock();
+        _deletes.Clear();
+        view.Entries.Clear();
+    }
+
+    /// <summary>Judges all subscribed rows for a session that has changed its subscriptions, or lost rows.</summary>
+    /// <remarks>
+    /// A player can measure what this costs its <see cref="SubscriptionBudget"/>. So the cost must not depend on how
+    /// many hidden rows match a filter: the player could search an index or the map for them.
+    /// </remarks>
+    private void Refresh(FlushContext context, SessionFeed session, bool reset)
+    {
+        if (FindView(session) is not { } view)
+        {
+            return;
+        }
+        if (Definition.IsHidden)
+        {
+            SendDifference(context, view, new(), reset);
+        }
+        else if (HasRule)
+        {
+            context.UndoInFlight();
+            SendDifference(context, view, RowsByRule(context, view), reset);
+            context.RedoInFlight();
+        }
+        else
+        {
+            SendDifference(context, view, OwnRows(context, view), reset);
+        }
+        if (view.Filters.Count == 0)
+        {
+            Forget(session);
+        }
+    }
+
+    private OrderedMap<TKey, TRow> OwnRows(FlushContext context, PrivateView view)
+    {
+        var rows = new OrderedMap<TKey, TRow>();
+        var own = new IndexFilter<TRow, TKey, PeerId>(_table.ByOwner!, -1, view.Session.Viewer);
+        foreach (var row in Durable(context, own.Rows(), own))
+        {
+            if (view.Wants(row))
+            {
+                rows.Set(_table.Typed.Key(row), row);
+            }
+        }
+        return rows;
+    }
+
+    private OrderedMap<TKey, TRow> RowsByRule(FlushContext context, PrivateView view)
+    {
+        var rows = new OrderedMap<TKey, TRow>();
+        foreach (var filter in view.Filters)
+        {
+            context.Reads += _table.Count;
+            foreach (var row in filter.Rows())
+            {
+                if (Sees(view.Session.Viewer, row))
+                {
+                    rows.Set(_table.Typed.Key(row), row);
+                }
+            }
+        }
+        return rows;
+    }
+
+    /// <summary>Sends the rows that differ from those sent before, or all of them for a reset.</summary>
+    private void SendDifference(FlushContext context, PrivateView view, OrderedMap<TKey, TRow> target, bool reset)
+    {
+        var upserts = 0;
+        foreach (var row in target)
+        {
+            if (reset || !ReferenceEquals(view.Sent.Find(_table.Typed.Key(row)), row))
+            {
+                _rows.AddRow(row);
+                upserts++;
+            }
+        }
+        if (!reset)
+        {
+            foreach (var row in view.Sent)
+            {
+                var key = _table.Typed.Key(row);
+                if (target.Find(key) is null)
+                {
+                    _rows.AddKey(key);
+                }
+            }
+        }
+        context.Arena.Encode(Definition.Name, _rows.Slices, upserts, _rows.Bytes, reset, view.Session.Blocks);
+        _rows.EndBlock();
+        view.Sent = target;
+    }
+
+    private bool Sees(PeerId viewer, TRow row)
+    {
+        if (_table.Typed.OwnerOf is { } ownerOf && ownerOf(row) == viewer)
+        {
+            return true;
+        }
+        if (_table.Typed.Visible is not { } rule)
+        {
+            return false;
+        }
+        var db = _table.Database;
+        var outer = ReducerContext.Enter(db.Reading);
+        db.RuleReads = _ruleReads;
+        try
+        {
+            return rule(viewer, row, db);
+        }
+        // A bug of the game must neither stop the world nor reveal a row.
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            _output.VisibilityFailed(Definition.Name, exception);
+            return false;
+        }
+        finally
+        {
+            db.RuleReads = null;
+            ReducerContext.Enter(outer);
+        }
+    }
+
+    private sealed class PrivateView(SessionFeed session)
+    {
+        public SessionFeed Session { get; } = session;
+
+        /// <summary>False while the session is away or has not caught up. It then gets all of its rows again.</summary>
+        public bool IsLive => Session.Connected && Session.ResumeFrom is null;
+
+        public List<RowFilter<TRow>> Filters { get; } = [];
+
+        /// <summary>The entries of the batch that may concern the viewer, in ascending order.</summary>
+        public List<int> Entries { get; } = [];
+
+        /// <summary>What the viewer was sent.</summary>
+        public OrderedMap<TKey, TRow> Sent { get; set; } = new();
+
+        public bool Wants(TRow row)
+        {
+            foreach (var filter in Filters)
+            {
+                if (filter.Matches(row))
+                {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+}

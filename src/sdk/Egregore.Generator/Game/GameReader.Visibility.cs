@@ -1,0 +1,108 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Egregore.Generator.Game;
+
+internal sealed partial class GameReader
+{
+    private const string PlayerType = "Egregore.PeerId";
+
+    /// <summary>The error for an <c>[Owner]</c> that is not on a table's field, where it would hide nothing.</summary>
+    public static GameError? MisplacedOwner(ISymbol parameter) =>
+        parameter.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor
+        && Find(constructor.ContainingType, "Table") is not null
+        && !constructor.DeclaringSyntaxReferences.Any(reference =>
+            reference.GetSyntax() is ConstructorDeclarationSyntax
+        )
+            ? null
+            : new GameError(
+                GameErrorKind.Owner,
+                Place.Of(parameter),
+                $"[Owner] hides nothing on {parameter.Name}: put it on a field of a [Table] record. To send an event "
+                    + "to one player, write ctx.Emit(value, to: player)"
+            );
+
+    /// <summary>The owner of <c>row</c> as code; empty if rows have none.</summary>
+    private string OwnerOf(INamedTypeSymbol record, ImmutableArray<IParameterSymbol> fields, AttributeData table)
+    {
+        var owners = fields.Where(field => Find(field, "Owner") is not null).ToArray();
+        if (owners.Length == 0)
+        {
+            return "";
+        }
+        var (owner, type) = (owners[0], owners[0].Type.ToDisplayString());
+        if (owners.Length > 1)
+        {
+            Fail(
+                GameErrorKind.Owner,
+                owners[1],
+                $"a row of {record.Name} has one owner: remove this [Owner], and show the row to {owners[1].Name} "
+                    + "with a [Visibility] method"
+            );
+        }
+        else if (type is not (PlayerType or PlayerType + "?"))
+        {
+            Fail(GameErrorKind.Owner, owner, $"{owner.Name} cannot name a player: use PeerId in place of {type}");
+        }
+        else if (Argument(table, "Private") is true)
+        {
+            Fail(
+                GameErrorKind.Owner,
+                owner,
+                $"{record.Name} is private, so not even its owner would see a row: remove Private or [Owner]"
+            );
+        }
+        else
+        {
+            return $"row.@{owner.Name}{(type == PlayerType ? "" : ".GetValueOrDefault()")}";
+        }
+        return "";
+    }
+
+    /// <summary>Assigns the visibility methods to their tables, which must have been read.</summary>
+    private void ReadVisibilityMethods()
+    {
+        foreach (var method in _game.GetMembers().OfType<IMethodSymbol>())
+        {
+            if (Find(method, "Visibility") is not null && TryAssign(method) is { } problem)
+            {
+                Fail(GameErrorKind.Visibility, method, problem);
+            }
+        }
+    }
+
+    /// <returns>What is wrong with the method, or null.</returns>
+    private string? TryAssign(IMethodSymbol method)
+    {
+        if (
+            method is not { ReturnType.SpecialType: SpecialType.System_Boolean, Arity: 0, Parameters.Length: 2 }
+            || method.Parameters[0].Type.ToDisplayString() != PlayerType
+            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+        )
+        {
+            return $"declare it as 'bool {method.Name}(PeerId viewer, Row row)', with a table's record in place of Row";
+        }
+        var row = method.Parameters[1].Type;
+        if (Find(row, "Table") is null || !SymbolEqualityComparer.Default.Equals(row.ContainingType, _game))
+        {
+            return $"{row.Name} is not a table of {_game.Name}: make the second parameter one of its [Table] records";
+        }
+        var at = _tables.FindIndex(table => table.Record == row.Name);
+        // The table has an error of its own.
+        if (at < 0)
+        {
+            return null;
+        }
+        if (_tables[at].IsPrivate)
+        {
+            return $"{row.Name} is private, so no player would see a row: remove Private or this method";
+        }
+        if (_tables[at].Visibility is { Length: > 0 } other)
+        {
+            return $"{other} already decides who sees a row of {row.Name}: combine both methods into one";
+        }
+        _tables[at] = _tables[at] with { Visibility = method.Name };
+        return null;
+    }
+}
