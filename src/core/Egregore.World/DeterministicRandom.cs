@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Numerics;
 using Egregore.World;
 
@@ -80,6 +81,32 @@ public sealed class DeterministicRandom
     /// Returns true with the probability <paramref name="numerator"/> / <paramref name="denominator"/>.
     /// </summary>
     public bool Chance(int numerator, int denominator) => Next(denominator) < numerator;
+
+    /// <summary>
+    /// Returns the items in a random order, each order equally likely (Fisher–Yates). The source is not changed.
+    /// </summary>
+    /// <param name="items">Any sequence with a repeatable order, such as an array, a list or a table's rows.</param>
+    public ImmutableArray<T> Shuffle<T>(IEnumerable<T> items)
+    {
+        var shuffled = items.ToArray();
+        for (var i = shuffled.Length - 1; i > 0; i--)
+        {
+            var other = Next(i + 1);
+            (shuffled[i], shuffled[other]) = (shuffled[other], shuffled[i]);
+        }
+        return ImmutableArray.Create(shuffled);
+    }
+
+    /// <summary>Returns one of the items, each equally likely.</summary>
+    /// <param name="items">Any sequence with a repeatable order, such as an array, a list or a table's rows.</param>
+    /// <exception cref="ArgumentException">There are no items.</exception>
+    public T Pick<T>(IEnumerable<T> items)
+    {
+        var list = items as IReadOnlyList<T> ?? items.ToArray();
+        return list.Count > 0
+            ? list[Next(list.Count)]
+            : throw new ArgumentException("Cannot pick from an empty collection.", nameof(items));
+    }
 
     private static ulong SplitMix(ref ulong state)
     {
