@@ -13,6 +13,8 @@ internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOpti
 
     public Uri Address { get; private set; } = new("http://127.0.0.1:0");
 
+    public EgregoreWorlds Worlds => _server!.Services.GetRequiredService<EgregoreWorlds>();
+
     /// <param name="game">Makes one for the server, and one for each client; CoinRush by default.</param>
     /// <param name="change">Its settings.</param>
     /// <param name="time">The clock of the server and its clients.</param>

@@ -28,6 +28,18 @@ public sealed class JourneyTests(BrowserFixture browser)
         Assert.Contains("data/", await File.ReadAllLinesAsync(Path.Combine(maker.Game, ".gitignore")));
         var page = await File.ReadAllTextAsync(Path.Combine(maker.Game, "wwwroot", "index.html"));
         Assert.Contains("<title>MyGame</title>", page, StringComparison.Ordinal);
+        await File.WriteAllTextAsync(
+            Path.Combine(maker.Game, "Greeting.cs"),
+            """
+            using Egregore;
+
+            public sealed partial class MyGame
+            {
+                [Reducer]
+                private string Greet(ReducerContext ctx, string name) => ctx.Random.Pick(["Hello, "]) + name;
+            }
+            """
+        );
         using var server = maker.Start("run", "--", "--url", maker.Address);
         await server.SaysAsync("Open it in two windows");
 
@@ -36,6 +48,7 @@ public sealed class JourneyTests(BrowserFixture browser)
         await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
         await CoinRushPlayer.CollectAsync(ada);
         await bob.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores').innerText)");
+        Assert.Equal("Hello, Ada", await ada.Page.EvaluateAsync<string>($"async () => (await {World}).greet('Ada')"));
         Assert.All([ada, bob], player => Assert.Empty(player.Errors));
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Egregore.Server.Pages;
 using Egregore.Server.Tests.Support;
@@ -41,6 +42,28 @@ public sealed partial class PageTypesTests
         world.say(5);
         world.placeOf('5');
         """;
+
+    [Fact]
+    public void A_reducers_promise_has_its_return_type()
+    {
+        var types = PageTypes.Write(new Dice());
+        Assert.Contains("roll(): Promise<number>;", types, StringComparison.Ordinal);
+        Assert.Contains("pass(): Promise<void>;", types, StringComparison.Ordinal);
+
+        var game = GameDescription.Of(WorldDefinition.Of(new Dice()), "", [], [], [], "");
+        Assert.Equal("value", Assert.Single(game.Reducers.Single(call => call.Name == "roll").Result!.Value).Name);
+        Assert.Null(game.Reducers.Single(call => call.Name == "pass").Result);
+    }
+
+    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
+    public sealed partial class Dice : Game
+    {
+        [Reducer]
+        private int Roll(ReducerContext ctx) => ctx.Random.Next(1, 7);
+
+        [Reducer]
+        private void Pass(ReducerContext ctx) { }
+    }
 
     [Fact]
     public async Task Right_pages_pass_and_each_wrong_line_is_an_error()

@@ -26,6 +26,7 @@ export type ErrorCode =
   | 'too-large'
   | 'too-many-calls'
   | 'outcome-unknown'
+  | 'value-lost'
   | 'refused';
 
 /** What `load`, `join` and reducer calls reject with. The message is a sentence for the player. */
@@ -296,7 +297,7 @@ export interface Player {
 /** The tables of the game. */
 export interface Tables {}
 
-/** The game's reducers. A call resolves once its transaction is durable, or rejects with the game's reason. */
+/** The game's reducers. A call resolves with its value once it is durable, or rejects with the game's reason. */
 export interface Reducers {}
 
 /** The game's queries. They run synchronously in the page's own .NET, on the cached rows. */

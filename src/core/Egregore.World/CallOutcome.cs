@@ -10,4 +10,11 @@ namespace Egregore;
 /// The transaction's number, or 0 if the call was refused. The transaction is durable once
 /// <see cref="Truth.DurableTransaction"/> has reached this number.
 /// </param>
-public readonly record struct CallOutcome(RefusalCode Code, string Text, ulong Transaction);
+public readonly record struct CallOutcome(RefusalCode Code, string Text, ulong Transaction)
+{
+    /// <summary>
+    /// The reducer's return value, for <see cref="ReducerCall{TValue}.Read"/>. Empty if the reducer is void or the call
+    /// was refused.
+    /// </summary>
+    public ReadOnlyMemory<byte> Value { get; init; }
+}

@@ -29,6 +29,12 @@ public abstract class ReducerDefinition
     /// <summary>What the schema says of its arguments; null for lifecycle reducers, which have none.</summary>
     public abstract TableSchema? Arguments { get; }
 
+    /// <summary>The schema of its return value: a table with one field. Null for a void reducer.</summary>
+    public TableSchema? Result { get; internal init; }
+
+    /// <summary>The class of <see cref="Result"/>. Null for a void reducer.</summary>
+    public Type? ResultType { get; internal init; }
+
     internal byte[] NameUtf8 { get; }
 
     /// <summary>Lets clients run it on their cache at once, and truth confirm it or roll it back.</summary>
@@ -63,13 +69,14 @@ public abstract class ReducerDefinition
     internal virtual string? Validate(object arguments) => null;
 
     /// <summary>Runs it; meanwhile <see cref="ReducerContext.Current"/> is its context.</summary>
-    internal void Run(ReducerContext context, object arguments)
+    /// <returns>The encoded result table; null for a void reducer.</returns>
+    internal byte[]? Run(ReducerContext context, object arguments)
     {
         var outer = ReducerContext.Enter(context);
         context.Running = this;
         try
         {
-            Invoke(context, arguments);
+            return Invoke(context, arguments);
         }
         finally
         {
@@ -78,7 +85,7 @@ public abstract class ReducerDefinition
         }
     }
 
-    private protected abstract void Invoke(ReducerContext context, object arguments);
+    private protected abstract byte[]? Invoke(ReducerContext context, object arguments);
 }
 
 /// <summary>A reducer with arguments of <typeparamref name="TArgs"/>.</summary>
@@ -86,10 +93,10 @@ public abstract class ReducerDefinition
 public sealed class ReducerDefinition<TArgs> : ReducerDefinition
     where TArgs : class, IFlatTable<TArgs>
 {
-    private readonly Action<ReducerContext, TArgs> _body;
+    private readonly Func<ReducerContext, TArgs, byte[]?> _body;
     private readonly Func<TArgs, string?>? _validate;
 
-    internal ReducerDefinition(string name, Action<ReducerContext, TArgs> body, Func<TArgs, string?>? validate)
+    internal ReducerDefinition(string name, Func<ReducerContext, TArgs, byte[]?> body, Func<TArgs, string?>? validate)
         : base(name)
     {
         _body = body;
@@ -104,7 +111,7 @@ public sealed class ReducerDefinition<TArgs> : ReducerDefinition
 
     internal override string? Validate(object arguments) => _validate?.Invoke((TArgs)arguments);
 
-    private protected override void Invoke(ReducerContext context, object arguments) =>
+    private protected override byte[]? Invoke(ReducerContext context, object arguments) =>
         _body(context, (TArgs)arguments);
 }
 
@@ -125,5 +132,9 @@ internal sealed class LifecycleReducer : ReducerDefinition
 
     internal override object? ReadArguments(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? Nothing : null;
 
-    private protected override void Invoke(ReducerContext context, object arguments) => _body(context);
+    private protected override byte[]? Invoke(ReducerContext context, object arguments)
+    {
+        _body(context);
+        return null;
+    }
 }

@@ -107,7 +107,8 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
         _answers.Add(answer);
         if (AnswerCount > max)
         {
-            _first++;
+            // Releases its return value.
+            _answers[_first++] = default;
         }
         if (_first >= max)
         {
@@ -141,7 +142,11 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
 }
 
 /// <summary>The answer to a request.</summary>
-internal readonly record struct Answer(uint Request, ulong Transaction, RefusalCode Code, string Text, bool IsGiven);
+internal readonly record struct Answer(uint Request, ulong Transaction, RefusalCode Code, string Text, bool IsGiven)
+{
+    /// <summary>The reducer's return value. It stays in memory: journals, snapshots and handoffs omit it.</summary>
+    public ReadOnlyMemory<byte> Value { get; init; }
+}
 
 /// <summary>An answer that waits for its group, or a lifecycle step that its group's failure takes back.</summary>
 internal readonly record struct PendingAnswer(

@@ -27,7 +27,7 @@ public sealed partial class Truth
     private readonly SecretRandom _random;
     private readonly Dictionary<ulong, SessionState> _sessions = [];
     private readonly List<SessionState> _disconnected = [];
-    private readonly byte[] _answer = new byte[1024];
+    private readonly byte[] _answer;
     private JournalGroup _open = new();
     private JournalGroup _spare = new();
     private JournalGroup? _writing;
@@ -46,6 +46,7 @@ public sealed partial class Truth
         Db = db;
         _options = options;
         _output = output;
+        _answer = new byte[1024 + options.ReturnValueBytesMax];
         _limits = new TransactionLimits(options.RowChangesMax, options.RowSizeBytesMax);
         _random = new SecretRandom(options.RandomSecret);
         _context = new ReducerContext(db)
@@ -203,7 +204,8 @@ public sealed partial class Truth
             _output.Noted(session, _context.HitAfterMs, _context.CouldKnow);
         }
         state.Request = view.Request;
-        Settle(state, previous, new Answer(view.Request, outcome.Transaction, outcome.Code, outcome.Text, false));
+        var answer = new Answer(view.Request, outcome.Transaction, outcome.Code, outcome.Text, false);
+        Settle(state, previous, answer with { Value = outcome.Value });
     }
 
     /// <summary>
@@ -299,6 +301,7 @@ public sealed partial class Truth
         Db.Begin(_limits);
         _beyond = null;
         int unjournaledBytes;
+        ReadOnlyMemory<byte> value;
         try
         {
             _context.Begin(
@@ -317,7 +320,14 @@ public sealed partial class Truth
             }
             _context.BeginEvents();
             Db.Reads = _reads.Begin();
-            call.Reducer?.Run(_context, call.Arguments);
+            value = call.Reducer?.Run(_context, call.Arguments);
+            if (value.Length > _options.ReturnValueBytesMax)
+            {
+                throw new ReducerRejectedException(
+                    $"the return value of {call.Reducer!.Name} takes {value.Length} bytes; the limit is "
+                        + $"{_options.ReturnValueBytesMax}"
+                );
+            }
             Db.Reads = null;
             call.Write?.Invoke();
             if (call.Kind == RecordKind.Border && Db.Changes.Count == 0)
@@ -325,7 +335,7 @@ public sealed partial class Truth
                 Db.Commit();
                 return new CallOutcome(RefusalCode.None, "", Transaction);
             }
-            unjournaledBytes = MeasureUnjournaled();
+            unjournaledBytes = MeasureUnjournaled() + value.Length;
             if (NeedsRecord(call))
             {
                 _open.Add(
@@ -386,7 +396,7 @@ public sealed partial class Truth
         {
             _executed?.Invoke(call.Sender, call.Scheduled);
         }
-        return new CallOutcome(RefusalCode.None, "", transaction);
+        return new CallOutcome(RefusalCode.None, "", transaction) { Value = value };
     }
 
     private CallOutcome Refused(RefusalCode code, string text)
@@ -399,19 +409,25 @@ public sealed partial class Truth
 
     private void Answer(ulong session, in Answer answer)
     {
-        const int slots = 4;
+        // An answer without a value has no slot for one.
+        var slots = answer.Value.IsEmpty ? 4 : 5;
         var text = answer.Text.Length > 200 ? answer.Text[..200] : answer.Text;
         var writer = new FlatWriter(_answer);
         var table = writer.BeginTable(slots, true);
         writer.Add(table, slots, 1, answer.Transaction);
         writer.Add(table, slots, 0, answer.Request);
         var textAt = text.Length == 0 ? 0 : writer.AddOffset(table, slots, 3);
+        var valueAt = answer.Value.IsEmpty ? 0 : writer.AddOffset(table, slots, 4);
         writer.Add(table, slots, 2, answer.Code);
         writer.EndTable(table, slots);
         writer.Patch(0, table);
         if (text.Length > 0)
         {
             writer.String(textAt, text);
+        }
+        if (!answer.Value.IsEmpty)
+        {
+            writer.Bytes(valueAt, answer.Value.Span);
         }
         _output.Send(session, Kind.ActionResult, _answer.AsSpan(0, writer.Length));
     }

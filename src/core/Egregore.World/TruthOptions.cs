@@ -16,6 +16,12 @@ public sealed record TruthOptions
     /// <summary>Longest arguments of an action, in bytes. Default 4,096.</summary>
     public int ArgumentBytesMax { get; init; } = 4096;
 
+    /// <summary>
+    /// Longest return value of a reducer, in bytes as encoded. A session holds up to
+    /// <see cref="ResultsPerSessionMax"/> of them. Default 4,096.
+    /// </summary>
+    public int ReturnValueBytesMax { get; init; } = 4096;
+
     /// <summary>Most row changes in one transaction. Default 4,096.</summary>
     public int RowChangesMax { get; init; } = RowChangesDefault;
 
@@ -90,6 +96,7 @@ public sealed record TruthOptions
     public void Validate()
     {
         Check(ArgumentBytesMax, 0, 60 * 1024, nameof(ArgumentBytesMax));
+        Check(ReturnValueBytesMax, 0, 60 * 1024, nameof(ReturnValueBytesMax));
         Check(RowChangesMax, 1, 1_000_000, nameof(RowChangesMax));
         Check(RowSizeBytesMax, 16, 40 * 1024, nameof(RowSizeBytesMax));
         Check(StatesAskedMax, 0, 4096, nameof(StatesAskedMax));

@@ -83,7 +83,35 @@ public sealed class WorldBuilder
         where TArgs : class, IFlatTable<TArgs>
     {
         Claim(name, "reducer");
-        return Add(new ReducerDefinition<TArgs>(name, body, validate));
+        return Add(new ReducerDefinition<TArgs>(name, Run, validate));
+
+        byte[]? Run(ReducerContext context, TArgs arguments)
+        {
+            body(context, arguments);
+            return null;
+        }
+    }
+
+    /// <summary>Registers a reducer that returns a value to its caller.</summary>
+    /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48.</param>
+    /// <param name="body">Deterministic. Returns a table whose only field is the value.</param>
+    /// <param name="validate">Returns why a player's arguments are refused, or null.</param>
+    public ReducerDefinition ReducerWithResult<TArgs, TResult>(
+        string name,
+        Func<ReducerContext, TArgs, TResult> body,
+        Func<TArgs, string?>? validate = null
+    )
+        where TArgs : class, IFlatTable<TArgs>
+        where TResult : class, IFlatTable<TResult>
+    {
+        Claim(name, "reducer");
+        return Add(
+            new ReducerDefinition<TArgs>(name, (context, arguments) => body(context, arguments).ToArray(), validate)
+            {
+                Result = TResult.Schema,
+                ResultType = typeof(TResult),
+            }
+        );
     }
 
     /// <summary>Registers a query: it reads rows and gives a value, on whatever machine asks.</summary>

@@ -38,8 +38,8 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     private readonly long _startStamp;
     private readonly IMotion _motion;
     private readonly RelevantRows _rows;
-    private readonly ConcurrentDictionary<uint, TaskCompletionSource> _calls = [];
-    private readonly Queue<(TaskCompletionSource Call, string? Refusal)> _answered = new();
+    private readonly ConcurrentDictionary<uint, TaskCompletionSource<ReadOnlyMemory<byte>>> _calls = [];
+    private readonly Queue<(TaskCompletionSource<ReadOnlyMemory<byte>> Call, ActionResult Result)> _answered = new();
     private readonly byte[] _input;
     private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
@@ -220,15 +220,40 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// <exception cref="InvalidOperationException">
     /// Too many calls wait for an answer. From the task: <see cref="Update"/> was not called for 15 to 20 seconds.
     /// </exception>
-    public Task CallAsync(ReducerCall call)
+    public Task CallAsync(ReducerCall call) => Send(call);
+
+    /// <summary>
+    /// Calls a reducer that returns a value. The task completes with the server's value, inside the
+    /// <see cref="Update"/> that receives it.
+    /// </summary>
+    /// <exception cref="ReducerRejectedException">
+    /// From the task: the server rejected the call; the message says why.
+    /// </exception>
+    /// <exception cref="InvalidOperationException">
+    /// Too many calls wait for an answer. From the task: the call ran but its value was lost in a server restart, or
+    /// <see cref="Update"/> was not called for 15 to 20 seconds.
+    /// </exception>
+    public Task<TValue> CallAsync<TValue>(ReducerCall<TValue> call)
+    {
+        // Not an await, which could move the continuations off the program's thread.
+        return Send(call)
+            .ContinueWith(
+                answer => call.Read(answer.GetAwaiter().GetResult()),
+                CancellationToken.None,
+                TaskContinuationOptions.ExecuteSynchronously | TaskContinuationOptions.NotOnCanceled,
+                TaskScheduler.Default
+            );
+    }
+
+    private Task<ReadOnlyMemory<byte>> Send(ReducerCall call)
     {
         if (Refusal is { } refusal)
-            return Task.FromException(new ReducerRejectedException(refusal));
+            return Task.FromException<ReadOnlyMemory<byte>>(new ReducerRejectedException(refusal));
         var request = ClientCore.Act(call, (long)NowMs);
         if (request == 0)
             throw new InvalidOperationException("Too many calls wait for the server's answer.");
         // No continuations elsewhere: the program has one thread.
-        var answer = new TaskCompletionSource();
+        var answer = new TaskCompletionSource<ReadOnlyMemory<byte>>();
         _calls[request] = answer;
         _host.Flush();
         return answer.Task;
@@ -311,17 +336,19 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         if (Refusal is { } refusal)
         {
             foreach (var call in _calls.Values)
-                _answered.Enqueue((call, refusal));
+                _answered.Enqueue((call, new ActionResult { Code = RefusalCode.Rejected, Text = refusal }));
             _calls.Clear();
         }
 
         // Last, because what waits for them may call anything here.
         while (_answered.TryDequeue(out var answer))
         {
-            if (answer.Refusal is null)
-                answer.Call.TrySetResult();
+            if (answer.Result.Code == RefusalCode.None)
+                answer.Call.TrySetResult(answer.Result.Value);
+            else if (answer.Result.Code == RefusalCode.ValueLost)
+                answer.Call.TrySetException(new InvalidOperationException(answer.Result.Text));
             else
-                answer.Call.TrySetException(new ReducerRejectedException(answer.Refusal));
+                answer.Call.TrySetException(new ReducerRejectedException(answer.Result.Text));
         }
     }
 
@@ -417,6 +444,6 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     private void Settled(ActionResult result)
     {
         if (_calls.TryRemove(result.Request, out var call))
-            _answered.Enqueue((call, result.Code == RefusalCode.None ? null : result.Text));
+            _answered.Enqueue((call, result));
     }
 }

@@ -37,7 +37,20 @@ public sealed class EgregoreWorlds
     /// <exception cref="InvalidOperationException">
     /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it.
     /// </exception>
-    public async Task CallAsync(ReducerCall call, string? room = null)
+    public Task CallAsync(ReducerCall call, string? room = null) => RunAsync(call, room);
+
+    /// <summary>Runs a reducer as the server, and returns its value when the transaction is durable.</summary>
+    /// <param name="call">As in <c>MyGame.Calls.Draw()</c>.</param>
+    /// <param name="room">The name or code of a room; null for the main world.</param>
+    /// <exception cref="ReducerRejectedException">The reducer rejected the call, and nothing changed.</exception>
+    /// <exception cref="RoomNotFoundException">There is no such room, and none can be created by that name.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it.
+    /// </exception>
+    public async Task<TValue> CallAsync<TValue>(ReducerCall<TValue> call, string? room = null) =>
+        call.Read(await RunAsync(call, room));
+
+    private async Task<ReadOnlyMemory<byte>> RunAsync(ReducerCall call, string? room)
     {
         var done = new TaskCompletionSource<CallOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
         Find(room, writes: true).Call(call, done.SetResult);
@@ -46,6 +59,7 @@ public sealed class EgregoreWorlds
             throw new ReducerRejectedException(outcome.Text);
         if (outcome.Code != RefusalCode.None)
             throw new InvalidOperationException($"The call of {call.Reducer} failed ({outcome.Code}): {outcome.Text}");
+        return outcome.Value;
     }
 
     /// <summary>Returns all rows of a table, private ones too, in the order of their keys.</summary>

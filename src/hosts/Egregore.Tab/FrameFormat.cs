@@ -14,7 +14,7 @@ internal enum RecordType : byte
     /// <summary>The same for a deleted row.</summary>
     RowGone,
 
-    /// <summary>A <see cref="ResultHead"/> and the reason for a refusal.</summary>
+    /// <summary>A <see cref="ResultHead"/>, then the return value or the reason for a refusal.</summary>
     Result,
 
     /// <summary>A <see cref="StatusHead"/> and the reason why there is no session.</summary>

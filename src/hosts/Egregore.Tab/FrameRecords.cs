@@ -35,6 +35,15 @@ internal sealed class FrameRecords
     public void Add<THead>(RecordType type, THead head, string text)
         where THead : unmanaged => MemoryMarshal.Write(AddText(type, text, Unsafe.SizeOf<THead>()), head);
 
+    /// <summary>Appends a record whose body is a struct and bytes.</summary>
+    public void Add<THead>(RecordType type, THead head, ReadOnlySpan<byte> bytes)
+        where THead : unmanaged
+    {
+        var body = Add(type, 0, Unsafe.SizeOf<THead>() + bytes.Length);
+        MemoryMarshal.Write(body, head);
+        bytes.CopyTo(body[Unsafe.SizeOf<THead>()..]);
+    }
+
     /// <summary>Appends a record whose body ends with a text, and returns the body.</summary>
     public Span<byte> AddText(RecordType type, string text, int headBytes = 0)
     {

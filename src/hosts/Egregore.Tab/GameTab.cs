@@ -233,8 +233,14 @@ internal sealed class GameTab
         _records.Add(RecordType.Clock, head, "");
     }
 
-    private void OnSettled(ActionResult result) =>
-        _records.Add(RecordType.Result, new ResultHead { Request = result.Request, Code = result.Code }, result.Text);
+    private void OnSettled(ActionResult result)
+    {
+        var head = new ResultHead { Request = result.Request, Code = result.Code };
+        if (result.Code == RefusalCode.None)
+            _records.Add(RecordType.Result, head, result.Value.Span);
+        else
+            _records.Add(RecordType.Result, head, result.Text);
+    }
 
     private void OnShared(string key)
     {

@@ -108,7 +108,8 @@ public sealed class GoneAttribute(params int[] fields) : Attribute
 
 /// <summary>
 /// Makes a method of a game or module a reducer: players call it, and the server runs it in one transaction. Its first
-/// parameter is the <see cref="ReducerContext"/>; the others are what the player sends.
+/// parameter is the <see cref="ReducerContext"/>; the others are what the player sends. A return value goes to the
+/// caller alone.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class ReducerAttribute : Attribute

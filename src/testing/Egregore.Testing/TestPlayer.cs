@@ -92,9 +92,21 @@ public sealed partial class TestPlayer
     /// <inheritdoc cref="TestCall.Wait" path="/exception"/>
     public void Call(ReducerCall call) => BeginCall(call).Wait();
 
+    /// <summary>Calls a reducer, advances time until its rows have arrived, and returns its value.</summary>
+    /// <inheritdoc cref="TestCall.Wait" path="/exception"/>
+    public TValue Call<TValue>(ReducerCall<TValue> call) => BeginCall(call).Wait();
+
     /// <summary>Calls a reducer without advancing time, for races and for predicted rows.</summary>
     /// <exception cref="InvalidOperationException">The player has left, or too many calls wait.</exception>
-    public TestCall BeginCall(ReducerCall call)
+    public TestCall BeginCall(ReducerCall call) => Begin(call, new TestCall(_world, call));
+
+    /// <summary>Calls a reducer that returns a value, without advancing time.</summary>
+    /// <exception cref="InvalidOperationException">The player has left, or too many calls wait.</exception>
+    public TestCall<TValue> BeginCall<TValue>(ReducerCall<TValue> call) =>
+        Begin(call, new TestCall<TValue>(_world, call));
+
+    private TCall Begin<TCall>(ReducerCall call, TCall pending)
+        where TCall : TestCall
     {
         if (Client.HasEnded)
             throw new InvalidOperationException($"{Name} has left.");
@@ -102,7 +114,8 @@ public sealed partial class TestPlayer
         if (request == 0)
             throw new InvalidOperationException($"Too many calls of {Name} wait for the server's answer.");
         Client.Flush();
-        return _calls[request] = new TestCall(_world, call);
+        _calls[request] = pending;
+        return pending;
     }
 
     /// <summary>
@@ -244,6 +257,6 @@ public sealed partial class TestPlayer
     private void OnSettled(ActionResult result)
     {
         if (_calls.Remove(result.Request, out var call))
-            call.Settle(result.Code, result.Text);
+            call.Settle(result.Code, result.Text, result.Value);
     }
 }

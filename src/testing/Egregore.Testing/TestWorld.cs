@@ -138,6 +138,18 @@ public class TestWorld
         pending.Wait();
     }
 
+    /// <summary>Runs a reducer as the server, advances time until it is durable, and returns its value.</summary>
+    /// <param name="call">As in <c>MyGame.Calls.Draw()</c>.</param>
+    /// <param name="room">Null for the main world.</param>
+    /// <exception cref="ReducerRejectedException">The reducer rejected the call.</exception>
+    /// <exception cref="InvalidOperationException">The reducer threw, or the server could not run it.</exception>
+    public TValue Call<TValue>(ReducerCall<TValue> call, string? room = null)
+    {
+        var pending = new TestCall<TValue>(this, call);
+        World(room).Call(call, outcome => pending.Settle(outcome.Code, outcome.Text, outcome.Value));
+        return pending.Wait();
+    }
+
     /// <summary>
     /// Kills the server, waits, and starts it again from its journals. Players reconnect by themselves.
     /// </summary>

@@ -18,7 +18,8 @@ export interface GameDescription {
   flat: boolean;
   motion: MotionDescription;
   tables: TableDescription[];
-  reducers: { name: string; arguments: Field[] }[];
+  /** A reducer's return value is the one field of `result`; a void reducer has none. */
+  reducers: { name: string; arguments: Field[]; result?: Field[] }[];
   /** What a query gives is the one field of `result`. */
   queries: { name: string; arguments: Field[]; result: Field[] }[];
   events: { name: string; fields: Field[] }[];

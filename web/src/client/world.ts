@@ -60,7 +60,7 @@ export interface Told {
 }
 
 /** What a page calls for a reducer. */
-export type Reducer = (...args: unknown[]) => Promise<void>;
+export type Reducer = (...args: unknown[]) => Promise<unknown>;
 
 /** What a page calls for a query. */
 export type Query = (...args: unknown[]) => unknown;
@@ -144,7 +144,7 @@ export class World {
   readonly #live: readonly Table[];
   readonly #smoothers: readonly (Smoother | undefined)[];
   readonly #events: readonly GameEvent[];
-  readonly #calls = new Map<number, { resolve: () => void; reject: (reason: Error) => void }>();
+  readonly #calls = new Map<number, { resolve: (value: Uint8Array) => void; reject: (reason: Error) => void }>();
   readonly #writeInput: (input: Record<string, unknown>) => Uint8Array;
   readonly #loop: Loop;
   readonly #listeners: Listeners = {
@@ -198,7 +198,7 @@ export class World {
     this.events = Object.fromEntries(game.events.map(({ name }, i) => [camelCase(`on_${name}`), this.#events[i]!.on]));
     this.tables = Object.fromEntries(game.tables.map((table, i) => [camelCase(table.name), this.#live[i]!]));
     this.reducers = Object.fromEntries(
-      game.reducers.map((reducer) => [camelCase(reducer.name), this.#reducer(reducer.name, reducer.arguments)]),
+      game.reducers.map((reducer) => [camelCase(reducer.name), this.#reducer(reducer)]),
     );
     this.queries = Object.fromEntries(game.queries.map((query) => [camelCase(query.name), this.#query(query)]));
     for (const members of [this.tables, this.reducers, this.queries, this.events])
@@ -422,16 +422,17 @@ export class World {
     this.#end('left', 'You have left');
   }
 
-  #reducer(name: string, fields: GameDescription['reducers'][number]['arguments']): Reducer {
+  #reducer({ name, arguments: fields, result }: GameDescription['reducers'][number]): Reducer {
     const format = new RowFormat(fields);
+    const answer = result && new RowFormat(result);
     return (...args) =>
-      new Promise<void>((resolve, reject) => {
+      new Promise<unknown>((resolve, reject) => {
         if (args.length !== format.names.length)
           throw new TypeError(`${camelCase(name)} takes ${format.names.join(', ') || 'nothing'}.`);
         if (this.#change.code) throw new EgregoreError(this.#change.code, this.#change.text);
         const request = this.#tab.act(name, format.write(args));
         if (request === 0) throw new EgregoreError('too-many-calls', 'Too much waits for the server already.');
-        this.#calls.set(request, { resolve, reject });
+        this.#calls.set(request, { resolve: (value) => resolve(answer?.read(value)[answer.names[0]!]), reject });
       }).catch((error: Error) => {
         // The other errors come from writing the arguments, and keep their type.
         throw error instanceof EgregoreError ? error : Object.assign(error, { code: 'bad-arguments' });
@@ -489,7 +490,7 @@ export class World {
       } else if (type === RecordType.RowTime) this.#rowTimeMs = format.readRowTimeHead(view).atMs;
       else if (type === RecordType.Clock) this.#clock = format.readClockHead(view);
       else if (type === RecordType.Event) told.push(() => this.#events[source]!.raise(body));
-      else if (type === RecordType.Result) told.push(() => this.#settle(view, text(body, format.RESULT_HEAD_BYTES)));
+      else if (type === RecordType.Result) told.push(() => this.#settle(view, body.slice(format.RESULT_HEAD_BYTES)));
       else if (type === RecordType.Status)
         told.push(() => this.#readStatus(view, text(body, format.STATUS_HEAD_BYTES)));
       else if (type === RecordType.Person) this.#introduce(view, text(body, format.PERSON_HEAD_BYTES));
@@ -526,12 +527,13 @@ export class World {
     this.#tell('say', { id, name: this.nameOf(id), text });
   }
 
-  #settle(view: DataView, reason: string): void {
+  /** `rest` is the return value, or the reason for a refusal. */
+  #settle(view: DataView, rest: Uint8Array): void {
     const { request, code } = format.readResultHead(view);
     const waiting = this.#calls.get(request);
     this.#calls.delete(request);
-    if (code === 0) waiting?.resolve();
-    else waiting?.reject(new EgregoreError(callCode(code), reason || `The server refused it (${code}).`));
+    if (code === 0) waiting?.resolve(rest);
+    else waiting?.reject(new EgregoreError(callCode(code), text(rest, 0) || `The server refused it (${code}).`));
   }
 
   #readStatus(view: DataView, reason: string): void {

@@ -38,6 +38,7 @@ export function sessionCode(code: number): ErrorCode {
 /** The page's code for the `RefusalCode` of a reducer call. */
 export function callCode(code: number): ErrorCode {
   if (code === RefusalCode.Unauthenticated || code === RefusalCode.Replayed) return 'outcome-unknown';
+  if (code === RefusalCode.ValueLost) return 'value-lost';
   return code === RefusalCode.Overloaded ? 'rate-limited' : sessionCode(code);
 }
 

@@ -95,7 +95,8 @@ export enum RefusalCode {
   Replaced = 16,
   Stopping = 17,
   Removed = 18,
-  Moved = 19
+  Moved = 19,
+  ValueLost = 20
 }
 
 export enum SignalType {
@@ -1759,8 +1760,23 @@ text(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+value(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+valueLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+valueArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
 static startActionResult(builder:flatbuffers.Builder) {
-  builder.startObject(4);
+  builder.startObject(5);
 }
 
 static addRequest(builder:flatbuffers.Builder, request:number) {
@@ -1779,17 +1795,34 @@ static addText(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset) {
   builder.addFieldOffset(3, textOffset, 0);
 }
 
+static addValue(builder:flatbuffers.Builder, valueOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, valueOffset, 0);
+}
+
+static createValueVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startValueVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
 static endActionResult(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createActionResult(builder:flatbuffers.Builder, request:number, transaction:bigint, code:RefusalCode, textOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createActionResult(builder:flatbuffers.Builder, request:number, transaction:bigint, code:RefusalCode, textOffset:flatbuffers.Offset, valueOffset:flatbuffers.Offset):flatbuffers.Offset {
   ActionResult.startActionResult(builder);
   ActionResult.addRequest(builder, request);
   ActionResult.addTransaction(builder, transaction);
   ActionResult.addCode(builder, code);
   ActionResult.addText(builder, textOffset);
+  ActionResult.addValue(builder, valueOffset);
   return ActionResult.endActionResult(builder);
 }
 }

@@ -86,7 +86,8 @@ public sealed class ClientCache
 
     /// <summary>
     /// Tells how each action ended: its request number, its transaction (0: refused), code and reason. An action that
-    /// succeeded is told once its rows are in the tables.
+    /// succeeded is told once its rows are in the tables, with its return value or else with
+    /// <see cref="RefusalCode.ValueLost"/>.
     /// </summary>
     public Action<ActionResult>? Settled { get; set; }
 
@@ -427,7 +428,17 @@ public sealed class ClientCache
         {
             return RefusalCode.None;
         }
-        if (result!.Transaction > (_resync ? 0 : Transaction))
+        if (result!.Code == RefusalCode.None && result.Value.IsEmpty && _pending[at].Reducer.Result is not null)
+        {
+            result = result with
+            {
+                Code = RefusalCode.ValueLost,
+                Text =
+                    $"The call of {_pending[at].Reducer.Name} ran, but its return value was lost in a server restart "
+                    + "or a zone handoff.",
+            };
+        }
+        if (result.Transaction > (_resync ? 0 : Transaction))
         {
             // Confirmed, but its rows come with a later Delta: the prediction stands in for them until then.
             _pending[at].Transaction = result.Transaction;

@@ -48,11 +48,14 @@ public sealed class SchemaDigest
         var reducers = world
             .Reducers.Where(reducer => reducer is { IsInternal: false, Arguments: not null })
             .Select(reducer => ($"reducer {reducer.Name}", reducer.Arguments!));
+        var results = world
+            .Reducers.Where(reducer => reducer is { IsInternal: false, Result: not null })
+            .Select(reducer => ($"return value of {reducer.Name}", reducer.Result!));
         var tables = world
             .Tables.Where(table => !table.IsHidden)
             .Select(table => ($"table {table.Name}", table.Schema));
         var events = world.Events.Select(declared => ($"event {declared.Name}", declared.Schema));
-        foreach (var (name, schema) in reducers.Concat(tables).Concat(events))
+        foreach (var (name, schema) in reducers.Concat(results).Concat(tables).Concat(events))
         {
             var root = TypeLayout.Of(schema);
             foreach (var type in root.Types.Values.Where(type => type.Name != root.Name).Prepend(root))

@@ -97,7 +97,10 @@ internal sealed record GameDescription(
     private static CallDescription DescribeReducer(ReducerDefinition reducer)
     {
         var arguments = reducer.GetType().GenericTypeArguments[0];
-        return new CallDescription(reducer.Name, Fields(reducer.Arguments!, arguments));
+        return new CallDescription(reducer.Name, Fields(reducer.Arguments!, arguments))
+        {
+            Result = reducer.Result is { } result ? Fields(result, reducer.ResultType!) : null,
+        };
     }
 
     private static QueryDescription DescribeQuery(QueryDefinition query)
@@ -277,7 +280,11 @@ internal sealed record TableDescription(
 internal sealed record EventDescription(string Name, ImmutableArray<FieldDescription> Fields);
 
 /// <summary>A reducer that players call.</summary>
-internal sealed record CallDescription(string Name, ImmutableArray<FieldDescription> Arguments);
+internal sealed record CallDescription(string Name, ImmutableArray<FieldDescription> Arguments)
+{
+    /// <summary>The return value: a table with one field. Null for a void reducer.</summary>
+    public ImmutableArray<FieldDescription>? Result { get; init; }
+}
 
 /// <summary>A query, and its answer: a table with one field.</summary>
 internal sealed record QueryDescription(

@@ -109,16 +109,22 @@ public static class PageTypes
         return $"readonly {CamelCase(table.Name)}: Table<Game.{name}, {types.Given(keyType, isKey: true)}>;";
     }
 
-    private static string DeclareCall(ReducerDefinition reducer, GameTypes types) =>
-        $"{CamelCase(reducer.Name)}("
-        + $"{DeclareArguments(reducer.Arguments!, reducer.GetType().GenericTypeArguments[0], types)}): Promise<void>;";
+    private static string DeclareCall(ReducerDefinition reducer, GameTypes types)
+    {
+        var arguments = DeclareArguments(reducer.Arguments!, reducer.GetType().GenericTypeArguments[0], types);
+        var result = reducer.Result is { } schema ? DeclareResult(schema, reducer.ResultType!, types) : "void";
+        return $"{CamelCase(reducer.Name)}({arguments}): Promise<{result}>;";
+    }
 
     private static string DeclareQuery(QueryDefinition query, GameTypes types)
     {
         var own = query.GetType().GenericTypeArguments;
-        var result = GameDescription.PropertiesOf(query.Result, own[1]).Single().Property.PropertyType;
-        return $"{CamelCase(query.Name)}({DeclareArguments(query.Arguments, own[0], types)}): {types.Read(result)};";
+        var arguments = DeclareArguments(query.Arguments, own[0], types);
+        return $"{CamelCase(query.Name)}({arguments}): {DeclareResult(query.Result, own[1], types)};";
     }
+
+    private static string DeclareResult(TableSchema schema, Type result, GameTypes types) =>
+        types.Read(GameDescription.PropertiesOf(schema, result).Single().Property.PropertyType);
 
     private static string DeclareEvent(EventDefinition declared, GameTypes types)
     {

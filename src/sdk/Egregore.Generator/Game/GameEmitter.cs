@@ -30,17 +30,16 @@ internal static class GameEmitter
         foreach (var reducer in game.Reducers.Where(reducer => tables.ContainsKey(reducer.Arguments)))
         {
             EmitCall(code, reducer, tables[reducer.Arguments]);
+            if (reducer.Result is { } result)
+            {
+                EmitResult(code, tables[result], reducer.ResultType);
+            }
         }
         foreach (var query in game.Queries.Where(query => tables.ContainsKey(query.Arguments)))
         {
             EmitArguments(code, tables[query.Arguments], query.Parameters);
             code.Line();
-            EmitArguments(
-                code,
-                tables[query.Result],
-                new ValueList<ParameterModel>([new ParameterModel("value", query.ResultType, HasDefault: false)])
-            );
-            code.Line();
+            EmitResult(code, tables[query.Result], query.ResultType);
         }
         code.Close();
         var records = game.Tables.Select(table => (table.Record, table.CSharp));
@@ -172,9 +171,12 @@ internal static class GameEmitter
                 tables[reducer.Arguments].LiveFields.Select(field => $", args.{field.Property}")
             );
             var checks = reducer.Checks.Length == 0 ? "" : $", static args => {{ {reducer.Checks}return null; }}";
+            var run = $"{reducer.Method}(ctx{arguments})";
+            var (register, body) = reducer.Result is { } result
+                ? ($"ReducerWithResult<Calls.{reducer.Arguments}, Calls.{result}>", $"new Calls.{result}({run})")
+                : ($"Reducer<Calls.{reducer.Arguments}>", run);
             code.Line(
-                $"world.Reducer<Calls.{reducer.Arguments}>({CodeWriter.Quote(reducer.Name)}, "
-                    + $"(ctx, args) => {reducer.Method}(ctx{arguments}){checks})"
+                $"world.{register}({CodeWriter.Quote(reducer.Name)}, (ctx, args) => {body}{checks})"
                     + (reducer.EveryMs > 0 ? $".Every({reducer.EveryMs})" : "")
                     + $"{(reducer.IsPredicted ? ".Predicted()" : "")}{(reducer.IsInternal ? ".Internal()" : "")};"
             );
@@ -198,21 +200,31 @@ internal static class GameEmitter
                 $"{parameter.Type} {parameter.Name}{(parameter.HasDefault ? " = " + Default(fields[i]) : "")}"
         );
         var values = string.Join(", ", reducer.Parameters.Select(parameter => parameter.Name));
+        var (type, returning) = reducer.Result is { } result
+            ? ($"<{reducer.ResultType}>", $".Returning<{result}, {reducer.ResultType}>(static result => result.Value)")
+            : ("", "");
         code.Line($"/// <summary>A call of <c>{reducer.Name}</c>.</summary>");
         code.Line(
-            $"{(reducer.IsPublic ? "public" : "internal")} static {Sdk}ReducerCall {reducer.Method}("
+            $"{(reducer.IsPublic ? "public" : "internal")} static {Sdk}ReducerCall{type} {reducer.Method}("
                 + $"{string.Join(", ", parameters)}) =>"
         );
         code.Line(
             $"    new {Sdk}ReducerCall({CodeWriter.Quote(reducer.Name)}, "
-                + $"global::Egregore.Wire.FlatTable.ToArray(new {reducer.Arguments}({values})));"
+                + $"global::Egregore.Wire.FlatTable.ToArray(new {reducer.Arguments}({values}))){returning};"
         );
         code.Line();
         EmitArguments(code, table, reducer.Parameters);
         code.Line();
     }
 
-    /// <summary>The class that holds a call's arguments, or a query's answer.</summary>
+    private static void EmitResult(CodeWriter code, TableDeclaration table, string type)
+    {
+        var value = new ParameterModel("value", type, HasDefault: false);
+        EmitArguments(code, table, new ValueList<ParameterModel>([value]));
+        code.Line();
+    }
+
+    /// <summary>The class that holds a call's arguments or its return value.</summary>
     private static void EmitArguments(CodeWriter code, TableDeclaration table, ValueList<ParameterModel> parameters)
     {
         var own = string.Join(", ", parameters.Select((parameter, i) => $"{parameter.Type} arg{i}"));

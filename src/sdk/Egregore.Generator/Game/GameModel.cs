@@ -123,6 +123,12 @@ internal sealed record ReducerModel(
 {
     /// <summary>The period of a loop, in milliseconds; 0 for other reducers.</summary>
     public int EveryMs { get; init; }
+
+    /// <summary>The table that holds the return value; null for a void reducer.</summary>
+    public string? Result { get; init; }
+
+    /// <summary>The return type, as code writes it.</summary>
+    public string ResultType { get; init; } = "void";
 }
 
 /// <param name="Method">The game's method.</param>

@@ -21,6 +21,7 @@ internal sealed partial class GameReader
         var problem =
             period is < EveryMsMin or > EveryMsMax ? $"EveryMs is {period}; it must be {EveryMsMin} to {EveryMsMax}"
             : method.Parameters.Length > 1 ? $"a loop has no caller: declare it as {method.Name}(ReducerContext ctx)"
+            : !method.ReturnsVoid ? "a loop has no caller to return a value to: declare it as void"
             : Argument(attribute, "Predicted") is true ? "a loop runs on the server only: remove Predicted"
             : null;
         if (problem is null)

@@ -29,19 +29,13 @@ internal sealed partial class GameReader
         if (
             !TryTake(method.Name, method, "reducer")
             || Describe(method.Name + Arguments, method, method.Parameters, out var members) is not { } schema
-            || !_types.TryTake(method.Name + Result, method, Place.Of(method))
-            || _types.Answer(method, out var answer) is not { } field
+            || !TryAddResult(method, schema)
         )
         {
             return;
         }
-        schema.Line($"table {method.Name}{Result} {{", Place.Of(method));
-        schema.Line("  " + field, Place.Of(method));
-        schema.Line("}", Place.Of(method));
-        schema.Line("", Place.Of(method));
         _schema.Add(schema);
         AddArguments(method, members);
-        AddCallType(method.Name + Result, [answer]);
         _queries.Add(
             new QueryModel(
                 method.Name,
@@ -52,5 +46,23 @@ internal sealed partial class GameReader
                 ParametersOf(method.Parameters)
             )
         );
+    }
+
+    /// <summary>Declares the table that holds a method's return value; false: there is an error.</summary>
+    private bool TryAddResult(IMethodSymbol method, GameSchemaText schema)
+    {
+        if (
+            !_types.TryTake(method.Name + Result, method, Place.Of(method))
+            || _types.Answer(method, out var answer) is not { } field
+        )
+        {
+            return false;
+        }
+        schema.Line($"table {method.Name}{Result} {{", Place.Of(method));
+        schema.Line("  " + field, Place.Of(method));
+        schema.Line("}", Place.Of(method));
+        schema.Line("", Place.Of(method));
+        AddCallType(method.Name + Result, [answer]);
+        return true;
     }
 }

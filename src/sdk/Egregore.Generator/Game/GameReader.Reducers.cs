@@ -10,7 +10,7 @@ internal sealed partial class GameReader
         if (
             method is { IsStatic: true }
             || method is { IsGenericMethod: true }
-            || method is { ReturnsVoid: false }
+            || method is { RefKind: not RefKind.None }
             || method is { IsAsync: true }
             || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
         )
@@ -18,8 +18,8 @@ internal sealed partial class GameReader
             Fail(
                 GameErrorKind.Reducer,
                 method,
-                $"declare the reducer as 'void {method.Name}(ReducerContext ctx, ...)', not static, generic or async, "
-                    + "and without ref and out"
+                $"declare the reducer as 'void {method.Name}(ReducerContext ctx, ...)' or with a return type, not "
+                    + "static, generic or async, and without ref and out"
             );
             return;
         }
@@ -36,6 +36,7 @@ internal sealed partial class GameReader
         if (
             !TryTake(method.Name, method, "reducer")
             || Describe(method.Name + Arguments, method, parameters, out var members) is not { } schema
+            || (!method.ReturnsVoid && !TryAddResult(method, schema))
         )
         {
             return;
@@ -49,12 +50,14 @@ internal sealed partial class GameReader
                 method.Name + Arguments,
                 Argument(attribute, "Predicted") is true,
                 Argument(attribute, "Internal") is true,
-                parameters.All(parameter => IsPublic(parameter.Type)),
+                parameters.All(parameter => IsPublic(parameter.Type)) && IsPublic(method.ReturnType),
                 ParametersOf(parameters),
                 ArgumentChecks.Of(parameters)
             )
             {
                 EveryMs = PeriodOf(method, attribute),
+                Result = method.ReturnsVoid ? null : method.Name + Result,
+                ResultType = GameTypes.CSharp(method.ReturnType),
             }
         );
     }

@@ -25,7 +25,7 @@ public interface IWorldHost
     /// <summary>
     /// Runs a reducer as the server, so <c>ctx.Sender</c> is no player. Its rows are visible at once, and durable soon.
     /// </summary>
-    /// <returns>The transaction, or why the call was refused.</returns>
+    /// <returns>The transaction and the return value, or why the call was refused.</returns>
     CallOutcome Call(ReducerCall call);
 
     /// <summary>Sends a message to this module on a player's client, reliably and in order.</summary>

@@ -51,7 +51,7 @@ const own = new OwnKernels();
 let kept: Promise<void> | undefined;
 let content: Module;
 /** Puts a thing into the world, in games that have a reducer for it (docs/guides/content.md). */
-let putThing: ((creation: Uint8Array) => Promise<void>) | undefined;
+let putThing: ((creation: Uint8Array) => Promise<unknown>) | undefined;
 
 void begin();
 

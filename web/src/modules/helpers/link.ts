@@ -51,6 +51,7 @@ const REFUSALS: Record<RefusalCode, string> = {
   [RefusalCode.Stopping]: 'server stops',
   [RefusalCode.Removed]: 'removed for breaking the rules',
   [RefusalCode.Moved]: 'goes on elsewhere',
+  [RefusalCode.ValueLost]: 'has lost a return value',
 };
 
 /** What the link needs of a WebSocket. */
