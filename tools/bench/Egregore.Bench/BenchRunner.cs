@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Egregore.Bench.Durability;
+using Egregore.Bench.Games;
 using Egregore.Bench.Nodes;
 using Egregore.Bench.WebRtc;
 using Egregore.Bench.Work;
@@ -38,6 +39,7 @@ public sealed class BenchRunner
             new ClusterArea(),
             new ContentArea(),
             new CrdtArea(),
+            new GamesArea(),
             new ImmunityArea(),
             new KernelsArea(),
             new MeshArea(),

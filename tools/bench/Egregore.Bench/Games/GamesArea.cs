@@ -1,0 +1,29 @@
+using System.Runtime.CompilerServices;
+
+namespace Egregore.Bench.Games;
+
+/// <summary>What the features of complete games cost. Each part is a class with a method <c>RunAsync</c>.</summary>
+public sealed class GamesArea : IBenchArea
+{
+    private static readonly Func<BenchContext, Task<Measure[]>>[] Parts = [HiddenCost.RunAsync];
+
+    /// <inheritdoc/>
+    public string Name => "games";
+
+    /// <inheritdoc/>
+    public AreaHelp Help => new("hidden rows, matchmaking, leaderboards and step budgets", "nothing", Seconds: 60);
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<Measure> RunAsync(
+        BenchContext context,
+        [EnumeratorCancellation] CancellationToken cancellation
+    )
+    {
+        foreach (var part in Parts)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            foreach (var measure in await part(context).ConfigureAwait(false))
+                yield return measure;
+        }
+    }
+}
