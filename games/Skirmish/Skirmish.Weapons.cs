@@ -18,6 +18,10 @@ public sealed partial class Skirmish
     [Table(Durable = false)]
     public partial record Rocket([Key(Auto = true)] int Id, int Seat, Vec From, Vec Velocity, long FiredAtMs);
 
+    /// <summary>The health with which a seat's fighter respawns, because its player left wounded.</summary>
+    [Table(Durable = false, Private = true)]
+    public partial record Wound([Key] int Seat, int Health);
+
     /// <summary>A rifle shot, up to where it ended.</summary>
     [Event]
     public partial record Shot(int Seat, Vec From, Vec To);
@@ -143,11 +147,12 @@ public sealed partial class Skirmish
             ctx.Push(victim.Player, push.ToPosition());
     }
 
-    /// <summary>A player who disconnects or leaves dies. The last enemy who wounded it gets the kill.</summary>
+    /// <summary>A player who leaves dies, but does not heal. The last enemy who wounded it gets the kill.</summary>
     private void Forfeit(ReducerContext ctx, Fighter? fighter)
     {
         if (!IsPlaying || fighter is not { Health: > 0 })
             return;
+        Wounds.Put(new Wound(fighter.Seat, fighter.Health));
         if (fighter.HitBy is { } by)
             ctx.Emit(new Desertion(by, fighter.Seat));
         Kill(ctx, fighter.HitBy, fighter, default);

@@ -179,6 +179,8 @@ public sealed partial class Skirmish : Game
         Rounds.Put(new Round(0, ctx.WorldTimeMs + RoundMs));
         foreach (var pickup in _pickups)
             Pickups.Put(pickup);
+        foreach (var wound in Wounds.Rows)
+            Wounds.Delete(wound.Seat);
         var players = Members.Rows.ToDictionary(member => member.Seat, member => member.Player);
         foreach (var seat in Enumerable.Range(0, PlayersMax))
             Seat(ctx, seat, players.GetValueOrDefault(seat));
@@ -205,7 +207,7 @@ public sealed partial class Skirmish : Game
             if (!fighter.Player.IsNone && ctx.PositionOf(fighter.Player) is null)
                 Forfeit(ctx, fighter);
             else if (fighter.Health == 0 && ctx.WorldTimeMs >= fighter.RespawnAtMs)
-                Spawn(ctx, fighter);
+                Respawn(ctx, fighter);
             else if (fighter.BoostUntilMs != 0 && ctx.WorldTimeMs >= fighter.BoostUntilMs)
                 Boost(ctx, fighter, forMs: 0);
         }
@@ -246,7 +248,13 @@ public sealed partial class Skirmish : Game
             ctx.Change<TopDownState>(fighter.Player, state => state with { StunMs = RespawnMs });
     }
 
-    private void Spawn(ReducerContext ctx, Fighter fighter)
+    private void Respawn(ReducerContext ctx, Fighter fighter)
+    {
+        Spawn(ctx, fighter, Wounds.Find(fighter.Seat)?.Health ?? 100);
+        Wounds.Delete(fighter.Seat);
+    }
+
+    private void Spawn(ReducerContext ctx, Fighter fighter, int health = 100)
     {
         var isMonster = fighter.Team == Team.Monsters;
         var spawns = _spawns[(int)fighter.Team];
@@ -266,9 +274,9 @@ public sealed partial class Skirmish : Game
         Fighters.Put(
             fighter with
             {
-                Health = isMonster ? 60 : 100,
+                Health = isMonster ? 60 : health,
                 Ammo = 1,
-                ShieldUntilMs = isMonster ? 0 : ctx.WorldTimeMs + ShieldMs,
+                ShieldUntilMs = isMonster || health < 100 ? 0 : ctx.WorldTimeMs + ShieldMs,
                 BoostUntilMs = 0,
                 HitBy = null,
             }

@@ -121,7 +121,7 @@ public sealed class SkirmishTests
     }
 
     [Fact]
-    public void A_wounded_player_who_rejoins_at_once_gives_its_attacker_the_kill_and_waits_to_respawn()
+    public void A_wounded_player_who_rejoins_at_once_gives_its_attacker_the_kill_waits_and_is_not_healed()
     {
         Duel("b...r");
         _ada.Call(Calls.Shoot(Right));
@@ -131,7 +131,7 @@ public sealed class SkirmishTests
         _world.Advance(seconds: 2);
         Assert.Equal((0, 1, 1), (Of(again).Health, Of(_ada).Kills, _world.Rows<Round>()[0].Blue));
         _world.Advance(seconds: 1);
-        Assert.Equal(100, Of(again).Health);
+        Assert.Equal((80, 0), (Of(again).Health, Of(again).ShieldUntilMs));
     }
 
     [Fact]
