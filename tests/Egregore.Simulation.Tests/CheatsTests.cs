@@ -60,8 +60,8 @@ public sealed class CheatsTests
     public void A_forged_stream_is_drawn_within_a_unit_of_the_truth()
     {
         var report = Run(
-            "--games coins,arena,shooter --authority hybrid --cheaters isolated,decoy,masked-decoy,blinking-decoy,"
-                + "choppy-stream,delayed-stream,skewed-stream,fake-lag",
+            "--games coins,arena,shooter,prize --authority hybrid --cheaters isolated,decoy,masked-decoy,"
+                + "blinking-decoy,sparse-stream,choppy-stream,delayed-stream,skewed-stream,fake-lag",
             seeds: 4
         );
         Check(report, report.DecoyUnitsP99 <= 1);

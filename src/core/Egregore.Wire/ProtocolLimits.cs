@@ -51,6 +51,9 @@ public static class ProtocolLimits
     /// <summary>The value of <see cref="MotionReceipt.LateMs"/> if the viewer has refused a state.</summary>
     public const short RefusedReceipt = short.MaxValue;
 
+    /// <summary>The value of <see cref="MotionReceipt.LateMs"/> if a near player's stream had a long gap.</summary>
+    public const short GapReceipt = short.MaxValue - 1;
+
     /// <summary>
     /// Clients make up for at most this delay of another player's states, in milliseconds. A player whose states take
     /// longer is drawn in the past.

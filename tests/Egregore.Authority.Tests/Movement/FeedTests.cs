@@ -118,6 +118,30 @@ public sealed class FeedTests
         Assert.InRange(_ada.Draws(_mallory)!.Value.DistanceTo(_mallory.Position), 0, 1);
     }
 
+    [Theory]
+    [InlineData(450)]
+    [InlineData(800)]
+    [InlineData(1_400)]
+    public void A_stream_with_gaps_is_replaced_by_a_feed_within_three_seconds(int intervalMs)
+    {
+        var shownMs = _world.NowMs;
+        _mallory.Client.Filter = (to, message, send) =>
+        {
+            EnvelopeCodec.TryRead(message, out var envelope);
+            if (!to.IsNone && envelope.Header.Kind == Kind.Motion)
+            {
+                if (_world.NowMs - shownMs < intervalMs)
+                    return;
+                shownMs = _world.NowMs;
+            }
+
+            send(message);
+        };
+        _mallory.Move(Right);
+        _world.Advance(seconds: 3);
+        Assert.Equal(NeighbourPath.Truth, _ada.ClientCore.FindNeighbour(_mallory.Id)!.Path);
+    }
+
     private void StartFeed(double seconds = 1)
     {
         var server = _world.World(null);

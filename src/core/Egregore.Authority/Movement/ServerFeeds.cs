@@ -257,6 +257,11 @@ internal sealed class ServerFeeds(
             return wasCorrected ? Finding.Mispredicted : Finding.Lie;
         }
 
+        // An honest client sends every state to its nearest neighbours, and fewer to the others.
+        var isOwedAll = interest.IsInFocus(target.Handle, viewer.Handle);
+        if (receipt.LateMs == ProtocolLimits.GapReceipt)
+            return isOwedAll ? Finding.Wrong : Finding.None;
+
         // The triangle inequality. A slower mesh is worse than the server's feed. A faster one shows ticks that the
         // server has not computed when a call about them arrives: the player's delay to the server is faked.
         var excessMs = isDirect ? Math.Abs(receipt.LateMs - motion.Delay.Ms) - viewer.Motion!.Delay.Ms : 0;
@@ -271,8 +276,8 @@ internal sealed class ServerFeeds(
         if (receipt.AgeTicks <= _clock.TickAt(motion.Delay.Ms + options.InputWindowMs) + GatheredTicks)
             return isDirect && nowMs - _clock.TimeOf(tick) < ConfirmedMs ? Finding.Confirmed : Finding.None;
 
-        // An old position is a decoy, too. An honest client sends every state to its nearest neighbours.
-        if (!interest.IsInFocus(target.Handle, viewer.Handle))
+        // An old position is a decoy, too.
+        if (!isOwedAll)
             return Finding.None;
         return isDirect ? Finding.Late : Finding.Unlinked;
     }
@@ -372,7 +377,7 @@ internal sealed class ServerFeeds(
         /// <summary>A state was a misprediction, which the server has corrected.</summary>
         Mispredicted,
 
-        /// <summary>A state was much too early or late.</summary>
+        /// <summary>A state was much too early or late, or the stream had a long gap.</summary>
         Wrong,
 
         /// <summary>A state is not the one that the player has predicted.</summary>

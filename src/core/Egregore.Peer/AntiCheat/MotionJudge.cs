@@ -59,6 +59,7 @@ internal sealed class MotionJudge(ClientCore client)
             client.Server is { IsLive: true, RttMs: >= 0 and var rttMs }
             && Math.Max(-lateMs - AheadMsMax, lateMs - BehindMsMax) > rttMs;
         neighbour.Claim.AddDelay(lateMs);
+        client.Receipts.NoteGap(neighbour, nowMs);
         neighbour.LeastLateMs = client.Server.IsLive ? Math.Min(lateMs, neighbour.LeastLateMs + 1) : 0;
         for (var waited = count; waited-- > 0; states = states[size..])
         {

@@ -31,6 +31,18 @@ internal sealed class ReceiptSampler(ClientCore client)
     /// <summary>Takes an extra sample of the direct neighbours, as soon as the rate allows.</summary>
     public void SendSoon() => _isUrgent = true;
 
+    /// <summary>
+    /// Marks a near neighbour who is silent now. Call it before each of its states too, so that every gap is reported
+    /// and not only those that a sample happens to meet.
+    /// </summary>
+    public void NoteGap(Neighbour neighbour, long nowMs) =>
+        neighbour.Claim.HadGap |=
+            client.Rules.RewindMs == 0
+            && IsSilent(neighbour, nowMs)
+            && neighbour.LastAcceptedTick is not null
+            && client.Player.Position.DistanceTo(client.Rules.Position(neighbour.LastAccepted))
+                <= ProtocolLimits.NearUnits;
+
     public void Sample(long nowMs)
     {
         if (nowMs < _sampleAtMs)
@@ -72,16 +84,17 @@ internal sealed class ReceiptSampler(ClientCore client)
         (_tick, _salt, _count) = ((uint)client.Player.Tick, (uint)client.Modules.Random.Next(int.MaxValue), 0);
         foreach (var neighbour in client.Nearby.All)
         {
-            var silentMs = nowMs - neighbour.HeardItselfMs;
             // A fight cannot wait until the neighbour counts as missing.
-            neighbour.Claim.WasRefused |=
-                client.Rules.RewindMs > 0
-                && silentMs > SilentMsMax + (client.Mesh.Options.MotionTogether * 1_000 / client.Rules.TickRateHz)
-                && silentMs < NeighbourTable.PeersYieldMs;
-            if (neighbour.Claim is { DirectCount: > 0 } or { WasRefused: true })
+            neighbour.Claim.WasRefused |= client.Rules.RewindMs > 0 && IsSilent(neighbour, nowMs);
+            NoteGap(neighbour, nowMs);
+            if (neighbour.Claim is { DirectCount: > 0 } or { WasRefused: true } or { HadGap: true })
                 Add(neighbour);
         }
     }
+
+    private bool IsSilent(Neighbour neighbour, long nowMs) =>
+        nowMs - neighbour.HeardItselfMs is < NeighbourTable.PeersYieldMs and var silentMs
+        && silentMs > SilentMsMax + (client.Mesh.Options.MotionTogether * 1_000 / client.Rules.TickRateHz);
 
     private bool Flush()
     {
@@ -105,10 +118,11 @@ internal sealed class ReceiptSampler(ClientCore client)
             return;
         neighbour.Claim = default;
         // A refused state may be the jump back from a decoy, so the server checks the last one that was drawn.
-        if (claim.WasRefused && neighbour.LastAcceptedTick is { } tick)
+        if ((claim.WasRefused || claim.HadGap) && neighbour.LastAcceptedTick is { } tick)
             claim.Set(tick, client.Rules.Position(neighbour.LastAccepted));
         var lateMs =
             claim.WasRefused ? ProtocolLimits.RefusedReceipt
+            : claim.HadGap && neighbour.LastAcceptedTick is not null ? ProtocolLimits.GapReceipt
             : claim.DirectCount == 0 ? ProtocolLimits.RelayedReceipt
             : Small(claim.LateMs);
         var at = claim.Position;
@@ -140,6 +154,9 @@ internal struct MeshClaim
 
     /// <summary>Whether one of its states was not drawn, or has not come.</summary>
     public bool WasRefused;
+
+    /// <summary>Whether it was silent for longer than a lost message explains.</summary>
+    public bool HadGap;
     public uint Tick;
     public Position Position;
 
