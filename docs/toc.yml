@@ -11,6 +11,8 @@
       href: guides/game-loop.md
     - name: Hide information
       href: guides/hidden-information.md
+    - name: Run a room
+      href: guides/rooms.md
     - name: Make an action game
       href: guides/action-games.md
     - name: Write a client

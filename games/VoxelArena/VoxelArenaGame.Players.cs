@@ -30,10 +30,19 @@ public partial class VoxelArenaGame
     }
 
     /// <inheritdoc/>
+    protected override void OnDrop(ReducerContext ctx)
+    {
+        if (Players.Find(ctx.Sender) is { Online: true } player)
+            Players.Put(player with { Online = false });
+    }
+
+    /// <inheritdoc/>
+    protected override void OnReturn(ReducerContext ctx) => OnJoin(ctx);
+
+    /// <inheritdoc/>
     protected override void OnLeave(ReducerContext ctx)
     {
-        if (Players.Find(ctx.Sender) is { } player)
-            Players.Put(player with { Online = false });
+        OnDrop(ctx);
         Paces.Delete(ctx.Sender);
 #pragma warning disable EGGAME105 // A rate limit that has to survive rejections.
         _looksUntil.Remove(ctx.Sender);

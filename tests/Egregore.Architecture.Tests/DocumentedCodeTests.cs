@@ -70,6 +70,7 @@ public sealed partial class DocumentedCodeTests
     [Theory]
     [InlineData("docs/guides/action-games.md")]
     [InlineData("docs/guides/hidden-information.md")]
+    [InlineData("docs/guides/rooms.md")]
     public async Task The_tests_in_a_guide_pass(string page)
     {
         var text = File.ReadAllText(Path.Combine(Repository.Root, page));

@@ -99,7 +99,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void A_new_session_of_a_peer_ends_the_one_before_first()
+    public void A_new_session_of_a_peer_takes_the_place_of_the_one_before()
     {
         var world = LineWorld.Start(game: () => new PresenceGame());
         var watcher = RawClient.Join(world);
@@ -110,16 +110,11 @@ public sealed class SessionTests
         world.AdvanceUntil(() => world.Sessions().ConnectionCount == 1);
         var second = RawClient.Join(world, first.Key);
         Assert.NotEqual(first.Welcome.Session, second.Welcome.Session);
-        watcher.Receive(Kind.Delta, PresenceGame.Says(first.Id, "+-+"));
 
         // The time in which the first might have been resumed passes, and nobody goes.
         world.Advance(seconds: 31);
         Assert.Equal(2, world.Sessions().Count);
-        var other = RawClient.Join(world);
-        watcher.Receive(Kind.Delta, received =>
-            received.As<Delta>().Tables.All(table => table.Upserts.Length == 1)
-            && PresenceGame.Says(other.Id, "+")(received)
-        );
+        Assert.All(world.Rows<Mark>(), mark => Assert.Equal("+", mark.Text));
     }
 
     [Fact]

@@ -126,12 +126,26 @@ public sealed class SkirmishTests
         Duel("b...r");
         _ada.Call(Calls.Shoot(Right));
 
-        var again = _bob.Reload();
+        _bob.Leave();
+        var again = _world.Add("Bob", "", null, _bob.Client.Key).WaitUntilJoined();
 
         _world.Advance(seconds: 2);
         Assert.Equal((0, 1, 1), (Of(again).Health, Of(_ada).Kills, _world.Rows<Round>()[0].Blue));
         _world.Advance(seconds: 1);
         Assert.Equal((80, 0), (Of(again).Health, Of(again).ShieldUntilMs));
+    }
+
+    [Fact]
+    public void A_player_who_reloads_keeps_its_wounds_and_can_be_shot_meanwhile()
+    {
+        Duel("b...r");
+        _bob.Drop();
+        _world.Advance(seconds: 1);
+        _ada.Call(Calls.Shoot(Right));
+
+        var again = _bob.Reload();
+
+        Assert.Equal((80, 0), (Of(again).Health, Of(_ada).Kills));
     }
 
     [Fact]

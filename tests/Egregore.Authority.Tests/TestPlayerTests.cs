@@ -46,13 +46,11 @@ public sealed partial class TestPlayerTests
     }
 
     [Fact]
-    public void A_closed_match_refuses_it_but_a_named_room_does_not()
+    public void A_locked_room_refuses_it()
     {
-        foreach (var room in (string[])["m-1", "red"])
-            _world.Join("Ada", room).Call(Lobby.Calls.Begin());
-        _world.Join("Bob", "red");
-        var refused = Assert.Throws<InvalidOperationException>(() => _world.Join("Bob", "m-1"));
-        Assert.Contains("This match has begun", refused.Message, StringComparison.Ordinal);
+        _world.Join("Ada", "red").Call(Lobby.Calls.Begin());
+        var refused = Assert.Throws<InvalidOperationException>(() => _world.Join("Bob", "red"));
+        Assert.Contains("This room is locked", refused.Message, StringComparison.Ordinal);
     }
 
     public sealed partial class Lobby : Game
@@ -66,7 +64,7 @@ public sealed partial class TestPlayerTests
         private void Sit(ReducerContext ctx, int number) => Seats.Put(new Seat(number, ctx.Sender));
 
         [Reducer]
-        private void Begin(ReducerContext ctx) => ctx.CloseMatch();
+        private void Begin(ReducerContext ctx) => ctx.LockRoom();
 
         [Query]
         private PeerId? OwnerOf(int number) => Seats.Find(number)?.Owner;

@@ -27,17 +27,17 @@ public sealed class ComeAndGoTests(BrowserFixture browser, ServerFixture fixture
     private readonly string _address = fixture.Server.Address;
 
     [Fact]
-    public async Task Whoever_closes_the_tab_is_gone_at_once()
+    public async Task A_player_who_closes_the_tab_is_gone_once_it_has_lingered()
     {
         await using var stays = await browser.OpenAsync(_address, "Stays");
         await using var goes = await browser.OpenAsync(_address, "Goes");
         await stays.UntilAsync("window.egregore.others().some(o => o.name === 'Goes' && o.direct)");
         await goes.Page.CloseAsync(new PageCloseOptions { RunBeforeUnload = true });
-        // A neighbour that fell silent would stay for ten seconds.
+        // It lingers for five seconds. A neighbour that fell silent would stay for ten.
         await stays.Page.WaitForFunctionAsync(
             "() => !window.egregore.others().some(o => o.name === 'Goes')",
             null,
-            new PageWaitForFunctionOptions { Timeout = 4_000 }
+            new PageWaitForFunctionOptions { Timeout = 9_000 }
         );
     }
 

@@ -46,7 +46,7 @@ public sealed class FourInARowTests(BrowserFixture browser) : IClassFixture<Brow
         // Whoever takes the place of one who left begins a new match.
         await DropAsync(bob, 3);
         await SeesAsync(ada, "Your turn: you are red.", discs: 1);
-        await bob.DisposeAsync();
+        await bob.Page.EvaluateAsync("async () => (await (await import('/egregore.js')).join()).leave()");
         await SeesAsync(ada, "Waiting for somebody to play with…", discs: 1);
         Assert.All([ada, bob, eve], player => Assert.Empty(player.Errors));
     }

@@ -61,7 +61,7 @@ public sealed class ClientGoldenTests
         var json = JsonSerializer.Serialize(
             new
             {
-                Game = GameDescription.Of(World, "EveryKind", ["EveryKind.dll"], [], [], "0"),
+                Game = GameDescription.Of(new EveryKindGame(), World, "EveryKind", ["EveryKind.dll"], [], [], "0"),
                 Full = Convert.ToHexStringLower(Full.ToArray()),
                 Plain = Convert.ToHexStringLower(Plain.ToArray()),
             },

@@ -50,7 +50,7 @@ public sealed partial class GameRoomTests
         await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new SeatGame()))
         {
             Assert.NotEqual(room, (await AskAsync(server, AnyMatch)).Room);
-            Assert.Equal(RefusalCode.Rejected, (await RefusedAsync(server, room)).Code);
+            Assert.Equal(RefusalCode.RoomLocked, (await RefusedAsync(server, room)).Code);
             await using var back = await TestClient.JoinAsync(
                 server,
                 ada.Key,
@@ -191,7 +191,7 @@ public sealed partial class GameRoomTests
         protected override void Register(WorldBuilder world)
         {
             world.Table<Mark, uint>("marks", mark => mark.Id);
-            world.Reducer<SetMark>("close", (ctx, _) => ctx.CloseMatch());
+            world.Reducer<SetMark>("close", (ctx, _) => ctx.LockRoom());
             world.Reducer<SetMark>("hang", (_, _) =>
             {
                 Hangs.SetResult();

@@ -50,7 +50,7 @@ public sealed partial class PageTypesTests
         Assert.Contains("roll(): Promise<number>;", types, StringComparison.Ordinal);
         Assert.Contains("pass(): Promise<void>;", types, StringComparison.Ordinal);
 
-        var game = GameDescription.Of(WorldDefinition.Of(new Dice()), "", [], [], [], "");
+        var game = GameDescription.Of(new Dice(), WorldDefinition.Of(new Dice()), "", [], [], [], "");
         Assert.Equal("value", Assert.Single(game.Reducers.Single(call => call.Name == "roll").Result!.Value).Name);
         Assert.Null(game.Reducers.Single(call => call.Name == "pass").Result);
     }
@@ -66,13 +66,41 @@ public sealed partial class PageTypesTests
     }
 
     [Fact]
-    public async Task Right_pages_pass_and_each_wrong_line_is_an_error()
+    public Task Right_pages_pass_and_each_wrong_line_is_an_error() => CheckAsync(new EveryKindGame(), Right, Wrong);
+
+    [Fact]
+    public Task Room_options_and_listings_have_types() =>
+        CheckAsync(
+            new Games.Parlour(),
+            """
+            import { join, listRooms, watchRooms } from '/egregore.js';
+
+            const world = await join({ create: true, options: { handSize: 5, pace: 'Fast' } });
+            watchRooms((rooms) => rooms.map(({ listing, isLocked }) => isLocked || listing.title.length))();
+            console.log((await listRooms())[0]?.listing.handSize.toFixed(), world.spectators[0]?.name);
+            world.lookAt(world.me);
+            """,
+            """
+            import { join, listRooms } from '/egregore.js';
+
+            const [room] = await listRooms();
+            join({ options: { handSize: '5' } });
+            join({ options: { hands: 5 } });
+            join({ options: { pace: 'Medium' } });
+            join({ spectate: 1 });
+            room?.listing.stake;
+            room?.listing.isPlaying.toFixed();
+            """
+        );
+
+    /// <summary>The right page has no errors, and the wrong one has one in each of its lines 4 to 9.</summary>
+    private static async Task CheckAsync(Game game, string right, string wrong)
     {
         using var folder = new TestFolder();
-        await WriteAsync("egregore-types.d.ts", PageTypes.Write(new EveryKindGame()));
+        await WriteAsync("egregore-types.d.ts", PageTypes.Write(game));
         await WriteAsync("relative.js", "import { join } from './egregore.js';\n(await join()).leave();");
-        await WriteAsync("right.js", Right);
-        await WriteAsync("wrong.js", Wrong);
+        await WriteAsync("right.js", right);
+        await WriteAsync("wrong.js", wrong);
         await WriteAsync(
             "jsconfig.json",
             """

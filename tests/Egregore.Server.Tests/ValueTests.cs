@@ -36,7 +36,7 @@ public sealed class ValueTests
         var echoes = await EchoAsync(
             new
             {
-                Game = GameDescription.Of(db.Definition, "Values", [], [], [], "0"),
+                Game = GameDescription.Of(new ValuesGame(), db.Definition, "Values", [], [], [], "0"),
                 Rows = new
                 {
                     Wholes = Bytes(db.Table<Whole, long>()),

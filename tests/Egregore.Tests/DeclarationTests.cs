@@ -97,7 +97,11 @@ public sealed class DeclarationTests
                 "kept_places hidden",
                 "kept_names",
                 "kept_match hidden",
+                "kept_room hidden",
+                "kept_mutes hidden",
                 "kept_bans hidden",
+                "kept_drops hidden",
+                "kept_spectators hidden",
             ],
             world.Tables.Select(table => table.Name + (table.IsHidden ? " hidden" : ""))
         );

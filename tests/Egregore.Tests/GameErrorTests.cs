@@ -125,6 +125,20 @@ public sealed class GameErrorTests
     public void A_method_is_no_reducer(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
+    [InlineData("a record of options", "void |OnCreate(ReducerContext ctx, int size, int rounds) { }")]
+    [InlineData(
+        "'partial record Rules(",
+        "record Rules(int Size); void |OnCreate(ReducerContext ctx, Rules rules) { }"
+    )]
+    [InlineData("'Lobby? Describe()'", "[RoomListing] void |Describe() { }")]
+    [InlineData(
+        "already describes",
+        "partial record A(int X); [RoomListing] A? B() => null; [RoomListing] A? |C() => null;"
+    )]
+    public void A_method_cannot_create_or_describe_a_room(string says, string code) =>
+        Check("EGGAME040", says, InGame(code));
+
+    [Theory]
     [InlineData("EGGAME014", "EveryMs is 9;", "[Reducer(EveryMs = 9)] void |Tick(ReducerContext ctx) { }")]
     [InlineData("EGGAME014", "10 to 86400000", "[Reducer(EveryMs = 86_400_001)] void |Tick(ReducerContext ctx) { }")]
     [InlineData("EGGAME014", "no caller", "[Reducer(EveryMs = 10)] void |Tick(ReducerContext ctx, int x) { }")]

@@ -343,7 +343,7 @@ public sealed class TruthTests
     }
 
     [Fact]
-    public void A_new_session_of_a_peer_connects_after_the_one_before_has_disconnected()
+    public void A_new_session_of_a_peer_takes_the_place_of_the_one_before()
     {
         var world = new World();
         var first = world.Open(1);

@@ -9,6 +9,8 @@ export type ErrorCode =
   | 'origin-refused'
   | 'server-full'
   | 'room-full'
+  | 'room-locked'
+  | 'room-closed'
   | 'room-not-found'
   | 'bad-room-name'
   | 'room-unavailable'
@@ -52,6 +54,12 @@ export interface JoinOptions extends LoadOptions {
   room?: string;
   /** Creates a private room; `world.room` is the code to give to friends. */
   private?: boolean;
+  /** Creates a public room, which appears in the room list; `world.room` is its name. */
+  create?: boolean;
+  /** The options for the game's `OnCreate`. Omitted fields get their defaults. They are ignored if the room exists. */
+  options?: RoomOptions;
+  /** Joins as a spectator, without a seat or a position. The game must set `SpectatorsMax`. */
+  spectate?: boolean;
   /** Uses matchmaking: joins a room in which other players wait. */
   match?: boolean;
   /**
@@ -78,6 +86,34 @@ export function join(options?: JoinOptions): Promise<World>;
  */
 export function find(player: string): Promise<{ room: string | null } | null>;
 
+/** Fetches the public rooms in which somebody plays, those with a free seat first. It does not load the game. */
+export function listRooms(options?: LoadOptions): Promise<ListedRoom[]>;
+
+/**
+ * Calls back with the room list now, and about a second after each change. After a failure it calls `onError`, and
+ * tries again. Returns a function that stops it.
+ */
+export function watchRooms(
+  listener: (rooms: ListedRoom[]) => void,
+  options?: LoadOptions & { onError?: (error: EgregoreError) => void },
+): () => void;
+
+/** A room in the room list. `listing` has what the game's `[RoomListing]` method returns. */
+export interface ListedRoom {
+  /** The name for `join({ room })`. */
+  readonly room: string;
+  /** The taken seats, including those of dropped players. */
+  readonly players: number;
+  readonly playersMax: number;
+  readonly spectators: number;
+  readonly spectatorsMax: number;
+  /** Whether it refuses new players. */
+  readonly isLocked: boolean;
+}
+
+/** The fields of the record that the game's `OnCreate` takes. */
+export interface RoomOptions {}
+
 /** The world as a page sees it. The game's tables, reducers, queries and events are members, too. */
 export interface World
   extends
@@ -103,9 +139,15 @@ export interface Members {
   readonly events: Events;
   /** The estimated time of the server in this frame, in milliseconds since the Unix epoch, as in `ctx.WorldTimeMs`. */
   readonly timeMs: number;
-  /** The local player, predicted ahead of the server. */
+  /** Whether this page only watches. */
+  readonly isSpectator: boolean;
+  /** The spectators of this world. `onChange` reports changes. */
+  readonly spectators: readonly { readonly id: string; readonly name: string }[];
+  /** Moves a spectator's camera. The page receives the players, rows and events around it. Throws for a player. */
+  lookAt(position: { readonly x: number; readonly y: number; readonly z?: number }): void;
+  /** The local player, predicted ahead of the server. For a spectator, its position is that of the camera. */
   readonly me: Player;
-  /** The visible players, the local player first. */
+  /** The visible players, the local player first. A spectator is not among them. */
   readonly players: readonly Player[];
   readonly status: Status;
   /** The round-trip time to the server in milliseconds; null until it is known. */

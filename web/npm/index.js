@@ -1,6 +1,8 @@
 /** How long a server that has given no client may take to say why, in milliseconds. */
 const TIMEOUT_MS = 10_000;
 
+const RETRY_MS = 4_000;
+
 let client;
 
 export async function load(options) {
@@ -9,6 +11,28 @@ export async function load(options) {
 
 export async function find(player) {
   return (await clientOf()).find(player);
+}
+
+export async function listRooms(options) {
+  return (await clientOf(options?.server)).listRooms(options);
+}
+
+export function watchRooms(listener, options) {
+  let [stop, isStopped] = [() => {}, false];
+  const start = () =>
+    clientOf(options?.server).then(
+      (found) => isStopped || (stop = found.watchRooms(listener, options)),
+      (error) => {
+        if (isStopped) return;
+        stop = clearTimeout.bind(null, setTimeout(start, RETRY_MS));
+        (options?.onError ?? console.warn)(error);
+      },
+    );
+  start();
+  return () => {
+    isStopped = true;
+    stop();
+  };
 }
 
 export async function join(options) {

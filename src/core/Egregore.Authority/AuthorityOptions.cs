@@ -105,11 +105,15 @@ public record AuthorityOptions : IValidatableObject
     [Range(100, 60_000)]
     public int HelloTimeoutMs { get; init; } = 5_000;
 
-    /// <summary>How long a disconnected player can resume the session, in seconds.</summary>
+    /// <summary>The grace period of a dropped player, in seconds, unless the game sets its own.</summary>
     [Range(0, 3_600)]
     public int ResumeSeconds { get; init; } = 30;
 
-    /// <summary>The idle timeout of a connection, in seconds. Clients ping to stay connected.</summary>
+    /// <summary>A player whose connection is silent for this many seconds drops. Clients ping every five.</summary>
+    [Range(5, 3_600)]
+    public int SilenceSeconds { get; init; } = 15;
+
+    /// <summary>The idle timeout of a helper's connection, and of a client that reads no rows, in seconds.</summary>
     [Range(5, 3_600)]
     public int IdleSeconds { get; init; } = 60;
 

@@ -32,6 +32,8 @@ internal static class GameBounds
     // A closed match knows its members by their kept names.
     private static string? ProblemOf(Game game) =>
         Range(game.PlayersMax, 0, StoredNames.NamesMax, nameof(game.PlayersMax))
+        ?? Range(game.SpectatorsMax, 0, 1_000, nameof(game.SpectatorsMax))
+        ?? Range(game.GraceSeconds ?? 0, 0, 3_600, nameof(game.GraceSeconds))
         ?? Range(game.SmoothDelayMs, 0, 5_000, nameof(game.SmoothDelayMs))
         ?? Range(game.StoredPositionsMax, 1, 1_000_000, nameof(game.StoredPositionsMax));
 

@@ -24,7 +24,9 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
     public IServiceProvider Services => services;
 
     public IEnumerable<PeerId> Players =>
-        world.Sessions.All.Where(session => session.Connection is not null).Select(session => session.Peer);
+        world
+            .Sessions.All.Where(session => session is { Connection: not null, IsSpectator: false })
+            .Select(session => session.Peer);
 
     public bool IsOverloaded => world.Step >= LoadStep.NoExtras;
 

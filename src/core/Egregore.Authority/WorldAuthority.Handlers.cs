@@ -12,7 +12,7 @@ internal sealed partial class WorldAuthority
     public static void OnCall(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
         // Inputs that arrived in time may be queued behind the call, so deadlines go by its arrival.
-        if (world._crowd is { } crowd)
+        if (world._crowd is { } crowd && !session.IsSpectator)
             crowd.Simulation.ReceiveCall(session, payload, world._receivedMs);
         else
             world.RunCall(session, payload, nowMs);
@@ -24,13 +24,28 @@ internal sealed partial class WorldAuthority
         if (Zone?.Leaves(session) == true)
             return;
         Statistics?.Actions += 1;
-        _truth.Submit(session.Id, payload, nowMs);
+        if (CallRefusal(session, payload) is var (code, text))
+            Decline(session, payload, code, text);
+        else
+            _truth.Submit(session.Id, payload, nowMs);
     }
 
     public void OnRuleFailed(string rule, Exception exception, long nowMs)
     {
         if (_failureLines.TryTake(1, nowMs))
             LogRule(_log, rule, exception);
+    }
+
+    private void OnRejected(string reducer, string reason)
+    {
+        if (!_rejectionLines.TryTake(1, NowMs))
+        {
+            _rejectionsUnlogged++;
+            return;
+        }
+
+        LogRejected(_log, reducer, reason, _rejectionsUnlogged);
+        _rejectionsUnlogged = 0;
     }
 
     public void OnMispredicts(Session session, long nowMs)
@@ -48,10 +63,13 @@ internal sealed partial class WorldAuthority
         world.RefuseCall(session, payload);
     }
 
-    public void RefuseCall(Session session, ReadOnlySpan<byte> payload)
+    public void RefuseCall(Session session, ReadOnlySpan<byte> payload) =>
+        Decline(session, payload, RefusalCode.RateLimited, "too many actions");
+
+    private void Decline(Session session, ReadOnlySpan<byte> payload, RefusalCode code, string text)
     {
         if (!session.IsMoving && ActionRequestView.TryRead(payload, out var action) == VerifyError.None)
-            _truth.Decline(session.Id, action.Request, RefusalCode.RateLimited, "too many actions");
+            _truth.Decline(session.Id, action.Request, code, text);
     }
 
     public static void OnSubscribe(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
@@ -62,9 +80,8 @@ internal sealed partial class WorldAuthority
 
     public static void OnLeave(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)
     {
-        if (PeerLeave.TryRead(payload, out var leave) == VerifyError.None && leave!.Reason == "reload")
-            world._seats?.Hold(session, nowMs);
-        world.Leave(session, nowMs);
+        PeerLeaveView.TryRead(payload, out var leave);
+        world.Leave(session, mayReturn: leave.ReasonUtf8.SequenceEqual("reload"u8), nowMs);
     }
 
     public static void OnModuleMessage(WorldAuthority world, Session session, ReadOnlySpan<byte> payload, long nowMs)

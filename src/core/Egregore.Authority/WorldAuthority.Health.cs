@@ -20,6 +20,10 @@ internal sealed partial class WorldAuthority
                 null => "outside any reducer",
                 "$connect" => "in OnJoin",
                 "$disconnect" => "in OnLeave",
+                Game.CreateName => "in OnCreate",
+                Game.ChatName => "in OnChat",
+                Presence.DropName => "in OnDrop",
+                Presence.ReturnName => "in OnReturn",
                 var reducer => $"in reducer {reducer}",
             };
             if (Interlocked.Exchange(ref _loggedTurnMs, turnMs) != turnMs)

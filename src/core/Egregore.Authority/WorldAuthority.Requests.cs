@@ -32,10 +32,19 @@ internal sealed partial class WorldAuthority
     /// <param name="call">The reducer and its arguments.</param>
     /// <param name="done">Called once, when the call is refused or durable.</param>
     public void Call(ReducerCall call, Action<CallOutcome> done) =>
+        Request(
+            () =>
+                _room.ClosedBecause is { } reason ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
+                : _room.Create(default, creator: default, NowMs) is { Code: not RefusalCode.None } refused ? refused
+                : _truth.Run(call, sender: default, NowMs),
+            done
+        );
+
+    private void Request(Func<CallOutcome> run, Action<CallOutcome> done) =>
         Post(
             () =>
             {
-                var outcome = _truth.Run(call, sender: default, NowMs);
+                var outcome = run();
                 if (outcome.Code != RefusalCode.None || _truth.Transaction == _truth.DurableTransaction)
                     done(outcome);
                 else

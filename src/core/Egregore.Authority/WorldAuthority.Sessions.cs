@@ -26,25 +26,40 @@ internal sealed partial class WorldAuthority
             return;
         }
 
-        if (_seats is not null && !HasSeat(connection, greeting.Peer, now))
+        if (RoomRefusal(greeting, connection.Address, now) is var (code, text))
+        {
+            var status = code == RefusalCode.Overloaded ? CloseStatus.TryAgainLater : CloseStatus.Policy;
+            Refuse(connection, code, text, status);
             return;
-        var old = _sessions.Find(greeting.Peer);
-        if (_seats is null && old is null && !HasPlace(connection, now))
+        }
+
+        var old = _sessions.Find(greeting.Peer) is { IsSpectator: false } player ? player : null;
+        var hasRoom =
+            hello.IsSpectator
+            || (
+                _seats is null ? old is not null || HasPlace(connection, now) : HasSeat(connection, greeting.Peer, now)
+            );
+        if (!hasRoom || !TryCreate(connection, greeting, now))
             return;
+
+        // A spectator's session continues only over a restart, and never as a player's.
+        if (_room.IsSpectator(greeting.Peer) && (!hello.IsSpectator || _sessions.Find(greeting.Peer) is not null))
+            EndPeer(greeting.Peer, RefusalCode.Replaced, "the peer connected again", now);
 
         // A peer has one session: the latest connection with its key takes it over.
         if (old?.Connection is { } other)
         {
-            Detach(old, now);
+            Drop(old, now);
             other.Close(RefusalCode.Replaced, "the peer connected again", CloseStatus.Policy);
         }
 
         var name = PlayerName.Clean(hello.Name);
         // A player who arrives from another zone has its name stored only there.
-        if (hello.Session == 0 || (Zone is not null && old is null))
+        if (!hello.IsSpectator && (hello.Session == 0 || (Zone is not null && old is null)))
             StoredNames.Keep(_truth, greeting.Peer, name, now);
-        var storedMs = _crowd?.Prepare(greeting.Peer, old) ?? 0;
-        var opening = _truth.Open(greeting.Peer, hello.Session, hello.LastTransaction, now);
+        var storedMs = hello.IsSpectator ? 0 : _crowd?.Prepare(greeting.Peer, old) ?? 0;
+        ReducerCall? join = hello.IsSpectator ? Presence.Spectate(greeting.Peer, name) : null;
+        var opening = _truth.Open(greeting.Peer, hello.Session, hello.LastTransaction, join, now);
         if (opening.Code != RefusalCode.None)
         {
             if (old is not null)
@@ -60,6 +75,14 @@ internal sealed partial class WorldAuthority
         }
 
         var session = old;
+        if (session?.Id == opening.Replaces)
+        {
+            // A reloaded page has a new client, but its player keeps its movement and its record with the anti-cheat.
+            _crowd?.Hide(session);
+            _sessions.Renumber(session, opening.Session);
+            session.Name = name;
+        }
+
         if (session is null || session.Id != opening.Session)
         {
             if (old is not null)
@@ -68,7 +91,11 @@ internal sealed partial class WorldAuthority
                 End(old);
             }
 
-            session = new Session(opening.Session, greeting.Peer, name, now) { Address = connection.Address };
+            session = new Session(opening.Session, greeting.Peer, name, now)
+            {
+                Address = connection.Address,
+                IsSpectator = hello.IsSpectator,
+            };
             _sessions.Add(session);
             ServerMeter.SessionsOpened.Add(1);
         }
@@ -85,6 +112,7 @@ internal sealed partial class WorldAuthority
         session.Connection = connection;
         _seats?.Joined(session, now);
         _crowd?.Attach(session, opening, storedMs, _awayFromMs - (KeepSeconds * 1_000), now);
+        ReportPresence(session.Peer, isDropped: false, now);
         Welcome(session, opening.Resumed);
         _crowd?.Join(session, Zone?.Ghosts.Release(session.Peer));
         _unflushed.Add(session);
@@ -134,7 +162,7 @@ internal sealed partial class WorldAuthority
         _seats!.Update(nowMs);
         if (_seats.Refusal(player, connection.Address) is not { } refusal)
             return true;
-        var isFinal = refusal.Code == RefusalCode.Rejected;
+        var isFinal = refusal.Code == RefusalCode.RoomLocked;
         Refuse(connection, refusal.Code, refusal.Text, isFinal ? CloseStatus.Policy : CloseStatus.TryAgainLater);
         return false;
     }
@@ -171,7 +199,7 @@ internal sealed partial class WorldAuthority
 
     private void Welcome(Session session, bool resumed)
     {
-        var turn = LogInToTurn(session);
+        var turn = session.IsSpectator ? new TurnLogin("", "") : LogInToTurn(session);
         session.Send(
             Kind.Welcome,
             new Welcome
@@ -180,7 +208,7 @@ internal sealed partial class WorldAuthority
                 Peer = session.Peer,
                 World = _options.World,
                 Game = MessageRouter.GameId(Definition),
-                Authority = _options.Authority,
+                Authority = session.IsSpectator ? AuthorityMode.Server : _options.Authority,
                 Seed = _options.Seed,
                 TickRateHz = (byte)_options.TickRateHz,
                 Time = (ulong)NowMs,
@@ -196,7 +224,8 @@ internal sealed partial class WorldAuthority
                 BytesPerSecond = (uint)_options.BytesPerSecond,
                 ArgumentBytesMax = (uint)new TruthOptions().ArgumentBytesMax,
                 IceServers = [.. _options.IceServers],
-                Links = Links.Policy,
+                Links = session.IsSpectator ? LinkPolicy.None : Links.Policy,
+                FiltersChat = Chat.IsFiltered,
                 StunPort = session.Connection?.StunPort ?? 0,
                 State = session.LastState,
                 StateTick = session.Motion?.Tick ?? 0,
@@ -236,7 +265,21 @@ internal sealed partial class WorldAuthority
     {
         // A player whose connection has timed out has been standing there all along.
         if (connection.Session is { } session && session.Connection == connection)
-            Detach(session, NowMs, lingers: NowMs - connection.LastReceivedMs <= _options.IdleSeconds * 1000L);
+            Drop(session, NowMs, lingers: NowMs - connection.LastReceivedMs <= _options.SilenceSeconds * 1000L);
+    }
+
+    /// <summary>The connection is lost. A player's grace period begins, and a spectator's session ends.</summary>
+    private void Drop(Session session, long nowMs, bool lingers = true)
+    {
+        if (session.IsSpectator)
+        {
+            EndNow(session, RefusalCode.None, "goodbye", CloseStatus.Normal, nowMs);
+            return;
+        }
+
+        Detach(session, nowMs, lingers);
+        if (!session.IsMoving && _truth.PeerOf(session.Id) is not null)
+            ReportPresence(session.Peer, isDropped: true, nowMs);
     }
 
     private void Detach(Session session, long nowMs, bool lingers = true)
@@ -246,7 +289,8 @@ internal sealed partial class WorldAuthority
         session.Connection = null;
         session.DetachedMs = Math.Max(1, nowMs);
         session.Links = [];
-        foreach (var module in _modules)
+        _seats?.Invalidate();
+        foreach (var module in session.IsSpectator ? [] : _modules)
             module.PlayerLeft(session.Peer);
         if (lingers)
             _crowd?.Linger(session, nowMs);
@@ -255,11 +299,16 @@ internal sealed partial class WorldAuthority
         _truth.Disconnected(session.Id, nowMs);
     }
 
-    /// <summary>The owner says goodbye: nobody will resume it.</summary>
-    private void Leave(Session session, long nowMs)
+    /// <summary>A client says goodbye: for good, or because its page is unloaded and may come back.</summary>
+    private void Leave(Session session, bool mayReturn, long nowMs)
     {
         _crowd?.Simulation.Finish(session, nowMs);
-        EndNow(session, RefusalCode.None, "goodbye", CloseStatus.Normal, nowMs);
+        var connection = session.Connection;
+        if (mayReturn)
+            Drop(session, nowMs);
+        else
+            EndNow(session, RefusalCode.None, "goodbye", CloseStatus.Normal, nowMs);
+        connection?.Close(RefusalCode.None, "goodbye", CloseStatus.Normal);
     }
 
     private void EndNow(Session session, RefusalCode code, string text, CloseStatus status, long nowMs)
@@ -270,29 +319,6 @@ internal sealed partial class WorldAuthority
         End(session);
         _seats?.Update(nowMs);
         connection?.Close(code, text, status);
-    }
-
-    private void RemoveKicked(long nowMs)
-    {
-        while (Moderation?.TakeKicked() is var (player, reason))
-        {
-            if (_sessions.Find(player) is { } session)
-                Remove(session, reason, nowMs);
-        }
-    }
-
-    /// <summary>Ends a session, and tells the other players to close their links to it.</summary>
-    private void Remove(Session session, string text, long nowMs)
-    {
-        EndNow(session, RefusalCode.Removed, text, CloseStatus.Policy, nowMs);
-        var news = new Refusal
-        {
-            Code = RefusalCode.Removed,
-            Text = $"{session.Name} was removed",
-            Target = session.Peer,
-        }.ToArray();
-        foreach (var other in _sessions.All)
-            other.Send(Kind.Refusal, news);
     }
 
     private void End(Session session)
@@ -309,7 +335,7 @@ internal sealed partial class WorldAuthority
         {
             if (connection.Session is null && nowMs - connection.OpenedMs > _options.HelloTimeoutMs)
                 Refuse(connection, RefusalCode.Unauthenticated, "no hello in time", CloseStatus.Policy);
-            else if (nowMs - connection.LastReceivedMs > _options.IdleSeconds * 1000L)
+            else if (nowMs - connection.LastReceivedMs > _options.SilenceSeconds * 1000L)
                 connection.Close(RefusalCode.None, "silent too long", CloseStatus.GoingAway);
         }
 
@@ -320,6 +346,8 @@ internal sealed partial class WorldAuthority
             else if (nowMs >= session.TurnRenewedMs)
                 RenewTurnLogin(session);
         }
+
+        ReportPresence(nowMs);
     }
 
     private static void Refuse(Connection connection, RefusalCode code, string text, CloseStatus status)

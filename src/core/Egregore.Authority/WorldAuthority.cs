@@ -57,29 +57,29 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     /// <exception cref="SchemaRefusedException">This version of the game cannot take over the stored rows.</exception>
     public WorldAuthority(WorldSetup setup, AuthorityServices services)
     {
-        // The mesh cannot hide positions.
-        var options = _options = setup.Game.ActiveVisibility is null
-            ? setup.Options
-            : setup.Options with
-            {
-                Authority = AuthorityMode.Server,
-            };
+        var options = _options = setup.Options with
+        {
+            // The mesh cannot hide positions.
+            Authority = setup.Game.ActiveVisibility is null ? setup.Options.Authority : AuthorityMode.Server,
+            ResumeSeconds = setup.Game.GraceSeconds ?? setup.Options.ResumeSeconds,
+        };
+        _opensOnDemand = setup.ReachableSinceMs is not null;
+        SpectatorsMax = setup.Room is null && setup.Definition.ZoneCells > 0 ? 0 : setup.Game.SpectatorsMax;
+        (Game, _isMatch, _handlesDrops) = (setup.Game, setup.Room?.IsMatch == true, setup.Game.HandlesDrops);
         _log = setup.Log;
         _time = services.Time;
         _conduct = services.Conduct;
         _sessions = new SessionTable(options);
         _relays = services.Relays;
-        Chat = new ChatHost(options, _sessions);
         Links = new LinkHost(LinkHost.PolicyOf(setup.Game, setup.Definition, options), _sessions, services.Random);
         _commands = new CommandQueue(options.CommandsMax);
         _truth = Recover(setup, services.Random);
         _awayFromMs = _truth.WorldTimeMs;
-        _seats = setup.Room is { } room ? new RoomSeats(options, _sessions, room) : null;
+        _room = new RoomState(setup.Game, _truth, isZone: ZoneId.TryParse(options.World, out var id) && id != default);
+        Chat = new ChatHost(options, _sessions, _truth, setup.Game.FiltersChat);
+        _seats = setup.Room is { } room ? new RoomSeats(options, _sessions, _truth, room, _room, OnRuleFailed) : null;
         if (setup.ReachableSinceMs is { } sinceMs)
-        {
-            var recovered = _truth.AwaitResume(sinceMs);
-            _seats?.Start(_truth, recovered, NowMs);
-        }
+            _truth.AwaitResume(sinceMs);
 
         Definition = _truth.Definition;
         if (Definition.Motion is IMotion rules)
@@ -139,6 +139,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 );
             }
 
+            StartRoom(NowMs);
             Refresh();
         }
         catch
@@ -206,7 +207,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     {
         var options = new TruthOptions
         {
-            SessionsMax = 2 * _options.SessionsMax,
+            SessionsMax = 2 * (_options.SessionsMax + SpectatorsMax),
             // Clients subscribe to every table. A subscription that is being changed counts twice.
             SubscriptionsPerSessionMax = Math.Min(ushort.MaxValue, 64 + (2 * setup.Definition.Tables.Count())),
             ResumeWithinMs = _options.ResumeSeconds * 1000L,
@@ -333,6 +334,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         if (_crowd is not null && IsTurn(updateTicks * _crowd.FramePeriod))
             _crowd.Broadcast(nowMs);
         RemoveKicked(nowMs);
+        if (IsTurn(updateTicks))
+            CloseIfEnded(nowMs);
         foreach (var session in _sessions.All)
         {
             session.AnswerPing(nowMs);
@@ -393,7 +396,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     {
         if (!session.Send(kind, payload))
             return false;
-        if (_unflushed.Count < _options.SessionsMax)
+        if (_unflushed.Count < _options.SessionsMax + SpectatorsMax)
             _unflushed.Add(session);
         return true;
     }
@@ -403,6 +406,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     {
         Zone?.Settle(NowMs);
         _seats?.Update(NowMs);
+        if (_opensOnDemand)
+            PublishTimes(NowMs);
         foreach (var session in _unflushed)
             session.Flush();
         _unflushed.Clear();
@@ -411,6 +416,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     public void Stopped()
     {
         Refresh();
+        PublishTimes(NowMs);
         ShutDown("the server is going down");
     }
 
@@ -494,17 +500,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 host.Moderation?.Noted(found, hitAfterMs, couldKnow, host.NowMs);
         }
 
-        public void ReducerRejected(string reducer, string reason)
-        {
-            if (!host._rejectionLines.TryTake(1, host.NowMs))
-            {
-                host._rejectionsUnlogged++;
-                return;
-            }
-
-            LogRejected(host._log, reducer, reason, host._rejectionsUnlogged);
-            host._rejectionsUnlogged = 0;
-        }
+        public void ReducerRejected(string reducer, string reason) => host.OnRejected(reducer, reason);
 
         public void ReducerFailed(string reducer, Exception exception) => LogReducer(host._log, reducer, exception);
 

@@ -33,12 +33,15 @@ internal sealed class Chat(ClientCore client, ClientCoreOptions options)
     );
     private long _meshUntilMs;
 
+    /// <summary>Whether the game filters chat, so that every message has to pass the server.</summary>
+    public bool IsFiltered { get; set; }
+
     public bool Say(string text)
     {
         var body = Encoding.UTF8.GetBytes(text);
         if (
             !Fits(body.Length)
-            || client.Permissions is { IsOutage: true, HasMesh: false }
+            || (client.Permissions.IsOutage && (IsFiltered || !client.Permissions.HasMesh))
             || !_speakers.MaySpeak(client.NowMs)
         )
         {
@@ -47,14 +50,15 @@ internal sealed class Chat(ClientCore client, ClientCoreOptions options)
 
         _waiting.Enqueue(body);
         SendWaiting();
-        client.RaiseHeard(client.Self, Plain(text));
+        if (!IsFiltered)
+            client.RaiseHeard(client.Self, Plain(text));
         return true;
     }
 
     /// <summary>Messages wait during a zone handoff, because players with a server ignore chat on the mesh.</summary>
     public void SendWaiting()
     {
-        var isOutage = client.Permissions.IsOutage;
+        var isOutage = client.Permissions.IsOutage && !IsFiltered;
         if (isOutage)
             _meshUntilMs = client.NowMs + ReconnectMs;
         while ((isOutage || client.Server.IsLive) && _waiting.TryDequeue(out var body))
@@ -94,7 +98,7 @@ internal sealed class Chat(ClientCore client, ClientCoreOptions options)
     /// <summary>While the server is up, chat on the mesh would only be a way around its limits.</summary>
     public bool AdmitsSaid(in GossipMessage message)
     {
-        if ((!client.Server.IsLive || client.NowMs < _meshUntilMs) && Admits(_speakers, message))
+        if (!IsFiltered && (!client.Server.IsLive || client.NowMs < _meshUntilMs) && Admits(_speakers, message))
             return true;
         client.Stats.SaysRefused++;
         return false;

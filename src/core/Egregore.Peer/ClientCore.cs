@@ -116,6 +116,9 @@ public sealed class ClientCore
     /// <summary>The name that other players see.</summary>
     public string Name { get; }
 
+    /// <summary>Whether this client only watches.</summary>
+    public bool IsSpectator => Options.IsSpectator;
+
     /// <summary>The game.</summary>
     public WorldDefinition World { get; }
 
@@ -281,11 +284,10 @@ public sealed class ClientCore
     public Handoff? TakeTruthAhead() => Server.TakeAhead();
 
     /// <summary>
-    /// Closes all links and ends the session at once, so it cannot be resumed. The host closes the socket when its
-    /// queue is empty.
+    /// Closes all links and says goodbye to the server. The host closes the socket when its queue is empty.
     /// </summary>
     /// <param name="nowMs">The host's clock.</param>
-    /// <param name="mayReturn">Whether a room holds the player's seat, because the page may be reloading.</param>
+    /// <param name="mayReturn">Whether the player only drops, because its page may be reloading.</param>
     public void Leave(long nowMs, bool mayReturn = false)
     {
         NowMs = nowMs;
@@ -469,6 +471,8 @@ public sealed class ClientCore
             Inputs.OnWelcome(welcome.StateTick, new MotionClock(Rules.TickRateHz).TickAt((long)welcome.Time));
         }
 
+        Player.OnWelcome();
+        Chat.IsFiltered = welcome.FiltersChat;
         Interest.OnWelcome(NowMs);
         Digests.OnWelcome(welcome);
         Pacer.OnWelcome(welcome, isSameSession, NowMs);

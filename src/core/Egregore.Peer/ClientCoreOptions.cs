@@ -38,6 +38,12 @@ public sealed record ClientCoreOptions
     /// </summary>
     public int OutageMs { get; init; } = 2_000;
 
+    /// <summary>Whether to join as a spectator, without a seat, a position or links. Default false.</summary>
+    public bool IsSpectator { get; init; }
+
+    /// <summary>The serialized options for the game's <c>OnCreate</c>, if this client creates the room.</summary>
+    public ReadOnlyMemory<byte> RoomOptions { get; init; }
+
     /// <summary>
     /// How often truth is told of links, for its dashboard. Milliseconds, default 30,000.
     /// </summary>

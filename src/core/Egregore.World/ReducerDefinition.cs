@@ -23,6 +23,9 @@ public abstract class ReducerDefinition
     /// <summary>Whether only truth may start it (lifecycle and scheduled reducers).</summary>
     public bool IsInternal { get; private protected set; }
 
+    /// <summary>Whether spectators may call it too.</summary>
+    public bool IsForSpectators { get; private set; }
+
     /// <summary>The period of a game loop, in milliseconds; 0 for other reducers.</summary>
     public int EveryMs { get; private set; }
 
@@ -41,6 +44,13 @@ public abstract class ReducerDefinition
     public ReducerDefinition Predicted()
     {
         IsPredicted = true;
+        return this;
+    }
+
+    /// <summary>Lets spectators call it too.</summary>
+    public ReducerDefinition ForSpectators()
+    {
+        IsForSpectators = true;
         return this;
     }
 

@@ -14,6 +14,9 @@ public sealed partial class Truth
     private readonly List<EmittedEvent> _events = [];
     private bool _hasSkippedTransactions;
 
+    /// <summary>Where a spectator looks, for events that have a position; null for other peers.</summary>
+    internal Func<PeerId, Position?>? CameraOf { get; set; }
+
     /// <summary>The group that a new transaction has to wait for; null if everything is durable.</summary>
     private JournalGroup? NewestGroup => _open.IsEmpty ? _writing : _open;
 
@@ -103,7 +106,7 @@ public sealed partial class Truth
             }
             Position? position = States.Find(session.Viewer) is { IsEmpty: false } state
                 ? States.PositionOf(state)
-                : null;
+                : CameraOf?.Invoke(session.Viewer);
             foreach (var emitted in _events)
             {
                 if (emitted.Reaches(session.Viewer, position))

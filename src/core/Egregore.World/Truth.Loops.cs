@@ -25,8 +25,14 @@ public sealed partial class Truth
             var (call, loop) => call ?? loop,
         };
 
+    /// <summary>When the next scheduled call is due, in milliseconds of world time; null if there is none.</summary>
+    internal long? NextScheduledMs => FirstCall()?.At;
+
+    /// <summary>Says whether loops run now. Null: they always do.</summary>
+    internal Func<bool>? RunsLoops { get; set; }
+
     /// <summary>The arguments of a loop: a FlatBuffer with no fields.</summary>
-    private static ReadOnlySpan<byte> NoArguments => [8, 0, 0, 0, 4, 0, 4, 0, 4, 0, 0, 0];
+    internal static ReadOnlySpan<byte> NoArguments => [8, 0, 0, 0, 4, 0, 4, 0, 4, 0, 0, 0];
 
     /// <summary>
     /// Advances the world's time, and runs the calls and loops on the way, each at the time at which it is due. They
@@ -73,7 +79,7 @@ public sealed partial class Truth
         {
             first = first is null || loop.DueMs < first.DueMs ? loop : first;
         }
-        return first;
+        return first is not null && RunsLoops?.Invoke() == false ? null : first;
     }
 
     private void RunLoop(Loop loop)

@@ -12,16 +12,16 @@ public sealed partial class Truth
 
     /// <summary>
     /// Opens a session for a peer whose identity the host has proved, or resumes one of the same peer. With
-    /// <paramref name="session"/> 0, or one that has ended or is another's, a new one begins: before it connects, the
-    /// peer's earlier ones disconnect for good, so that a late end never undoes what a new session began. Subscriptions
-    /// of a resumed session go on: what it missed since <paramref name="lastTransaction"/> comes as one batch with the
-    /// next <see cref="Flush"/>.
+    /// <paramref name="session"/> 0, or one that has ended or is another's, a new one begins. If the peer still has an
+    /// earlier one, the new one takes its place, and no reducer runs. Subscriptions of a resumed session go on: what it
+    /// missed since <paramref name="lastTransaction"/> comes as one batch with the next <see cref="Flush"/>.
     /// </summary>
-    /// <remarks>
-    /// A new session costs a look at all sessions, at most <see cref="TruthOptions.SessionsMax"/>. One that the game
-    /// refuses has ended the earlier ones all the same.
-    /// </remarks>
-    public SessionOpening Open(PeerId peer, ulong session, ulong lastTransaction, long nowMs)
+    /// <remarks>A new session costs a look at all sessions, at most <see cref="TruthOptions.SessionsMax"/>.</remarks>
+    public SessionOpening Open(PeerId peer, ulong session, ulong lastTransaction, long nowMs) =>
+        Open(peer, session, lastTransaction, join: null, nowMs);
+
+    /// <summary>The same, but a peer without a session joins by the given call, if there is one.</summary>
+    internal SessionOpening Open(PeerId peer, ulong session, ulong lastTransaction, ReducerCall? join, long nowMs)
     {
         Advance(nowMs);
         if (session != 0 && _sessions.TryGetValue(session, out var known) && known.Peer == peer && !known.HasEnded)
@@ -47,9 +47,27 @@ public sealed partial class Truth
         {
             return new SessionOpening(RefusalCode.Overloaded, "the world is full", 0, false, false);
         }
+        var earlier = FindSession(peer);
+        if (earlier is not null)
+        {
+            Disconnected(earlier.Id, nowMs);
+            End(earlier, isReplaced: true);
+        }
         EndOthers(peer);
         var id = NewSessionId();
-        var outcome = Execute(new Call(RecordKind.Connect, Definition.OnConnect, "") { Sender = peer, Session = id });
+        var reducer =
+            earlier is not null ? null
+            : join is { } call ? Definition.FindReducer(call.Reducer)
+            : Definition.OnConnect;
+        var bytes = reducer is null ? default : join.GetValueOrDefault().Arguments.Span;
+        var outcome = Execute(
+            new Call(RecordKind.Connect, reducer, reducer?.ReadArguments(bytes) ?? "")
+            {
+                Sender = peer,
+                Session = id,
+                ArgumentBytes = bytes,
+            }
+        );
         if (outcome.Code != RefusalCode.None)
         {
             return new SessionOpening(outcome.Code, outcome.Text, 0, false, false) { Beyond = _beyond };
@@ -59,7 +77,7 @@ public sealed partial class Truth
         _sessions.Add(id, state);
         _publisher.Add(state.Feed);
         _open.Answers.Add(new PendingAnswer(state, RecordKind.Connect, 0, default));
-        return new SessionOpening(RefusalCode.None, "", id, false, false);
+        return new SessionOpening(RefusalCode.None, "", id, false, false) { Replaces = earlier?.Id ?? 0 };
     }
 
     /// <summary>
@@ -95,17 +113,13 @@ public sealed partial class Truth
     /// <see cref="Tick"/>.
     /// </summary>
     /// <param name="sinceMs">Since when their players could have reconnected.</param>
-    /// <returns>The ids of those sessions.</returns>
-    public List<ulong> AwaitResume(long sinceMs)
+    public void AwaitResume(long sinceMs)
     {
         Advance(sinceMs);
-        List<ulong> ids = [];
         foreach (var state in _disconnected)
         {
             state.DisconnectedMs ??= WorldTimeMs;
-            ids.Add(state.Id);
         }
-        return ids;
     }
 
     /// <summary>The name of the reducer that is running, or null. Any thread may read it, for diagnostics.</summary>
@@ -114,6 +128,13 @@ public sealed partial class Truth
     /// <summary>Whose session it is, or null when there is none or it has ended.</summary>
     public PeerId? PeerOf(ulong session) =>
         _sessions.TryGetValue(session, out var state) && !state.HasEnded ? state.Peer : null;
+
+    /// <summary>The sessions, including those whose end is being written.</summary>
+    internal Dictionary<ulong, SessionState>.ValueCollection Sessions => _sessions.Values;
+
+    /// <summary>A peer's session that has not ended, or null. It costs a look at all sessions.</summary>
+    internal SessionState? FindSession(PeerId peer) =>
+        _sessions.Values.FirstOrDefault(state => state.Peer == peer && !state.HasEnded);
 
     /// <summary>
     /// A Subscribe's bytes. First rows, or the difference for an area that moved, come with the next
@@ -229,23 +250,29 @@ public sealed partial class Truth
         }
     }
 
-    private void End(SessionState state)
+    private void End(SessionState state, bool isReplaced = false)
     {
-        var outcome = Execute(
-            new Call(RecordKind.Disconnect, Definition.OnDisconnect, "") { Sender = state.Peer, Session = state.Id }
-        );
+        var outcome = Disconnect(isReplaced ? null : Definition.OnDisconnect);
         if (outcome.Code == RefusalCode.Rejected)
         {
             _output.ReducerRejected("OnLeave", outcome.Text);
         }
-        if (outcome.Code != RefusalCode.None)
+        // The game's reducer failed: the session ends without it.
+        if (
+            outcome.Code != RefusalCode.None
+            && Disconnect(Definition.FindReducer(WorldBuilder.ForgetName)).Code != RefusalCode.None
+        )
         {
-            // The game's reducer failed: the session ends without it.
-            Execute(new Call(RecordKind.Disconnect, null, "") { Sender = state.Peer, Session = state.Id });
+            Disconnect(null);
         }
         state.Ending = true;
         state.HasEnded = true;
-        _open.Answers.Add(new PendingAnswer(state, RecordKind.Disconnect, 0, default));
+        // If its successor cannot be stored, a replaced session goes on, like one that could not depart.
+        var kind = isReplaced ? RecordKind.Departed : RecordKind.Disconnect;
+        _open.Answers.Add(new PendingAnswer(state, kind, 0, default));
+
+        CallOutcome Disconnect(ReducerDefinition? reducer) =>
+            Execute(new Call(RecordKind.Disconnect, reducer, "") { Sender = state.Peer, Session = state.Id });
     }
 
     private void Remove(SessionState state)
@@ -345,6 +372,9 @@ public readonly record struct SessionOpening(
 {
     /// <summary>When its player came from another zone, on the host's clock; null: it began here.</summary>
     public long? CameMs { get; init; }
+
+    /// <summary>The peer's earlier session, whose place this one takes; 0: none.</summary>
+    public ulong Replaces { get; init; }
 
     /// <summary>The zone in which the game wanted to write for a player who joins; null: in no other.</summary>
     public Zones.ZoneId? Beyond { get; init; }

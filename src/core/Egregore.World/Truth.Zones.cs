@@ -107,8 +107,7 @@ public sealed partial class Truth
         {
             return 0;
         }
-        var state = _sessions.Values.FirstOrDefault(session => session.Peer == player && !session.HasEnded)
-            ?? new SessionState(0, player, new Feeds.SessionFeed(0, player));
+        var state = FindSession(player) ?? new SessionState(0, player, new Feeds.SessionFeed(0, player));
         (Table Table, object Row)[] rows = [.. RowsOf(state.Peer)];
         var handoff = new PartWriter();
         handoff.UInt32(state.BroughtBy);

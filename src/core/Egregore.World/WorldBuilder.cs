@@ -9,6 +9,9 @@ public sealed class WorldBuilder
 {
     internal const string ConnectName = "$connect";
     internal const string DisconnectName = "$disconnect";
+
+    /// <summary>Runs in place of a <see cref="DisconnectName"/> that has failed.</summary>
+    internal const string ForgetName = "$forget";
     private const string ScheduledName = "$scheduled";
 
     private readonly List<TableDefinition> _tables = [];
@@ -135,10 +138,21 @@ public sealed class WorldBuilder
     }
 
     /// <summary>Runs when a peer opens a new session; a rejection refuses the session.</summary>
-    internal void OnConnect(Action<ReducerContext> body) => Add(new LifecycleReducer(ConnectName, body));
+    internal void OnConnect(Action<ReducerContext> body) => Lifecycle(ConnectName, body);
 
     /// <summary>Runs when a session ends for good (after the time in which it may be resumed).</summary>
-    internal void OnDisconnect(Action<ReducerContext> body) => Add(new LifecycleReducer(DisconnectName, body));
+    internal void OnDisconnect(Action<ReducerContext> body) => Lifecycle(DisconnectName, body);
+
+    /// <summary>Registers a reducer that only the server starts. Its name begins with <c>$</c>.</summary>
+    internal void Lifecycle(string name, Action<ReducerContext> body) => Add(new LifecycleReducer(name, body));
+
+    /// <summary>The same with arguments, and with bytes that it may return to the server.</summary>
+    internal void Lifecycle<TArgs>(
+        string name,
+        Func<ReducerContext, TArgs, byte[]?> body,
+        Func<TArgs, string?>? validate = null
+    )
+        where TArgs : class, IFlatTable<TArgs> => Add(new ReducerDefinition<TArgs>(name, body, validate).Internal());
 
     /// <summary>Registers the rules of motion states.</summary>
     internal void Motion(IMotionRules rules)

@@ -62,7 +62,8 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed });
         _motion = (IMotion)world.Motion!;
         _input = new byte[_motion.InputSizeBytes];
-        _rtc = options.Direct ? OpenRtc(server) : null;
+        var roomOptions = game.EncodeOptions(options.RoomOptions);
+        _rtc = options is { Direct: true, Spectate: false } ? OpenRtc(server) : null;
         _host = new NativeHost(
             room,
             new TruthLogin(http),
@@ -75,7 +76,13 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             key.PublicKey,
             PlayerName.Clean(options.Name),
             world,
-            new ClientCoreOptions { Cache = options.Cache, Schemas = SchemaDigest.Of(world) },
+            new ClientCoreOptions
+            {
+                Cache = options.Cache,
+                Schemas = SchemaDigest.Of(world),
+                IsSpectator = options.Spectate,
+                RoomOptions = roomOptions,
+            },
             BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)),
             _host,
             (long)NowMs
@@ -89,6 +96,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         _views = new PlayerViews(ClientCore);
         ClientCore.IceServersTold += _host.UseIce;
         ClientCore.Cache.Settled = Settled;
+        ClientCore.RefusedByTruth += refusal => NoticeReceived?.Invoke(refusal.Text);
         ClientCore.Heard += (speaker, text) => Said?.Invoke(speaker, text);
         _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
         _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
@@ -104,10 +112,10 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// <summary>The player's own id.</summary>
     public PeerId Self => ClientCore.Self;
 
-    /// <summary>The local player, predicted ahead of the server.</summary>
-    public GamePlayer Me => Players[0];
+    /// <summary>The local player, predicted ahead of the server. For a spectator, it is the camera.</summary>
+    public GamePlayer Me { get; private set; }
 
-    /// <summary>All visible players, the local player first.</summary>
+    /// <summary>All visible players, the local player first. A spectator is not among them.</summary>
     public IReadOnlyList<GamePlayer> Players { get; private set; } = [];
 
     /// <summary>The room's name, or the code of a private one; empty in the server's main world.</summary>
@@ -139,6 +147,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// <param name="time">The clock. Default: the system clock.</param>
     /// <param name="cancellationToken">Cancels the join.</param>
     /// <exception cref="HttpRequestException">The server is unreachable or refuses; the message says why.</exception>
+    /// <exception cref="ArgumentException">The room options are not of the game's type.</exception>
     /// <exception cref="IOException">The key's file or the modules' folder cannot be read or written.</exception>
     /// <exception cref="CryptographicException">The key file contains no valid key.</exception>
     public static async Task<GameClient> JoinAsync(
@@ -207,7 +216,8 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     public string NameOf(PeerId player)
     {
         var id = player.ToString();
-        return Table<KeptName, string>().Find(id) is { Name.Length: > 0 } kept ? kept.Name : id[..6];
+        var name = Table<KeptSpectator, PeerId>().Find(player)?.Name ?? Table<KeptName, string>().Find(id)?.Name;
+        return string.IsNullOrEmpty(name) ? id[..6] : name;
     }
 
     /// <summary>
@@ -261,7 +271,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Raised for each chat message: in <see cref="Update"/> for other players, and in <see cref="Say"/> for the local
-    /// player. Messages are not stored, so players who join later do not receive them.
+    /// player, unless the game filters chat. Messages are not stored, so players who join later do not receive them.
     /// </summary>
     public event Action<PeerId, string>? Said;
 
@@ -329,7 +339,9 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         if (_own.HasBegun)
             _rows.Follow(_own.Position);
         _host.Flush();
-        Players = [.. _views.At(now)];
+        GamePlayer[] views = [.. _views.At(now)];
+        if (views.Length > 0)
+            (Me, Players) = (views[0], IsSpectator ? views[1..] : views);
         _clock.Advance(now);
         RaiseEvents();
 
@@ -402,12 +414,12 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             {
                 throw new HttpRequestException(
                     refusal.Code == RefusalCode.Internal
-                        ? "the game's OnJoin failed; the server's log has the error"
+                        ? "the game's OnCreate or OnJoin failed; the server's log has the error"
                         : refusal.Text
                 );
             }
 
-            if (Players.Count > 0 && _rows.AreHere)
+            if (_own.HasBegun && _rows.AreHere)
                 return;
             // The timeout bounds the wait for the next rows, not the time that all of them take.
             if (ClientCore.Cache.ReceivedBytes > receivedBytes)

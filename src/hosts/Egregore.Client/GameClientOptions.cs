@@ -9,8 +9,8 @@ public sealed record GameClientOptions
     public string Name { get; init; } = "";
 
     /// <summary>
-    /// A room's name, or a private room's code. Default null: the server's main world, unless <see cref="Private"/> or
-    /// <see cref="Match"/> is set.
+    /// A room's name, or a private room's code. Default null: the server's main world, unless <see cref="Create"/>,
+    /// <see cref="Private"/> or <see cref="Match"/> is set.
     /// </summary>
     public string? Room { get; init; }
 
@@ -18,6 +18,17 @@ public sealed record GameClientOptions
     /// Whether to create a private room. <see cref="GameClient.Room"/> is then the code for joining it.
     /// </summary>
     public bool Private { get; init; }
+
+    /// <summary>Whether to create a public room, whose name the server draws.</summary>
+    public bool Create { get; init; }
+
+    /// <summary>
+    /// The record for the game's <c>OnCreate</c>. It is ignored if the room exists. Default null: its defaults.
+    /// </summary>
+    public object? RoomOptions { get; init; }
+
+    /// <summary>Whether to join as a spectator, without a seat or a position.</summary>
+    public bool Spectate { get; init; }
 
     /// <summary>Whether to use matchmaking, which joins a room where other players wait.</summary>
     public bool Match { get; init; }

@@ -125,12 +125,18 @@ public sealed class TruthLogin(HttpClient http)
     /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
     public async Task<string> RoomAsync(GameClientOptions options, CancellationToken cancel)
     {
-        if (options is { Room: null, Private: false, Match: false })
+        if (options is { Room: null, Private: false, Match: false, Create: false })
             return "";
-        var request = new RoomRequest(options.Room, options.Private, options.Match);
+        var request = new RoomRequest(options.Room, options.Private, options.Match, options.Create);
         return (
             await PostAsync("api/rooms", request, LoginJson.Default.RoomRequest, LoginJson.Default.RoomReply, cancel)
         ).Room;
+    }
+
+    internal async Task<ListReply[]> RoomsAsync(CancellationToken cancel)
+    {
+        using var reply = await http.GetAsync(new Uri(_node, "api/rooms"), cancel);
+        return await ReadAsync(reply, LoginJson.Default.ListReplyArray, cancel);
     }
 
     private async Task<(Uri, PlaceReply)> AskAsync(Uri node, string path, CancellationToken cancel)
@@ -200,9 +206,22 @@ internal sealed record TicketRequest(string PublicKey, string Challenge, string 
 
 internal sealed record TicketReply(string Ticket);
 
-internal sealed record RoomRequest(string? Room, bool Private, bool Match);
+internal sealed record RoomRequest(string? Room, bool Private, bool Match, bool Create);
 
 internal sealed record RoomReply(string Room);
+
+internal sealed record ListReply(
+    string Room,
+    int Players,
+    int PlayersMax,
+    int Spectators,
+    int SpectatorsMax,
+    bool IsLocked,
+    byte[]? Listing
+)
+{
+    public ListedRoom ToRoom() => new(Room, Players, PlayersMax, Spectators, SpectatorsMax, IsLocked);
+}
 
 internal sealed record WorldReply(string Seed);
 
@@ -217,6 +236,7 @@ internal sealed record ProblemReply(string? Title, string? Detail);
 [JsonSerializable(typeof(TicketReply))]
 [JsonSerializable(typeof(RoomRequest))]
 [JsonSerializable(typeof(RoomReply))]
+[JsonSerializable(typeof(ListReply[]))]
 [JsonSerializable(typeof(WorldReply))]
 [JsonSerializable(typeof(PlaceReply))]
 [JsonSerializable(typeof(ProblemReply))]

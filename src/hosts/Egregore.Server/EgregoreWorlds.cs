@@ -50,16 +50,34 @@ public sealed class EgregoreWorlds
     public async Task<TValue> CallAsync<TValue>(ReducerCall<TValue> call, string? room = null) =>
         call.Read(await RunAsync(call, room));
 
-    private async Task<ReadOnlyMemory<byte>> RunAsync(ReducerCall call, string? room)
+    /// <summary>
+    /// Creates a room with options, and completes when the transaction of the game's <c>OnCreate</c> is durable.
+    /// </summary>
+    /// <param name="room">The room's name.</param>
+    /// <param name="options">The record that the game's <c>OnCreate</c> takes.</param>
+    /// <returns>False if the room had been created before, so that the options were not used.</returns>
+    /// <exception cref="ArgumentException">The game's <c>OnCreate</c> takes no such record.</exception>
+    /// <inheritdoc cref="CallAsync(ReducerCall, string)" path="/exception"/>
+    public async Task<bool> CreateRoomAsync(string room, object options)
+    {
+        var world = Find(room, writes: true);
+        var bytes = world.Game.EncodeOptions(options);
+        return (await SettleAsync("OnCreate", done => world.Create(bytes, done))).Transaction != 0;
+    }
+
+    private async Task<ReadOnlyMemory<byte>> RunAsync(ReducerCall call, string? room) =>
+        (await SettleAsync(call.Reducer, done => Find(room, writes: true).Call(call, done))).Value;
+
+    private static async Task<CallOutcome> SettleAsync(string reducer, Action<Action<CallOutcome>> start)
     {
         var done = new TaskCompletionSource<CallOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Find(room, writes: true).Call(call, done.SetResult);
+        start(done.SetResult);
         var outcome = await done.Task;
         if (outcome.Code == RefusalCode.Rejected)
             throw new ReducerRejectedException(outcome.Text);
         if (outcome.Code != RefusalCode.None)
-            throw new InvalidOperationException($"The call of {call.Reducer} failed ({outcome.Code}): {outcome.Text}");
-        return outcome.Value;
+            throw new InvalidOperationException($"The call of {reducer} failed ({outcome.Code}): {outcome.Text}");
+        return outcome;
     }
 
     /// <summary>Returns all rows of a table, private ones too, in the order of their keys.</summary>

@@ -136,6 +136,17 @@ public sealed record ServerOptions : AuthorityOptions
     public int RoomKeepDays { get; init; } = 90;
 
     /// <summary>
+    /// For how long after its last player a room can set new times at which to wake, in hours; a match can for at most
+    /// one. It ends chains of scheduled calls in abandoned rooms. 0: scheduled calls wake no room.
+    /// </summary>
+    [Range(0, 876_000)]
+    public int RoomWakeHours { get; init; } = 168;
+
+    /// <summary>The limit of rooms in the room list. Rooms with a free seat come first.</summary>
+    [Range(0, 10_000)]
+    public int RoomsListedMax { get; init; } = 200;
+
+    /// <summary>
     /// The reverse proxies whose <c>X-Forwarded-For</c> header is trusted, as IP addresses or networks such as
     /// <c>10.0.0.0/8</c>. Limits per address then apply to the client's address. Loopback is always trusted.
     /// </summary>

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices.JavaScript;
+using Egregore.Peer;
 
 namespace Egregore.Tab;
 
@@ -15,6 +16,8 @@ internal static partial class Frame
     /// <param name="tables">Names of the tables that the page wants; records name a table by its place here.</param>
     /// <param name="modules">Names of the game's modules; records name a module by its index here.</param>
     /// <param name="defersModules">Whether the modules' assemblies are loaded later.</param>
+    /// <param name="isSpectator">Whether to watch.</param>
+    /// <param name="roomOptions">A FlatBuffer for the game's <c>OnCreate</c>; empty for the defaults.</param>
     /// <param name="nowMs">The page's clock.</param>
     [JSExport]
     internal static string Start(
@@ -25,12 +28,15 @@ internal static partial class Frame
         string[] tables,
         string[] modules,
         bool defersModules,
+        bool isSpectator,
+        byte[] roomOptions,
         double nowMs
     )
     {
         var game = (Game)Activator.CreateInstance(Type.GetType(type, throwOnError: true)!, nonPublic: true)!;
         game.AreModulesDeferred = defersModules;
-        s_tab = new GameTab(game, ulong.Parse(seed), name, socket, tables, modules, (long)nowMs);
+        var options = new ClientCoreOptions { IsSpectator = isSpectator, RoomOptions = roomOptions };
+        s_tab = new GameTab(game, ulong.Parse(seed), name, options, socket, tables, modules, (long)nowMs);
         return s_tab.Self;
     }
 
@@ -51,6 +57,10 @@ internal static partial class Frame
     /// <summary>How far rows are watched, in cells around the player's own.</summary>
     [JSExport]
     internal static void View(int cells) => Tab.View = cells;
+
+    /// <summary>Moves a spectator's camera to a position in units.</summary>
+    [JSExport]
+    internal static void LookAt(double x, double y, double z) => Tab.LookAt(Position.At(x, y, z));
 
     /// <summary>See <see cref="LinkMetrics.ToJson"/>.</summary>
     [JSExport]

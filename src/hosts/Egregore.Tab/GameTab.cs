@@ -27,7 +27,16 @@ internal sealed class GameTab
     private long _rowTimeMs;
     private long _nowMs;
 
-    public GameTab(Game game, ulong seed, string name, string socket, string[] tables, string[] modules, long nowMs)
+    public GameTab(
+        Game game,
+        ulong seed,
+        string name,
+        ClientCoreOptions options,
+        string socket,
+        string[] tables,
+        string[] modules,
+        long nowMs
+    )
     {
         _game = game;
         _modules = modules;
@@ -38,7 +47,7 @@ internal sealed class GameTab
             Crypto.PublicKey(),
             name,
             world,
-            new ClientCoreOptions(),
+            options,
             BinaryPrimitives.ReadUInt64LittleEndian(Crypto.Random(8)),
             _host,
             nowMs
@@ -116,6 +125,9 @@ internal sealed class GameTab
             _core.World.FindQuery(query)
             ?? throw new ArgumentException($"{_core.World.Name} has no query {query}.", nameof(query))
         ).Ask(_core.Cache.Db, arguments);
+
+    /// <summary>See <see cref="OwnMotion.LookAt"/>.</summary>
+    public void LookAt(Position position) => _own.LookAt(position);
 
     /// <summary>JSON of when states left and came since the last call.</summary>
     public string Trace() => (_trace ??= new StateTrace()).Take();

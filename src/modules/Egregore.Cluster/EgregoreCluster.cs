@@ -98,6 +98,8 @@ public static class EgregoreCluster
         services.AddHostedService<LobbyReporter>();
         services.AddHostedService<ConductSharer>();
         services.AddHostedService<RoomCleaner>();
+        services.AddHostedService<RoomListReporter>();
+        services.AddHostedService<RoomAlarms>();
     }
 
     private static void Configure(ISiloBuilder silo, ClusterOptions options, NpgsqlDataSource data)

@@ -144,6 +144,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         && (
             method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.ReducerContext")
             || GameReader.Find(method, "Visibility") is not null
+            || GameReader.Find(method, "RoomListing") is not null
         );
 
     private static ISymbol Definition(ISymbol symbol) =>

@@ -32,6 +32,7 @@ public sealed class GameGenerator : IIncrementalGenerator
         [GameErrorKind.Smooth] = Describe("EGGAME015", "A field that cannot be interpolated"),
         [GameErrorKind.Owner] = Describe("EGGAME016", "A field that cannot name a row's owner"),
         [GameErrorKind.Visibility] = Describe("EGGAME017", "A method that cannot decide who sees a row"),
+        [GameErrorKind.Room] = Describe("EGGAME040", "A method that cannot create or describe a room"),
     };
 
     /// <inheritdoc/>

@@ -83,6 +83,17 @@ public sealed class OwnerAttribute : Attribute;
 public sealed class VisibilityAttribute : Attribute;
 
 /// <summary>
+/// Makes a method of a game describe its room in the room list, as in <c>Lobby? Describe()</c>. It returns a partial
+/// record that is nested in the game and takes at most 1 KiB, or null to keep the room off the list.
+/// </summary>
+/// <remarks>
+/// The method runs on the server, up to four times a second while rows change. It may read all tables, and cannot
+/// write. Anybody can read its result. If it throws, the room is not listed and the error is logged.
+/// </remarks>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class RoomListingAttribute : Attribute;
+
+/// <summary>
 /// Indexes a field or a computed property, so that rows can be found by its value, as in <c>ItemsByOwner(player)</c>.
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
@@ -124,6 +135,9 @@ public sealed class ReducerAttribute : Attribute
     /// Whether players are forbidden to call it. The game can still schedule it, and server code can call it.
     /// </summary>
     public bool Internal { get; init; }
+
+    /// <summary>Whether spectators may call it too. Default false.</summary>
+    public bool Spectators { get; init; }
 
     /// <summary>
     /// Makes the reducer a game loop with this period, 10 to 86,400,000 milliseconds. The server runs it at every

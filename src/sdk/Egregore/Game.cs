@@ -7,7 +7,7 @@ namespace Egregore;
 /// A game: derive a partial class from it, and declare its <see cref="TableAttribute">tables</see> and
 /// <see cref="ReducerAttribute">reducers</see> in it. The same class runs on the server and on players' machines.
 /// </summary>
-public abstract class Game
+public abstract partial class Game
 {
     private IMotion? _motion;
     private IReadOnlyList<Module>? _modules;
@@ -110,13 +110,14 @@ public abstract class Game
     public virtual IBot NewBot(BotOptions options) => new RestlessBot(options.Seed);
 
     /// <summary>
-    /// Runs as a reducer when a player joins, and again after each page reload; <c>ctx.Sender</c> is the player.
+    /// Runs as a reducer when a player joins; <c>ctx.Sender</c> is the player. A rejection refuses it. After a page
+    /// reload or a reconnect, <see cref="OnReturn"/> runs instead.
     /// </summary>
     protected virtual void OnJoin(ReducerContext ctx) { }
 
     /// <summary>
-    /// Runs as a reducer when a player's session has ended. A page reload runs it too, followed by
-    /// <see cref="OnJoin"/>, so keep the rows that a reload must not reset.
+    /// Runs as a reducer when a player gives up its seat: at once if it leaves or is kicked, and otherwise when the
+    /// grace period after <see cref="OnDrop"/> is over.
     /// </summary>
     protected virtual void OnLeave(ReducerContext ctx) { }
 
@@ -145,8 +146,9 @@ public abstract class Game
         Register(world);
         StoredPositions.Register(world, StoredPositionsMax);
         StoredNames.Register(world);
-        Matchmaking.Register(world);
+        Rooms.Register(world);
         Sanctions.Register(world, OnSanction);
+        DefineRoom(world);
         Area.Register(world, ActiveAreas, (ctx, area, isExit) =>
         {
             if (isExit)
@@ -166,9 +168,18 @@ public abstract class Game
         });
         world.OnDisconnect(ctx =>
         {
-            OnLeave(ctx);
-            foreach (var module in ActiveModules)
-                module.Left(ctx);
+            if (IsSpectator(ctx.Sender))
+            {
+                OnSpectatorLeave(ctx);
+            }
+            else
+            {
+                OnLeave(ctx);
+                foreach (var module in ActiveModules)
+                    module.Left(ctx);
+            }
+
+            Presence.Forget(ctx);
         });
         world.Motion(_motion ??= Motion);
         (_motion as IValidatedMotion)?.Validate();

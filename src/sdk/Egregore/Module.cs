@@ -43,7 +43,7 @@ public abstract class Module
     /// <summary>Runs when a player joins, before the game's <c>OnJoin</c> and in the same transaction.</summary>
     protected virtual void OnJoin(ReducerContext ctx) { }
 
-    /// <summary>Runs when a player leaves or reloads the page, after the game's <c>OnLeave</c>.</summary>
+    /// <summary>Runs when a player has left for good, after the game's <c>OnLeave</c>.</summary>
     protected virtual void OnLeave(ReducerContext ctx) { }
 
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>

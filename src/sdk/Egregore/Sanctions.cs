@@ -11,7 +11,7 @@ namespace Egregore;
 /// <param name="Reason">The rule that the player has broken, in English.</param>
 public sealed record Sanction(int Level, string Reason);
 
-/// <summary>Lets reducers remove players from their world or room. These calls do nothing in a prediction.</summary>
+/// <summary>Lets reducers remove and mute players in their world or room. Predictions do nothing here.</summary>
 public static class Sanctions
 {
     internal const string TableName = "kept_bans";
@@ -57,8 +57,38 @@ public static class Sanctions
     public static bool Unban(this ReducerContext ctx, PeerId player) =>
         !ctx.IsPrediction && ctx.Db.Table<KeptBan, PeerId>().Delete(player);
 
+    /// <summary>
+    /// Refuses the chat messages of a player or spectator in this world or room for a time. The mute survives leaving
+    /// and restarts. Beyond 10,000 mutes, the one that ends first is dropped.
+    /// </summary>
+    /// <param name="ctx">The reducer's context.</param>
+    /// <param name="player">It need not be here.</param>
+    /// <param name="minutes">At least 1. It replaces an earlier mute.</param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="minutes"/> is below 1.</exception>
+    public static void Mute(this ReducerContext ctx, PeerId player, int minutes)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(minutes, 1);
+        if (ctx.IsPrediction)
+            return;
+        var mutes = ctx.Db.Table<KeptMute, PeerId>();
+        if (mutes.Count >= BansMax && !mutes.Contains(player))
+            mutes.Delete(Presence.IdOf(mutes.Rows.MinBy(mute => mute.Until)!.Player));
+        mutes.Put(new KeptMute { Player = Presence.RefOf(player), Until = ctx.WorldTimeMs + (minutes * 60_000L) });
+    }
+
+    /// <summary>Ends a mute. Returns false if the player has none.</summary>
+    public static bool Unmute(this ReducerContext ctx, PeerId player) =>
+        !ctx.IsPrediction && ctx.Db.Table<KeptMute, PeerId>().Delete(player);
+
+    /// <summary>What a muted player reads; null if the player is not muted.</summary>
+    internal static string? FindMute(Truth truth, PeerId player) =>
+        truth.Db.Table<KeptMute, PeerId>().Find(player)?.Until - truth.WorldTimeMs is > 0 and var leftMs
+            ? $"You are muted for {(leftMs + 59_999) / 60_000} min."
+            : null;
+
     internal static void Register(WorldBuilder world, Action<ReducerContext, Sanction> onSanction)
     {
+        world.Table<KeptMute, PeerId>("kept_mutes", mute => Presence.IdOf(mute.Player)).Hidden();
         world.Table<KeptBan, PeerId>(TableName, PlayerOf).Hidden();
         world
             .Reducer<SanctionNotice>(ReducerName, (ctx, notice) => onSanction(ctx, new(notice.Level, notice.Reason)))
@@ -80,7 +110,7 @@ public static class Sanctions
     private static string TextOf(KeptBan ban, long nowMs) =>
         $"You are banned for {(ban.Until - nowMs + 59_999) / 60_000} min: {ban.Reason}";
 
-    private static string Cut(string reason) => reason[..Math.Min(reason.Length, ReasonLengthMax)];
+    internal static string Cut(string reason) => reason[..Math.Min(reason.Length, ReasonLengthMax)];
 
     private static PeerId PlayerOf(KeptBan ban) => new(ban.Player.High, ban.Player.Low);
 }

@@ -33,10 +33,12 @@ public sealed partial class TestPlayer
         return _smooth.Of<TRow, TKey>();
     }
 
-    private void OnEvent(int index, object value, byte[] bytes)
+    private void OnEvent(int index, object value, byte[] bytes) => Keep(_events, value);
+
+    private static void Keep<T>(Queue<T> newest, T value)
     {
-        if (_events.Count == EventsMax)
-            _events.Dequeue();
-        _events.Enqueue(value);
+        if (newest.Count == EventsMax)
+            newest.Dequeue();
+        newest.Enqueue(value);
     }
 }

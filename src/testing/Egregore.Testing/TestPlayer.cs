@@ -18,14 +18,19 @@ public sealed partial class TestPlayer
     private readonly byte[] _input;
     private readonly Action _frame;
 
-    internal TestPlayer(TestWorld world, VirtualClient client, Game game, string name, string room)
+    internal TestPlayer(TestWorld world, VirtualClient client, Game game, string name, string room, Entry entry)
     {
         (_world, Client, _room) = (world, client, room);
         var definition = WorldDefinition.Of(game, new WorldOptions { Seed = world.Options.Server.Seed });
         _motion = (IMotion)definition.Motion!;
         FrameMs = 1_000.0 / _motion.TickRateHz;
         _input = new byte[_motion.InputSizeBytes];
-        var options = new ClientCoreOptions { Schemas = SchemaDigest.Of(definition) };
+        var options = new ClientCoreOptions
+        {
+            Schemas = SchemaDigest.Of(definition),
+            IsSpectator = entry.IsSpectator,
+            RoomOptions = game.EncodeOptions(entry.Options),
+        };
         ClientCore = client.ClientCore = new ClientCore(
             client.Key.PublicKey,
             PlayerName.Clean(name),
@@ -43,6 +48,8 @@ public sealed partial class TestPlayer
         _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
         _smooth = new SmoothRows(ClientCore.Cache, _clock);
         ClientCore.Events.Received += OnEvent;
+        ClientCore.Heard += (speaker, text) => Keep(_chat, (speaker, text));
+        ClientCore.RefusedByTruth += refusal => Keep(_notices, refusal.Text);
         world.Clock.After(0, _frame = Frame);
     }
 
@@ -198,16 +205,19 @@ public sealed partial class TestPlayer
     /// <summary>Leaves for good. The game's <c>OnLeave</c> runs when the goodbye has reached the server.</summary>
     public void Leave() => End(mayReturn: false);
 
+    /// <summary>Closes the page. The game's <c>OnDrop</c> runs, and its <c>OnLeave</c> after the grace period.</summary>
+    public void Drop() => End(mayReturn: true);
+
     /// <summary>
     /// Reloads the page: the same player joins again with a new client, which this method returns. The game's
-    /// <c>OnLeave</c> and <c>OnJoin</c> run.
+    /// <c>OnDrop</c> and <c>OnReturn</c> run.
     /// </summary>
     /// <inheritdoc cref="TestWorld.Join" path="/exception"/>
     public TestPlayer Reload()
     {
         End(mayReturn: true);
         _world.Advance(2 * (Network.LatencyMs + Network.JitterMs) / 1_000);
-        return _world.Add(Name, _room, Network, Client.Key).WaitUntilJoined();
+        return _world.Add(Name, _room, Network, Client.Key, entry: new(ClientCore.IsSpectator)).WaitUntilJoined();
     }
 
     internal TestPlayer WaitUntilJoined()

@@ -99,10 +99,27 @@ public class TestWorld
     /// and one that begins with <c>p-</c> a private room.
     /// </param>
     /// <param name="network">The player's network; null for that of the options.</param>
+    /// <param name="options">The record for the game's <c>OnCreate</c>, if this player creates the room.</param>
     /// <exception cref="InvalidOperationException">The server refused the player. The message says why.</exception>
     /// <exception cref="TimeoutException">The server is down.</exception>
-    public TestPlayer Join(string name, string? room = null, TestNetwork? network = null) =>
-        Add(name, room ?? "", network, Random.NextKey()).WaitUntilJoined();
+    public TestPlayer Join(string name, string? room = null, TestNetwork? network = null, object? options = null) =>
+        Add(name, room ?? "", network, Random.NextKey(), entry: new(Options: options)).WaitUntilJoined();
+
+    /// <summary>Adds a spectator, and advances time until it has received its rows.</summary>
+    /// <param name="name">The name that others see.</param>
+    /// <param name="room">Null for the main world.</param>
+    /// <inheritdoc cref="Join" path="/exception"/>
+    public TestPlayer Spectate(string name, string? room = null) =>
+        Add(name, room ?? "", null, Random.NextKey(), entry: new(IsSpectator: true)).WaitUntilJoined();
+
+    /// <summary>The room list, by name. A change takes up to a second to show.</summary>
+    public IReadOnlyList<ListedRoom> Rooms() => [.. Server?.Listed().Select(room => room.Room) ?? []];
+
+    /// <summary>The room list, with the records that the game's <c>[RoomListing]</c> method has returned.</summary>
+    /// <exception cref="InvalidOperationException">The game has no such method.</exception>
+    public IReadOnlyList<ListedRoom<TListing>> Rooms<TListing>()
+        where TListing : class, IFlatTable<TListing> =>
+        [.. Server?.Listed().Select(room => room.Room.With<TListing>(room.Listing)) ?? []];
 
     /// <summary>Lets virtual time pass.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative or not finite.</exception>
@@ -190,12 +207,13 @@ public class TestWorld
         TestNetwork? network,
         EcdsaP256 key,
         Game? game = null,
-        long clockAheadMs = 0
+        long clockAheadMs = 0,
+        TestPlayer.Entry entry = default
     )
     {
         var client = NewClient(key, room);
         (client.Network, client.ClockAheadMs) = (network ?? Options.Network, clockAheadMs);
-        var player = new TestPlayer(this, client, game ?? NewGame(), name, room);
+        var player = new TestPlayer(this, client, game ?? NewGame(), name, room, entry);
         _players.Add(player);
         return player;
     }
@@ -210,6 +228,9 @@ public class TestWorld
     internal Game NewGame() => _newGame();
 
     internal VirtualClient? ClientOf(PeerId peer) => _clients.GetValueOrDefault(peer);
+
+    /// <summary>The names of all worlds that have been opened.</summary>
+    internal string[] Stored => [.. _journals.Keys.Order(StringComparer.Ordinal)];
 
     internal MemoryJournalStore Journal(string world) =>
         _journals.TryGetValue(world, out var journal) ? journal : _journals[world] = new(() => IsDiskFull);

@@ -19,6 +19,7 @@ internal sealed class VirtualServer : IZoneTransport
     private readonly TestWorld _test;
     private readonly VirtualScheduler _journal;
     private readonly SortedDictionary<string, WorldAuthority> _worlds = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, Occupancy> _seats = new(StringComparer.Ordinal);
     private readonly long _startedMs;
 
     public VirtualServer(TestWorld test, byte[]? reputations)
@@ -43,6 +44,9 @@ internal sealed class VirtualServer : IZoneTransport
             test.Options.Services ?? new ServiceContainer()
         );
         World("");
+        // As on a real server, time passes in a room whether or not a player comes back.
+        foreach (var room in test.Stored.Where(name => !ZoneId.TryParse(name, out _)))
+            World(room);
     }
 
     public AuthorityServices Services { get; }
@@ -75,13 +79,27 @@ internal sealed class VirtualServer : IZoneTransport
             _test.Logger
         )
         {
-            Room = isRoom ? RoomSetup.Of(name, _ => { }) : null,
+            Room = isRoom ? RoomSetup.Of(name, seats => _seats[name] = seats) : null,
             ReachableSinceMs = name.Length > 0 ? _startedMs : null,
         };
         _worlds[name] = world = new WorldAuthority(setup, Services);
         world.Faulted += _test.Fail;
         world.Start();
         return world;
+    }
+
+    /// <summary>The room list, with each room's serialized listing.</summary>
+    public IEnumerable<(ListedRoom Room, byte[] Listing)> Listed()
+    {
+        var game = _test.NewGame();
+        foreach (var (name, seats) in _seats)
+        {
+            if (seats is { Players.Length: > 0 and var players, Listing: { } listing })
+                yield return (
+                    new(name, players, game.PlayersMax, seats.Spectators, game.SpectatorsMax, seats.IsLocked),
+                    listing
+                );
+        }
     }
 
     public void Send(ZoneId zone, byte[] message, ZoneCallback done) => _test.Clock.After(ZoneLatencyMs, () =>

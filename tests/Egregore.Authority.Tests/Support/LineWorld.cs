@@ -18,7 +18,12 @@ internal static class LineWorld
             game ?? (() => new LineGame()),
             options: new()
             {
-                Server = options with { Movement = options.Movement with { RepeatInputMs = repeatInputMs } },
+                // Raw clients do not ping.
+                Server = options with
+                {
+                    SilenceSeconds = 60,
+                    Movement = options.Movement with { RepeatInputMs = repeatInputMs },
+                },
                 Network = new() { LatencyMs = 0 },
             }
         );

@@ -15,11 +15,11 @@ internal sealed class RawClient : IVirtualClient
     private uint _request;
     private bool _isClosed;
 
-    /// <summary>Connects to the main world, and sends nothing yet.</summary>
-    public RawClient(TestWorld world, EcdsaP256? key = null)
+    /// <summary>Connects to the main world or to a room, and sends nothing yet.</summary>
+    public RawClient(TestWorld world, EcdsaP256? key = null, string? room = null)
     {
         (_world, Key) = (world, key ?? world.Random.NextKey());
-        Connection = new(world.World(null).Router, this, world.NextAddress(), world.Clock, world.Random);
+        Connection = new(world.World(room).Router, this, world.NextAddress(), world.Clock, world.Random);
     }
 
     public EcdsaP256 Key { get; }

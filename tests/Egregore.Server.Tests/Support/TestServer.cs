@@ -60,6 +60,8 @@ internal sealed class TestServer : IAsyncDisposable
             PagesFolder = "",
             BrowserFolder = "",
             Authority = AuthorityMode.Server,
+            // Test clients do not ping.
+            SilenceSeconds = 60,
         };
         try
         {

@@ -32,7 +32,7 @@ internal sealed record Cheater(string Name, Func<Contestant, Modification[]> Mod
             [Burst(player), new Periodic(player, 3_000, () => player.Test.Client.Connection?.Break())]
         ),
         new("reload", player =>
-            [Burst(player), new Periodic(player, 8_000, () => player.Rejoin(player.Test.Client.Key))]
+            [Burst(player), new Periodic(player, 8_000, () => player.Rejoin(player.Test.Client.Key, keepsSeat: true))]
         ),
         new("new-key", player =>
             [Burst(player), new Periodic(player, 8_000, () => player.Rejoin(player.World.Random.NextKey()))]

@@ -79,9 +79,11 @@ internal sealed class Contestant
     }
 
     /// <summary>Says goodbye, and joins at once with a new client.</summary>
-    public void Rejoin(EcdsaP256 key)
+    /// <param name="key">Its own, or a new one.</param>
+    /// <param name="keepsSeat">True: it only drops, as a reloading page does. False: it leaves.</param>
+    public void Rejoin(EcdsaP256 key, bool keepsSeat = false)
     {
-        Core.Leave(World.NowMs, mayReturn: true);
+        Core.Leave(World.NowMs, mayReturn: keepsSeat);
         Test.Client.End();
         Test = Join(key);
     }

@@ -23,6 +23,10 @@ export interface GameDescription {
   /** What a query gives is the one field of `result`. */
   queries: { name: string; arguments: Field[]; result: Field[] }[];
   events: { name: string; fields: Field[] }[];
+  /** The record that `OnCreate` takes, if it takes one. */
+  roomOptions?: Field[] | null;
+  /** The game's fields in the room list, if it has any. */
+  roomListing?: Field[] | null;
 }
 
 export interface MotionDescription {

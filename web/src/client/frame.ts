@@ -12,6 +12,8 @@ export interface TabExports {
     tables: string[],
     modules: string[],
     defersModules: boolean,
+    isSpectator: boolean,
+    roomOptions: Uint8Array,
     nowMs: number,
   ): string;
   step(nowMs: number, queues: number, input: Uint8Array): Uint8Array;
@@ -23,6 +25,8 @@ export interface TabExports {
   ask(query: string, args: Uint8Array): Uint8Array;
   /** How far rows are watched, in cells around the player's own. */
   view(cells: number): void;
+  /** Moves a spectator's camera, in units. */
+  lookAt(x: number, y: number, z: number): void;
   /** JSON of {@link LinkMetrics}. */
   figures(): string;
   /** JSON of {@link StateTrace}. */

@@ -22,6 +22,7 @@ import { RefusalCode } from '../wire/egregore_generated';
 import type { GameDescription } from './description';
 import type { TabExports } from './frame';
 import { Progress } from './progress';
+import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './rooms';
 import { tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
@@ -40,6 +41,10 @@ export interface LoadOptions {
  */
 export interface JoinOptions extends RoomRequest, LoadOptions {
   name?: string;
+  /** For the game's `OnCreate`, if this player creates the room. */
+  options?: Record<string, unknown>;
+  /** Whether to watch, without a seat. */
+  spectate?: boolean;
   /**
    * Whether other players are not to learn this machine's network address: direct links then go through the world's
    * TURN server, and where it has none, the server relays.
@@ -74,6 +79,9 @@ const MATCH = 'match';
 /** In `sessionStorage`: the private room that this tab has created. */
 const PRIVATE = 'private';
 
+/** In `sessionStorage`: the public room that this tab has created. */
+const CREATED = 'created';
+
 /** Not written into `new URL`, where the bundler would take the result for a file to bundle. */
 const SCRIPT = import.meta.url;
 
@@ -82,7 +90,7 @@ let prepared: Promise<unknown> | null = null;
 let loaded: Promise<[GameDescription, Booted<TabExports>]> | null = null;
 /** .NET starts once in a page: from then on, the server cannot change, and only a reload repairs a failure. */
 let hasBooted = false;
-let joined: { world: Promise<World>; wanted: string } | null = null;
+let joined: { world: Promise<World>; wanted: string; spectates: boolean } | null = null;
 let world: World | null = null;
 /** Counts the joins that have ended, so that their last requests cannot disturb the next one. */
 let ended = 0;
@@ -106,9 +114,11 @@ export async function load(options: LoadOptions = {}): Promise<void> {
  * {@link EgregoreError}. Until that world has ended, another call gives the same one.
  */
 export function join(options: JoinOptions = {}): Promise<World> {
-  const wanted = options.room || (options.private ? '?private' : options.match ? '?match' : '');
+  const wanted =
+    options.room || (options.private ? '?private' : options.create ? '?create' : options.match ? '?match' : '');
   if (joined) {
-    if (!wanted || wanted === joined.wanted || wanted === world?.room) return joined.world;
+    const isSameRoom = !wanted || wanted === joined.wanted || wanted === world?.room;
+    if (isSameRoom && (options.spectate ?? joined.spectates) === joined.spectates) return joined.world;
     return Promise.reject(
       new EgregoreError('already-joined', 'This page is in a world already: leave that one first.'),
     );
@@ -124,7 +134,7 @@ export function join(options: JoinOptions = {}): Promise<World> {
       throw error;
     },
   );
-  joined = { world: entered, wanted };
+  joined = { world: entered, wanted, spectates: options.spectate ?? false };
   return entered;
 }
 
@@ -134,6 +144,21 @@ export function join(options: JoinOptions = {}): Promise<World> {
  */
 export function find(player: string): ReturnType<typeof sessionFindPlayer> {
   return sessionFindPlayer(player).catch((error: unknown) => Promise.reject(startError(error)));
+}
+
+/** The public rooms in which somebody plays. It does not load the game. */
+export async function listRooms(options: LoadOptions = {}): Promise<ListedRoom[]> {
+  useServer(options);
+  return roomSource(describe)();
+}
+
+/** Calls back with the room list now, and whenever it changes. Returns a function that stops. */
+export function watchRooms(
+  listener: (rooms: ListedRoom[]) => void,
+  options: LoadOptions & { onError?: (error: EgregoreError) => void } = {},
+): () => void {
+  useServer(options);
+  return pollRooms(roomSource(describe), listener, options.onError ?? console.warn);
 }
 
 function useServer(options: LoadOptions): void {
@@ -170,23 +195,27 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   if (hideAddress) rtcHideAddress();
   const [game, { frame, load: loadLater }] = await startWhenBack(progress);
   progress.begin('Joining the world…');
+  const roomOptions = writeRoomOptions(game, options.options);
   // Last, since a place in a match is kept for some seconds only.
-  const asked = { room: options.room, private: options.private, match: options.match };
+  const asked = { room: options.room, private: options.private, create: options.create, match: options.match };
   const wanted: RoomRequest = !asked.room && invited ? { room: invited } : asked;
   const room = await findRoom(wanted, progress, onStatus !== undefined);
+  if (!room && roomOptions.length > 0)
+    throw new EgregoreError('bad-arguments', 'The main world takes no options: add create, private or room.');
   progress.signal.throwIfAborted();
   const entered = await enterWorld(game, frame, {
     name,
     loadOnDemand: () => Promise.all(game.onDemand.map(loadLater)),
     room: room?.room ?? null,
+    isSpectator: options.spectate ?? false,
+    roomOptions,
     early,
     onStatus,
     progress,
     onEnd: (code) => {
-      if (code === 'left') {
+      if (code === 'left' || code === 'room-closed' || code === 'room-locked' || code === 'removed') {
         invited = null;
-        tabValue(MATCH, '');
-        tabValue(PRIVATE, '');
+        for (const kind of [MATCH, PRIVATE, CREATED]) tabValue(kind, '');
       }
       forget();
     },
@@ -200,7 +229,8 @@ async function findRoom(wanted: RoomRequest, progress: Progress, waitsForSeat: b
   for (;;) {
     try {
       if (wanted.room) return await sessionRoom(wanted);
-      if (wanted.private) return await rejoin(PRIVATE, privateRoom);
+      if (wanted.private || wanted.create)
+        return await rejoin(wanted.private ? PRIVATE : CREATED, (previous) => ownRoom(previous, wanted));
       return wanted.match ? await rejoin(MATCH, sessionMatch) : null;
     } catch (error) {
       const { code, message } = startError(error);
@@ -270,11 +300,11 @@ async function rejoin(kind: string, ask: (previous: string | null) => Promise<Ro
   return found;
 }
 
-/** The previous private room if it still exists, or else a new one. */
-function privateRoom(previous: string | null): Promise<RoomInfo> {
-  if (!previous) return sessionRoom({ private: true });
+/** The room that this tab has created before if it still exists, or else a new one. */
+function ownRoom(previous: string | null, wanted: RoomRequest): Promise<RoomInfo> {
+  if (!previous) return sessionRoom(wanted.private ? { private: true } : { create: true });
   return sessionRoom({ room: previous }).catch((error: unknown) =>
-    startError(error).code === 'room-not-found' ? privateRoom(null) : Promise.reject(error),
+    startError(error).code === 'room-not-found' ? ownRoom(null, wanted) : Promise.reject(error),
   );
 }
 

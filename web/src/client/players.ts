@@ -40,15 +40,17 @@ const OWN = ['id', 'name', 'x', 'y', 'z', 'way', 'latencyMs', 'isStale', 'isCorr
 
 /** Those in sight, read from each frame. */
 export class Players {
-  /** All, the own player first. */
+  /** All, the own player first. A spectator is not among them. */
   readonly all: Player[] = [];
   readonly me: Player;
   private readonly motion: MotionDescription;
+  private readonly isSpectator: boolean;
   private readonly known = new Map<number, Player>();
   private readonly fields: readonly { name: string; read: (view: DataView, at: number) => unknown; at: number }[];
 
-  constructor(motion: MotionDescription, id: string, name: string) {
+  constructor(motion: MotionDescription, id: string, name: string, isSpectator = false) {
     this.motion = motion;
+    this.isSpectator = isSpectator;
     this.me = newPlayer(id, name);
     this.known.set(0, this.me);
     const fields = new Map<string, (typeof this.fields)[number]>();
@@ -88,7 +90,7 @@ export class Players {
       }
       for (const field of this.fields) player[field.name] = field.read(view, at + field.at);
       if (!before.delete(player) && player !== this.me) came.push(player);
-      this.all.push(player);
+      if (player !== this.me || !this.isSpectator) this.all.push(player);
     }
     if (before.size === 0) return { came, went: [] };
     for (const [handle, player] of this.known) if (before.has(player)) this.known.delete(handle);

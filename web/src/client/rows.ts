@@ -34,11 +34,17 @@ export class RowFormat {
     return row;
   }
 
-  /** Writes the values in the order of {@link names}. Throws a sentence where one does not fit its field. */
-  write(values: readonly unknown[]): Uint8Array {
+  /**
+   * Writes the values in the order of {@link names}. Throws a sentence where one does not fit its field. With
+   * `hasDefaults`, a field without a value gets its default.
+   */
+  write(values: readonly unknown[], hasDefaults = false): Uint8Array {
     const builder = new Builder(256);
     // Texts and lists lie outside of the table, and come first.
-    const isLeftOut = this.fields.map((field, i) => field.default === null && (values[i] ?? null) === null);
+    const isLeftOut = this.fields.map(
+      (field, i) =>
+        (field.default === null && (values[i] ?? null) === null) || (hasDefaults && values[i] === undefined),
+    );
     const prepared = this.fields.map((field, i) => !isLeftOut[i] && field.prepare(builder, values[i], field.name));
     builder.startObject(this.slots);
     this.fields.forEach((field, i) => {

@@ -83,6 +83,9 @@ export interface EnterOptions {
   loadOnDemand: () => Promise<unknown>;
   /** Null: the server's own world. */
   room: string | null;
+  isSpectator: boolean;
+  /** A FlatBuffer for the game's `OnCreate`; empty for the defaults. */
+  roomOptions: Uint8Array;
   /** Whether the page has use for a world that the server has not answered yet. */
   early: boolean;
   /** As `onStatus`, from the beginning; with it, a full server is waited for. */
@@ -123,6 +126,7 @@ export class World {
   readonly self: string;
   /** The room's name, with which others can join it; null: the server's own world. */
   readonly room: string | null;
+  readonly isSpectator: boolean;
   /** All tables, also those whose name a member of the world has. */
   readonly tables: Readonly<Record<string, Table>>;
   /** All reducers, also those whose name a member of the world has. */
@@ -188,6 +192,7 @@ export class World {
     );
     this.#entering = entering;
     this.room = room;
+    this.isSpectator = options.isSpectator;
     storeOnDegraded((reason) => this.#notice(reason));
     this.#formats = game.tables.map(({ fields }) => new RowFormat(fields));
     this.#smoothers = game.tables.map(({ smooth }) =>
@@ -216,11 +221,13 @@ export class World {
       game.tables.map((table) => table.name),
       game.modules,
       game.onDemand.length > 0,
+      options.isSpectator,
+      options.roomOptions,
       clockNow(),
     );
     if (game.onDemand.length === 0) this.#startModules();
     this.shared = new SharedMap((key, value) => tab.share(key, value));
-    this.#inSight = new Players(game.motion, this.self, name);
+    this.#inSight = new Players(game.motion, this.self, name, options.isSpectator);
     this.#loop = new Loop({
       step: (now, queues) => this.#step(now, queues),
       receive: (now, queues) => {
@@ -249,6 +256,18 @@ export class World {
   /** Players in sight, the own one first. */
   get players(): readonly Player[] {
     return this.#inSight.all;
+  }
+
+  get spectators(): { id: string; name: string }[] {
+    const ids = Array.from(this.tables['keptSpectators'] ?? [], (row) => row['player'] as string);
+    return ids.map((id) => ({ id, name: this.nameOf(id) }));
+  }
+
+  /** Moves a spectator's camera, which `me` follows. */
+  lookAt({ x, y, z = 0 }: { x: number; y: number; z?: number }): void {
+    if (!this.isSpectator) throw new TypeError('Only a spectator has a camera: join({ spectate: true }).');
+    if (![x, y, z].every(Number.isFinite)) throw new TypeError('lookAt takes a position, such as { x: 1, y: 2 }.');
+    this.#tab.lookAt(x, y, z);
   }
 
   get status(): Status {
@@ -312,7 +331,8 @@ export class World {
 
   /** The player's name, also of one who has left; the beginning of the id where the server has forgotten it. */
   nameOf(id: string): string {
-    return (this.tables['keptNames']?.get(id)?.['name'] as string | undefined) || id.slice(0, 6);
+    const row = this.tables['keptSpectators']?.get(id) ?? this.tables['keptNames']?.get(id);
+    return (row?.['name'] as string | undefined) || id.slice(0, 6);
   }
 
   /** Calls back before each frame that the browser draws. */

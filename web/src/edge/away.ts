@@ -49,6 +49,8 @@ export function endText(
       ];
     case RefusalCode.VersionMismatch:
       return ['There is a new version of the game', `Reload the page to play on.${lost}`, 'Reload'];
+    case RefusalCode.RoomClosed:
+      return ['The room is closed', `${text}${lost}`, 'Reload'];
     case RefusalCode.Internal:
       return ['The game could not let you in', `Its code failed; the server's log has the error.${lost}`, 'Try again'];
     default:

@@ -28,6 +28,8 @@ const CODES: Readonly<Record<number, ErrorCode>> = {
   [RefusalCode.Internal]: 'game-error',
   [RefusalCode.Replaced]: 'replaced',
   [RefusalCode.Removed]: 'removed',
+  [RefusalCode.RoomLocked]: 'room-locked',
+  [RefusalCode.RoomClosed]: 'room-closed',
 };
 
 /** The page's code for a `RefusalCode` that ends or prevents a session. */

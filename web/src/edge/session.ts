@@ -112,6 +112,8 @@ export interface RoomRequest {
   room?: string;
   /** A new room that only its code opens. */
   private?: boolean;
+  /** A new public room, whose name the server draws. */
+  create?: boolean;
   /** A room in which others wait, or a new one. */
   match?: boolean;
 }

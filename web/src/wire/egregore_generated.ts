@@ -61,7 +61,8 @@ export enum Kind {
   Chat = 62,
   Introductions = 63,
   Event = 65,
-  Receipts = 68
+  Receipts = 68,
+  Camera = 69
 }
 
 export enum AuthorityMode {
@@ -96,7 +97,9 @@ export enum RefusalCode {
   Stopping = 17,
   Removed = 18,
   Moved = 19,
-  ValueLost = 20
+  ValueLost = 20,
+  RoomLocked = 21,
+  RoomClosed = 22
 }
 
 export enum SignalType {
@@ -414,8 +417,28 @@ schemasLength():number {
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
+options(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+optionsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+optionsArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+isSpectator():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startHello(builder:flatbuffers.Builder) {
-  builder.startObject(8);
+  builder.startObject(10);
 }
 
 static addTicket(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset) {
@@ -462,13 +485,33 @@ static startSchemasVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(8, numElems, 8);
 }
 
+static addOptions(builder:flatbuffers.Builder, optionsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(8, optionsOffset, 0);
+}
+
+static createOptionsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startOptionsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addIsSpectator(builder:flatbuffers.Builder, isSpectator:boolean) {
+  builder.addFieldInt8(9, +isSpectator, +false);
+}
+
 static endHello(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // ticket
   return offset;
 }
 
-static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset, protocol:number, gameOffset:flatbuffers.Offset, session:bigint, lastTransaction:bigint, nameOffset:flatbuffers.Offset, motion:number, schemasOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset, protocol:number, gameOffset:flatbuffers.Offset, session:bigint, lastTransaction:bigint, nameOffset:flatbuffers.Offset, motion:number, schemasOffset:flatbuffers.Offset, optionsOffset:flatbuffers.Offset, isSpectator:boolean):flatbuffers.Offset {
   Hello.startHello(builder);
   Hello.addTicket(builder, ticketOffset);
   Hello.addProtocol(builder, protocol);
@@ -478,6 +521,8 @@ static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset,
   Hello.addName(builder, nameOffset);
   Hello.addMotion(builder, motion);
   Hello.addSchemas(builder, schemasOffset);
+  Hello.addOptions(builder, optionsOffset);
+  Hello.addIsSpectator(builder, isSpectator);
   return Hello.endHello(builder);
 }
 }
@@ -635,8 +680,13 @@ stateTick():bigint {
   return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
 }
 
+filtersChat():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 48);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(22);
+  builder.startObject(23);
 }
 
 static addSession(builder:flatbuffers.Builder, session:bigint) {
@@ -749,6 +799,10 @@ static addStunPort(builder:flatbuffers.Builder, stunPort:number) {
 
 static addStateTick(builder:flatbuffers.Builder, stateTick:bigint) {
   builder.addFieldInt64(21, stateTick, BigInt('0'));
+}
+
+static addFiltersChat(builder:flatbuffers.Builder, filtersChat:boolean) {
+  builder.addFieldInt8(22, +filtersChat, +false);
 }
 
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -2576,6 +2630,69 @@ static createAccountRequest(builder:flatbuffers.Builder, tick:number):flatbuffer
   AccountRequest.startAccountRequest(builder);
   AccountRequest.addTick(builder, tick);
   return AccountRequest.endAccountRequest(builder);
+}
+}
+
+export class Camera {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Camera {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsCamera(bb:flatbuffers.ByteBuffer, obj?:Camera):Camera {
+  return (obj || new Camera()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsCamera(bb:flatbuffers.ByteBuffer, obj?:Camera):Camera {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Camera()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+x():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+y():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+z():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+static startCamera(builder:flatbuffers.Builder) {
+  builder.startObject(3);
+}
+
+static addX(builder:flatbuffers.Builder, x:number) {
+  builder.addFieldInt32(0, x, 0);
+}
+
+static addY(builder:flatbuffers.Builder, y:number) {
+  builder.addFieldInt32(1, y, 0);
+}
+
+static addZ(builder:flatbuffers.Builder, z:number) {
+  builder.addFieldInt32(2, z, 0);
+}
+
+static endCamera(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createCamera(builder:flatbuffers.Builder, x:number, y:number, z:number):flatbuffers.Offset {
+  Camera.startCamera(builder);
+  Camera.addX(builder, x);
+  Camera.addY(builder, y);
+  Camera.addZ(builder, z);
+  return Camera.endCamera(builder);
 }
 }
 

@@ -67,7 +67,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         _crowd = new InterestManager(
             options.Crowd with
             {
-                Capacity = options.SessionsMax,
+                Capacity = Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax),
                 TickRateHz = rate,
                 // A shot counts only if its target was drawn from a recent state.
                 NearRateHz = rules.RewindMs > 0 ? rate : Math.Min(options.Crowd.NearRateHz, rate),
@@ -78,9 +78,9 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
             }
         )
         {
-            IsVisible = _visibility is null ? null : IsVisible,
+            IsVisible = _visibility is null && world.SpectatorsMax == 0 ? null : IsVisible,
         };
-        _byHandle = new Session?[options.SessionsMax + 1];
+        _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + 1];
         _state = new byte[rules.StateSizeBytes];
         _look = new byte[_states.LookBytes];
         Simulation = new PlayerSimulation(rules, game.ActiveAreas, options, world.Sessions, world.Truth, this);
@@ -222,6 +222,15 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     /// <param name="nowMs">The server's clock.</param>
     public void Attach(Session session, in SessionOpening opening, long storedMs, long downSinceMs, long nowMs)
     {
+        if (session.IsSpectator)
+        {
+            // Its camera starts where a player would.
+            session.LastState = new byte[_rules.StateSizeBytes];
+            _rules.Start(session.Peer, session.LastState);
+            session.Camera = _rules.Position(session.LastState);
+            return;
+        }
+
         session.Viewer?.OnReconnect();
         if (session.Motion is { } motion)
         {
@@ -244,6 +253,17 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
             opening.CameMs is null ? _startedMs + ReconnectMs : 0,
             nowMs
         );
+    }
+
+    /// <summary>Moves a spectator's point of view, from a validated message.</summary>
+    public void MoveCamera(Session spectator, ReadOnlySpan<byte> payload)
+    {
+        CameraView.TryRead(payload, out var camera);
+        spectator.Camera = Position.FromRaw(Bounded(camera.X), Bounded(camera.Y), Bounded(camera.Z));
+        Place(spectator);
+
+        // Interest management adds distances to it.
+        static int Bounded(int raw) => Math.Clamp(raw, int.MinValue / 2, int.MaxValue / 2);
     }
 
     /// <summary>Computes the steps that are due, and checks receipts. Call it once per tick.</summary>
@@ -393,7 +413,8 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     {
         var sinceMs = nowMs - session.LookedAroundMs;
         var isUrgent = session.LookedAroundMs == 0 || (session.IsUrgedToLook && sinceMs >= UrgentLookAroundMs);
-        if (Feeds is null && !isUrgent && !_mustCheckVisibility)
+        // Players do not see a spectator, so they cannot urge it to look when they come or go.
+        if ((Feeds is null || session.IsSpectator) && !isUrgent && !_mustCheckVisibility)
             return _crowd.LookAround(session.Handle, _frameNumber);
         if (
             Feeds is not null
@@ -467,12 +488,14 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     private bool IsVisible(ushort viewerHandle, ushort targetHandle)
     {
         var (viewer, target) = (_byHandle[viewerHandle]!, _byHandle[targetHandle]!);
+        if (target.IsSpectator || _visibility is null)
+            return !target.IsSpectator;
         var outer = ReducerContext.Enter(_world.Truth.Db.Reading);
         try
         {
-            return _visibility!(
+            return _visibility(
                 viewer.Peer,
-                _rules.Position(viewer.LastState),
+                viewer.Camera ?? _rules.Position(viewer.LastState),
                 target.Peer,
                 _rules.Position(target.LastState)
             );
@@ -493,13 +516,14 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     {
         if (session.Handle == 0)
             return;
-        _world.Truth.States.Set(session.Peer, session.LastState);
-        Place(session.Handle, session.LastState);
+        if (!session.IsSpectator)
+            _world.Truth.States.Set(session.Peer, session.LastState);
+        Place(session.Handle, session.LastState, session.Camera);
     }
 
-    private void Place(ushort handle, ReadOnlySpan<byte> state)
+    private void Place(ushort handle, ReadOnlySpan<byte> state, Position? camera = null)
     {
-        var position = _rules.Position(state);
+        var position = camera ?? _rules.Position(state);
         _states.Pack(state, _look);
         if (_rules.IsFlat)
             position = Position.FromRaw(position.RawX, position.RawZ, position.RawY);

@@ -233,7 +233,9 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     /// </summary>
     public void ReleaseCalls(Session session, long nowMs)
     {
-        if (session.Motion!.HeldCalls is { Count: > 0 } && StepTo(session, session.Motion.CatchUpTick))
+        if (session.Motion is null)
+            return;
+        if (session.Motion.HeldCalls is { Count: > 0 } && StepTo(session, session.Motion.CatchUpTick))
             _output.OnState(session, isByReducer: false, nowMs);
         while (session.Motion.HeldCalls?.TryDequeue(out var call) == true)
         {
@@ -247,7 +249,7 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     /// <summary>Runs the triggers and calls of a player who says goodbye.</summary>
     public void Finish(Session session, long nowMs)
     {
-        if (session.Motion!.HeldCalls is not { Count: > 0 })
+        if (session.Motion?.HeldCalls is not { Count: > 0 })
             return;
         if (StepTo(session, session.Motion.CatchUpTick))
             _output.OnState(session, isByReducer: false, nowMs);

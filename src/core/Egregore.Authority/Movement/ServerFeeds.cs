@@ -200,6 +200,8 @@ internal sealed class ServerFeeds(
     /// <param name="nowMs">The server's clock.</param>
     public bool Update(Session viewer, bool hasLookedAround, long nowMs)
     {
+        if (viewer.IsSpectator)
+            StateOf(viewer).HasChanged |= hasLookedAround;
         if (viewer.Viewer is not { } state)
             return false;
         if (!state.HasChanged && !(state.IsFed && (hasLookedAround || nowMs - state.RenewedMs >= RenewMs)))
@@ -217,6 +219,13 @@ internal sealed class ServerFeeds(
         {
             if (!_wanted.Contains(handle) && InSight(viewer, handle) is not null)
                 _wanted.Add(handle);
+        }
+
+        // A spectator has no mesh.
+        for (var i = 0; viewer.IsSpectator && i < interest.AttendedCount(viewer.Handle); i++)
+        {
+            if (byHandle[interest.Attended(viewer.Handle, i)] is { } player)
+                _wanted.Add(player.Handle);
         }
 
         foreach (var handle in _wanted)

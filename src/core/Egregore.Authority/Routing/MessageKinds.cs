@@ -65,17 +65,20 @@ internal sealed record MessageKind(Kind Kind, string Noun)
     public LoopHandler? OnExcess { get; init; }
 
     public Urgency Urgency { get; init; }
+
+    /// <summary>Whether spectators may send it.</summary>
+    public bool IsForSpectators { get; init; }
 }
 
 /// <summary>Every kind of message that a player may send to the server after its hello.</summary>
 internal static class MessageKinds
 {
     private static readonly MessageKind?[] ByKind = Index(
-        new(Kind.Batch, "batch") { OnConnection = MessageRouter.OnBatch },
+        new(Kind.Batch, "batch") { OnConnection = MessageRouter.OnBatch, IsForSpectators = true },
         new(Kind.Inputs, "run of inputs") { OnConnection = MessageRouter.OnInputs },
-        new(Kind.Ping, "ping") { OnConnection = MessageRouter.OnPing },
+        new(Kind.Ping, "ping") { OnConnection = MessageRouter.OnPing, IsForSpectators = true },
         new(Kind.MeshReport, "link report") { OnConnection = MessageRouter.OnLinkReport },
-        new(Kind.Trust, "trust snapshot") { OnConnection = MessageRouter.OnTrustRequest },
+        new(Kind.Trust, "trust snapshot") { OnConnection = MessageRouter.OnTrustRequest, IsForSpectators = true },
         new(Kind.Checkpoint, "checkpoint") { OnConnection = MessageRouter.OnCheckpoint },
         new(Kind.Accusation, "accusation") { Budget = Budget.Reports, OnConnection = MessageRouter.OnAccusation },
         new(Kind.Action, "action")
@@ -83,8 +86,14 @@ internal static class MessageKinds
             Budget = Budget.Calls,
             OnLoop = WorldAuthority.OnCall,
             OnExcess = WorldAuthority.OnExcessCall,
+            IsForSpectators = true,
         },
-        new(Kind.Subscribe, "subscription") { OnLoop = WorldAuthority.OnSubscribe, Urgency = Urgency.NowWhileJoining },
+        new(Kind.Subscribe, "subscription")
+        {
+            OnLoop = WorldAuthority.OnSubscribe,
+            Urgency = Urgency.NowWhileJoining,
+            IsForSpectators = true,
+        },
         new(Kind.Module, "module message")
         {
             IsValid = (_, payload) =>
@@ -97,6 +106,7 @@ internal static class MessageKinds
         {
             IsValid = (_, text) => text.Length is > 0 and <= ProtocolLimits.ChatBytesMax && Utf8.IsValid(text),
             Budget = Budget.Chat,
+            IsForSpectators = true,
             OnLoop = (world, session, text, nowMs) => world.Chat.Say(session, text, world.Zone?.Ghosts, nowMs),
         },
         new(Kind.Introductions, "introduction request")
@@ -111,6 +121,15 @@ internal static class MessageKinds
             IsValid = (session, payload) =>
                 PeerLeaveView.TryRead(payload, out var leave) == VerifyError.None && leave.Peer == session.Peer,
             OnLoop = WorldAuthority.OnLeave,
+            IsForSpectators = true,
+        },
+        new(Kind.Camera, "camera position")
+        {
+            IsValid = (session, payload) =>
+                session.IsSpectator && CameraView.TryRead(payload, out _) == VerifyError.None,
+            OnLoop = (world, session, payload, _) => world.Crowd?.MoveCamera(session, payload),
+            Urgency = Urgency.NextTick,
+            IsForSpectators = true,
         },
         new(Kind.Vote, "vote")
         {

@@ -126,7 +126,11 @@ internal sealed partial class MessageRouter(
         ReadOnlySpan<byte> payload
     )
     {
-        if (kind.IsValid?.Invoke(session, payload) == false)
+        if (session.IsSpectator && !kind.IsForSpectators)
+        {
+            Refuse(connection, RefusalCode.Forbidden, header.Sequence, $"spectators cannot send a {kind.Noun}");
+        }
+        else if (kind.IsValid?.Invoke(session, payload) == false)
         {
             Refuse(connection, RefusalCode.Malformed, header.Sequence, kind.Malformed);
         }
@@ -225,7 +229,7 @@ internal sealed partial class MessageRouter(
     private void Forward(Connection connection, Session session, in EnvelopeView envelope, PeerId target)
     {
         var header = envelope.Header;
-        if (!IsForPeers(header.Kind))
+        if (!IsForPeers(header.Kind) || session.IsSpectator)
         {
             Refuse(
                 connection,
@@ -244,7 +248,7 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        var other = _sessions.Find(target);
+        var other = _sessions.Find(target) is { IsSpectator: false } player ? player : null;
         if (other?.Connection is null && ghosts?.TryRelay(session.Peer, target, envelope) == true)
             return;
         var result = (other == session ? null : other?.Connection?.Relay(envelope, session.Peer)) ?? RelayResult.Gone;

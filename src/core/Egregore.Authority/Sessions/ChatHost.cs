@@ -1,24 +1,23 @@
+using System.Text;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
+using Egregore.World;
 
 namespace Egregore.Authority.Sessions;
 
 /// <summary>Passes chat messages on to all other players of a world, and to neighbouring zones.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class ChatHost(AuthorityOptions options, SessionTable sessions)
+internal sealed class ChatHost(AuthorityOptions options, SessionTable sessions, Truth truth, bool isFiltered)
 {
     /// <summary>With more players, messages wait for the next tick, which sends several in one system call.</summary>
     private const int FlushedMax = 64;
 
-    private static readonly byte[] Busy = new Refusal
-    {
-        Code = RefusalCode.Rejected,
-        Text = "The chat is too busy, so your message was not sent. Try again in a moment.",
-    }.ToArray();
-
     private readonly byte[] _envelope = new byte[EnvelopeCodec.SizeMax(ProtocolLimits.ChatBytesMax)];
     private TokenBucket _bytes = new(options.ChatBytesPerSecond, 2 * options.ChatBytesPerSecond, 0);
+
+    /// <summary>Whether the game's <c>OnChat</c> sees each message. Its sender then receives the result, too.</summary>
+    public bool IsFiltered => isFiltered;
 
     /// <summary>Queues a message for every player but its sender. A player with a full queue misses it.</summary>
     public static void Deliver(SessionTable sessions, in EnvelopeView envelope)
@@ -36,16 +35,43 @@ internal sealed class ChatHost(AuthorityOptions options, SessionTable sessions)
 
     public void Say(Session sender, ReadOnlySpan<byte> text, ZoneGhosts? ghosts, long nowMs)
     {
+        if (Sanctions.FindMute(truth, sender.Peer) is { } mute)
+        {
+            Refuse(sender, mute);
+            return;
+        }
+
+        if (isFiltered)
+            text = Filter(sender, text, nowMs);
+        if (text.IsEmpty)
+            return;
         var bytes = _envelope.AsSpan(0, EnvelopeCodec.Write(_envelope, Kind.Chat, 0, text, sender: sender.Peer));
         if (!_bytes.TryTake(bytes.Length * sessions.All.Length, nowMs))
         {
             ServerMeter.Refused(RefusalCode.RateLimited);
-            sender.Send(Kind.Refusal, Busy);
+            Refuse(sender, "The chat is too busy, so your message was not sent. Try again in a moment.");
             return;
         }
 
         EnvelopeCodec.TryRead(bytes, out var envelope);
         Deliver(sessions, envelope);
         ghosts?.RelayToZones(bytes);
+        if (!isFiltered)
+            return;
+        sender.Connection?.Relay(envelope, sender.Peer);
+        sender.Flush();
+    }
+
+    private static void Refuse(Session sender, string text) =>
+        sender.Send(Kind.Refusal, new Refusal { Code = RefusalCode.Rejected, Text = text }.ToArray());
+
+    /// <summary>Returns the text that the game lets through; empty if there is none.</summary>
+    private ReadOnlySpan<byte> Filter(Session sender, ReadOnlySpan<byte> text, long nowMs)
+    {
+        var said = new ChatText { Text = Encoding.UTF8.GetString(text) };
+        var outcome = truth.Run(Game.ChatName, said, sender.Peer, nowMs);
+        if (outcome.Code != RefusalCode.None)
+            Refuse(sender, outcome.Code == RefusalCode.Rejected ? outcome.Text : "Your message could not be sent.");
+        return outcome.Value.Span;
     }
 }

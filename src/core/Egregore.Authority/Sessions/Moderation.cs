@@ -45,13 +45,16 @@ internal sealed class Moderation(
             || vote!.Offence > (byte)Offence.Reported
             || sessions.Find(vote.Peer) is not { } accused
             || accused == voter
+            || accused.IsSpectator
             || !movement.Sees(voter, accused)
         )
         {
             return;
         }
 
-        var couldSee = sessions.All.Where(other => other != accused && movement.Sees(other, accused));
+        var couldSee = sessions.All.Where(other =>
+            other != accused && !other.IsSpectator && movement.Sees(other, accused)
+        );
         var step = conduct.Accuse(voter, accused, vote, couldSee.Select(other => other.Peer), nowMs);
         if (step == CourtStep.Refused)
         {

@@ -5,11 +5,21 @@ namespace Egregore.Authority.Sessions;
 /// <summary>A snapshot of a room's seats.</summary>
 /// <param name="Players">Players who have a seat, connected or not.</param>
 /// <param name="Addresses">The address of each of them; empty where it is not known.</param>
-/// <param name="Members">The only players that a closed match admits; null: the room is open.</param>
+/// <param name="Members">The only players that a locked room admits; null: the room is open.</param>
 internal sealed record Occupancy(PeerId[] Players, string[] Addresses, PeerId[]? Members)
 {
     /// <summary>Seats that one address can always take, so that a household or a team fills a small room.</summary>
     private const int SeatsAlwaysGranted = 16;
+
+    /// <summary>How many of the players are connected. The others have dropped.</summary>
+    public int Connected { get; init; }
+
+    public int Spectators { get; init; }
+
+    public bool IsLocked => Members is not null;
+
+    /// <summary>The game's fields for the room list: empty if it has none, null if the room is not listed.</summary>
+    public byte[]? Listing { get; init; }
 
     public bool IsClosedTo(PeerId player) => Members?.Contains(player) == false;
 

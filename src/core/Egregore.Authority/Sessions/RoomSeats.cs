@@ -4,31 +4,35 @@ using Egregore.World;
 namespace Egregore.Authority.Sessions;
 
 /// <summary>
-/// The seats of a running room. A player has one while it has a session, also one from before a restart, and for
-/// <see cref="AuthorityOptions.ResumeSeconds"/> after its page was unloaded. The world's thread only.
+/// The seats of a running room. A player has one while it has a session, also a dropped one or one from before a
+/// restart. The world's thread only.
 /// </summary>
 /// <param name="options">The room's options.</param>
 /// <param name="sessions">Its sessions.</param>
+/// <param name="truth">Its rows.</param>
 /// <param name="room">Its kind, and the receiver of its snapshots.</param>
-internal sealed class RoomSeats(AuthorityOptions options, SessionTable sessions, RoomSetup room)
+/// <param name="state">What the game has decided about it.</param>
+/// <param name="onRuleFailed">Logs an exception of the game's listing method.</param>
+internal sealed class RoomSeats(
+    AuthorityOptions options,
+    SessionTable sessions,
+    Truth truth,
+    RoomSetup room,
+    RoomState state,
+    Action<string, Exception, long> onRuleFailed
+)
 {
-    private readonly List<(PeerId Player, string Address, long UntilMs)> _held = [];
-    private readonly List<ulong> _recovered = [];
-    private Truth _truth = null!;
+    private const int ListingIntervalMs = 250;
+
+    // Sessions that only the journal knows, until their players reconnect.
+    private SessionState[] _recovered = [];
     private Occupancy _occupancy = new([], [], null);
     private Session[]? _published;
-    private MatchState _state;
-    private long _reopensFromMs;
+    private (RoomLock Lock, bool IsClosed, int Spectators) _state;
+    private (ulong? Transaction, long AtMs) _listed;
 
-    /// <summary>Call it once, before all other methods.</summary>
-    public void Start(Truth truth, List<ulong> recovered, long nowMs)
-    {
-        _truth = truth;
-        _recovered.AddRange(recovered);
-        // The journal does not know of seats that were held for reloading pages.
-        _reopensFromMs = truth.WorldTimeMs + (options.ResumeSeconds * 1000L);
-        Update(nowMs);
-    }
+    /// <summary>A player has dropped or returned: the next update publishes a snapshot.</summary>
+    public void Invalidate() => _published = null;
 
     /// <summary>Why a player gets no seat; null: it gets one.</summary>
     public (RefusalCode Code, string Text)? Refusal(PeerId player, string address)
@@ -39,7 +43,7 @@ internal sealed class RoomSeats(AuthorityOptions options, SessionTable sessions,
         if (free <= 0)
             return (RefusalCode.Overloaded, $"the room is full: PlayersMax is {options.SessionsMax}");
         if (_occupancy.IsClosedTo(player))
-            return (RefusalCode.Rejected, "This match has begun, and takes no new players.");
+            return (RefusalCode.RoomLocked, "This match has begun, and takes no new players.");
         // Only invited players know the code of a private room.
         return
             room.IsPrivate
@@ -51,71 +55,93 @@ internal sealed class RoomSeats(AuthorityOptions options, SessionTable sessions,
     /// <summary>A session was opened or resumed.</summary>
     public void Joined(Session session, long nowMs)
     {
-        _held.RemoveAll(seat => seat.Player == session.Peer);
-        if (room.IsMatch && sessions.Count >= options.SessionsMax && State == MatchState.Open)
-            Matchmaking.Set(_truth, MatchState.Filled, nowMs);
+        Invalidate();
+        Update(nowMs);
+        if (session.IsSpectator || !room.IsMatch || state.Lock != RoomLock.Open)
+            return;
+        if (_occupancy.Players.Length >= options.SessionsMax)
+            Rooms.SetLock(truth, RoomLock.Filled, nowMs);
         Update(nowMs);
     }
 
-    /// <summary>Holds the seat of a session that is about to end, because its page may be reloading.</summary>
-    public void Hold(Session session, long nowMs)
-    {
-        // The next player would wait for one who has probably given up.
-        if (room.IsMatch && State == MatchState.Open && _occupancy.Players.Length <= 1)
-            return;
-        _held.Add((session.Peer, session.Address, nowMs + (options.ResumeSeconds * 1000L)));
-    }
-
-    /// <summary>Frees seats whose time is over, and publishes a snapshot if anything has changed.</summary>
+    /// <summary>Frees the seats of ended sessions, and publishes a snapshot if anything has changed.</summary>
     public void Update(long nowMs)
     {
-        var others = _held.Count + _recovered.Count;
-        for (var i = _held.Count - 1; i >= 0; i--)
+        foreach (var session in _recovered)
         {
-            if (_held[i].UntilMs <= nowMs)
-                _held.RemoveAt(i);
+            if (session.HasEnded)
+                Invalidate();
         }
 
-        for (var i = _recovered.Count - 1; i >= 0; i--)
-        {
-            if (_truth.PeerOf(_recovered[i]) is null || sessions.Find(_recovered[i]) is not null)
-                _recovered.RemoveAt(i);
-        }
-
-        var left = _held.Count + _recovered.Count;
+        if (_published != sessions.All || _state != State)
+            Publish(nowMs);
         if (
-            State == MatchState.Filled
-            && sessions.Count == 1
-            && left == 0
-            && options.SessionsMax > 1
-            && nowMs >= _reopensFromMs
+            room is { IsMatch: false, IsPrivate: false }
+            && _listed.Transaction != truth.Transaction
+            && nowMs - _listed.AtMs >= ListingIntervalMs
         )
         {
-            Matchmaking.Set(_truth, MatchState.Open, nowMs);
+            UpdateListing(nowMs);
         }
-        if (left != others || _published != sessions.All || _state != State)
-            Publish();
     }
 
-    private MatchState State => room.IsMatch ? Matchmaking.StateOf(_truth.Db) : MatchState.Open;
+    private (RoomLock Lock, bool IsClosed, int Spectators) State =>
+        (state.Lock, state.ClosedBecause is not null, state.Spectators);
 
-    private void Publish()
+    private void Publish(long nowMs)
     {
-        (_published, _state) = (sessions.All, State);
+        _published = sessions.All;
+        _recovered =
+        [
+            .. truth.Sessions.Where(one =>
+                !one.HasEnded && sessions.Find(one.Peer) is null && !state.IsSpectator(one.Peer)
+            ),
+        ];
+        var players = Array.FindAll(_published, session => !session.IsSpectator);
         (PeerId Player, string Address)[] seats =
         [
-            .. _published.Select(session => (session.Peer, session.Address)),
-            .. _held.Select(seat => (seat.Player, seat.Address)),
-            .. _recovered.Select(id => (_truth.PeerOf(id)!.Value, "")),
+            .. players.Select(session => (session.Peer, session.Address)),
+            .. _recovered.Select(session => (session.Peer, "")),
         ];
-        var names = _truth.Db.Table<KeptName, string>();
+        if (state.Lock == RoomLock.Filled && players.Length == 1 && seats.Length == 1 && options.SessionsMax > 1)
+            Rooms.SetLock(truth, RoomLock.Open, nowMs);
+        _state = State;
+        var names = truth.Db.Table<KeptName, string>();
+        PeerId[] seated = [.. seats.Select(seat => seat.Player)];
         // A match that all its players have left is over, and its rows are not for strangers.
-        var isClosed = _state != MatchState.Open || (room.IsMatch && seats.Length == 0 && names.Count > 1);
-        _occupancy = new Occupancy(
-            [.. seats.Select(seat => seat.Player)],
-            [.. seats.Select(seat => seat.Address)],
-            isClosed ? [.. names.Rows.Select(name => PeerId.TryParse(name.Player, out var id) ? id : default)] : null
-        );
+        var isOver = room.IsMatch && seats.Length == 0 && names.Count > 1;
+        var members =
+            _state.IsClosed || (_state.Lock == RoomLock.Locked && (room.IsMatch || seats.Length > 0)) ? seated
+            : _state.Lock == RoomLock.Filled || isOver
+                ? [.. names.Rows.Select(name => PeerId.TryParse(name.Player, out var id) ? id : default)]
+            : null;
+        _occupancy = new Occupancy(seated, [.. seats.Select(seat => seat.Address)], members)
+        {
+            Connected = players.Count(session => session.Connection is not null),
+            Spectators = _state.Spectators,
+            Listing = _occupancy.Listing,
+        };
+        room.SeatsChanged(_occupancy);
+    }
+
+    private void UpdateListing(long nowMs)
+    {
+        byte[]? listing = null;
+        try
+        {
+            listing = state.Describe();
+        }
+        // A bug of the game must not stop the room.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            onRuleFailed("the room's listing method", e, nowMs);
+        }
+
+        // A room that is not listed yet appears with its first player's rows.
+        _listed = (truth.Transaction, _occupancy.Players.Length == 0 ? 0 : nowMs);
+        if (listing is null == _occupancy.Listing is null && listing.AsSpan().SequenceEqual(_occupancy.Listing))
+            return;
+        _occupancy = _occupancy with { Listing = listing };
         room.SeatsChanged(_occupancy);
     }
 }

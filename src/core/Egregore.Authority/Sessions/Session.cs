@@ -17,11 +17,14 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     private uint _sequence;
 
     /// <summary>Random, never 0; known to its peer and to truth only.</summary>
-    public ulong Id { get; } = id;
+    public ulong Id { get; set; } = id;
 
     public PeerId Peer { get; } = peer;
 
-    public string Name { get; } = name;
+    public string Name { get; set; } = name;
+
+    /// <summary>Whether it only watches: it has no seat, no movement and no links.</summary>
+    public bool IsSpectator { get; init; }
 
     public long OpenedMs { get; } = openedMs;
 
@@ -84,6 +87,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
 
     /// <summary>Null for a player of another zone, and in a game without motion.</summary>
     public PlayerMotion? Motion { get; set; }
+
+    /// <summary>Where a spectator looks; null for a player.</summary>
+    public Position? Camera { get; set; }
 
     /// <summary>Null until it needs something from <see cref="ServerFeeds"/>.</summary>
     public ViewerState? Viewer { get; set; }

@@ -29,8 +29,8 @@ internal sealed class SessionTable(AuthorityOptions options)
     /// <summary>All sessions as they are now: every tick goes through them, and they change rarely.</summary>
     public Session[] All => _all;
 
-    /// <summary>Whose they are.</summary>
-    public PeerId[] Peers => Array.ConvertAll(_all, static session => session.Peer);
+    /// <summary>Their players, without spectators.</summary>
+    public PeerId[] Peers => [.. _all.Where(session => !session.IsSpectator).Select(session => session.Peer)];
 
     /// <summary>Keyed by number, so that their order is the same in each run of a test.</summary>
     public IEnumerable<Connection> Connections => _connections.Select(pair => pair.Value);
@@ -48,17 +48,27 @@ internal sealed class SessionTable(AuthorityOptions options)
     public void Add(Session session)
     {
         WasUsed = true;
-        _places.Take(session.Address);
+        if (!session.IsSpectator)
+            _places.Take(session.Address);
         _byId[session.Id] = session;
         _byPeer[session.Peer] = session;
         _all = [.. _all, session];
+    }
+
+    /// <summary>The session continues under a new id, for a new client of its player.</summary>
+    public void Renumber(Session session, ulong id)
+    {
+        _byId[id] = session;
+        _byId.TryRemove(session.Id, out _);
+        session.Id = id;
     }
 
     public void Remove(Session session)
     {
         if (_byId.TryRemove(session.Id, out _))
         {
-            _places.Return(session.Address);
+            if (!session.IsSpectator)
+                _places.Return(session.Address);
             _all = [.. _all.Where(other => other != session)];
             if (session.Allowance is { } allowance)
                 _departed[session.Peer] = allowance;

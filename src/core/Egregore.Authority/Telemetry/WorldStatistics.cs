@@ -199,7 +199,7 @@ internal sealed class WorldStatistics
         int x = 0,
             y = 0,
             z = 0;
-        var placed = crowd?.TryPosition(session, out x, out y, out z) ?? false;
+        var placed = !session.IsSpectator && crowd?.TryPosition(session, out x, out y, out z) == true;
         var totals = session.Connection is { } connection ? Totals.Of(connection) : default;
         return new SessionInfo(
             session.Peer.ToString(),

@@ -276,7 +276,9 @@ internal sealed partial class ZoneHost
     private static string? SplitProblem(Truth truth, int sideCellsMin) =>
         sideCellsMin < SideCellsLeast ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLeast}"
         // Each zone keeps the names of the players who come to it.
-        : truth.TablesThatStay.FirstOrDefault(table => table is not (StoredNames.TableName or Matchmaking.TableName))
+        : truth.TablesThatStay.FirstOrDefault(table =>
+            table is not (StoredNames.TableName or Rooms.TableName or Rooms.LockTableName)
+        )
             is { } table
             ? $"the rows of {table} have neither a cell nor a player, so a merge would leave them behind"
         : null;

@@ -85,7 +85,7 @@ internal sealed class InputSender(ClientCore client)
     public void Flush()
     {
         var player = client.Player;
-        if (!client.Server.IsLive || _sentTick >= player.Tick)
+        if (!client.Server.IsLive || client.IsSpectator || _sentTick >= player.Tick)
             return;
         for (var tick = Math.Clamp(_doneTick + 1, player.OldestInputTick, player.Tick); tick <= player.Tick; )
         {

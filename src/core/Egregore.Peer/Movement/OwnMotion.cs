@@ -23,6 +23,10 @@ public sealed class OwnMotion
     // The welcome's estimate is rough, so the first pings replace it at once.
     private const int SettleMs = 2_000;
 
+    // Players in sight are many units away, so the server's idea of a spectator's camera may be rough.
+    private const int CameraIntervalMs = 250;
+    private const double CameraErrorUnits = 1;
+
     private readonly ClientCore _client;
     private readonly IMotion _motion;
     private readonly MotionClock _clock;
@@ -35,6 +39,8 @@ public sealed class OwnMotion
     private double _offsetMs;
     private double _advancedMs;
     private ShownPosition _error;
+    private Position? _camera;
+    private (Position? Camera, double AtMs) _told;
 
     internal OwnMotion(ClientCore client)
     {
@@ -53,8 +59,8 @@ public sealed class OwnMotion
     /// <summary>The newest predicted state.</summary>
     public ReadOnlySpan<byte> Now => _now;
 
-    /// <summary>The position in <see cref="Now"/>.</summary>
-    public Position Position => _motion.Position(_now);
+    /// <summary>The position in <see cref="Now"/>, or that of a spectator's camera.</summary>
+    public Position Position => _camera ?? _motion.Position(_now);
 
     /// <summary>The tick of <see cref="Now"/>; see <see cref="MotionClock"/>.</summary>
     public long Tick { get; private set; }
@@ -77,6 +83,13 @@ public sealed class OwnMotion
         _offsetMs += isStep ? driftMs : Math.Clamp(driftMs, -SlewRate * passedMs, SlewRate * passedMs);
 
         var due = _clock.TickAt((long)(nowMs + _offsetMs));
+        if (_client.IsSpectator)
+        {
+            Tick = due;
+            SendCamera(nowMs);
+            return;
+        }
+
         // The estimate of the server's clock was far ahead, and the server has dropped those inputs.
         if (Tick > due + _clock.TickAt(PredictedMsMax))
             Skip(due);
@@ -100,9 +113,16 @@ public sealed class OwnMotion
         _client.Inputs.Send((long)nowMs);
     }
 
+    /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
+    /// <exception cref="InvalidOperationException">The client is not a spectator.</exception>
+    public void LookAt(Position position) =>
+        _camera = _client.IsSpectator
+            ? position
+            : throw new InvalidOperationException("Only a spectator has a camera. A player sees what is around it.");
+
     /// <summary>Where to draw the player: between its last two states, gliding over a small correction.</summary>
     public ShownPosition Place(double nowMs) =>
-        ShownPosition.Between(_motion.Position(_before), Position, FractionAt(nowMs)) + _error;
+        ShownPosition.Between(_camera ?? _motion.Position(_before), Position, FractionAt(nowMs)) + _error;
 
     /// <summary>
     /// The state to draw: <see cref="Now"/> with interpolated <c>[Smooth]</c> fields. It is valid until the next call.
@@ -113,6 +133,9 @@ public sealed class OwnMotion
         _motion.Interpolate(_before, FractionAt(nowMs), _shown);
         return _shown;
     }
+
+    /// <summary>A new connection has not heard of the camera.</summary>
+    internal void OnWelcome() => _told = default;
 
     internal Span<byte> InputAt(long tick) =>
         _inputs.AsSpan((int)(tick % _inputTicks) * _motion.InputSizeBytes, _motion.InputSizeBytes);
@@ -128,6 +151,13 @@ public sealed class OwnMotion
         Span<byte> predicted = stackalloc byte[_now.Length];
         _now.CopyTo(predicted);
         state.CopyTo(_now);
+        if (_client.IsSpectator)
+        {
+            state.CopyTo(_before);
+            (HasBegun, _offsetMs) = (true, _client.TruthOffsetMs);
+            return false;
+        }
+
         if (!HasBegun || tick > Tick || tick < OldestInputTick)
         {
             (Tick, _offsetMs) = (tick, _client.TruthOffsetMs);
@@ -148,6 +178,28 @@ public sealed class OwnMotion
         _error = Interpolation.Smoothed(_error + shown - Place(_advancedMs));
         _client.Motion.BreakStream();
         return true;
+    }
+
+    private void SendCamera(double nowMs)
+    {
+        if (
+            _camera is not { } camera
+            || !_client.Server.IsLive
+            || nowMs - _told.AtMs < CameraIntervalMs
+            || _told.Camera?.DistanceTo(camera) < CameraErrorUnits
+        )
+        {
+            return;
+        }
+
+        _told = (camera, nowMs);
+        var message = new Camera
+        {
+            X = camera.RawX,
+            Y = camera.RawY,
+            Z = camera.RawZ,
+        };
+        _client.Server.Send(Kind.Camera, message.ToArray());
     }
 
     private double FractionAt(double nowMs) =>

@@ -90,6 +90,8 @@ internal sealed class ServerSession(ClientCore client)
             Name = client.Name,
             Motion = client.Rules.Fingerprint,
             Schemas = client.Options.Schemas,
+            Options = client.Options.RoomOptions,
+            IsSpectator = client.Options.IsSpectator,
         };
         Send(Kind.Hello, hello.ToArray());
     }
@@ -160,7 +162,7 @@ internal sealed class ServerSession(ClientCore client)
             return;
         }
 
-        if (!IsLive || refusal.Code is RefusalCode.Replaced or RefusalCode.Removed)
+        if (!IsLive || refusal.Code is RefusalCode.Replaced or RefusalCode.Removed or RefusalCode.RoomClosed)
         {
             State = TruthState.Down;
             OnMissed(refusal);
@@ -275,6 +277,9 @@ internal sealed class ServerSession(ClientCore client)
             is RefusalCode.VersionMismatch
                 or RefusalCode.Forbidden
                 or RefusalCode.Rejected
+                or RefusalCode.BadArguments
+                or RefusalCode.RoomLocked
+                or RefusalCode.RoomClosed
                 or RefusalCode.Internal
                 or RefusalCode.Replaced
                 or RefusalCode.Removed;

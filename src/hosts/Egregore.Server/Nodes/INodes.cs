@@ -1,3 +1,4 @@
+using Egregore.Server.Rooms;
 using Egregore.Wire;
 using Egregore.World.Journal;
 
@@ -29,8 +30,8 @@ internal interface INodes
     /// <returns>Its reply, when that is done and kept.</returns>
     Task<byte[]> TellAsync(string world, byte[] message);
 
-    /// <summary>Public rooms in which somebody is, on all nodes.</summary>
-    Task<IReadOnlyList<(string Room, int Players)>> RoomsAsync(CancellationToken cancel);
+    /// <summary>The room list of all nodes.</summary>
+    Task<IReadOnlyList<RoomInfo>> RoomsAsync(CancellationToken cancel);
 
     /// <summary>The world in which a player is, on whichever node; null: in none.</summary>
     Task<string?> FindPlayerAsync(PeerId player, CancellationToken cancel);
@@ -53,6 +54,14 @@ internal interface INodes
     /// <summary>Makes a room where there is none of that name.</summary>
     /// <returns>False: there are too many rooms, or that address has made its share of them.</returns>
     Task<bool> TryMakeRoomAsync(string room, string address, CancellationToken cancel);
+
+    /// <summary>See <see cref="RoomWaker.SetAlarm"/>. Does nothing if another node has taken the room over.</summary>
+    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
+    void SetAlarm(string room, long? atMs);
+
+    /// <summary>Deletes a room with its rows.</summary>
+    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
+    void DeleteRoom(string room);
 
     /// <summary>Opens a world's journal. Nobody else can write to it from now on.</summary>
     /// <exception cref="JournalStoreException">It cannot be opened.</exception>

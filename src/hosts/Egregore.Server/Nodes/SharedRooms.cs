@@ -6,16 +6,18 @@ namespace Egregore.Server.Nodes;
 /// <summary>Rooms as players ask for them where any of several nodes may run them.</summary>
 internal sealed class SharedRooms(INodes nodes, GameRooms here)
 {
-    /// <summary>A seat in a match, or a new private room; or why there is none.</summary>
+    /// <summary>A seat in a match, or a new room; or why there is none.</summary>
     public async Task<(RoomRefusal Refusal, string Room)> CreateAsync(
-        bool isMatch,
+        RoomRequest request,
         string address,
         CancellationToken cancel
     )
     {
         if (here.PlayersMax == 0)
             return (RoomRefusal.NotOffered, "");
-        var room = isMatch ? await nodes.MatchAsync(address, here.PlayersMax, cancel) : GameRooms.NewPrivateName();
+        var room = request.Match
+            ? await nodes.MatchAsync(address, here.PlayersMax, cancel)
+            : GameRooms.NewName(request.Private);
         return (await MakeAsync(room, address, cancel), room);
     }
 

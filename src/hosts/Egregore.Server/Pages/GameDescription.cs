@@ -46,7 +46,14 @@ internal sealed record GameDescription(
     // What a reducer takes is the game's own affair, and not public.
     private const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
+    /// <summary>The fields of the record that <c>OnCreate</c> takes; null if it takes none.</summary>
+    public ImmutableArray<FieldDescription>? RoomOptions { get; init; }
+
+    /// <summary>The game's fields in the room list; null if it has none.</summary>
+    public ImmutableArray<FieldDescription>? RoomListing { get; init; }
+
     public static GameDescription Of(
+        Game game,
         WorldDefinition world,
         string type,
         IReadOnlyList<string> files,
@@ -77,7 +84,11 @@ internal sealed record GameDescription(
             [.. world.Reducers.Where(reducer => !reducer.IsInternal).Select(DescribeReducer)],
             [.. world.Queries.Select(DescribeQuery)],
             [.. world.Events.Select(DescribeEvent)]
-        );
+        )
+        {
+            RoomOptions = game.OptionsRecord is { } options ? Fields(options.Schema, options.Type) : null,
+            RoomListing = game.ListingRecord is { } listing ? Fields(listing.Schema, listing.Type) : null,
+        };
     }
 
     private static TableDescription DescribeTable(TableDefinition table)

@@ -58,6 +58,7 @@ internal sealed class GameFiles
             TabFolder = published;
         DescriptionJson = JsonSerializer.SerializeToUtf8Bytes(
             GameDescription.Of(
+                game,
                 world,
                 $"{game.GetType().FullName}, {assembly.GetName().Name}",
                 isInTab ? [] : [.. atStart.Select(NameOf)],

@@ -53,6 +53,23 @@ public static class PageTypes
                 ? ["readonly [field: string]: never;"]
                 : [.. motion.InputFields.Select(field => $"{CamelCase(field.Name)}?: number;")]
         );
+        Interface(
+            "RoomOptions",
+            game.OptionsRecord is not { Schema.Fields.Length: > 0 } options
+                ? ["readonly [field: string]: never;"]
+                :
+                [
+                    .. GameDescription
+                        .PropertiesOf(options.Schema, options.Type)
+                        .Select(field => $"{CamelCase(field.Name)}?: {types.Given(field.Property.PropertyType)};"),
+                ]
+        );
+        if (game.ListingRecord is { } listing)
+        {
+            types.Declare(listing.Type, GameDescription.PropertiesOf(listing.Schema, listing.Type), KeyOf(listing));
+            Interface("ListedRoom", [$"readonly listing: Game.{types.NameOf(listing.Type)};"]);
+        }
+
         return $$"""
             // Written by the build from {{game.GetType().Name}}: what its pages can use.
 
@@ -97,6 +114,10 @@ public static class PageTypes
             text.Append("  }\n\n");
         }
     }
+
+    /// <summary>A listing may be a table's row, whose type must stay as the table has declared it.</summary>
+    private static string KeyOf(RoomRecord listing) =>
+        listing.Type.IsDefined(typeof(TableAttribute)) ? GameDescription.KeyOf(listing.Type, listing.Schema) : "";
 
     private static string DeclareTable(TableDefinition table, GameTypes types)
     {

@@ -21,8 +21,10 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>A file in its folder that holds <see cref="Address"/>.</summary>
     public const string CreatorFile = "creator";
 
-    /// <summary>An empty file that is in its folder until it falls asleep.</summary>
-    public const string AwakeFile = "awake";
+    /// <summary>A room wakes this long before its call is due, since sweeps are a second apart.</summary>
+    public const int WakeEarlyMs = 2_000;
+
+    private const int WakeRetryMs = 60_000;
 
     private readonly Lock _gate = new();
     private Awake? _awake;
@@ -32,7 +34,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     private volatile bool _wasUsed = usedMs is not null;
     private volatile bool _isGone;
     private volatile bool _isUnavailable;
-    private bool _isMarkedAwake;
+    private long? _closedMs;
 
     /// <summary>Its name, also its code.</summary>
     public string Name { get; } = name;
@@ -51,6 +53,12 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
 
     /// <summary>Whether a player was in it before it last fell asleep.</summary>
     public bool WasUsed => _wasUsed;
+
+    /// <summary>Whether the game has closed it.</summary>
+    public bool IsClosed { get; private set; }
+
+    /// <summary>While it sleeps: when its next scheduled call is due, or null. Set it before others see the room.</summary>
+    public long? AlarmMs { get; set; }
 
     /// <summary>Its seats, as matchmaking sees them.</summary>
     public SeatReservations Seats { get; } = new();
@@ -87,8 +95,10 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                     _reachableSinceMs = nowMs;
             }
 
+            AlarmMs = null;
+            waker.SetAlarm(Name, 0);
             if (waker.IsAlone)
-                MarkAwake();
+                StoreCreator();
         }
     }
 
@@ -154,7 +164,8 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     }
 
     /// <summary>
-    /// Lets it sleep, and then end, when nobody was in it for some time. One that nobody ever used ends at once.
+    /// Lets it sleep, and then end, when nobody was in it for some time. One that is closed, or that nobody ever used,
+    /// ends at once. Wakes it for its scheduled calls.
     /// </summary>
     /// <param name="sleepAfterMs">How long until it sleeps.</param>
     /// <param name="endAfterMs">How long until it ends.</param>
@@ -165,18 +176,27 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         lock (_gate)
         {
             StopIfFaulted(nowMs);
-            var emptyMs = nowMs - _emptySinceMs;
+            // In a cluster, the database has the alarms, since any node may run the room next.
+            if (waker.IsAlone && _awake is null && AlarmMs <= nowMs + WakeEarlyMs && !TryWake(nowMs))
+                AlarmMs = nowMs + WakeRetryMs;
+            // Dropped players learn in this time that it is closed, and their attempts do not extend it.
+            _closedMs ??= World is { IsClosed: true } ? nowMs : null;
+            var emptyMs = nowMs - (_closedMs ?? _emptySinceMs);
             if (_visitors > 0 || Players > 0 || Seats.Count(nowMs) > 0 || emptyMs < sleepAfterMs)
                 return false;
-            _wasUsed |= _awake is { Sessions.WasUsed: true };
-            Stop();
-            if (_isMarkedAwake)
+            if (World is { } world)
             {
-                _isMarkedAwake = false;
-                File.Delete(Path.Combine(waker.FolderOf(Name), AwakeFile));
+                if (waker.WakeTimeOf(world, nowMs) < nowMs + sleepAfterMs)
+                    return false;
+                _wasUsed |= world.Sessions.WasUsed;
+                Stop();
+                IsClosed = world.IsClosed;
+                AlarmMs = waker.WakeTimeOf(world, nowMs);
+                waker.SetAlarm(Name, AlarmMs);
             }
 
-            _isGone = !GameRooms.IsZone(Name) && (!_wasUsed || emptyMs >= endAfterMs);
+            _isGone =
+                IsClosed || (!GameRooms.IsZone(Name) && (!_wasUsed || (emptyMs >= endAfterMs && AlarmMs is null)));
             return _isGone;
         }
     }
@@ -198,16 +218,15 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
         // Its players were disconnected just now, and get the whole time to resume.
         _reachableSinceMs = nowMs;
         _wasUsed |= _awake.Sessions.WasUsed;
+        AlarmMs = _awake.World.WakeAtMs is { } atMs ? Math.Max(atMs, nowMs + WakeRetryMs) : null;
         Stop();
     }
 
-    /// <summary>Stores what the next run of the server has to know without opening the journal.</summary>
-    private void MarkAwake()
+    /// <summary>The next run of the server has to know it without opening the journal.</summary>
+    private void StoreCreator()
     {
         try
         {
-            File.WriteAllBytes(Path.Combine(waker.FolderOf(Name), AwakeFile), []);
-            _isMarkedAwake = true;
             var creator = Path.Combine(waker.FolderOf(Name), CreatorFile);
             if (Address.Length > 0 && !File.Exists(creator))
                 File.WriteAllText(creator, Address);

@@ -46,7 +46,7 @@ internal enum RoomRefusal : byte
 /// </summary>
 /// <remarks>
 /// The name says what a room is: <c>p-…</c> is private (found by its code alone), <c>m-…</c> was made by a match (and
-/// is thrown away once it is empty), any other is public and kept.
+/// is thrown away once it is empty), any other is public and kept. The server draws the names <c>r-CODE</c>.
 /// </remarks>
 internal sealed partial class GameRooms(
     RoomWaker waker,
@@ -59,6 +59,7 @@ internal sealed partial class GameRooms(
     public const int NameMax = 32;
     private const string PrivatePrefix = RoomSetup.PrivatePrefix;
     private const string MatchPrefix = RoomSetup.MatchPrefix;
+    private const string PublicPrefix = "r-";
     private const int CodeLength = 10;
     private static readonly TimeSpan SweepEvery = TimeSpan.FromSeconds(1),
         SweepSeldom = TimeSpan.FromSeconds(5);
@@ -83,12 +84,37 @@ internal sealed partial class GameRooms(
     /// <summary>Whether all rooms run here.</summary>
     public bool IsAlone => waker.IsAlone;
 
-    /// <summary>Public rooms in which somebody is, by name.</summary>
-    public IReadOnlyList<GameRoom> Lobby()
+    /// <summary>The public rooms of this node in which somebody plays, unless the game hides them.</summary>
+    public IReadOnlyList<RoomInfo> Listed()
     {
         lock (_gate)
-            return [.. _rooms.Values.Where(room => IsListed(room.Name) && room.Players > 0)];
+        {
+            return Shortlist(
+                _rooms
+                    .Values.Where(room => room.Players > 0 && IsListed(room.Name))
+                    .Select(room => Describe(room.Name, room.Seats.Occupancy))
+                    .Where(room => room.Listing is not null)
+            );
+        }
     }
+
+    /// <summary>At most <see cref="ServerOptions.RoomsListedMax"/> rooms by name, those with a free seat first.</summary>
+    public IReadOnlyList<RoomInfo> Shortlist(IEnumerable<RoomInfo> rooms) =>
+        [
+            .. rooms
+                .OrderBy(room => room.IsLocked || room.Players >= room.PlayersMax)
+                .ThenBy(room => room.Room, StringComparer.Ordinal)
+                .Take(options.RoomsListedMax),
+        ];
+
+    private RoomInfo Describe(string name, Occupancy? seats) =>
+        new(name, seats?.Players.Length ?? 0, PlayersMax)
+        {
+            Spectators = seats?.Spectators ?? 0,
+            SpectatorsMax = waker.SpectatorsMax,
+            IsLocked = seats?.IsLocked == true,
+            Listing = seats?.Listing,
+        };
 
     /// <summary>Players of each room in which somebody is, private or not.</summary>
     public IReadOnlyList<(string Room, PeerId[] Players)> Players()
@@ -179,12 +205,12 @@ internal sealed partial class GameRooms(
         room?.Stop();
     }
 
-    /// <summary>A new room with a code that nobody can guess.</summary>
-    public RoomRefusal Invite(string address, out GameRoom? room)
+    /// <summary>A new room, named by <see cref="NewName"/>.</summary>
+    public RoomRefusal Create(string name, string address, out GameRoom? room)
     {
         room = null;
         lock (_gate)
-            return PlayersMax == 0 ? RoomRefusal.NotOffered : Add(NewPrivateName(), address, out room);
+            return PlayersMax == 0 ? RoomRefusal.NotOffered : Add(name, address, out room);
     }
 
     /// <summary>The fullest room of an open match that has a seat left, or a new one.</summary>
@@ -208,19 +234,23 @@ internal sealed partial class GameRooms(
     }
 
     /// <summary>Whether only the server makes rooms of such a name.</summary>
-    public static bool IsMadeByServer(string name) => IsPrivate(name) || IsForMatch(name) || IsZone(name);
+    public static bool IsMadeByServer(string name) =>
+        IsPrivate(name)
+        || IsForMatch(name)
+        || IsZone(name)
+        || (name.StartsWith(PublicPrefix, StringComparison.Ordinal) && IsCode(name[PublicPrefix.Length..]));
 
     /// <summary>Whether a room's name may be shown to strangers. A mistyped private code may not.</summary>
-    public static bool IsListed(string name) => !IsMadeByServer(name) && AsPrivateCode(name) is null;
+    public static bool IsListed(string name) => !IsPrivate(name) && !IsForMatch(name) && !IsZone(name) && !IsCode(name);
 
     /// <summary>The private code that a name would be if the player left out its prefix; null: none.</summary>
-    public static string? AsPrivateCode(string name) =>
-        name.Length == CodeLength && char.IsAsciiDigit(name[0]) && name.All(CodeLetters.Contains)
-            ? PrivatePrefix + name
-            : null;
+    public static string? AsPrivateCode(string name) => IsCode(name) ? PrivatePrefix + name : null;
+
+    private static bool IsCode(string text) =>
+        text.Length == CodeLength && char.IsAsciiDigit(text[0]) && text.All(CodeLetters.Contains);
 
     /// <summary>A code that nobody can guess.</summary>
-    public static string NewPrivateName() => Code(PrivatePrefix);
+    public static string NewName(bool isPrivate) => Code(isPrivate ? PrivatePrefix : PublicPrefix);
 
     /// <summary>The same for a match.</summary>
     public static string NewMatchName() => Code(MatchPrefix);
@@ -335,7 +365,8 @@ internal sealed partial class GameRooms(
                 if (!IsName(name) || _rooms.ContainsKey(name))
                     continue;
                 var room = Keep(name, File.Exists(creator) ? File.ReadAllText(creator) : "", UsedMs(folder));
-                if (IsForMatch(name) || File.Exists(Path.Combine(folder, GameRoom.AwakeFile)))
+                room.AlarmMs = waker.ReadAlarm(name);
+                if (room.AlarmMs == 0 || (IsForMatch(name) && room.AlarmMs is null))
                     _interrupted.Enqueue(room);
             }
         }
@@ -365,7 +396,9 @@ internal sealed partial class GameRooms(
                     IsForMatch(room.Name) && waker.IsAlone && !room.IsUnavailable ? 0 : options.RoomKeepDays * DayMs;
                 if (!room.Rest(options.RoomSleepSeconds * 1000L, endAfterMs, NowMs))
                     continue;
-                if (endAfterMs > 0 && room.WasUsed)
+                if (room.IsClosed)
+                    waker.DeleteShared(room.Name);
+                else if (endAfterMs > 0 && room.WasUsed)
                     LogDeleted(log, room.Name, options.RoomKeepDays);
                 Delete(room.Name);
                 lock (_gate)

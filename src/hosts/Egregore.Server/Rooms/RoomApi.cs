@@ -14,18 +14,33 @@ namespace Egregore.Server.Rooms;
 /// <param name="Match">True: a room in which others wait, or a new one. With <paramref name="Room"/>, that match is
 /// preferred if it still has a seat for the player.</param>
 /// <param name="PublicKey">The player's key, base64url. With it, a full room is refused.</param>
+/// <param name="Create">True: a new public room, whose name the server draws.</param>
 public sealed record RoomRequest(
     string? Room = null,
     bool Private = false,
     bool Match = false,
-    string? PublicKey = null
+    string? PublicKey = null,
+    bool Create = false
 );
 
 /// <summary>A room; its WebSocket is <c>/ws/NAME</c>.</summary>
 /// <param name="Room">Its name, also its code.</param>
 /// <param name="Players">Who is in it now.</param>
 /// <param name="PlayersMax">Who may be.</param>
-public sealed record RoomInfo(string Room, int Players, int PlayersMax);
+public sealed record RoomInfo(string Room, int Players, int PlayersMax)
+{
+    /// <summary>In the room list: how many watch it.</summary>
+    public int Spectators { get; init; }
+
+    /// <summary>In the room list: how many may.</summary>
+    public int SpectatorsMax { get; init; }
+
+    /// <summary>In the room list: whether it refuses new players.</summary>
+    public bool IsLocked { get; init; }
+
+    /// <summary>In the room list: the game's own fields as a FlatBuffer, base64; empty if it has none.</summary>
+    public byte[]? Listing { get; init; }
+}
 
 /// <summary>Where a player is.</summary>
 /// <param name="Room">
@@ -64,17 +79,15 @@ internal static class RoomApi
         app.Map("/ws/{room}", EnterAsync).WithMetadata(new RateLimited(RateOf.Way)).ExcludeFromDescription();
     }
 
-    private static async Task<Ok<IEnumerable<RoomInfo>>> ListAsync(
+    private static async Task<Ok<IReadOnlyList<RoomInfo>>> ListAsync(
         GameRooms rooms,
         HttpContext context,
         CancellationToken cancel
     ) =>
         TypedResults.Ok(
             context.RequestServices.GetService<INodes>() is { } nodes
-                ? (await nodes.RoomsAsync(cancel))
-                    .Where(room => GameRooms.IsListed(room.Room))
-                    .Select(room => new RoomInfo(room.Room, room.Players, rooms.PlayersMax))
-                : rooms.Lobby().Select(room => Describe(rooms, room))
+                ? rooms.Shortlist(await nodes.RoomsAsync(cancel))
+                : rooms.Listed()
         );
 
     private static async Task<IResult> FindAsync(
@@ -110,7 +123,7 @@ internal static class RoomApi
         var name = GameRooms.Normalize(request.Room ?? "");
         GameRoom? room = null;
         RoomRefusal refusal;
-        if (request.Match ? GameRooms.IsForMatch(name) : !request.Private)
+        if (request.Match ? GameRooms.IsForMatch(name) : !request.Private && !request.Create)
         {
             // A game may give its own rooms names that look like codes, so a name without such a room stays a name.
             var code = GameRooms.AsPrivateCode(name);
@@ -135,13 +148,15 @@ internal static class RoomApi
 
         if (shared is not null)
         {
-            (refusal, name) = await shared.CreateAsync(request.Match, address, cancel);
+            (refusal, name) = await shared.CreateAsync(request, address, cancel);
             return refusal == RoomRefusal.None
                 ? TypedResults.Ok(new RoomInfo(name, 0, rooms.PlayersMax))
                 : Refuse(refusal);
         }
 
-        refusal = request.Match ? rooms.Match(address, out room) : rooms.Invite(address, out room);
+        refusal = request.Match
+            ? rooms.Match(address, out room)
+            : rooms.Create(GameRooms.NewName(request.Private), address, out room);
         return refusal == RoomRefusal.None ? TypedResults.Ok(Describe(rooms, room!)) : Refuse(refusal);
 
         Task<RoomRefusal> FindRoomAsync(string wanted) =>

@@ -1,3 +1,5 @@
+using System.Data.Common;
+using System.Globalization;
 using Egregore.Authority;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
@@ -10,7 +12,7 @@ namespace Egregore.Server.Rooms;
 /// <summary>
 /// Starts the worlds of rooms: each has a game and a journal of its own, and shares its threads with others.
 /// </summary>
-internal sealed class RoomWaker(
+internal sealed partial class RoomWaker(
     Game game,
     ServerOptions options,
     AuthorityServices services,
@@ -21,10 +23,20 @@ internal sealed class RoomWaker(
     /// <summary>What a room that wakes has to read again at most, about.</summary>
     private const long SnapshotEveryBytes = 1 << 20;
 
+    /// <summary>
+    /// A file in a room's folder, with the time at which to wake it. It is empty while the room runs, so that a restart
+    /// wakes it at once.
+    /// </summary>
+    private const string AlarmFile = "awake";
+
+    private const long HourMs = 3_600_000;
+
     private readonly RoomThreads _threads = new();
 
     /// <summary>Players of one room at once, as the game says; 0: the game has no rooms.</summary>
     public int PlayersMax { get; } = game.PlayersMax;
+
+    public int SpectatorsMax { get; } = game.SpectatorsMax;
 
     /// <summary>Whether all rooms run on this node, so that any entering client may wake one.</summary>
     public bool IsAlone => nodes is null;
@@ -72,6 +84,48 @@ internal sealed class RoomWaker(
         }
     }
 
+    /// <summary>When a room has to run again for its scheduled calls; null: only a player wakes it.</summary>
+    public long? WakeTimeOf(WorldAuthority room, long nowMs)
+    {
+        var hours = GameRooms.IsForMatch(room.Name) ? Math.Min(1, options.RoomWakeHours) : options.RoomWakeHours;
+        // Zones and the rooms of the application have no creator who could abandon them.
+        var isAbandoned = room.VisitedMs != 0 && room.Zone is null && nowMs - room.VisitedMs >= hours * HourMs;
+        return hours == 0 || isAbandoned || room.IsClosed ? null : room.WakeAtMs;
+    }
+
+    /// <summary>Stores when to wake a room, so that another run of the server or another node can.</summary>
+    /// <param name="room">Its name.</param>
+    /// <param name="atMs">Null: never. 0: whenever it does not run.</param>
+    public void SetAlarm(string room, long? atMs)
+    {
+        var file = Path.Combine(FolderOf(room), AlarmFile);
+        try
+        {
+            if (nodes is not null)
+                nodes.SetAlarm(room, atMs);
+            else if (atMs is { } ms)
+                File.WriteAllText(file, ms == 0 ? "" : ms.ToString(CultureInfo.InvariantCulture));
+            else
+                File.Delete(file);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or DbException)
+        {
+            LogNoAlarm(LogOf(room), e.Message);
+        }
+    }
+
+    /// <summary>What an earlier run of a single server has passed to <see cref="SetAlarm"/>.</summary>
+    public long? ReadAlarm(string room) =>
+        Path.Combine(FolderOf(room), AlarmFile) is var file && !File.Exists(file) ? null
+        : long.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out var atMs) ? atMs
+        : 0;
+
+    /// <summary>Deletes a closed room from the cluster's database. A single server has only its folder.</summary>
+    public void DeleteShared(string room) => nodes?.DeleteRoom(room);
+
     /// <summary>After all rooms have stopped.</summary>
     public void Dispose() => _threads.Dispose();
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the time at which to wake it cannot be stored: {Why}")]
+    private static partial void LogNoAlarm(ILogger log, string why);
 }

@@ -47,7 +47,8 @@ internal sealed class SeatReservations
         {
             var addresses = _occupancy?.Addresses ?? [];
             var free = playersMax - addresses.Length - Count(nowMs);
-            if (free <= 0 || _occupancy?.Members is not null)
+            // Players who have all dropped have probably given up waiting.
+            if (free <= 0 || _occupancy is { IsLocked: true } or { Players.Length: > 0, Connected: 0 })
                 return false;
             var own = addresses.Count(other => other == address) + _reserved.Count(seat => seat.Address == address);
             if (!Occupancy.IsWithinShare(own, free, options))

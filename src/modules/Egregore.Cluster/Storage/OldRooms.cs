@@ -16,7 +16,7 @@ internal static class OldRooms
     private const string Old = """
         WITH old AS (
           SELECT name FROM world
-          WHERE name <> $1 AND name !~ '^z-n?[0-9]+-n?[0-9]+(-[1-8])?$'
+          WHERE name <> $1 AND alarm IS NULL AND name !~ '^z-n?[0-9]+-n?[0-9]+(-[1-8])?$'
             AND greatest(taken, visited) < now() - make_interval(days =>
             CASE WHEN name LIKE 'm-%' OR epoch = 0 THEN least($2, $3) ELSE $2 END)
           LIMIT $4 FOR UPDATE SKIP LOCKED),

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Text.Json;
 using Egregore.Cluster.Storage;
 using Egregore.Server;
 using Egregore.Server.Nodes;
@@ -25,9 +26,14 @@ internal sealed class ClusterNodes(
 ) : INodes
 {
     private const int RetryMs = 100;
+    private const int ListMs = 250;
 
     // One for each world that a request waits for, and for FindMs at most.
     private readonly ConcurrentDictionary<string, Lazy<Task<Uri>>> _searches = new(StringComparer.Ordinal);
+
+    private readonly Lock _gate = new();
+    private Task<IReadOnlyList<RoomInfo>>? _list;
+    private long _listedAt;
 
     public string Here => options.NodeUrl;
 
@@ -56,12 +62,26 @@ internal sealed class ClusterNodes(
     public Task<byte[]> TellAsync(string world, byte[] message) =>
         grains.GetGrain<IWorldGrain>(world).TellAsync(message).WaitAsync(TimeSpan.FromMilliseconds(options.FindMs));
 
-    public async Task<IReadOnlyList<(string Room, int Players)>> RoomsAsync(CancellationToken cancel) =>
-        [
-            .. (await AskAsync(() => Lobby.WorldsAsync(), cancel)).Where(room =>
-                room.World != HostedWorlds.Main && !GameRooms.IsMadeByServer(room.World)
-            ),
-        ];
+    // Every page that shows the list asks once a second, so they share an answer.
+    public Task<IReadOnlyList<RoomInfo>> RoomsAsync(CancellationToken cancel)
+    {
+        lock (_gate)
+        {
+            if (_list is null || (_list.IsCompleted && Stopwatch.GetElapsedTime(_listedAt).TotalMilliseconds > ListMs))
+                (_list, _listedAt) = (Task.Run(ListAsync, CancellationToken.None), Stopwatch.GetTimestamp());
+            return _list.WaitAsync(cancel);
+        }
+    }
+
+    public void SetAlarm(string room, long? atMs)
+    {
+        const string Sql = "UPDATE world SET alarm = nullif($3, -1) WHERE name = $1 AND node = $2";
+        using var command = data.CreateCommand(Sql, room, Here, atMs ?? -1);
+        command.ExecuteNonQuery();
+    }
+
+    public void DeleteRoom(string room) =>
+        OldRooms.DeleteAsync(data, room, CancellationToken.None).GetAwaiter().GetResult();
 
     public async Task<NodesReport> LookAsync(CancellationToken cancel)
     {
@@ -91,6 +111,16 @@ internal sealed class ClusterNodes(
         app.MapOrleansDashboard(path);
 
     public IJournalStore OpenJournal(string world) => new PgJournalStore(data, world, options);
+
+    private async Task<IReadOnlyList<RoomInfo>> ListAsync()
+    {
+        var reports = await AskAsync(grains.GetGrain<IRoomListGrain>(0).ListAsync, CancellationToken.None);
+        // A room that has just moved is in two reports.
+        return
+        [
+            .. reports.SelectMany(json => JsonSerializer.Deserialize<RoomInfo[]>(json)!).DistinctBy(room => room.Room),
+        ];
+    }
 
     private async Task<Uri> SearchAsync(string world)
     {

@@ -16,7 +16,9 @@ internal interface ILobbyGrain : IGrainWithIntegerKey
     Task<bool> ReportAsync((string World, byte[]? Players)[] worlds);
 
     /// <summary>A node reports its matches once a second, as the fields of <see cref="Occupancy"/>.</summary>
-    Task ReportMatchesAsync((string Room, byte[] Players, string[] Addresses, byte[]? Members)[] matches);
+    Task ReportMatchesAsync(
+        (string Room, byte[] Players, string[] Addresses, byte[]? Members, int Connected)[] matches
+    );
 
     /// <summary>False if a match is known to have no seat for a player, named by the two halves of the id.</summary>
     Task<bool> AdmitsAsync(string room, ulong high, ulong low, int playersMax);
@@ -69,12 +71,16 @@ internal sealed class LobbyGrain(ServerOptions options, TimeProvider time) : Gra
         );
     }
 
-    public Task ReportMatchesAsync((string Room, byte[] Players, string[] Addresses, byte[]? Members)[] matches)
+    public Task ReportMatchesAsync(
+        (string Room, byte[] Players, string[] Addresses, byte[]? Members, int Connected)[] matches
+    )
     {
-        foreach (var (name, players, addresses, members) in matches)
+        foreach (var (name, players, addresses, members, connected) in matches)
         {
             var room = Find(name);
-            room.Seats.Update(new Occupancy(Ids(players), addresses, members is null ? null : Ids(members)));
+            room.Seats.Update(
+                new Occupancy(Ids(players), addresses, members is null ? null : Ids(members)) { Connected = connected }
+            );
             room.Told(players, NowMs);
         }
 

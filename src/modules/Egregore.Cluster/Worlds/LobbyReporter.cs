@@ -34,7 +34,8 @@ internal sealed partial class LobbyReporter(
                         match.Room,
                         Bytes(match.Seats.Players),
                         match.Seats.Addresses,
-                        match.Seats.Members is { } members ? Bytes(members) : null
+                        match.Seats.Members is { } members ? Bytes(members) : null,
+                        match.Seats.Connected
                     )
                 )
                 .ToArray();

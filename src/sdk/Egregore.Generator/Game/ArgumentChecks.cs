@@ -7,12 +7,14 @@ namespace Egregore.Generator.Game;
 internal static class ArgumentChecks
 {
     /// <summary>Statements over <c>args</c> that return the reason for a refusal; empty: nothing to check.</summary>
-    public static string Of(IEnumerable<IParameterSymbol> parameters) =>
+    /// <param name="parameters">Of a reducer or a record.</param>
+    /// <param name="propertyOf">Gives the name of the property of <c>args</c> that holds a parameter.</param>
+    public static string Of(IEnumerable<IParameterSymbol> parameters, Func<string, string> propertyOf) =>
         string.Concat(
             parameters.Select(parameter =>
                 Check(
                     parameter.Type,
-                    "args." + GameNames.Pascal(parameter.Name),
+                    "args." + propertyOf(parameter.Name),
                     parameter.Name,
                     GameReader.Find(parameter, "AllowNonFinite") is not null
                 )

@@ -42,7 +42,9 @@ internal static class GameEmitter
             EmitResult(code, tables[query.Result], query.ResultType);
         }
         code.Close();
-        var records = game.Tables.Select(table => (table.Record, table.CSharp));
+        var records = game
+            .Tables.Select(table => (table.Record, table.CSharp))
+            .Concat(game.Records.Select(one => (one.Record, one.CSharp)));
         foreach (var (record, type) in records.Concat(game.Events.Select(one => (one.Record, one.CSharp))))
         {
             code.Line();
@@ -161,6 +163,10 @@ internal static class GameEmitter
         {
             code.Line($"world.Event<{declared.CSharp}>({CodeWriter.Quote(declared.Name)});");
         }
+        foreach (var statement in game.Room)
+        {
+            code.Line(statement);
+        }
         foreach (var name in game.RemovedTables)
         {
             code.Line($"world.RemovedTable({CodeWriter.Quote(name)});");
@@ -178,6 +184,7 @@ internal static class GameEmitter
             code.Line(
                 $"world.{register}({CodeWriter.Quote(reducer.Name)}, (ctx, args) => {body}{checks})"
                     + (reducer.EveryMs > 0 ? $".Every({reducer.EveryMs})" : "")
+                    + (reducer.IsForSpectators ? ".ForSpectators()" : "")
                     + $"{(reducer.IsPredicted ? ".Predicted()" : "")}{(reducer.IsInternal ? ".Internal()" : "")};"
             );
         }

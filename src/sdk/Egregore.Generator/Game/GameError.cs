@@ -58,6 +58,9 @@ internal enum GameErrorKind
 
     /// <summary>EGGAME017: a method that cannot decide who sees a row.</summary>
     Visibility = 17,
+
+    /// <summary>EGGAME040: a method that cannot create or describe a room.</summary>
+    Room = 40,
 }
 
 /// <summary>An error with its place; equal by value.</summary>

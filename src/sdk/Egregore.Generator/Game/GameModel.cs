@@ -27,6 +27,12 @@ internal sealed record GameModel(
     /// <summary>Its events; those with an error are not in the schema.</summary>
     public ValueList<EventModel> Events { get; init; } = new([]);
 
+    /// <summary>The statements that register a room's options and listing.</summary>
+    public ValueList<string> Room { get; init; } = new([]);
+
+    /// <summary>Their records, unless these are tables or events.</summary>
+    public ValueList<RecordModel> Records { get; init; } = new([]);
+
     /// <summary>The names in the world of tables that the game declares as removed.</summary>
     public ValueList<string> RemovedTables { get; init; } = new([]);
 }
@@ -96,6 +102,10 @@ internal sealed record TableModel(
 /// <param name="Name">In the world.</param>
 internal sealed record EventModel(string Record, string CSharp, string Name);
 
+/// <param name="Record">The record's name, in C# and in the schema.</param>
+/// <param name="CSharp">The record as generated code writes it.</param>
+internal sealed record RecordModel(string Record, string CSharp);
+
 /// <param name="Name">In the world.</param>
 /// <param name="Member">The field, or what is calculated from fields.</param>
 /// <param name="Type">Its type.</param>
@@ -123,6 +133,9 @@ internal sealed record ReducerModel(
 {
     /// <summary>The period of a loop, in milliseconds; 0 for other reducers.</summary>
     public int EveryMs { get; init; }
+
+    /// <summary>Whether spectators may call it.</summary>
+    public bool IsForSpectators { get; init; }
 
     /// <summary>The table that holds the return value; null for a void reducer.</summary>
     public string? Result { get; init; }

@@ -18,6 +18,10 @@ internal static class GameNames
         "keep_name",
         "kept_match",
         "keep_match",
+        "kept_room",
+        "kept_drops",
+        "kept_mutes",
+        "kept_spectators",
     ];
 
     private static readonly string[] Hissing = ["s", "x", "z", "ch", "sh"];

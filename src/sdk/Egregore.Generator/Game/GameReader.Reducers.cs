@@ -52,10 +52,11 @@ internal sealed partial class GameReader
                 Argument(attribute, "Internal") is true,
                 parameters.All(parameter => IsPublic(parameter.Type)) && IsPublic(method.ReturnType),
                 ParametersOf(parameters),
-                ArgumentChecks.Of(parameters)
+                ArgumentChecks.Of(parameters, GameNames.Pascal)
             )
             {
                 EveryMs = PeriodOf(method, attribute),
+                IsForSpectators = Argument(attribute, "Spectators") is true,
                 Result = method.ReturnsVoid ? null : method.Name + Result,
                 ResultType = GameTypes.CSharp(method.ReturnType),
             }

@@ -10,7 +10,7 @@ internal sealed partial class GameReader
     private const string Arguments = "Args";
 
     /// <summary>The attributes that declare something in a game or module.</summary>
-    public static readonly string[] Declarations = ["Table", "Reducer", "Query", "Event", "Visibility"];
+    public static readonly string[] Declarations = ["Table", "Reducer", "Query", "Event", "Visibility", "RoomListing"];
 
     /// <summary>What the build adds to each game.</summary>
     private static readonly string[] Added = ["Calls", "Schema"];
@@ -145,6 +145,7 @@ internal sealed partial class GameReader
             }
         }
         ReadVisibilityMethods();
+        var room = ReadRoom();
         var schema = new GameSchemaText();
         schema.Line($"// The rows of {_game.Name}, and what its reducers and queries take.", Place.Of(_game));
         schema.Line("", Place.Of(_game));
@@ -169,6 +170,8 @@ internal sealed partial class GameReader
         )
         {
             IsModule = isModule,
+            Room = room,
+            Records = new ValueList<RecordModel>(_records),
             Events = new ValueList<EventModel>(_events),
             RemovedTables = new ValueList<string>(Names(_game, "RemovedTable").Select(GameNames.Snake)),
         };

@@ -52,6 +52,8 @@ const REFUSALS: Record<RefusalCode, string> = {
   [RefusalCode.Removed]: 'removed for breaking the rules',
   [RefusalCode.Moved]: 'goes on elsewhere',
   [RefusalCode.ValueLost]: 'has lost a return value',
+  [RefusalCode.RoomLocked]: 'room locked',
+  [RefusalCode.RoomClosed]: 'room closed',
 };
 
 /** What the link needs of a WebSocket. */

@@ -1,0 +1,87 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>
+/// What the game has decided about its room or world: whether it is created, locked or closed, and how it is listed.
+/// </summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed class RoomState
+{
+    /// <summary>The longest entry in the room list, as encoded.</summary>
+    private const int ListingBytesMax = 1_024;
+
+    private readonly Game _game;
+    private readonly Truth _truth;
+    private readonly Table<KeptRoom, int> _rows;
+    private readonly bool _needsCreation;
+
+    /// <param name="game">The world's game.</param>
+    /// <param name="truth">Its rows. Its loops pause while the room is not created, and once it is closed.</param>
+    /// <param name="isZone">Whether it is a part of the main world, which <c>OnCreate</c> has run for.</param>
+    public RoomState(Game game, Truth truth, bool isZone)
+    {
+        (_game, _truth, _rows) = (game, truth, truth.Db.Table<KeptRoom, int>());
+        _needsCreation = !isZone && game.HandlesCreate;
+        truth.RunsLoops = () => IsCreated && ClosedBecause is null;
+    }
+
+    public bool IsCreated => !_needsCreation || _rows.Find(0) is { IsCreated: true };
+
+    /// <summary>The game's reason; null while the room is not closed.</summary>
+    public string? ClosedBecause => _rows.Find(0) is { IsClosed: true } room ? room.Reason : null;
+
+    public RoomLock Lock => Rooms.LockOf(_truth.Db);
+
+    public int Spectators => Presence.Spectators(_truth.Db).Count;
+
+    public bool IsSpectator(PeerId peer) => Presence.Spectators(_truth.Db).Contains(peer);
+
+    /// <summary>Runs <c>OnCreate</c>, unless it has run.</summary>
+    /// <param name="options">Untrusted bytes; empty for the defaults.</param>
+    /// <param name="creator">No player for the server.</param>
+    /// <param name="nowMs">The server's clock.</param>
+    public CallOutcome Create(ReadOnlyMemory<byte> options, PeerId creator, long nowMs)
+    {
+        if (IsCreated)
+            return new CallOutcome(RefusalCode.None, "", 0);
+        var reducer = _truth.Definition.FindReducer(Game.CreateName)!;
+        if (options.IsEmpty && reducer.Arguments is not null)
+            options = Truth.NoArguments.ToArray();
+        var bytesMax = new TruthOptions().ArgumentBytesMax;
+        var problem =
+            options.Length > bytesMax ? $"A room's options take at most {bytesMax} bytes."
+            : reducer.ReadArguments(options.Span) is { } read ? reducer.Validate(read)
+            : $"These are not the room options of {_game.Name}.";
+        return problem is null
+            ? _truth.Run(new ReducerCall(Game.CreateName, options), creator, nowMs)
+            : new CallOutcome(RefusalCode.BadArguments, problem, 0);
+    }
+
+    /// <summary>
+    /// The game's fields for the room list: empty if it has none, and null if the room is not to be listed.
+    /// </summary>
+    /// <exception cref="Exception">Whatever the game's method throws.</exception>
+    public byte[]? Describe()
+    {
+        if (!IsCreated || ClosedBecause is not null)
+            return null;
+        if (_game.DescribeRoom is not { } describe)
+            return [];
+        var outer = ReducerContext.Enter(_truth.Db.Reading);
+        try
+        {
+            var bytes = describe() is { } listing ? _game.ListingRecord!.Encode(listing) : null;
+            return bytes?.Length > ListingBytesMax
+                ? throw new InvalidOperationException(
+                    $"The listing takes {bytes.Length} bytes; the limit is {ListingBytesMax}. Shorten its texts."
+                )
+                : bytes;
+        }
+        finally
+        {
+            ReducerContext.Enter(outer);
+        }
+    }
+}

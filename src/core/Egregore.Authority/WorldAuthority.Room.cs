@@ -1,0 +1,203 @@
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority;
+
+// The game runs its room: creation, locks, spectators, drops and returns, closing, and the time at which to wake it.
+internal sealed partial class WorldAuthority
+{
+    // A player who crosses a border has not dropped, unless its client takes longer than this to follow.
+    private const int HandoffMs = 5_000;
+
+    private readonly RoomState _room;
+    private readonly bool _isMatch;
+    private readonly bool _handlesDrops;
+    private readonly bool _opensOnDemand;
+
+    // The reasons for kicks of dropped players, whose clients have yet to hear of them. At most SessionsMax.
+    private readonly OrderedDictionary<PeerId, string> _untoldKicks = [];
+    private ulong _closedBy;
+    private volatile bool _isClosed;
+    private long _wakeAtMs = long.MaxValue;
+    private long _visitedMs;
+
+    public Game Game { get; }
+
+    public int SpectatorsMax { get; }
+
+    /// <summary>Whether the game has closed this room, and everybody has left it. Any thread.</summary>
+    public bool IsClosed => _isClosed;
+
+    /// <summary>When the next scheduled call of a room or zone is due, or null. Any thread.</summary>
+    public long? WakeAtMs => Volatile.Read(ref _wakeAtMs) is not long.MaxValue and var atMs ? atMs : null;
+
+    /// <summary>When a player was here last, or has last joined before this world opened; 0: never. Any thread.</summary>
+    public long VisitedMs => Volatile.Read(ref _visitedMs);
+
+    /// <summary>Runs the game's <c>OnCreate</c> as the server, unless it has run. Any thread.</summary>
+    /// <param name="options">The result of <see cref="Game.EncodeOptions"/>.</param>
+    /// <param name="done">Called once, when it is refused or durable. The transaction is 0 if nothing has run.</param>
+    public void Create(byte[] options, Action<CallOutcome> done) =>
+        Request(() => _room.Create(options, creator: default, NowMs), done);
+
+    private void StartRoom(long nowMs)
+    {
+        _visitedMs = _truth.Db.Table<KeptName, string>().Rows.Select(name => name.Came).DefaultIfEmpty().Max();
+        if (SpectatorsMax > 0)
+            _truth.CameraOf = peer => _sessions.Find(peer)?.Camera;
+        // A restart has dropped everybody.
+        ReportPresence(nowMs);
+        _seats?.Update(nowMs);
+        PublishTimes(nowMs);
+    }
+
+    private void PublishTimes(long nowMs)
+    {
+        Volatile.Write(ref _wakeAtMs, _truth.NextScheduledMs + _truth.LagMs ?? long.MaxValue);
+        if (_sessions.Count > 0)
+            Volatile.Write(ref _visitedMs, nowMs);
+    }
+
+    /// <summary>Why the room does not let a peer in, apart from its seats; null if it does.</summary>
+    private (RefusalCode Code, string Text)? RoomRefusal(Greeting greeting, string address, long nowMs)
+    {
+        var (peer, hello) = (greeting.Peer, greeting.Hello);
+        if (_room.ClosedBecause is { } reason)
+            return (RefusalCode.RoomClosed, reason);
+        if (_untoldKicks.Remove(peer, out var kick) && hello.Session != 0)
+            return (RefusalCode.Removed, kick);
+        if (hello.IsSpectator)
+            return SpectatorRefusal(peer, address);
+        if (_room.Lock != RoomLock.Locked || IsSeated(peer))
+            return null;
+        if (_isMatch || _truth.Sessions.Any(other => !other.HasEnded && !_room.IsSpectator(other.Peer)))
+            return (RefusalCode.RoomLocked, "This room is locked, and takes no new players.");
+        // Nobody is left who could unlock it.
+        Rooms.SetLock(_truth, RoomLock.Open, nowMs);
+        return null;
+    }
+
+    private (RefusalCode Code, string Text)? SpectatorRefusal(PeerId peer, string address)
+    {
+        if (SpectatorsMax == 0)
+            return (RefusalCode.Rejected, "This world takes no spectators.");
+        if (IsSeated(peer))
+            return (RefusalCode.Rejected, "You have a seat here. Join as a player, or leave before you watch.");
+        if (!_room.IsCreated)
+            return (RefusalCode.Rejected, "Nobody has created this room yet.");
+        var free = SpectatorsMax - _room.Spectators;
+        var own = _sessions.All.Count(other => other.IsSpectator && other.Address == address);
+        return _room.IsSpectator(peer) ? null
+            : free <= 0 ? (RefusalCode.Overloaded, $"the room is full: SpectatorsMax is {SpectatorsMax}")
+            : Occupancy.IsWithinShare(own, free, _options) ? null
+            : (RefusalCode.Overloaded, "too many spectators from this address");
+    }
+
+    private bool IsSeated(PeerId peer) => _truth.FindSession(peer) is not null && !_room.IsSpectator(peer);
+
+    /// <summary>Runs <c>OnCreate</c> for the first player. Returns false if that has refused it.</summary>
+    private bool TryCreate(Connection connection, Greeting greeting, long nowMs)
+    {
+        // The first player must not choose the rules of a match, or of the main world.
+        var options = _seats is null || _isMatch ? default : greeting.Hello.Options;
+        var outcome = _room.Create(options, greeting.Peer, nowMs);
+        if (outcome.Code != RefusalCode.None)
+            Refuse(connection, outcome.Code, outcome.Text, CloseStatus.Policy);
+        return outcome.Code == RefusalCode.None;
+    }
+
+    /// <summary>Why a call may not run, although its session is open; null if it may.</summary>
+    private (RefusalCode Code, string Text)? CallRefusal(Session session, ReadOnlySpan<byte> payload) =>
+        _room.ClosedBecause is { } reason ? (RefusalCode.RoomClosed, reason)
+        : session.IsSpectator
+        && ActionRequestView.TryRead(payload, out var call) == VerifyError.None
+        && Definition.FindReducer(call.Reducer) is { IsInternal: false, IsForSpectators: false } reducer
+            ? (RefusalCode.Rejected, $"Spectators cannot call {reducer.Name}.")
+        : null;
+
+    /// <summary>Runs <c>OnDrop</c> or <c>OnReturn</c>, unless the game knows that already.</summary>
+    private void ReportPresence(PeerId player, bool isDropped, long nowMs)
+    {
+        if (!_handlesDrops || Presence.Drops(_truth.Db).Contains(player) == isDropped || _room.IsSpectator(player))
+            return;
+        // First, so that the game's transaction is undone with it if the journal fails.
+        Presence.MarkDropped(_truth, player, isDropped, nowMs);
+        var call = new ReducerCall(isDropped ? Presence.DropName : Presence.ReturnName, default);
+        if (_truth.Run(call, player, nowMs) is { Code: RefusalCode.Rejected } outcome)
+            OnRejected(isDropped ? "OnDrop" : "OnReturn", outcome.Text);
+    }
+
+    /// <summary>The same for all: after a restart, a handoff that a client did not follow, or a failed write.</summary>
+    private void ReportPresence(long nowMs)
+    {
+        if (!_handlesDrops)
+            return;
+        foreach (var state in _truth.Sessions)
+        {
+            var session = _sessions.Find(state.Id);
+            var isOnTheWay = session is null ? _truth.WorldTimeMs - state.CameMs < HandoffMs : session.IsMoving;
+            if (!state.HasEnded && !isOnTheWay)
+                ReportPresence(state.Peer, isDropped: session?.Connection is null, nowMs);
+        }
+    }
+
+    /// <summary>Ends a peer's session, also one from before a restart. Returns false if it has none.</summary>
+    private bool EndPeer(PeerId peer, RefusalCode code, string text, long nowMs)
+    {
+        if (_sessions.Find(peer) is { } session)
+            EndNow(session, code, text, CloseStatus.Policy, nowMs);
+        else if (_truth.FindSession(peer) is { } state)
+            _truth.End(state.Id, nowMs);
+        else
+            return false;
+        return true;
+    }
+
+    private void RemoveKicked(long nowMs)
+    {
+        while (Moderation?.TakeKicked() is var (player, reason))
+        {
+            var session = _sessions.Find(player);
+            var isConnected = session?.Connection is not null;
+            if (!EndPeer(player, RefusalCode.Removed, reason, nowMs))
+                continue;
+            if (!isConnected)
+                _untoldKicks[player] = reason;
+            if (_untoldKicks.Count > _options.SessionsMax)
+                _untoldKicks.RemoveAt(0);
+            if (session is not { IsSpectator: false })
+                continue;
+            // The other players close their links to it.
+            var news = new Refusal
+            {
+                Code = RefusalCode.Removed,
+                Text = $"{session.Name} was removed",
+                Target = player,
+            }.ToArray();
+            foreach (var other in _sessions.All)
+                other.Send(Kind.Refusal, news);
+        }
+    }
+
+    /// <summary>Ends all sessions once the closing transaction is durable. Call it after rows have been sent.</summary>
+    private void CloseIfEnded(long nowMs)
+    {
+        if (_room.ClosedBecause is not { } reason)
+        {
+            _closedBy = 0;
+            return;
+        }
+
+        _closedBy = _closedBy == 0 ? _truth.Transaction : Math.Min(_closedBy, _truth.Transaction);
+        if (_closedBy > _truth.DurableTransaction)
+            return;
+        foreach (var peer in _truth.Sessions.Where(state => !state.HasEnded).Select(state => state.Peer).ToArray())
+            EndPeer(peer, RefusalCode.RoomClosed, reason, nowMs);
+        if (_seats is null)
+            Rooms.Reopen(_truth, nowMs);
+        else
+            _isClosed = true;
+    }
+}

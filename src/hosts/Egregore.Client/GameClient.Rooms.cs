@@ -1,0 +1,60 @@
+using Egregore.Wire;
+
+namespace Egregore.Client;
+
+// The room list, and spectators.
+public sealed partial class GameClient
+{
+    /// <summary>
+    /// Raised in <see cref="Update"/> when the server refuses a message other than a call, such as a muted player's
+    /// chat. The text is for the player.
+    /// </summary>
+    public event Action<string>? NoticeReceived;
+
+    /// <summary>Whether this client only watches.</summary>
+    public bool IsSpectator => ClientCore.IsSpectator;
+
+    /// <summary>The spectators of this world, by id. <see cref="NameOf"/> gives their names.</summary>
+    public IReadOnlyList<PeerId> Spectators =>
+        [.. Table<KeptSpectator, PeerId>().Rows.Select(spectator => Presence.IdOf(spectator.Id))];
+
+    /// <summary>Fetches the room list. For a live list, call it about once a second.</summary>
+    /// <param name="server">The server's URL, including any path prefix.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    /// <exception cref="HttpRequestException">The server is unreachable or refuses; the message says why.</exception>
+    public static async Task<IReadOnlyList<ListedRoom>> ListRoomsAsync(
+        Uri server,
+        CancellationToken cancellationToken = default
+    ) => [.. (await FetchRoomsAsync(server, cancellationToken)).Select(room => room.ToRoom())];
+
+    /// <summary>Fetches the room list, with what the game's <c>[RoomListing]</c> method returns.</summary>
+    /// <inheritdoc cref="ListRoomsAsync(Uri, CancellationToken)"/>
+    /// <exception cref="InvalidOperationException">The server's game has no such method.</exception>
+    public static async Task<IReadOnlyList<ListedRoom<TListing>>> ListRoomsAsync<TListing>(
+        Uri server,
+        CancellationToken cancellationToken = default
+    )
+        where TListing : class, IFlatTable<TListing> =>
+        [
+            .. (await FetchRoomsAsync(server, cancellationToken)).Select(room =>
+                room.ToRoom().With<TListing>(room.Listing)
+            ),
+        ];
+
+    /// <summary>Moves a spectator's camera. It receives the players, rows and events around that position.</summary>
+    /// <exception cref="InvalidOperationException">This client is not a spectator.</exception>
+    public void LookAt(Position position) => _own.LookAt(position);
+
+    private static async Task<ListReply[]> FetchRoomsAsync(Uri server, CancellationToken cancel)
+    {
+        using var http = new HttpClient { BaseAddress = server, Timeout = TimeSpan.FromMilliseconds(JoinTimeoutMs) };
+        try
+        {
+            return await new TruthLogin(http).RoomsAsync(cancel);
+        }
+        catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
+        {
+            throw new HttpRequestException("the server does not answer", e);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+
+namespace Egregore.Generator.Game;
+
+/// <content>A room's options, and its entry in the room list.</content>
+internal sealed partial class GameReader
+{
+    private readonly List<RecordModel> _records = [];
+
+    /// <summary>Returns the statements that register both. Tables and events must have been read.</summary>
+    private ValueList<string> ReadRoom()
+    {
+        var methods = _game.GetMembers().OfType<IMethodSymbol>().ToArray();
+        var creators = methods.Where(method => method.Name == "OnCreate" && IsGame(_game)).ToArray();
+        var listers = methods.Where(method => Find(method, "RoomListing") is not null).ToArray();
+        if (creators.Length > 1)
+        {
+            Fail(GameErrorKind.Room, creators[1], "a game has one OnCreate: with options or without");
+        }
+        if (listers.Length > 1)
+        {
+            Fail(GameErrorKind.Room, listers[1], $"{listers[0].Name} already describes the room: remove one");
+        }
+        string?[] statements =
+        [
+            creators.FirstOrDefault() is { } creator && creator is not { IsOverride: true, Parameters.Length: 1 }
+                ? ReadOptions(creator)
+                : null,
+            listers.Length > 0 ? ReadListing(listers[0]) : null,
+        ];
+        return new ValueList<string>(statements.OfType<string>());
+    }
+
+    private string? ReadOptions(IMethodSymbol method)
+    {
+        if (
+            method is not { ReturnsVoid: true, IsAsync: false, Arity: 0, Parameters.Length: 2 }
+            || method.Parameters[0].Type.ToDisplayString() != "Egregore.ReducerContext"
+            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+            || Find(method, "Reducer") is not null
+        )
+        {
+            Fail(
+                GameErrorKind.Room,
+                method,
+                "declare it without [Reducer], as 'protected override void OnCreate(ReducerContext ctx)', or with a "
+                    + "record of options as 'private void OnCreate(ReducerContext ctx, Rules rules)'"
+            );
+            return null;
+        }
+        if (DeclareRecord(method.Parameters[1].Type, method) is not { } fields)
+        {
+            return null;
+        }
+        var checks = ArgumentChecks.Of(fields, name => "@" + name);
+        return $"RegisterOptions<{GameTypes.CSharp(NotNull(method.Parameters[1].Type))}>(world, OnCreate"
+            + $"{(checks.Length == 0 ? "" : $", static args => {{ {checks}return null; }}")});";
+    }
+
+    private string? ReadListing(IMethodSymbol method)
+    {
+        if (method is not { Arity: 0, Parameters.Length: 0, ReturnsVoid: false } || !IsGame(_game))
+        {
+            Fail(GameErrorKind.Room, method, $"declare it in the game as 'Lobby? {method.Name}()', with your record");
+            return null;
+        }
+        return DeclareRecord(method.ReturnType, method) is null
+            ? null
+            : $"RegisterListing<{GameTypes.CSharp(NotNull(method.ReturnType))}>(@{method.Name});";
+    }
+
+    private static ITypeSymbol NotNull(ITypeSymbol type) =>
+        type.WithNullableAnnotation(NullableAnnotation.NotAnnotated);
+
+    /// <summary>Adds a record to the schema, unless it is a table or an event. Returns its fields, or null.</summary>
+    private ImmutableArray<IParameterSymbol>? DeclareRecord(ITypeSymbol type, IMethodSymbol user)
+    {
+        if (
+            NotNull(type) is not INamedTypeSymbol record
+            || !SymbolEqualityComparer.Default.Equals(record.ContainingType, _game)
+            || FieldsOf(record) is not { } fields
+        )
+        {
+            Fail(
+                GameErrorKind.Room,
+                user,
+                $"declare {type.Name} in {_game.Name} as 'partial record {type.Name}(...);'"
+            );
+            return null;
+        }
+        var isDeclared =
+            Find(record, "Table") is not null
+            || Find(record, "Event") is not null
+            || _records.Exists(known => known.Record == record.Name);
+        if (!isDeclared)
+        {
+            CheckMembers(record, fields, "sent");
+            if (Describe(record.Name, record, fields, out var members) is { } schema)
+            {
+                _schema.Add(schema);
+                _types.Types.Add(
+                    new TypeModel(record.Name, GameTypes.CSharp(record), new ValueList<MemberModel>(members))
+                );
+            }
+            _records.Add(new RecordModel(record.Name, GameTypes.CSharp(record)));
+        }
+        return fields;
+    }
+}

@@ -1,0 +1,34 @@
+using Egregore.Wire;
+
+namespace Egregore;
+
+/// <summary>A public room in which somebody plays.</summary>
+/// <param name="Room">The name by which players join it.</param>
+/// <param name="Players">Its taken seats, including those of dropped players.</param>
+/// <param name="PlayersMax">Its seats.</param>
+/// <param name="Spectators">How many watch it.</param>
+/// <param name="SpectatorsMax">How many may.</param>
+/// <param name="IsLocked">Whether it refuses new players.</param>
+public record ListedRoom(string Room, int Players, int PlayersMax, int Spectators, int SpectatorsMax, bool IsLocked)
+{
+    /// <summary>Adds the game's own fields.</summary>
+    /// <exception cref="InvalidOperationException">The bytes are not such a record.</exception>
+    internal ListedRoom<TListing> With<TListing>(byte[]? listing)
+        where TListing : class, IFlatTable<TListing> =>
+        TListing.TryRead(listing, out var value) == VerifyError.None
+            ? new ListedRoom<TListing>(this, value!)
+            : throw new InvalidOperationException(
+                $"The room {Room} has no {typeof(TListing).Name}: the game needs a [RoomListing] method that returns it."
+            );
+}
+
+/// <summary>A public room with the game's own fields.</summary>
+/// <typeparam name="TListing">What the game's <see cref="RoomListingAttribute">listing method</see> returns.</typeparam>
+public sealed record ListedRoom<TListing> : ListedRoom
+{
+    internal ListedRoom(ListedRoom room, TListing listing)
+        : base(room) => Listing = listing;
+
+    /// <summary>The game's description of the room. Players may have written its texts.</summary>
+    public TListing Listing { get; }
+}

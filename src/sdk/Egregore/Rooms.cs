@@ -1,0 +1,75 @@
+using Egregore.World;
+
+namespace Egregore;
+
+/// <summary>Lets reducers lock and close their room. These calls do nothing in a prediction.</summary>
+public static class Rooms
+{
+    internal const string LockTableName = "kept_match";
+    internal const string TableName = "kept_room";
+
+    private const string LockReducerName = "keep_match";
+    private const string ReopenName = "$reopen";
+
+    /// <summary>
+    /// Admits no new players. A dropped player can return within the grace period, and spectators can still join. The
+    /// lock ends with <see cref="UnlockRoom"/>, or, except in a match, when all players have left.
+    /// </summary>
+    public static void LockRoom(this ReducerContext ctx) => Put(ctx, RoomLock.Locked);
+
+    /// <summary>Admits new players again. A match locks itself each time its last seat is taken.</summary>
+    public static void UnlockRoom(this ReducerContext ctx) => Put(ctx, RoomLock.Open);
+
+    /// <summary>
+    /// Ends the room for good. Everybody receives this transaction's rows and events, and is then disconnected, which
+    /// runs <c>OnLeave</c>. The server deletes the room with its rows. The main world only disconnects everybody.
+    /// </summary>
+    /// <param name="ctx">The reducer's context.</param>
+    /// <param name="reason">What the players read. It is cut to 200 characters.</param>
+    public static void CloseRoom(this ReducerContext ctx, string reason) =>
+        Change(ctx, room => room with { IsClosed = true, Reason = Sanctions.Cut(reason) });
+
+    internal static void Register(WorldBuilder world)
+    {
+        world.Table<KeptMatch, int>(LockTableName, match => match.Id).Hidden();
+        world.Table<KeptRoom, int>(TableName, room => room.Id).Hidden();
+        world.Reducer<KeptMatch>(LockReducerName, (ctx, match) => Put(ctx, (RoomLock)match.State)).Internal();
+        world.Lifecycle(ReopenName, ctx => Change(ctx, room => room with { IsClosed = false, Reason = "" }));
+    }
+
+    internal static RoomLock LockOf(Database world) => (RoomLock)(world.Table<KeptMatch, int>().Find(0)?.State ?? 0);
+
+    internal static void SetLock(Truth truth, RoomLock state, long nowMs) =>
+        truth.Run(LockReducerName, new KeptMatch { State = (int)state }, default, nowMs);
+
+    internal static void Reopen(Truth truth, long nowMs) =>
+        truth.Run(new ReducerCall(ReopenName, default), default, nowMs);
+
+    internal static void MarkCreated(ReducerContext ctx) => Change(ctx, room => room with { IsCreated = true });
+
+    private static void Change(ReducerContext ctx, Func<KeptRoom, KeptRoom> change)
+    {
+        if (ctx.IsPrediction)
+            return;
+        var rooms = ctx.Db.Table<KeptRoom, int>();
+        rooms.Put(change(rooms.Find(0) ?? new KeptRoom()));
+    }
+
+    private static void Put(ReducerContext ctx, RoomLock state)
+    {
+        if (!ctx.IsPrediction)
+            ctx.Db.Table<KeptMatch, int>().Put(new KeptMatch { State = (int)state });
+    }
+}
+
+/// <summary>Whether a room takes new players. The numbers are stored in journals.</summary>
+internal enum RoomLock
+{
+    Open = 0,
+
+    /// <summary>A match that the server has locked, because all seats were taken.</summary>
+    Filled = 1,
+
+    /// <summary>Locked by the game.</summary>
+    Locked = 2,
+}

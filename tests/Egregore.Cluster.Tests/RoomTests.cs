@@ -1,0 +1,89 @@
+using Egregore.Bench.Nodes;
+using Egregore.Client;
+using Egregore.Games;
+using Npgsql;
+
+namespace Egregore.Cluster.Tests;
+
+/// <summary>The room list, alarms and closed rooms on two nodes.</summary>
+[Collection(nameof(Alone))]
+[Trait("Suite", "Full")]
+public sealed class RoomTests(Postgres postgres) : IClassFixture<Postgres>
+{
+    private readonly List<GameClient> _clients = [];
+
+    [Fact]
+    public async Task Rooms_are_listed_everywhere_wake_without_their_node_and_are_deleted_when_closed()
+    {
+        using var first = await StartAsync();
+        using var second = await StartAsync();
+        var ada = await JoinAsync(first, new() { Create = true, RoomOptions = new Parlour.Rules(5, "Friday") });
+        var room = ada.Room;
+        await JoinAsync(second, new() { Room = room, Spectate = true });
+        foreach (var node in (Node[])[first, second])
+        {
+            await UntilAsync(async () =>
+                await GameClient.ListRoomsAsync<Parlour.Lobby>(node.Address)
+                    is [{ Players: 1, Spectators: 1, Listing.Title: "Friday" }]
+            );
+        }
+
+        // It sleeps, and wakes for the first call. Its node then dies, and the other one runs the second.
+        Task[] calls = [ada.CallAsync(Parlour.Calls.Remind(15, false)), ada.CallAsync(Parlour.Calls.Remind(45, false))];
+        await UntilAsync(() => Task.FromResult(calls.All(call => call.IsCompletedSuccessfully)));
+        await LeaveAsync();
+        await UntilAsync(async () => await ReadAsync("alarm", room) is > 0L);
+        var firstAlarm = (long)(await ReadAsync("alarm", room))!;
+        await UntilAsync(async () => await ReadAsync("alarm", room) is 0L);
+        var (lost, other) = (string?)await ReadAsync("node", room) == first.Url ? (first, second) : (second, first);
+        lost.Kill();
+        await UntilAsync(async () => await ReadAsync("alarm", room) is DBNull);
+
+        var bob = await JoinAsync(other, new() { Room = room });
+        var notes = bob.Table<Parlour.Note, int>()
+            .Rows.Where(note => note.Who.IsNone || note.Who == bob.Self)
+            .ToArray();
+        Assert.Equal(["ring", "ring", "join"], notes.Select(note => note.What));
+        Assert.InRange(notes[1].AtMs - firstAlarm, 30_000, 35_000);
+
+        _ = bob.CallAsync(Parlour.Calls.Finish());
+        await UntilAsync(async () => await ReadAsync("node", room) is null);
+        Assert.Equal("Ada has won.", bob.Refusal);
+        await LeaveAsync();
+    }
+
+    private Task<Node> StartAsync() =>
+        Node.StartAsync(postgres.Database, typeof(Parlour).Assembly.Location, "--set", "RoomSleepSeconds=2");
+
+    private async Task<GameClient> JoinAsync(Node node, GameClientOptions options)
+    {
+        _clients.Add(await GameClient.JoinAsync(node.Address, new Parlour(), options with { Direct = false }));
+        return _clients[^1];
+    }
+
+    private async Task LeaveAsync()
+    {
+        foreach (var client in _clients)
+            await client.DisposeAsync();
+        _clients.Clear();
+    }
+
+    private async Task UntilAsync(Func<Task<bool>> isSo)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(90));
+        while (!await isSo())
+        {
+            _clients.ForEach(client => client.Update());
+            await Task.Delay(100, patience.Token);
+        }
+    }
+
+    private async Task<object?> ReadAsync(string column, string room)
+    {
+        await using var connection = new NpgsqlConnection(postgres.Database);
+        await connection.OpenAsync();
+        await using var command = new NpgsqlCommand($"SELECT {column} FROM world WHERE name = $1", connection);
+        command.Parameters.AddWithValue(room);
+        return await command.ExecuteScalarAsync();
+    }
+}
