@@ -8,16 +8,21 @@ namespace Egregore.Authority;
 /// <summary>Checks a game's settings at the start, before a player meets them.</summary>
 internal static class GameBounds
 {
-    /// <summary>Has a game register its tables, reducers and motion for the main world.</summary>
+    /// <summary>Has a game register its tables, reducers and motion for the main world or a room.</summary>
     /// <exception cref="EgregoreEnvironmentException">A setting, a module or a name is invalid.</exception>
-    public static WorldDefinition Define(Game game, AuthorityOptions options)
+    public static WorldDefinition Define(Game game, AuthorityOptions options, string room = "")
     {
         WorldDefinition definition;
         try
         {
             definition = WorldDefinition.Of(
                 game,
-                new WorldOptions { Seed = options.Seed, CacheBytesMax = options.GameCacheBytesMax }
+                new WorldOptions
+                {
+                    Seed = options.Seed,
+                    Room = room,
+                    CacheBytesMax = options.GameCacheBytesMax,
+                }
             );
         }
         catch (ArgumentException error)

@@ -10,6 +10,9 @@ public sealed record WorldOptions
     /// </summary>
     public ulong Seed { get; init; } = 1;
 
+    /// <summary>The room's name, or its code if it is private. Empty in the main world and its zones.</summary>
+    public string Room { get; init; } = "";
+
     /// <summary>
     /// The memory budget in bytes for data that the game can regenerate. Default 4,194,304, which suits one client.
     /// </summary>

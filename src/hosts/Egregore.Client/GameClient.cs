@@ -59,7 +59,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     {
         (_http, _key, _time, Room) = (http, key, time, room);
         (_startMs, _startStamp) = (time.GetUtcNow().ToUnixTimeMilliseconds(), time.GetTimestamp());
-        var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed });
+        var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed, Room = room });
         _motion = (IMotion)world.Motion!;
         _input = new byte[_motion.InputSizeBytes];
         var roomOptions = game.EncodeOptions(options.RoomOptions);

@@ -40,7 +40,8 @@ internal sealed class GameTab
     {
         _game = game;
         _modules = modules;
-        var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed });
+        var room = socket["/ws".Length..].TrimStart('/');
+        var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed, Room = room });
         _nowMs = nowMs;
         _host = new TabHost(socket);
         _core = new ClientCore(

@@ -76,6 +76,17 @@ public abstract partial class Game
     /// <summary>Whether a peer is a spectator here. For reducers, queries and visibility methods.</summary>
     protected static bool IsSpectator(PeerId peer) => Presence.Spectators(ReducerContext.Current.Db).Contains(peer);
 
+    /// <summary>
+    /// A player's display name, from <see cref="OnJoin"/> on, and for the last 1,000 players who have joined; otherwise
+    /// the start of its id. Players choose their names, so it is untrusted text.
+    /// </summary>
+    protected static string NameOf(PeerId player)
+    {
+        var id = player.ToString();
+        var kept = ReducerContext.Current.Db.Table<KeptName, string>().Find(id);
+        return kept is { Name.Length: > 0 } ? kept.Name : id[..6];
+    }
+
     /// <summary>For generated code: registers the <c>OnCreate</c> that takes options.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     protected void RegisterOptions<TOptions>(

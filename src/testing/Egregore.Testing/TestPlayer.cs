@@ -21,7 +21,7 @@ public sealed partial class TestPlayer
     internal TestPlayer(TestWorld world, VirtualClient client, Game game, string name, string room, Entry entry)
     {
         (_world, Client, _room) = (world, client, room);
-        var definition = WorldDefinition.Of(game, new WorldOptions { Seed = world.Options.Server.Seed });
+        var definition = WorldDefinition.Of(game, new WorldOptions { Seed = world.Options.Server.Seed, Room = room });
         _motion = (IMotion)definition.Motion!;
         FrameMs = 1_000.0 / _motion.TickRateHz;
         _input = new byte[_motion.InputSizeBytes];

@@ -72,7 +72,7 @@ internal sealed class VirtualServer : IZoneTransport
         var schedulers = new Schedulers(Scheduler, _journal);
         var setup = new WorldSetup(
             game,
-            GameBounds.Define(game, options),
+            GameBounds.Define(game, options, isRoom ? name : ""),
             options,
             _test.Journal(name),
             schedulers,

@@ -198,6 +198,8 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const roomOptions = writeRoomOptions(game, options.options);
   // Last, since a place in a match is kept for some seconds only.
   const asked = { room: options.room, private: options.private, create: options.create, match: options.match };
+  // A page with a router removes the invitation from its address when the player goes elsewhere.
+  if (invited !== new URLSearchParams(location.search).get('room')) invited = null;
   const wanted: RoomRequest = !asked.room && invited ? { room: invited } : asked;
   const room = await findRoom(wanted, progress, onStatus !== undefined);
   if (!room && roomOptions.length > 0)

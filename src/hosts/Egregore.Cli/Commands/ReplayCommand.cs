@@ -5,6 +5,7 @@ using Egregore.Server;
 using Egregore.Storage.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
+using Egregore.World.Zones;
 
 namespace Egregore.Cli.Commands;
 
@@ -102,8 +103,9 @@ internal sealed class ReplayCommand : Command
 
     private WorldOptions OptionsOf(string path, ParseResult result)
     {
-        var options = new WorldOptions();
         var folder = new FileInfo(path).Directory!;
+        var isRoom = folder.Parent?.Name == "rooms" && !ZoneId.TryParse(folder.Name, out _);
+        var options = new WorldOptions { Room = isRoom ? folder.Name : "" };
         // A room has the seed of its server: DATA/rooms/NAME.
         if (folder.Parent is { Name: "rooms", Parent: { } data } && WorldSeed.Read(folder.FullName) is null)
             folder = data;

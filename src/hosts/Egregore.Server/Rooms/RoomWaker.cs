@@ -62,7 +62,10 @@ internal sealed partial class RoomWaker(
             own = own with { SessionsMax = PlayersMax };
 
         var instance = (Game)Activator.CreateInstance(game.GetType())!;
-        var definition = WorldDefinition.Of(instance, new WorldOptions { Seed = options.Seed });
+        var definition = WorldDefinition.Of(
+            instance,
+            new WorldOptions { Seed = options.Seed, Room = isZone ? "" : room }
+        );
         var store = nodes?.OpenJournal(room) ?? WorldStorage.OpenStore(own);
         try
         {
