@@ -13,6 +13,8 @@
       href: guides/hidden-information.md
     - name: Run a room
       href: guides/rooms.md
+    - name: Call other services
+      href: guides/server-side.md
     - name: Make an action game
       href: guides/action-games.md
     - name: Write a client

@@ -11,7 +11,7 @@ public sealed class CompletionTests
 {
     private static readonly Type[] Shown =
     [
-        .. new[] { "Egregore.Game", "Egregore.World", "Egregore.Wire" }
+        .. new[] { "Egregore.Game", "Egregore.Effects", "Egregore.World", "Egregore.Wire" }
             .SelectMany(name => Assembly.Load(name).GetExportedTypes())
             .Where(type => !type.IsNested)
             .Where(type =>

@@ -39,6 +39,7 @@ internal sealed class OptionsReference(IEnumerable<ServerModule> modules)
           last source that sets a list replaces all of it.
         - Options are read once, at the start. An unknown key or an invalid value ends the start with an error that
           names the key and its source. A module's section is unknown to a server without that module.
+        - `Egregore:Config` holds the [game's own settings](../guides/server-side.md#configuration), under any keys.
         - An application of your own passes its configuration: `services.AddEgregore<MyGame>(builder.Configuration)`.
 
         """;

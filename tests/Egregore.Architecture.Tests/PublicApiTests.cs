@@ -33,6 +33,7 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Cluster")]
     [InlineData("Egregore.Client")]
     [InlineData("Egregore.Game")]
+    [InlineData("Egregore.Effects")]
     public void Public_api_is_as_pinned(string name) => AssertPinned(name, PublicApi.Print(Assembly.Load(name)));
 
     internal static void AssertPinned(string name, string actual)

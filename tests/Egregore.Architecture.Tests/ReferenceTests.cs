@@ -63,6 +63,7 @@ public sealed class ReferenceTests
         ["Egregore.Authority"] =
         [
             "Egregore",
+            "Egregore.Effects",
             "Egregore.Generator",
             "Egregore.Wire",
             "Egregore.World",
@@ -72,6 +73,7 @@ public sealed class ReferenceTests
         ["Egregore.Testing"] =
         [
             "Egregore",
+            "Egregore.Effects",
             "Egregore.Authority",
             "Egregore.Mesh",
             "Egregore.Peer",
@@ -81,6 +83,7 @@ public sealed class ReferenceTests
         ["Egregore.Server"] =
         [
             "Egregore",
+            "Egregore.Effects",
             "Egregore.Wire",
             "Egregore.World",
             "Egregore.Authority",
@@ -127,6 +130,7 @@ public sealed class ReferenceTests
             "Egregore.Physics",
         ],
         ["Egregore"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World"],
+        ["Egregore.Effects"] = ["Egregore", "Egregore.Generator", "Egregore.Wire", "Egregore.World"],
         // The samples reference packages instead.
         ["CoinRush"] = [],
         ["CoinRush.Desktop"] = ["CoinRush"],

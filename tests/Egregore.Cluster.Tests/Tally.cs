@@ -30,4 +30,13 @@ public sealed partial class Tally : Game
         var mark = Marks.Find(player) ?? new Mark(player, 0, 0);
         Marks.Put(new Mark(player, mark.Calls + 1, mark.Tokens ^ token));
     }
+
+    [Reducer(Internal = true)]
+    private int CallsOf(ReducerContext ctx, int player) => Marks.Find(player)?.Calls ?? 0;
+
+    [Effect(OnSuccess = nameof(Reported))]
+    private static async Task Report(EffectContext ctx, int player) =>
+        await ctx.Http.PostAsync(ctx.Config["Url"], null);
+
+    private void Reported(ReducerContext ctx, int player) => Count(ctx, player, 0);
 }

@@ -40,7 +40,7 @@ public sealed class PackageTests
             .SelectMany(package => FilesOf(package))
             .Where(file => Regex.IsMatch(file, @"^lib/net10\.0/.*\.dll$"))
             .Select(Path.GetFileNameWithoutExtension);
-        Assert.Equal(projects.Except(programs).Append("Egregore.Game").Order(), packed.Order());
+        Assert.Equal(projects.Except(programs).Concat(["Egregore.Game", "Egregore.Effects"]).Order(), packed.Order());
     }
 
     [Fact]

@@ -58,7 +58,10 @@ public sealed class ApiKeyTests
     [InlineData("=a-secret-of-24-characters", "has no name")]
     [InlineData("ada", "has no name")]
     [InlineData("ada=short", "24 to 256")]
-    [InlineData("ada:king=a-secret-of-24-characters", "role; there are host, auditor, publisher and worker")]
+    [InlineData(
+        "ada:king=a-secret-of-24-characters",
+        "role; there are host, auditor, publisher, worker, caller and webhook"
+    )]
     [InlineData("a-secret-in-base64-on-its-own==", "24 to 256")]
     [InlineData("bob:host a-secret-in-base64-here=", "unknown role")]
     public void A_wrong_key_is_an_error_that_does_not_say_the_secret(string text, string says)

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.Loader;
 using System.Text.Json;
 using Egregore.Judges;
 using Egregore.Modules;
@@ -61,10 +62,8 @@ public sealed class GameFilesTests
 
         var file = $"{typeof(MarkGame).Assembly.GetName().Name}.dll";
         Assert.Contains(file, game.GetProperty("files").EnumerateArray().Select(name => name.GetString()));
-        Assert.Equal(
-            await File.ReadAllBytesAsync(typeof(MarkGame).Assembly.Location),
-            await server.Http.GetByteArrayAsync("/_egregore/game/" + file)
-        );
+        using var served = new MemoryStream(await server.Http.GetByteArrayAsync("/_egregore/game/" + file));
+        Assert.NotNull(new AssemblyLoadContext("page").LoadFromStream(served).GetType(typeof(MarkGame).FullName!));
         Assert.Equal("the game's page", await server.Http.GetStringAsync("/"));
         using var engine = await server.Http.GetAsync("/_egregore/game/Egregore.Server.dll");
         Assert.Equal(HttpStatusCode.NotFound, engine.StatusCode);

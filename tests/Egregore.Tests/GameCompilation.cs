@@ -12,6 +12,7 @@ internal static class GameCompilation
         global using System;
         global using System.Collections.Generic;
         global using System.Collections.Immutable;
+        global using System.Threading.Tasks;
         global using Egregore;
         """;
 
@@ -27,6 +28,7 @@ internal static class GameCompilation
                         or "System.Collections"
                         or "System.Collections.Immutable"
                         or "Egregore.Game"
+                        or "Egregore.Effects"
                         or "Egregore.Wire"
                         or "Egregore.World"
             )

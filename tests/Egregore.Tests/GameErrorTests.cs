@@ -259,6 +259,24 @@ public sealed class GameErrorTests
         }
     }
 
+    [Theory]
+    [InlineData("EGGAME030", "async Task A(EffectContext", "[Effect] async void |A(EffectContext ctx) { }")]
+    [InlineData("EGGAME030", "async Task A(EffectContext", "[Effect] async Task |A(ReducerContext ctx) { }")]
+    [InlineData("EGGAME030", "Attempts is 0", "[Effect(Attempts = 0)] async Task |A(EffectContext ctx) { }")]
+    [InlineData("EGGAME005", "decimal", "[Effect] async Task A(EffectContext ctx, decimal |x) { }")]
+    [InlineData("EGGAME031", "nothing takes the result", "[Effect] async Task<int> |A(EffectContext ctx) => 1;")]
+    [InlineData(
+        "EGGAME031",
+        "'void B(ReducerContext ctx, long id, int result)'",
+        """[Effect(OnSuccess = "B")] async Task<int> |A(EffectContext c, long id) => 1; void B(ReducerContext c) { }"""
+    )]
+    [InlineData(
+        "EGGAME031",
+        "players could forge",
+        """[Effect(OnSuccess = "B")] async Task A(EffectContext ctx) { } [Reducer] void |B(ReducerContext ctx) { }"""
+    )]
+    public void A_method_is_no_effect(string id, string says, string code) => Check(id, says, InGame(code));
+
     private static string InGame(string code) => $"public partial class G : Game {{ {code} }}";
 
     private static void Check(string id, string says, string code)

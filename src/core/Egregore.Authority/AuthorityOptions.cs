@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using Egregore.Authority.Effects;
 using Egregore.Authority.Interest;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Zones;
@@ -51,6 +52,16 @@ public record AuthorityOptions : IValidatableObject
 
     /// <summary>The time limits for players' inputs.</summary>
     public MovementOptions Movement { get; init; } = new();
+
+    /// <summary>The retries and bounds of effects.</summary>
+    public EffectOptions Effects { get; init; } = new();
+
+    /// <summary>
+    /// The rate limit of <c>ctx.Log</c> in one world, room or zone. It allows bursts of ten seconds' worth. The number
+    /// of dropped lines is logged.
+    /// </summary>
+    [Range(1, 1_000_000)]
+    public int LogLinesPerSecond { get; init; } = 100;
 
     /// <summary>Interest management.</summary>
     public InterestOptions Crowd { get; init; } = new();

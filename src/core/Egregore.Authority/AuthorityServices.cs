@@ -1,3 +1,4 @@
+using Egregore.Authority.Effects;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Links;
 using Egregore.Authority.Routing;
@@ -18,6 +19,7 @@ namespace Egregore.Authority;
 /// <param name="Schemas">The game's schema, which clients must match.</param>
 /// <param name="Slots">The connection slots of all worlds.</param>
 /// <param name="Zones">Carries messages between zones.</param>
+/// <param name="Game">Runs the game's effects, and takes its log lines.</param>
 /// <param name="ForModules">The services that modules can ask for.</param>
 internal sealed record AuthorityServices(
     TimeProvider Time,
@@ -28,6 +30,7 @@ internal sealed record AuthorityServices(
     SchemaDigest Schemas,
     AddressSlots Slots,
     IZoneTransport Zones,
+    GameServices Game,
     IServiceProvider ForModules
 )
 {

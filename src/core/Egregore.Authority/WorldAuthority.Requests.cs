@@ -34,7 +34,8 @@ internal sealed partial class WorldAuthority
     public void Call(ReducerCall call, Action<CallOutcome> done) =>
         Request(
             () =>
-                _room.ClosedBecause is { } reason ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
+                _room.ClosedBecause is { } reason && !IsForFailedEffects(call)
+                    ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
                 : _room.Create(default, creator: default, NowMs) is { Code: not RefusalCode.None } refused ? refused
                 : _truth.Run(call, sender: default, NowMs),
             done

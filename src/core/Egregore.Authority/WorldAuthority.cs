@@ -82,6 +82,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             _truth.AwaitResume(sinceMs);
 
         Definition = _truth.Definition;
+        StartGameServices(services);
         if (Definition.Motion is IMotion rules)
         {
             _crowd = new MotionHost(this, setup.Game, rules, options, (uint)services.Random.Next(int.MaxValue));
@@ -276,6 +277,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         RemoveKicked(nowMs);
         if (!_host.IsFinishing)
             return;
+        _effects?.Settle(nowMs);
         _crowd?.Update(nowMs);
         StorePositions();
     }
@@ -323,6 +325,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         (_tickBefore, _tick) = (_tick, tick);
         _crowd?.Update(nowMs);
         _truth.Tick(nowMs);
+        _effects?.Tick(nowMs);
         foreach (var module in _modules)
             module.Tick(nowMs);
         Zone?.Tick(nowMs);
@@ -373,6 +376,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 _options.Authority == AuthorityMode.Server
                 || _crowd is null
                 || _backlogged.Count > 0
+                || _effects is { IsBusy: true }
                 || _crowd.Simulation.IsBusy
                 || Array.Exists(_modules, static module => !module.IsIdle)
                 || Zone is { IsBusy: true }
@@ -423,6 +427,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private void ShutDown(string why)
     {
         Zone?.Stop();
+        _effects?.Stop();
         _hasStopped = true;
         SettleCalls(why);
         FailRequests();

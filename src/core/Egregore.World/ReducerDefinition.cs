@@ -38,6 +38,12 @@ public abstract class ReducerDefinition
     /// <summary>The class of <see cref="Result"/>. Null for a void reducer.</summary>
     public Type? ResultType { get; internal init; }
 
+    /// <summary>Whether other services may call it with a key of the role <c>webhook</c>.</summary>
+    public bool IsWebhook { get; private set; }
+
+    /// <summary>The definition of the effect that this reducer starts; null for other reducers.</summary>
+    internal object? Effect { get; set; }
+
     internal byte[] NameUtf8 { get; }
 
     /// <summary>Lets clients run it on their cache at once, and truth confirm it or roll it back.</summary>
@@ -59,6 +65,13 @@ public abstract class ReducerDefinition
     {
         IsInternal = true;
         return this;
+    }
+
+    /// <summary>Offers it to other services as an incoming webhook, and refuses it to clients.</summary>
+    public ReducerDefinition Webhook()
+    {
+        IsWebhook = true;
+        return Internal();
     }
 
     /// <summary>Makes it a game loop: the server runs it without arguments, and clients cannot call it.</summary>

@@ -17,6 +17,12 @@ public sealed partial class Truth
     /// <summary>Where a spectator looks, for events that have a position; null for other peers.</summary>
     internal Func<PeerId, Position?>? CameraOf { get; set; }
 
+    /// <summary>Told of each durable change of a scheduled call: its row before and after. It must not write.</summary>
+    internal Action<ScheduledCall?, ScheduledCall?>? CallChanged { get; set; }
+
+    /// <summary>The context in which all reducers run.</summary>
+    internal ReducerContext Context => _context;
+
     /// <summary>The group that a new transaction has to wait for; null if everything is durable.</summary>
     private JournalGroup? NewestGroup => _open.IsEmpty ? _writing : _open;
 
@@ -74,6 +80,10 @@ public sealed partial class Truth
                 change.Table.TrackSmooth(change, smoothTimeMs);
             }
             _publisher.Record(transaction, change);
+            if (CallChanged is not null && change.Table.Definition == Definition.Scheduled)
+            {
+                CallChanged((ScheduledCall?)change.Before, (ScheduledCall?)change.After);
+            }
             foreach (var watch in _watches)
             {
                 watch.Record(change);

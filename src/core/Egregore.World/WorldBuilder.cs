@@ -137,6 +137,18 @@ public sealed class WorldBuilder
         _events.Add(new EventDefinition<TEvent>(name));
     }
 
+    /// <summary>Registers a reducer of the engine. Its name begins with <c>$</c>, so no game has it.</summary>
+    internal void SystemReducer<TArgs>(string name, Func<ReducerContext, TArgs, byte[]?> body)
+        where TArgs : class, IFlatTable<TArgs> => Add(new ReducerDefinition<TArgs>(name, body, null)).Internal();
+
+    /// <summary>Registers a table of the engine, which neither players nor the game see.</summary>
+    internal TableDefinition<TRow, TKey> SystemTable<TRow, TKey>(string name, Func<TRow, TKey> key)
+        where TRow : class, IFlatTable<TRow>
+        where TKey : notnull, IComparable<TKey> =>
+        Add(new TableDefinition<TRow, TKey>(name, _tables.Count, key, KeyCodec.For<TKey>()) { IsSystem = true });
+
+    internal bool HasReducer(string name) => _reducers.Exists(reducer => reducer.Name == name);
+
     /// <summary>Runs when a peer opens a new session; a rejection refuses the session.</summary>
     internal void OnConnect(Action<ReducerContext> body) => Lifecycle(ConnectName, body);
 

@@ -62,11 +62,13 @@ public static class EgregoreCli
     internal static Command[] OwnCommands() =>
         [
             new BotsCommand(),
+            new CallCommand(),
             new BackupCommand(),
             new RestoreCommand(),
             new ReplayCommand(),
             new SchemaCommand(),
             new TypesCommand(),
+            new BrowserCommand(),
             new DoctorCommand(),
         ];
 

@@ -86,6 +86,7 @@ public static class EgregoreServices
         services.TryAddSingleton(s => s.GetRequiredService<WorldAuthority>().Statistics!);
         services.TryAddSingleton(_ => AuthorityServices.SlotsFor(options));
         services.TryAddSingleton<IZoneTransport, ZoneTransport>();
+        services.AddGameServices();
         services.TryAddSingleton<AuthorityServices>();
         services.TryAddSingleton<EgregoreWorlds>(s =>
             new(
@@ -108,6 +109,8 @@ public static class EgregoreServices
         services.TryAddSingleton<WorldWatchdog>();
         services.AddHostedService(s => s.GetRequiredService<WorldWatchdog>());
         services.TryAddSingleton<HostedWorlds>();
+        services.TryAddSingleton<WorldCalls>();
+        services.TryAddSingleton<CallApi>();
         services.AddCors();
         services.ConfigureHttpJsonOptions(json =>
             json.SerializerOptions.DefaultIgnoreCondition = System
@@ -199,6 +202,7 @@ public static class EgregoreServices
         WorldApi.Map(api);
         AccessApi.Map(api);
         AppealApi.Map(api);
+        CallApi.Map(api);
         RoomApi.Map(app, api);
         InspectApi.Map(app, api);
         HealthApi.Map(app);

@@ -17,7 +17,7 @@ namespace Egregore.Server;
 public sealed class EgregoreWorlds
 {
     // Rooms that the application creates share one quota, as those of one client address do.
-    private const string Address = "(server)";
+    internal const string Address = "(server)";
 
     private readonly MainWorld _main;
     private readonly GameRooms _rooms;
@@ -100,7 +100,7 @@ public sealed class EgregoreWorlds
     public async Task<T> ReadAsync<T>(Func<Database, T> read, string? room = null) =>
         await Find(room, writes: false).ReadAsync(truth => read(truth.Db));
 
-    private WorldAuthority Find(string? name, bool writes)
+    internal WorldAuthority Find(string? name, bool writes)
     {
         if (string.IsNullOrEmpty(name))
             return _main.World ?? throw new InvalidOperationException("The main world does not run on this node now.");
@@ -116,9 +116,13 @@ public sealed class EgregoreWorlds
                 return world;
         }
 
-        refusal = refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal;
+        throw ErrorOf(refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal);
+    }
+
+    internal static Exception ErrorOf(RoomRefusal refusal)
+    {
         var text = $"The room cannot be opened: {RoomApi.Refuse(refusal).ProblemDetails.Detail}";
-        throw refusal is RoomRefusal.Unknown or RoomRefusal.BadName or RoomRefusal.NotOffered
+        return refusal is RoomRefusal.Unknown or RoomRefusal.BadName or RoomRefusal.NotOffered
             ? new RoomNotFoundException(text)
             : new InvalidOperationException(text);
     }

@@ -165,6 +165,17 @@ public sealed record ServerOptions : AuthorityOptions
     [Range(1, 100_000)]
     public int ApiRequestsPerSecond { get; init; } = 50;
 
+    /// <summary>The size of the body of a request to <c>/api/call</c> or <c>/api/hooks</c>, in bytes.</summary>
+    [Range(1_024, 1_048_576)]
+    public int CallBytesMax { get; init; } = 65_536;
+
+    /// <summary>
+    /// The number of idempotency keys of such requests that each world, room and zone remembers. Above it, the oldest
+    /// is forgotten.
+    /// </summary>
+    [Range(1, 1_000_000)]
+    public int CallKeysMax { get; init; } = 10_000;
+
     /// <summary>The private key that all nodes sign with; null: this server is alone, and has its own.</summary>
     internal byte[]? ClusterKey { get; init; }
 
@@ -224,7 +235,7 @@ public sealed record ServerOptions : AuthorityOptions
         };
         var sections = ModuleSection.Of(modules);
         var reader = new OptionsReader(options.ConfigurationRoot);
-        reader.Read(options, section, prefix: "", [.. sections.Select(module => module.Name)]);
+        reader.Read(options, section, prefix: "", [GameConfig.SectionName, .. sections.Select(module => module.Name)]);
         foreach (var module in sections)
             options.ReadSection(module);
         return options;

@@ -145,6 +145,13 @@ public sealed class ReducerAttribute : Attribute
     /// continues. It takes only the context, and players cannot call it.
     /// </summary>
     public int EveryMs { get; init; }
+
+    /// <summary>
+    /// Makes the reducer an incoming webhook: another service calls it with <c>POST /api/hooks/NAME</c> and an API key.
+    /// Members of the request's JSON object become its arguments, and a <c>string body</c> receives the whole text.
+    /// Players cannot call it.
+    /// </summary>
+    public bool Webhook { get; init; }
 }
 
 /// <summary>

@@ -147,6 +147,7 @@ public abstract partial class Game
         StoredPositions.Register(world, StoredPositionsMax);
         StoredNames.Register(world);
         Rooms.Register(world);
+        KeyedCalls.Register(world);
         Sanctions.Register(world, OnSanction);
         DefineRoom(world);
         Area.Register(world, ActiveAreas, (ctx, area, isExit) =>

@@ -69,6 +69,16 @@ public class TestWorld
     /// <summary>The server's newest 1,000 warnings and errors, with the exceptions of reducers and modules.</summary>
     public IReadOnlyCollection<string> Log => Logger.Lines;
 
+    /// <summary>The newest 1,000 lines of <c>ctx.Log</c>, each with its level, room and player.</summary>
+    public IReadOnlyCollection<string> GameLog => GameLogger.Lines;
+
+    /// <summary>The settings that effects read as <c>ctx.Config</c>. Case does not matter in keys.</summary>
+    public IDictionary<string, string> Config { get; } =
+        new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Records and answers the HTTP requests of effects.</summary>
+    public TestHttp Http { get; } = new();
+
     /// <summary>While it is true, the journal cannot be written, and the server refuses calls and joins.</summary>
     public bool IsDiskFull { get; set; }
 
@@ -88,6 +98,8 @@ public class TestWorld
         (from, to) => from.Network.With(to.Network);
 
     internal TestLogger Logger { get; } = new();
+
+    internal TestLogger GameLogger { get; } = new() { Level = LogLevel.Information };
 
     /// <summary>Null while the server is down.</summary>
     internal VirtualServer? Server { get; private set; }
@@ -254,12 +266,14 @@ internal sealed class TestLogger : ILogger
 
     public Queue<string> Lines { get; } = new();
 
+    public LogLevel Level { get; init; } = LogLevel.Warning;
+
     public Exception? LastException { get; private set; }
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= Level;
 
     public void Log<TState>(
         LogLevel logLevel,

@@ -1,9 +1,11 @@
 using System.ComponentModel.Design;
 using Egregore.Authority;
+using Egregore.Authority.Effects;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Zones;
+using Egregore.Effects;
 using Egregore.World;
 using Egregore.World.Journal;
 using Egregore.World.Zones;
@@ -32,6 +34,8 @@ internal sealed class VirtualServer : IZoneTransport
         var conduct = new Conduct(options);
         if (reputations is not null)
             conduct.Import(reputations);
+        var services = test.Options.Services ?? new ServiceContainer();
+        var config = new GameConfig(key => test.Config.TryGetValue(key, out var value) ? value : null);
         Services = new AuthorityServices(
             test.Clock,
             test.Random,
@@ -41,7 +45,11 @@ internal sealed class VirtualServer : IZoneTransport
             new SchemaDigest(GameBounds.Define(test.NewGame(), options)),
             AuthorityServices.SlotsFor(options),
             this,
-            test.Options.Services ?? new ServiceContainer()
+            new GameServices(
+                test.GameLogger,
+                new EffectEnvironment(test.Http.Start, test.Http.CreateHandler, config, services)
+            ),
+            services
         );
         World("");
         // As on a real server, time passes in a room whether or not a player comes back.

@@ -51,6 +51,11 @@ internal static class ServerMeter
         "{proof}",
         "Accusations of players that were proved by the accused's signature"
     );
+    public static readonly Counter<long> EffectAttempts = Meter.CreateCounter<long>(
+        "egregore.effects.attempts",
+        "{attempt}",
+        "Attempts of effects, by outcome: succeeded, retried or failed"
+    );
     public static readonly Counter<long> ZoneSteps = Meter.CreateCounter<long>(
         "egregore.zones.steps",
         "{step}",

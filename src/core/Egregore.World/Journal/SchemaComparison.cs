@@ -201,7 +201,7 @@ internal sealed class SchemaComparison(
     private IEnumerable<ScheduledCall> Calls()
     {
         NeedsRows = true;
-        return loaded?.Db.Find(definition.Scheduled.Id)!.Objects.Cast<ScheduledCall>() ?? [];
+        return loaded?.Db.Find(definition.Scheduled.Id)!.Objects.Cast<ScheduledCall>().Select(EffectCalls.Unwrap) ?? [];
     }
 
     private static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";

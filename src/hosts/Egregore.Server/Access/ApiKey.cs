@@ -43,8 +43,10 @@ public sealed record ApiKey(string Name, string Secret, ApiRoles Roles = ApiRole
                 "auditor" => ApiRoles.Auditor,
                 "publisher" => ApiRoles.Publisher,
                 "worker" => ApiRoles.Worker,
+                "caller" => ApiRoles.Caller,
+                "webhook" => ApiRoles.Webhook,
                 _ => throw new EgregoreEnvironmentException(
-                    "an API key has an unknown role; there are host, auditor, publisher and worker"
+                    "an API key has an unknown role; there are host, auditor, publisher, worker, caller and webhook"
                 ),
             };
         }

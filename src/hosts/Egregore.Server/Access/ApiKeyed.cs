@@ -28,7 +28,7 @@ public static class ApiKeyed
             endpoint.RequestDelegate = context =>
             {
                 var services = context.RequestServices;
-                var key = services.GetRequiredService<ApiKeyring>().Find(KeyOf(context.Request, takesCookie));
+                var key = services.GetRequiredService<ApiKeyring>().Find(KeyOf(context.Request, role, takesCookie));
                 var isAllowed = key is not null && key.Roles.HasFlag(role);
                 services
                     .GetRequiredService<AuditLog>()
@@ -39,6 +39,7 @@ public static class ApiKeyed
                         isAllowed ? $"{context.Request.Method} {context.Request.Path}" : what,
                         isAllowed
                     );
+                context.Features.Set(key);
                 return isAllowed ? handle(context) : RefuseAsync(context, key, role);
             };
         });
@@ -58,8 +59,11 @@ public static class ApiKeyed
             .ExecuteAsync(context);
     }
 
-    private static string? KeyOf(HttpRequest request, bool takesCookie)
+    private static string? KeyOf(HttpRequest request, ApiRoles role, bool takesCookie)
     {
+        // Many services can be given only a URL to call.
+        if (role == ApiRoles.Webhook && request.Query["key"] is [{ } inUrl])
+            return inUrl;
         var header = request.Headers.Authorization.ToString();
         return header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase) ? header[7..].Trim()
             : takesCookie && HttpMethods.IsGet(request.Method) ? request.Cookies["egregore-key"]

@@ -16,6 +16,12 @@ public enum ApiRoles : byte
     /// <summary>Lend cloud workers.</summary>
     Worker = 4,
 
+    /// <summary>Call any reducer of the game, also internal ones, with <c>POST /api/call/NAME</c>.</summary>
+    Caller = 8,
+
+    /// <summary>Call the reducers that the game offers as webhooks, with <c>POST /api/hooks/NAME</c>.</summary>
+    Webhook = 16,
+
     /// <summary>All of it.</summary>
-    Host = Auditor | Publisher | Worker,
+    Host = Auditor | Publisher | Worker | Caller | Webhook,
 }

@@ -1,14 +1,11 @@
-using System.Globalization;
 using System.Reflection;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Egregore.Authority;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
 using Egregore.Server.Hosting;
 using Egregore.Server.Pages;
 using Egregore.Server.Rooms;
-using Egregore.Wire;
 using Egregore.World;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -45,22 +42,6 @@ internal static class InspectApi
 {
     private const int RowsMax = 10_000;
     private const int PlayersMax = 1_000;
-
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        IncludeFields = true,
-        NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
-        Converters =
-        {
-            new JsonStringEnumConverter(),
-            new InUnits(),
-            new AsText<PeerId>(peer => peer.IsNone ? null : peer.ToString()),
-            new AsText<PlayerRef>(player => new PeerId(player.High, player.Low).ToString()),
-            // JSON's readers have 53 bits for a number.
-            new AsText<long>(number => number.ToString(CultureInfo.InvariantCulture)),
-            new AsText<ulong>(number => number.ToString(CultureInfo.InvariantCulture)),
-        },
-    };
 
     public static void Map(WebApplication app, RouteGroupBuilder api)
     {
@@ -121,7 +102,7 @@ internal static class InspectApi
         if (world is null || table is null)
             return Missing(world is null ? "Nobody is in that room." : "The game has no such table.");
         var rows = await world.ReadAsync(truth => truth.Db.Find(table.Info.Name)!.Objects.Take(RowsMax).ToArray());
-        return TypedResults.Json(rows.Select(table.Read), Json);
+        return TypedResults.Json(rows.Select(table.Read), GameJson.Options);
     }
 
     private static ProblemHttpResult Missing(string text) =>
@@ -155,32 +136,5 @@ internal static class InspectApi
 
         public Dictionary<string, object?> Read(object row) =>
             _columns.ToDictionary(column => column.Name, column => column.Property.GetValue(row));
-    }
-
-    private sealed class InUnits : JsonConverter<Position>
-    {
-        public override Position Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            throw new NotSupportedException();
-
-        public override void Write(Utf8JsonWriter writer, Position value, JsonSerializerOptions options) =>
-            JsonSerializer.Serialize(
-                writer,
-                new
-                {
-                    value.X,
-                    value.Y,
-                    value.Z,
-                },
-                options
-            );
-    }
-
-    private sealed class AsText<T>(Func<T, string?> text) : JsonConverter<T>
-    {
-        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            throw new NotSupportedException();
-
-        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
-            writer.WriteStringValue(text(value));
     }
 }

@@ -45,6 +45,16 @@ internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplica
         return done.Task;
     }
 
+    /// <summary>Runs a reducer in a world that runs here, and keeps it awake.</summary>
+    /// <returns>As <see cref="INodes.CallAsync"/>.</returns>
+    /// <exception cref="InvalidOperationException">It does not run here.</exception>
+    public Task<byte[]> CallAsync(string world, ReducerCall call) =>
+        WorldCalls.AnswerAsync(
+            (world == Main ? main.World : rooms.Visit(world))
+                ?? throw new InvalidOperationException($"world {world} does not run here"),
+            call
+        );
+
     /// <summary>Players of each world in which somebody is.</summary>
     public IReadOnlyList<(string World, PeerId[] Players)> Players() =>
         main.World?.Sessions.Peers is { Length: > 0 } players ? [(Main, players), .. rooms.Players()] : rooms.Players();

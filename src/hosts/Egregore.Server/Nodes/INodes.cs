@@ -33,6 +33,11 @@ internal interface INodes
     /// <summary>The room list of all nodes.</summary>
     Task<IReadOnlyList<RoomInfo>> RoomsAsync(CancellationToken cancel);
 
+    /// <summary>Runs a reducer in a world, which is started where it does not run. It is sent only once.</summary>
+    /// <returns>An encoded <see cref="ActionResult"/>, when the call is refused or durable.</returns>
+    /// <exception cref="EgregoreEnvironmentException">No node has answered. The call may have run.</exception>
+    Task<byte[]> CallAsync(string world, string reducer, byte[] arguments);
+
     /// <summary>The world in which a player is, on whichever node; null: in none.</summary>
     Task<string?> FindPlayerAsync(PeerId player, CancellationToken cancel);
 

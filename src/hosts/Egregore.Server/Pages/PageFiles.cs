@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Egregore.Server.Security;
 using Microsoft.AspNetCore.StaticFiles;
 using Microsoft.Extensions.FileProviders;
-using Microsoft.Extensions.FileProviders.Physical;
 using Microsoft.Net.Http.Headers;
 
 namespace Egregore.Server.Pages;
@@ -70,7 +69,12 @@ internal sealed partial class PageFiles : IDisposable
 
         if (_game.Find(path) is { } assembly)
         {
-            await SendAsync(context, new PhysicalFileInfo(assembly), "application/octet-stream", "");
+            const string Type = "application/octet-stream";
+            SecurityHeaders.ReduceTo(context.Response, Type);
+            context.Response.Headers.CacheControl = "no-cache";
+            await TypedResults
+                .Bytes(assembly.Bytes, Type, entityTag: new($"\"{assembly.Hash}\""))
+                .ExecuteAsync(context);
             return true;
         }
 
@@ -141,13 +145,7 @@ internal sealed partial class PageFiles : IDisposable
         await SendAsync(context, file, type, encoding, IsHashed(provider, name));
     }
 
-    private static Task SendAsync(
-        HttpContext context,
-        IFileInfo file,
-        string type,
-        string encoding,
-        bool isHashed = false
-    )
+    private static Task SendAsync(HttpContext context, IFileInfo file, string type, string encoding, bool isHashed)
     {
         SecurityHeaders.ReduceTo(context.Response, type);
         context.Response.Headers.CacheControl = isHashed ? "public, max-age=31536000, immutable" : "no-cache";

@@ -190,8 +190,9 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                     return false;
                 _wasUsed |= world.Sessions.WasUsed;
                 Stop();
-                IsClosed = world.IsClosed;
                 AlarmMs = waker.WakeTimeOf(world, nowMs);
+                // Its journal stays for as long as it has a failed effect.
+                IsClosed = world.IsClosed && AlarmMs is null;
                 waker.SetAlarm(Name, AlarmMs);
             }
 

@@ -89,6 +89,20 @@ internal sealed class ClusterNodes(
         return await ClusterReport.ReadAsync(data, players.ToDictionary(), cancel);
     }
 
+    public async Task<byte[]> CallAsync(string world, string reducer, byte[] arguments)
+    {
+        await FindAsync(world, CancellationToken.None);
+        try
+        {
+            var answer = grains.GetGrain<IWorldGrain>(world).CallAsync(reducer, arguments);
+            return await answer.WaitAsync(TimeSpan.FromMilliseconds(options.FindMs));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw new EgregoreEnvironmentException("The world's node has not answered", e);
+        }
+    }
+
     public Task<string?> FindPlayerAsync(PeerId player, CancellationToken cancel) =>
         AskAsync(() => Lobby.FindAsync(player.High, player.Low), cancel);
 

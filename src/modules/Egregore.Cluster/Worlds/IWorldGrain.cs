@@ -11,4 +11,8 @@ internal interface IWorldGrain : IGrainWithStringKey
     /// <summary>Gives it a message of another zone, for a reply.</summary>
     [AlwaysInterleave]
     Task<byte[]> TellAsync(byte[] message);
+
+    /// <summary>Runs a reducer in it, and returns the encoded result.</summary>
+    [AlwaysInterleave]
+    Task<byte[]> CallAsync(string reducer, byte[] arguments);
 }

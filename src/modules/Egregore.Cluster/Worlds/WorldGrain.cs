@@ -74,6 +74,9 @@ internal sealed partial class WorldGrain(
         return await worlds.TellAsync(World, message);
     }
 
+    public Task<byte[]> CallAsync(string reducer, byte[] arguments) =>
+        worlds.CallAsync(World, new ReducerCall(reducer, arguments));
+
     /// <summary>
     /// A journal waits for the database. Twenty of them at once would hold all threads of the pool, which also has to
     /// answer probes and players.

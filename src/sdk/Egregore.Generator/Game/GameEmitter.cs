@@ -4,7 +4,7 @@ using Egregore.Generator.Schema;
 namespace Egregore.Generator.Game;
 
 /// <summary>Writes a game's other half: tables, calls, and the registration of both.</summary>
-internal static class GameEmitter
+internal static partial class GameEmitter
 {
     private const string Sdk = "global::Egregore.";
     private const string World = "global::Egregore.World.";
@@ -24,9 +24,14 @@ internal static class GameEmitter
             EmitProperties(code, table);
         }
         EmitRegister(code, game, tables);
+        if (game.Effects.Count > 0)
+        {
+            EmitRegisterEffects(code, game, tables);
+        }
         code.Line();
         code.Line("/// <summary>Calls of the reducers, to send or to schedule.</summary>");
         code.Open("public static class Calls");
+        EmitEffectCalls(code, game, tables);
         foreach (var reducer in game.Reducers.Where(reducer => tables.ContainsKey(reducer.Arguments)))
         {
             EmitCall(code, reducer, tables[reducer.Arguments]);
@@ -167,6 +172,10 @@ internal static class GameEmitter
         {
             code.Line(statement);
         }
+        if (game.Effects.Count > 0)
+        {
+            code.Line($"{RegisterEffects}(world);");
+        }
         foreach (var name in game.RemovedTables)
         {
             code.Line($"world.RemovedTable({CodeWriter.Quote(name)});");
@@ -185,6 +194,7 @@ internal static class GameEmitter
                 $"world.{register}({CodeWriter.Quote(reducer.Name)}, (ctx, args) => {body}{checks})"
                     + (reducer.EveryMs > 0 ? $".Every({reducer.EveryMs})" : "")
                     + (reducer.IsForSpectators ? ".ForSpectators()" : "")
+                    + (reducer.IsWebhook ? ".Webhook()" : "")
                     + $"{(reducer.IsPredicted ? ".Predicted()" : "")}{(reducer.IsInternal ? ".Internal()" : "")};"
             );
         }

@@ -59,6 +59,12 @@ internal enum GameErrorKind
     /// <summary>EGGAME017: a method that cannot decide who sees a row.</summary>
     Visibility = 17,
 
+    /// <summary>EGGAME030: a method that cannot be an effect.</summary>
+    Effect = 30,
+
+    /// <summary>EGGAME031: a method that cannot take an effect's outcome.</summary>
+    EffectCallback = 31,
+
     /// <summary>EGGAME040: a method that cannot create or describe a room.</summary>
     Room = 40,
 }

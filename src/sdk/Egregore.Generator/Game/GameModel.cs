@@ -33,6 +33,9 @@ internal sealed record GameModel(
     /// <summary>Their records, unless these are tables or events.</summary>
     public ValueList<RecordModel> Records { get; init; } = new([]);
 
+    /// <summary>Its effects; none is in the schema if that has an error.</summary>
+    public ValueList<EffectModel> Effects { get; init; } = new([]);
+
     /// <summary>The names in the world of tables that the game declares as removed.</summary>
     public ValueList<string> RemovedTables { get; init; } = new([]);
 }
@@ -136,6 +139,9 @@ internal sealed record ReducerModel(
 
     /// <summary>Whether spectators may call it.</summary>
     public bool IsForSpectators { get; init; }
+
+    /// <summary>Whether other services may call it.</summary>
+    public bool IsWebhook { get; init; }
 
     /// <summary>The table that holds the return value; null for a void reducer.</summary>
     public string? Result { get; init; }

@@ -49,11 +49,11 @@ internal sealed partial class GameReader
     }
 
     /// <summary>Declares the table that holds a method's return value; false: there is an error.</summary>
-    private bool TryAddResult(IMethodSymbol method, GameSchemaText schema)
+    private bool TryAddResult(IMethodSymbol method, GameSchemaText schema, ITypeSymbol? type = null)
     {
         if (
             !_types.TryTake(method.Name + Result, method, Place.Of(method))
-            || _types.Answer(method, out var answer) is not { } field
+            || _types.Answer(method, type ?? method.ReturnType, out var answer) is not { } field
         )
         {
             return false;

@@ -57,6 +57,7 @@ internal sealed partial class GameReader
             {
                 EveryMs = PeriodOf(method, attribute),
                 IsForSpectators = Argument(attribute, "Spectators") is true,
+                IsWebhook = Argument(attribute, "Webhook") is true,
                 Result = method.ReturnsVoid ? null : method.Name + Result,
                 ResultType = GameTypes.CSharp(method.ReturnType),
             }

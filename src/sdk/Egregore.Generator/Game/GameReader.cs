@@ -10,7 +10,16 @@ internal sealed partial class GameReader
     private const string Arguments = "Args";
 
     /// <summary>The attributes that declare something in a game or module.</summary>
-    public static readonly string[] Declarations = ["Table", "Reducer", "Query", "Event", "Visibility", "RoomListing"];
+    public static readonly string[] Declarations =
+    [
+        "Table",
+        "Reducer",
+        "Query",
+        "Event",
+        "Visibility",
+        "RoomListing",
+        "Effect",
+    ];
 
     /// <summary>What the build adds to each game.</summary>
     private static readonly string[] Added = ["Calls", "Schema"];
@@ -135,6 +144,10 @@ internal sealed partial class GameReader
             {
                 ReadEvent(declared);
             }
+            else if (member is IMethodSymbol work && Find(work, "Effect") is { } effect)
+            {
+                ReadEffect(work, effect);
+            }
             else if (member is IMethodSymbol method && Find(method, "Reducer") is { } reducer)
             {
                 ReadReducer(method, reducer);
@@ -173,6 +186,7 @@ internal sealed partial class GameReader
             Room = room,
             Records = new ValueList<RecordModel>(_records),
             Events = new ValueList<EventModel>(_events),
+            Effects = new ValueList<EffectModel>(_effects),
             RemovedTables = new ValueList<string>(Names(_game, "RemovedTable").Select(GameNames.Snake)),
         };
     }

@@ -77,11 +77,11 @@ internal sealed class GameTypes(List<GameError> errors)
     }
 
     /// <summary>What a query gives, as the schema writes it; null: there is an error.</summary>
-    public string? Answer(IMethodSymbol query, out MemberModel member)
+    public string? Answer(IMethodSymbol query, ITypeSymbol written, out MemberModel member)
     {
-        (var type, var isNullable) = Unwrap(query.ReturnType);
+        (var type, var isNullable) = Unwrap(written);
         member = new MemberModel("Value", isNullable);
-        return NameOf(query.ReturnType, type, isNullable, Place.Of(query)) is { } name
+        return NameOf(written, type, isNullable, Place.Of(query)) is { } name
             ? $"value: {name}{(isNullable && IsNumber(type) ? " = null" : "")};"
             : null;
     }

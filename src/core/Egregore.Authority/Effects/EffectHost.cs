@@ -1,0 +1,315 @@
+using Egregore.Authority.Telemetry;
+using Egregore.Effects;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Effects;
+
+/// <summary>
+/// Runs the attempts of one world's effects. It follows the durable state of the <see cref="Outbox"/>, so an effect
+/// never starts before its transaction is stored, and it reports each outcome until that report is stored.
+/// </summary>
+/// <remarks>For the world's loop only, unless a member says otherwise. It polls its attempts at each tick.</remarks>
+internal sealed partial class EffectHost
+{
+    private const int ErrorLengthMax = 500;
+    private const long DayMs = 86_400_000;
+
+    private readonly WorldAuthority _world;
+    private readonly EffectOptions _options;
+    private readonly AuthorityServices _services;
+    private readonly GameLogWriter _gameLog;
+    private readonly ILogger _log;
+    private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<ScheduledId, Entry> _failed = [];
+    private readonly Queue<Entry> _due = [];
+    private readonly List<Attempt> _attempts = [];
+    private Entry? _lastRemoved;
+    private volatile bool _hasPending;
+    private long _failedEndsMs;
+
+    public EffectHost(
+        WorldAuthority world,
+        EffectOptions options,
+        AuthorityServices services,
+        GameLogWriter gameLog,
+        ILogger log
+    )
+    {
+        (_world, _options, _services, _gameLog, _log) = (world, options, services, gameLog, log);
+        foreach (var call in Outbox.Calls(world.Truth.Db).Rows)
+            OnCallChanged(null, call);
+        world.Truth.CallChanged = OnCallChanged;
+    }
+
+    /// <summary>Whether an effect runs, or waits for its next attempt. Any thread.</summary>
+    public bool HasPending => _hasPending;
+
+    /// <summary>When the oldest failed effect is dropped; null if there is none. Any thread.</summary>
+    public long? FailedEndsMs => Volatile.Read(ref _failedEndsMs) is > 0 and var atMs ? atMs : null;
+
+    /// <summary>Whether <see cref="Tick"/> has work.</summary>
+    public bool IsBusy => _attempts.Count > 0 || _due.Count > 0;
+
+    public void Tick(long nowMs)
+    {
+        Settle(nowMs);
+        while (_attempts.Count < _options.RunningMax && _due.TryDequeue(out var entry))
+        {
+            entry.IsQueued = false;
+            if (entry is { Id: not null, State: EffectState.Running } && !_attempts.Exists(entry.IsCurrent))
+                _attempts.Add(Start(entry, nowMs));
+        }
+
+        foreach (var (id, entry) in _failed.Count > _options.FailedMax ? Excess() : [])
+        {
+            if (
+                Report(entry, id, new EffectUpdate { Step = (byte)EffectStep.Drop }, nowMs) is
+                { Code: RefusalCode.None }
+            )
+            {
+                LogDropped(_log, entry.Effect.Effect, entry.Effect.Key, _options.FailedMax);
+            }
+        }
+
+        KeyValuePair<ScheduledId, Entry>[] Excess() => [.. _failed.Take(_failed.Count - _options.FailedMax)];
+    }
+
+    /// <summary>Reports the attempts that have ended, and forgets those whose report is durable.</summary>
+    public void Settle(long nowMs)
+    {
+        _attempts.RemoveAll(static attempt => attempt.CancelIfObsolete());
+        foreach (var attempt in _attempts)
+        {
+            attempt.Update ??= Judge(attempt, nowMs);
+            if (attempt.Update is not { } update)
+                continue;
+            var entry = attempt.Entry;
+            if (
+                Report(entry, entry.Id!.Value, update, nowMs)
+                is not { Code: RefusalCode.Rejected or RefusalCode.Internal } refused
+            )
+            {
+                continue;
+            }
+            // The effect's work must not be repeated or undone because the game cannot take its outcome.
+            if ((EffectStep)update.Step is EffectStep.Succeed or EffectStep.Fail)
+            {
+                var (method, cause) =
+                    update.Error.Length == 0 ? ("OnSuccess", "") : ("OnFailure", $", after: {update.Error}");
+                attempt.Update = Fail(
+                    attempt,
+                    $"its {method} method failed ({refused.Text}){cause}",
+                    null,
+                    EffectStep.Keep
+                );
+            }
+        }
+    }
+
+    /// <summary>Cancels all attempts. The next host of the world starts them again.</summary>
+    public void Stop() => _attempts.ForEach(static attempt => attempt.Cancel());
+
+    private void OnCallChanged(ScheduledCall? before, ScheduledCall? after)
+    {
+        if ((after ?? before)!.Reducer != EffectCalls.Reducer)
+            return;
+        if (before is not null && EffectCalls.Read(before) is { } old && _entries.Remove(old.Key, out var gone))
+        {
+            _failed.Remove(gone.Id!.Value);
+            gone.Id = null;
+            // Most changes are a deletion and an insertion of the same effect.
+            _lastRemoved = gone;
+        }
+
+        if (after is not null && EffectCalls.Read(after) is { } effect)
+        {
+            var entry = _entries[effect.Key] =
+                _lastRemoved?.Effect.Key == effect.Key ? _lastRemoved : new Entry(effect);
+            (entry.Effect, entry.Id) = (effect, new ScheduledId(after.At, after.Id));
+            if (entry.State == EffectState.Failed)
+                _failed[entry.Id.Value] = entry;
+            if (entry.State == EffectState.Running && !entry.IsQueued)
+            {
+                entry.IsQueued = true;
+                _due.Enqueue(entry);
+            }
+        }
+
+        _hasPending = _entries.Count > _failed.Count;
+        Volatile.Write(ref _failedEndsMs, _failed.Count == 0 ? 0 : _failed.Keys.First().AtMs);
+    }
+
+    private Attempt Start(Entry entry, long nowMs)
+    {
+        var (effect, sender) = (entry.Effect, entry.Sender);
+        var name = _world.Sessions.Find(sender)?.Name;
+        var definition = EffectDefinition.Find(_world.Definition, effect.Effect);
+        var cancel = new CancellationTokenSource();
+        var context = new EffectContext(_services.Game.Effects, _options.ResponseBytesMax)
+        {
+            IdempotencyKey = effect.Key,
+            Attempt = effect.Attempts + 1,
+            Room = _world.Name,
+            Sender = sender,
+            Log = new GameLog((level, text) => _gameLog.Write(level, effect.Effect, sender, name, text)),
+            Cancellation = cancel.Token,
+        };
+        var task = _services.Game.Effects.Start(async () =>
+            await (definition ?? throw context.Fail("the game no longer has this effect")).Run(
+                context,
+                effect.Arguments
+            )
+        );
+        var seconds = definition is { TimeoutSeconds: > 0 } ? definition.TimeoutSeconds : _options.TimeoutSeconds;
+        return new Attempt(entry, definition, context, task, cancel, nowMs, seconds);
+    }
+
+    /// <summary>What to report of an attempt; null while it runs.</summary>
+    private EffectUpdate? Judge(Attempt attempt, long nowMs)
+    {
+        if (!attempt.Task.IsCompleted && nowMs < attempt.StartedMs + (attempt.TimeoutSeconds * 1_000L))
+            return null;
+        if (attempt.Task.IsCompletedSuccessfully)
+        {
+            var result = attempt.Task.Result;
+            if (result?.Length > Outbox.BytesMax)
+                return Fail(attempt, $"its result takes {result.Length} bytes; the limit is {Outbox.BytesMax}", null);
+            Count("succeeded");
+            return new EffectUpdate { Step = (byte)EffectStep.Succeed, Result = result };
+        }
+
+        var exception = attempt.Task.Exception?.InnerException;
+        var error = exception?.Message
+            ?? (attempt.Task.IsCanceled ? "it was cancelled" : $"it took longer than {attempt.TimeoutSeconds} s");
+        attempt.Cancel();
+        var (effect, number) = (attempt.Entry.Effect, attempt.Context.Attempt);
+        var attempts = attempt.Definition is { Attempts: > 0 and var own } ? own : _options.Attempts;
+        if (number >= attempts || (exception is not null && EffectHttpHandler.IsFinal(exception)))
+            return Fail(attempt, error, exception is EffectFailedException ? null : exception);
+        var delayMs = (int)Math.Min(_options.RetryMsMax, (long)_options.RetryMs << Math.Min(number - 1, 30));
+        delayMs -= _services.Random.Next(delayMs / 4);
+        delayMs = (int)Math.Clamp(attempt.Context.RetryAfterMs, delayMs, _options.RetryMsMax);
+        error = GameLogWriter.Clean(error, ErrorLengthMax);
+        Count("retried");
+        if (_gameLog.TryTakeLine())
+            LogRetry(_log, effect.Effect, effect.Key, number, attempts, delayMs, error);
+        return new EffectUpdate
+        {
+            Step = (byte)EffectStep.Retry,
+            Delay = delayMs,
+            Error = error,
+        };
+    }
+
+    private EffectUpdate Fail(Attempt attempt, string error, Exception? exception, EffectStep? step = null)
+    {
+        var effect = attempt.Entry.Effect;
+        step ??= attempt.Definition?.OnFailure is null ? EffectStep.Keep : EffectStep.Fail;
+        error = GameLogWriter.Clean(error, ErrorLengthMax);
+        var room = _world.IsMain ? "" : $" --room {_world.Name}";
+        var next =
+            step == EffectStep.Fail
+                ? "The game's OnFailure method runs"
+                : $"It is kept for {_options.FailedKeepDays} days. To try again: egregore call retry_effects{room}";
+        Count("failed");
+        LogFailed(_log, effect.Effect, effect.Key, attempt.Context.Attempt, error, next, exception);
+        return new EffectUpdate
+        {
+            Step = (byte)step,
+            Delay = _options.FailedKeepDays * DayMs,
+            Error = error,
+        };
+    }
+
+    /// <summary>Null if a transaction that is not durable yet has changed the effect. It may still be undone.</summary>
+    private CallOutcome? Report(Entry entry, ScheduledId id, EffectUpdate update, long nowMs) =>
+        Outbox.Calls(_world.Truth.Db).Contains(id)
+            ? _world.Truth.Run(Outbox.EndReducer, update with { Id = id.Number, At = id.AtMs }, entry.Sender, nowMs)
+            : null;
+
+    private static void Count(string outcome) =>
+        ServerMeter.EffectAttempts.Add(1, new KeyValuePair<string, object?>("outcome", outcome));
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "effect {Effect} ({Key}): attempt {Attempt} of {Attempts} failed, and the next follows in "
+            + "{DelayMs} ms: {Error}"
+    )]
+    private static partial void LogRetry(
+        ILogger log,
+        string effect,
+        string key,
+        int attempt,
+        int attempts,
+        int delayMs,
+        string error
+    );
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "effect {Effect} ({Key}) has failed in its last attempt, number {Attempt}: {Error}. {Next}"
+    )]
+    private static partial void LogFailed(
+        ILogger log,
+        string effect,
+        string key,
+        int attempt,
+        string error,
+        string next,
+        Exception? exception
+    );
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "the failed effect {Effect} ({Key}) is dropped, because Effects:FailedMax is {FailedMax}"
+    )]
+    private static partial void LogDropped(ILogger log, string effect, string key, int failedMax);
+
+    /// <summary>An effect as the journal has it.</summary>
+    private sealed class Entry(PendingEffect effect)
+    {
+        public PendingEffect Effect { get; set; } = effect;
+
+        /// <summary>Its scheduled call; null once it has ended, or has moved to another zone.</summary>
+        public ScheduledId? Id { get; set; }
+
+        public bool IsQueued { get; set; }
+
+        public EffectState State => (EffectState)Effect.State;
+
+        public PeerId Sender => new(Effect.SenderHigh, Effect.SenderLow);
+
+        /// <summary>Whether an attempt is the one that the effect waits for.</summary>
+        public bool IsCurrent(Attempt attempt) =>
+            attempt.Entry == this
+            && Id is not null
+            && State == EffectState.Running
+            && attempt.Context.Attempt == Effect.Attempts + 1;
+    }
+
+    private sealed record Attempt(
+        Entry Entry,
+        EffectDefinition? Definition,
+        EffectContext Context,
+        Task<byte[]?> Task,
+        CancellationTokenSource Cancellation,
+        long StartedMs,
+        int TimeoutSeconds
+    )
+    {
+        /// <summary>Its outcome, once it has ended.</summary>
+        public EffectUpdate? Update { get; set; }
+
+        /// <summary>The game's callbacks run on the thread pool, never on the world's thread.</summary>
+        public void Cancel() => _ = Cancellation.CancelAsync();
+
+        public bool CancelIfObsolete()
+        {
+            if (Entry.IsCurrent(this))
+                return false;
+            Cancel();
+            return true;
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Authority.Effects;
+
+/// <summary>Writes the lines of <c>ctx.Log</c> for one world. Thread-safe.</summary>
+internal sealed partial class GameLogWriter(AuthorityOptions options, ILogger log, TimeProvider time)
+{
+    private const int LengthMax = 2_000;
+    private const int BurstSeconds = 10;
+
+    private readonly Lock _gate = new();
+    private TokenBucket _lines = new(options.LogLinesPerSecond, BurstSeconds * options.LogLinesPerSecond, 0);
+    private int _dropped;
+
+    /// <summary>Cuts a text, and replaces control characters: a player's text must not forge a log line.</summary>
+    public static string Clean(string? text, int lengthMax)
+    {
+        text ??= "";
+        return string.Create(Math.Min(text.Length, lengthMax), text, static (clean, text) =>
+        {
+            for (var i = 0; i < clean.Length; i++)
+                clean[i] = char.IsControl(text[i]) || text[i] is '\u2028' or '\u2029' ? ' ' : text[i];
+        });
+    }
+
+    /// <param name="level">The line's level.</param>
+    /// <param name="source">The reducer or effect.</param>
+    /// <param name="player">The sender.</param>
+    /// <param name="name">Its name, if it is here.</param>
+    /// <param name="text">What the game says.</param>
+    public void Write(GameLog.Level level, string? source, PeerId player, string? name, string text)
+    {
+        var logLevel = level switch
+        {
+            GameLog.Level.Info => LogLevel.Information,
+            GameLog.Level.Warning => LogLevel.Warning,
+            _ => LogLevel.Error,
+        };
+        if (!log.IsEnabled(logLevel) || !TryTakeLine())
+            return;
+        var who =
+            player.IsNone ? "none"
+            : string.IsNullOrEmpty(name) ? player.ToString()
+            : $"{player} ({name})";
+        source = source switch
+        {
+            WorldBuilder.ConnectName => "OnJoin",
+            WorldBuilder.DisconnectName => "OnLeave",
+            Game.CreateName => "OnCreate",
+            Game.ChatName => "OnChat",
+            Presence.DropName => "OnDrop",
+            Presence.ReturnName => "OnReturn",
+            _ => source,
+        };
+        text = Clean(text, LengthMax);
+        LogLine(log, logLevel, options.World, who, source, text);
+    }
+
+    /// <summary>Whether the rate limit allows another line.</summary>
+    public bool TryTakeLine()
+    {
+        lock (_gate)
+        {
+            if (!_lines.TryTake(1, time.GetUtcNow().ToUnixTimeMilliseconds()))
+            {
+                _dropped++;
+                return false;
+            }
+
+            if (_dropped > 0)
+                LogDropped(log, options.World, _dropped);
+            _dropped = 0;
+            return true;
+        }
+    }
+
+    [LoggerMessage(Message = "room {Room}, player {Player}, {Source}: {Text}")]
+    private static partial void LogLine(
+        ILogger log,
+        LogLevel level,
+        string room,
+        string player,
+        string? source,
+        string text
+    );
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "room {Room}: {Count} lines were dropped, because the game logs more than LogLinesPerSecond"
+    )]
+    private static partial void LogDropped(ILogger log, string room, int count);
+}

@@ -1,0 +1,53 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Egregore.Wire;
+
+namespace Egregore.Server.Api;
+
+/// <summary>The types of a game's fields as JSON.</summary>
+internal static class GameJson
+{
+    public static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
+    {
+        IncludeFields = true,
+        NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+        Converters =
+        {
+            new JsonStringEnumConverter(),
+            new InUnits(),
+            new AsText<PeerId>(peer => peer.IsNone ? null : peer.ToString(), PeerId.TryParse),
+            new AsText<PlayerRef>(player => new PeerId(player.High, player.Low).ToString()),
+            // JSON's readers have 53 bits for a number.
+            new AsText<long>(number => number.ToString(CultureInfo.InvariantCulture), long.TryParse),
+            new AsText<ulong>(number => number.ToString(CultureInfo.InvariantCulture), ulong.TryParse),
+        },
+    };
+
+    private delegate bool Parser<T>(ReadOnlySpan<char> text, out T value);
+
+    private sealed class InUnits : JsonConverter<Position>
+    {
+        public override Position Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+        {
+            var point = JsonSerializer.Deserialize<Point>(ref reader, options);
+            return Position.At(point.X, point.Y, point.Z);
+        }
+
+        public override void Write(Utf8JsonWriter writer, Position value, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(writer, new Point(value.X, value.Y, value.Z), options);
+
+        private readonly record struct Point(double X, double Y, double Z);
+    }
+
+    private sealed class AsText<T>(Func<T, string?> write, Parser<T>? parse = null) : JsonConverter<T>
+    {
+        public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            parse is not null && parse(JsonElement.ParseValue(ref reader).ToString(), out var value)
+                ? value
+                : throw new JsonException();
+
+        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
+            writer.WriteStringValue(write(value));
+    }
+}

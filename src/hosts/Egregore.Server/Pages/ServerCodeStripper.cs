@@ -1,0 +1,288 @@
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+
+namespace Egregore.Server.Pages;
+
+/// <summary>Removes the code that only the server runs from a copy of an assembly.</summary>
+/// <remarks>
+/// It is a mark and sweep over types, fields, methods and method bodies. The candidates are the server's methods and
+/// all that they reach. A candidate stays if the rest of the assembly reaches it too. A server method that must stay
+/// declared gets a body that throws. The analyzer's EGGAME201 to EGGAME204 follow the same rules.
+/// </remarks>
+internal sealed class ServerCodeStripper
+{
+    private const string RegisterEffects = "RegisterEffects";
+
+    private readonly ModuleDefinition _module;
+    private readonly bool _isGame;
+    private readonly TypeDefinition[] _types;
+
+    /// <summary>Effects, <c>[ServerOnly]</c> code and <c>Main</c>. Their bodies never stay.</summary>
+    private readonly HashSet<MethodDefinition> _secret;
+
+    /// <summary>Rules that are not predicted. Their bodies stay only if code that stays calls them.</summary>
+    private readonly HashSet<MethodDefinition> _rules;
+    private readonly ILookup<string, MethodDefinition> _overrides;
+
+    /// <summary>The members that are no candidates. Each stays if its type does.</summary>
+    private ILookup<TypeDefinition?, IMemberDefinition>? _others;
+
+    private ServerCodeStripper(ModuleDefinition module, bool isGame)
+    {
+        (_module, _isGame, _types) = (module, isGame, [.. module.GetTypes()]);
+        var methods = _types.SelectMany(type => type.Methods).Where(method => method.HasBody).ToArray();
+        _secret = [.. methods.Where(IsSecret)];
+        _rules = [.. methods.Where(method => !_secret.Contains(method) && IsServerRule(method))];
+        _overrides = _rules.Where(rule => rule.IsVirtual).ToLookup(rule => rule.Name);
+    }
+
+    /// <param name="image">The assembly.</param>
+    /// <param name="folder">Where its references are.</param>
+    /// <param name="isGame">False for a library, whose public members other assemblies may use.</param>
+    /// <returns>The copy, without symbols, and the names of the assemblies that it still uses.</returns>
+    public static (byte[] Image, HashSet<string> References) Strip(byte[] image, string folder, bool isGame)
+    {
+        using var resolver = new DefaultAssemblyResolver();
+        resolver.AddSearchDirectory(folder);
+        resolver.AddSearchDirectory(AppContext.BaseDirectory);
+        HashSet<string> used = [];
+        image = Rewrite(image, module => new ServerCodeStripper(module, isGame).Sweep());
+        // Writing has dropped the unused references to types, but not those to assemblies.
+        image = Rewrite(image, module =>
+        {
+            used.UnionWith(module.GetTypeReferences().Select(type => type.Scope.Name));
+            used.UnionWith(module.ExportedTypes.Select(type => type.Scope.Name));
+            RemoveWhere(module.AssemblyReferences, reference => !used.Contains(reference.Name));
+        });
+        return (image, used);
+
+        byte[] Rewrite(byte[] bytes, Action<ModuleDefinition> change)
+        {
+            using var module = ModuleDefinition.ReadModule(
+                new MemoryStream(bytes),
+                new() { AssemblyResolver = resolver }
+            );
+            change(module);
+            // ReadyToRun code is not written.
+            module.Attributes = (module.Attributes | ModuleAttributes.ILOnly) & ~ModuleAttributes.ILLibrary;
+            using var output = new MemoryStream();
+            module.Write(output);
+            return output.ToArray();
+        }
+    }
+
+    private void Sweep()
+    {
+        MethodDefinition[] server = [.. _secret, .. _rules];
+        var candidates = Reach([.. server, .. server.Select(method => method.Body), .. _types.Where(IsServerOnly)]);
+        var members = _types.SelectMany(type => (IMemberDefinition[])[type, .. type.Methods, .. type.Fields]).ToArray();
+        _others = members
+            .Where(member => !candidates.Contains(member))
+            .ToLookup(member => (TypeDefinition?)member.DeclaringType);
+        var live = Reach([
+            .. _others[null],
+            .. members.Where(IsUsedFromOutside),
+            .. Attributes(_module),
+            .. Attributes(_module.Assembly),
+        ]);
+        foreach (var method in server.Where(method => !live.Contains(method.Body)))
+            ReplaceBody(method);
+        foreach (var type in _types)
+        {
+            RemoveWhere(type.Methods, method => !live.Contains(method));
+            // The compiler has copied a constant to wherever it is used.
+            RemoveWhere(type.Fields, field => field.IsLiteral ? !type.IsEnum : !live.Contains(field));
+            RemoveWhere(type.NestedTypes, nested => !live.Contains(nested));
+            foreach (var property in type.Properties)
+                (property.GetMethod, property.SetMethod) = (IfLive(property.GetMethod), IfLive(property.SetMethod));
+            RemoveWhere(type.Properties, property => property is { GetMethod: null, SetMethod: null });
+            RemoveWhere(type.Events, one => IfLive(one.AddMethod) is null || IfLive(one.RemoveMethod) is null);
+        }
+
+        RemoveWhere(_module.Types, type => !live.Contains(type));
+        (_module.EntryPoint, _module.Kind) = (null, ModuleKind.Dll);
+
+        MethodDefinition? IfLive(MethodDefinition? method) =>
+            method is not null && live.Contains(method) ? method : null;
+    }
+
+    private HashSet<object> Reach(IEnumerable<object> start)
+    {
+        HashSet<object> reached = [];
+        var pending = new Stack<object>(start);
+        while (pending.TryPop(out var node))
+        {
+            if (!reached.Add(node))
+                continue;
+            foreach (var next in Uses(node).OfType<object>())
+                pending.Push(next);
+        }
+
+        return reached;
+    }
+
+    private IEnumerable<object?> Uses(object node) =>
+        node switch
+        {
+            TypeDefinition type =>
+            [
+                type.DeclaringType,
+                type.BaseType,
+                .. type.Interfaces.Select(one => one.InterfaceType),
+                .. Constraints(type),
+                .. Attributes(type),
+                // The runtime, reflection and other assemblies use these without naming them.
+                .. type.Methods.Where(method => method.IsVirtual || method.IsConstructor || method.HasOverrides),
+                .. type.Fields.Where(field => !field.IsStatic),
+                .. _others?[type] ?? [],
+            ],
+            MethodDefinition method =>
+            [
+                .. Signature(method),
+                .. Constraints(method),
+                .. method.Overrides,
+                .. method.Parameters.SelectMany(Attributes),
+                .. Attributes(method.MethodReturnType),
+                .. method
+                    .DeclaringType.Properties.Where(one => one.GetMethod == method || one.SetMethod == method)
+                    .SelectMany(Attributes),
+                .. _secret.Contains(method) || _rules.Contains(method) ? [] : Attributes(method).Append(method.Body),
+            ],
+            MethodBody body =>
+            [
+                .. Attributes(body.Method),
+                .. body.Variables.Select(variable => variable.VariableType),
+                .. body.ExceptionHandlers.Select(handler => handler.CatchType),
+                .. body
+                    .Instructions.Select(one => one.Operand)
+                    .Where(operand => operand is MemberReference or CallSite),
+                // The generated registration names every reducer, but browsers run only the predicted ones.
+                .. IsRegistration(body.Method) ? [] : CalledRules(body).Select(rule => rule.Body),
+            ],
+            FieldDefinition field => [field.DeclaringType, field.FieldType, .. Attributes(field)],
+            GenericInstanceMethod generic => [generic.ElementMethod, .. generic.GenericArguments],
+            MethodReference method => [.. Signature(method), Own(method)],
+            FieldReference field => [field.DeclaringType, IsOwn(field.DeclaringType) ? field.Resolve() : null],
+            CallSite site => [site.ReturnType, .. site.Parameters.Select(parameter => parameter.ParameterType)],
+            GenericInstanceType generic => [generic.ElementType, .. generic.GenericArguments],
+            FunctionPointerType pointer => [pointer.ReturnType, .. pointer.Parameters.Select(one => one.ParameterType)],
+            TypeSpecification type => [type.ElementType, (type as IModifierType)?.ModifierType],
+            _ => [],
+        };
+
+    private IEnumerable<MethodDefinition> CalledRules(MethodBody body) =>
+        body
+            .Instructions.Select(instruction => instruction.Operand)
+            .OfType<MethodReference>()
+            .SelectMany(called =>
+                Own(called) is { } own && _rules.Contains(own)
+                    ? _overrides[called.Name].Append(own)
+                    : _overrides[called.Name]
+            );
+
+    private bool IsSecret(MethodDefinition method) =>
+        method == _module.EntryPoint
+        || HasServerOnly(method)
+        || IsServerOnly(method.DeclaringType)
+        || method.Parameters.Any(parameter => parameter.ParameterType.FullName == typeof(EffectContext).FullName)
+        || method.DeclaringType.Properties.Any(one =>
+            (one.GetMethod == method || one.SetMethod == method) && HasServerOnly(one)
+        );
+
+    private bool IsServerRule(MethodDefinition method) =>
+        method.Parameters.FirstOrDefault()?.ParameterType.FullName == typeof(ReducerContext).FullName
+        && IsGenerated(method.DeclaringType)
+        && !IsRegistration(method)
+        && !method.CustomAttributes.Any(attribute =>
+            attribute.AttributeType.FullName == typeof(ReducerAttribute).FullName
+            && attribute.Properties.Any(one =>
+                one is { Name: nameof(ReducerAttribute.Predicted), Argument.Value: true }
+            )
+        )
+        // A predicted reducer of another assembly could call any other virtual or visible method.
+        && (
+            method.IsVirtual
+                ? !method.IsNewSlot && method.DeclaringType.BaseType.FullName is "Egregore.Game" or "Egregore.Module"
+                : !IsUsedFromOutside(method)
+        );
+
+    /// <summary>Whether the browser finds it by reflection, or another assembly may use it.</summary>
+    private bool IsUsedFromOutside(IMemberDefinition member) =>
+        member switch
+        {
+            TypeDefinition type when _isGame => IsGame(type),
+            TypeDefinition type => type.IsPublic
+                || (type is { IsNested: true, IsNestedPrivate: false } && IsUsedFromOutside(type.DeclaringType)),
+            MethodDefinition { IsPrivate: false } or FieldDefinition { IsPrivate: false } => !_isGame
+                && IsUsedFromOutside(member.DeclaringType),
+            _ => false,
+        };
+
+    private static bool IsGame(TypeDefinition type) =>
+        IsGenerated(type)
+        || type.BaseType?.FullName == typeof(Game).FullName
+        || (type.BaseType?.GetElementType() is TypeDefinition parent && IsGame(parent));
+
+    /// <summary>Whether it is a game or module that the source generator has completed.</summary>
+    private static bool IsGenerated(TypeDefinition type) =>
+        type.NestedTypes.Any(nested => nested.Name == "Calls") && type.Methods.Any(method => method.Name == "Register");
+
+    private static bool IsRegistration(MethodDefinition method) =>
+        method.Name.StartsWith("<Register>", StringComparison.Ordinal) || method.Name == "Register";
+
+    private static bool IsServerOnly(TypeDefinition? type) =>
+        type is not null && (HasServerOnly(type) || IsServerOnly(type.DeclaringType));
+
+    private static bool HasServerOnly(ICustomAttributeProvider owner) =>
+        owner.CustomAttributes.Any(attribute =>
+            attribute.AttributeType.FullName == typeof(ServerOnlyAttribute).FullName
+        );
+
+    private static bool IsOwn(TypeReference type) => type is not ArrayType && type.GetElementType().IsDefinition;
+
+    private static MethodDefinition? Own(MethodReference method) =>
+        IsOwn(method.DeclaringType) ? method.Resolve() : null;
+
+    private static IEnumerable<object> Attributes(ICustomAttributeProvider owner) =>
+        owner.CustomAttributes.Select(attribute => attribute.Constructor);
+
+    private static IEnumerable<object> Constraints(IGenericParameterProvider owner) =>
+        owner.GenericParameters.SelectMany(one =>
+            one.Constraints.Select(rule => rule.ConstraintType).Concat(Attributes(one))
+        );
+
+    private static IEnumerable<object> Signature(MethodReference method) =>
+        [method.DeclaringType, method.ReturnType, .. method.Parameters.Select(parameter => parameter.ParameterType)];
+
+    private static void RemoveWhere<T>(IList<T> items, Func<T, bool> isRemoved)
+    {
+        for (var i = items.Count - 1; i >= 0; i--)
+        {
+            if (isRemoved(items[i]))
+                items.RemoveAt(i);
+        }
+    }
+
+    private void ReplaceBody(MethodDefinition method)
+    {
+        method.CustomAttributes.Clear();
+        foreach (var parameter in method.Parameters.Where(_ => _secret.Contains(method)))
+            (parameter.HasConstant, parameter.HasDefault, parameter.IsOptional) = (false, false, false);
+        method.Body = new MethodBody(method);
+        var code = method.Body.GetILProcessor();
+        if (method.Name is RegisterEffects or ".cctor")
+        {
+            code.Emit(OpCodes.Ret);
+            return;
+        }
+
+        var types = _module.TypeSystem;
+        var exception = new TypeReference("System", nameof(InvalidOperationException), _module, types.CoreLibrary);
+        code.Emit(OpCodes.Ldstr, $"{method.DeclaringType.Name}.{method.Name} runs only on the server.");
+        code.Emit(
+            OpCodes.Newobj,
+            new MethodReference(".ctor", types.Void, exception) { HasThis = true, Parameters = { new(types.String) } }
+        );
+        code.Emit(OpCodes.Throw);
+    }
+}

@@ -1,0 +1,66 @@
+using System.ComponentModel;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Effects;
+
+/// <summary>What a game has registered of an effect. For generated code.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class EffectDefinition
+{
+    private EffectDefinition() { }
+
+    /// <summary>The number of attempts; 0 for the server's default.</summary>
+    internal int Attempts { get; private init; }
+
+    /// <summary>The time limit of an attempt; 0 for the server's default.</summary>
+    internal int TimeoutSeconds { get; private init; }
+
+    /// <summary>Runs one attempt with encoded arguments, and returns the encoded result.</summary>
+    internal Func<EffectContext, ReadOnlyMemory<byte>, Task<byte[]?>> Run { get; private init; } = null!;
+
+    internal Action<ReducerContext, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? OnSuccess { get; private init; }
+
+    internal Action<ReducerContext, ReadOnlyMemory<byte>, string>? OnFailure { get; private init; }
+
+    /// <summary>Registers an effect, and an internal reducer of the same name that starts it.</summary>
+    /// <param name="world">The game's builder.</param>
+    /// <param name="name">As for a reducer.</param>
+    /// <param name="run">One attempt. It returns the encoded result, or null.</param>
+    /// <param name="onSuccess">Deterministic. Gets the encoded result.</param>
+    /// <param name="onFailure">Deterministic. Gets the last error.</param>
+    /// <param name="attempts">0 for the server's default.</param>
+    /// <param name="timeoutSeconds">0 for the server's default.</param>
+    public static void Register<TArgs>(
+        WorldBuilder world,
+        string name,
+        Func<EffectContext, TArgs, Task<byte[]?>> run,
+        Action<ReducerContext, TArgs, ReadOnlyMemory<byte>>? onSuccess,
+        Action<ReducerContext, TArgs, string>? onFailure,
+        int attempts,
+        int timeoutSeconds
+    )
+        where TArgs : class, IFlatTable<TArgs>
+    {
+        Outbox.Register(world);
+        var reducer = world.Reducer<TArgs>(name, (ctx, arguments) => Outbox.Add(ctx, name, arguments.ToArray()));
+        reducer.Internal().Effect = new EffectDefinition
+        {
+            Attempts = attempts,
+            TimeoutSeconds = timeoutSeconds,
+            Run = (ctx, arguments) => run(ctx, Read<TArgs>(arguments)),
+            OnSuccess = onSuccess is null ? null : (ctx, bytes, result) => onSuccess(ctx, Read<TArgs>(bytes), result),
+            OnFailure = onFailure is null ? null : (ctx, bytes, error) => onFailure(ctx, Read<TArgs>(bytes), error),
+        };
+    }
+
+    /// <summary>Decodes an effect's arguments or its result.</summary>
+    public static T Read<T>(ReadOnlyMemory<byte> bytes)
+        where T : class, IFlatTable<T> =>
+        T.TryRead(bytes.Span, out var value) == VerifyError.None
+            ? value!
+            : throw new EffectFailedException($"the stored bytes are not {typeof(T).Name}");
+
+    internal static EffectDefinition? Find(WorldDefinition world, string name) =>
+        world.FindReducer(name)?.Effect as EffectDefinition;
+}

@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using Egregore.Effects;
+using Egregore.World;
+
+#pragma warning disable CA1822 // A reducer cannot be static.
+
+namespace Egregore;
+
+/// <summary>
+/// The operator's reducers for effects that have failed without an <c>OnFailure</c> method, as in
+/// <c>egregore call retry_effects</c>. Every game with an effect has them; do not list this module.
+/// </summary>
+public sealed partial class FailedEffects : Module
+{
+    // So that the list fits a return value.
+    private const int ListedMax = 6;
+    private const int ErrorLengthMax = 160;
+
+    internal FailedEffects() { }
+
+    /// <summary>Describes the newest failed effects: the name, the key and the error of each.</summary>
+    [Reducer(Internal = true)]
+    private ImmutableArray<string> ListFailedEffects(ReducerContext ctx)
+    {
+        var failed = Find(ctx, "");
+        var lines = failed
+            .TakeLast(ListedMax)
+            .Select(one => $"{one.Effect.Effect} {one.Effect.Key}: {Cut(one.Effect.Error)}");
+        return [.. failed.Length > ListedMax ? lines.Prepend($"{failed.Length - ListedMax} older ones, and:") : lines];
+
+        static string Cut(string error) => error[..Math.Min(error.Length, ErrorLengthMax)];
+    }
+
+    /// <summary>Starts failed effects again, with their idempotency keys, and returns their number.</summary>
+    [Reducer(Internal = true)]
+    private int RetryEffects(ReducerContext ctx, string key = "")
+    {
+        var failed = Remove(ctx, key);
+        foreach (var effect in failed)
+            Outbox.Put(ctx, effect with { Attempts = 0, Error = "" }, EffectState.Running);
+        return failed.Length;
+    }
+
+    /// <summary>Deletes failed effects, and returns their number.</summary>
+    [Reducer(Internal = true)]
+    private int DiscardEffects(ReducerContext ctx, string key = "") => Remove(ctx, key).Length;
+
+    private static PendingEffect[] Remove(ReducerContext ctx, string key)
+    {
+        var failed = Find(ctx, key);
+        if (key.Length > 0 && failed.Length == 0)
+            throw ctx.Reject("No failed effect has this key.");
+        foreach (var (id, _) in failed)
+            ctx.Cancel(id);
+        return [.. failed.Select(one => one.Effect)];
+    }
+
+    private static (ScheduledId Id, PendingEffect Effect)[] Find(ReducerContext ctx, string key) =>
+        [
+            .. from call in Outbox.Calls(ctx.Db).Rows
+            let effect = EffectCalls.Read(call)
+            where effect is { State: (byte)EffectState.Failed } && (key.Length == 0 || effect.Key == key)
+            select (new ScheduledId(call.At, call.Id), effect!),
+        ];
+}

@@ -1,0 +1,268 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Egregore.Generator.Game;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Egregore.Generator;
+
+/// <summary>
+/// Warns where a secret, an internal reducer or server-only code would reach a browser (docs/guides/server-side.md). It
+/// follows the rules by which the server strips a game's assembly.
+/// </summary>
+[DiagnosticAnalyzer(LanguageNames.CSharp)]
+public sealed class BrowserAnalyzer : DiagnosticAnalyzer
+{
+    private static readonly DiagnosticDescriptor ServerOnlyUsed = Describe(
+        "EGGAME201",
+        "Code that runs in browsers uses server-only code",
+        "{0} is sent to browsers and uses {1}, which is server-only: {2}"
+    );
+
+    private static readonly DiagnosticDescriptor InternalReducer = Describe(
+        "EGGAME202",
+        "An internal reducer would reach browsers",
+        "the code of the internal reducer {1} would be sent to browsers, because {0}: schedule it instead, or remove "
+            + "Predicted"
+    );
+
+    private static readonly DiagnosticDescriptor Secret = Describe(
+        "EGGAME203",
+        "A secret would reach browsers",
+        "{0} has what looks like a secret, and any visitor could download it: move it to the configuration, and read "
+            + "it with ctx.Config in an [Effect]"
+    );
+
+    private static readonly DiagnosticDescriptor Initializer = Describe(
+        "EGGAME204",
+        "The initializer of a server-only member would reach browsers",
+        "the initializer of {0} is part of its class's constructor, which is sent to browsers: make it a constant, or "
+            + "move it into a static class with [ServerOnly]"
+    );
+
+    private static readonly Regex SecretName = new(
+        "(secret|password|(api|secret|private)_?key|webhook(_?url)?|(access|auth|api|bot)_?token)$",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+    );
+
+    private static readonly Regex SecretText = new(
+        @"hooks\.slack\.com/\w|discord(app)?\.com/api/webhooks/\d|\b([sr]k_(live|test)|whsec|gh[pousr])_\w{8}"
+            + @"|\b(sk|xox[abprs])-[\w-]{20}|\bAKIA[0-9A-Z]{16}|PRIVATE KEY-----|://[^/\s:@]+:[^/\s@]+@"
+    );
+
+    /// <inheritdoc/>
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics =>
+        [ServerOnlyUsed, InternalReducer, Secret, Initializer];
+
+    /// <inheritdoc/>
+    public override void Initialize(AnalysisContext context)
+    {
+        context.EnableConcurrentExecution();
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.RegisterCompilationStartAction(start =>
+        {
+            if (start.Compilation.GetTypeByMetadataName("Egregore.Game") is null)
+            {
+                return;
+            }
+            var bodies = new ConcurrentQueue<Body>();
+            start.RegisterOperationBlockAction(block => bodies.Enqueue(Read(block)));
+            start.RegisterCompilationEndAction(end => Report(end, [.. bodies]));
+        });
+    }
+
+    private static Body Read(OperationBlockAnalysisContext block)
+    {
+        var body = new Body(Member(block.OwningSymbol));
+        var pending = new Stack<IOperation>(block.OperationBlocks);
+        while (pending.Count > 0)
+        {
+            var operation = pending.Pop();
+            if (operation is INameOfOperation or IAttributeOperation)
+            {
+                continue;
+            }
+            body.HasInitializer |= operation is IFieldInitializerOperation or IPropertyInitializerOperation;
+            if (UsedBy(operation) is { } used)
+            {
+                body.Uses.Add((Member(used), operation.Syntax.GetLocation()));
+            }
+            if (operation is ILiteralOperation { ConstantValue.Value: string { Length: > 0 } text })
+            {
+                var name = operation.Parent switch
+                {
+                    IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } => local.Symbol.Name,
+                    ISymbolInitializerOperation or IReturnOperation => body.Owner.Name,
+                    _ => "",
+                };
+                if (SecretName.IsMatch(name) || SecretText.IsMatch(text))
+                {
+                    body.Secrets.Add(operation.Syntax.GetLocation());
+                }
+            }
+            foreach (var child in operation.ChildOperations)
+            {
+                pending.Push(child);
+            }
+        }
+        return body;
+    }
+
+    private static ISymbol? UsedBy(IOperation operation) =>
+        operation switch
+        {
+            IInvocationOperation call => call.TargetMethod,
+            IObjectCreationOperation creation => creation.Constructor,
+            IMemberReferenceOperation reference => reference.Member,
+            _ => null,
+        };
+
+    private static void Report(CompilationAnalysisContext context, Body[] all)
+    {
+        // Such as a project of tests, which is never sent.
+        if (!all.Any(body => Types(body.Owner).Any(GameReader.IsGameOrModule)))
+        {
+            return;
+        }
+        var bodies = all.ToLookup(body => body.Node, SymbolEqualityComparer.Default);
+        var entry = context.Compilation.GetEntryPoint(context.CancellationToken);
+        var nodes = bodies.Select(group => group.Key!).ToArray();
+        var candidates = Reach(nodes.Where(node => IsSecret(node) || IsServerRule(node)), static _ => true);
+        var roots = nodes.Where(node =>
+            node is not IFieldSymbol
+            && (
+                !candidates.Contains(node)
+                || GameReader.IsGameOrModule(node as INamedTypeSymbol)
+                || IsCalledByClients(node)
+            )
+        );
+        var sent = Reach(roots, node => !IsSecret(node));
+        foreach (var body in all.Where(body => sent.Contains(body.Node)))
+        {
+            var name = body.Owner.Name;
+            foreach (var location in body.Secrets)
+            {
+                Warn(Secret, location, name);
+            }
+            if (
+                body is { HasInitializer: true, Node: ITypeSymbol }
+                && GameReader.Find(body.Owner, "ServerOnly") is not null
+            )
+            {
+                Warn(Initializer, body.Owner.Locations[0], name);
+            }
+            if (IsInternal(body.Owner) && HasFlag(body.Owner, "Predicted"))
+            {
+                Warn(InternalReducer, body.Owner.Locations[0], "it is predicted", name);
+            }
+            var isGuarded = body.Uses.Exists(use => use.Member.Name == "IsPrediction");
+            foreach (var (used, location) in body.Uses)
+            {
+                if (IsServerOnly(used) && used is IFieldSymbol { IsConst: true })
+                {
+                    Warn(ServerOnlyUsed, location, name, used.Name, "the compiler copies its value here");
+                }
+                else if (IsServerOnly(used) && !isGuarded)
+                {
+                    Warn(ServerOnlyUsed, location, name, used.Name, "it fails there, so check ctx.IsPrediction first");
+                }
+                else if (IsInternal(used) && !IsServerOnly(used) && !IsInternal(body.Owner))
+                {
+                    Warn(InternalReducer, location, $"{name} runs there and calls it", used.Name);
+                }
+            }
+        }
+
+        bool IsSecret(ISymbol node) => IsServerOnly(node) || SymbolEqualityComparer.Default.Equals(node, entry);
+
+        void Warn(DiagnosticDescriptor rule, Location location, params object[] arguments) =>
+            context.ReportDiagnostic(Diagnostic.Create(rule, location, arguments));
+
+        HashSet<ISymbol> Reach(IEnumerable<ISymbol> start, Func<ISymbol, bool> enters)
+        {
+            var reached = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
+            var pending = new Stack<ISymbol>(start);
+            while (pending.Count > 0)
+            {
+                var node = pending.Pop();
+                if (!enters(node) || !reached.Add(node))
+                {
+                    continue;
+                }
+                var types = node is IFieldSymbol { IsConst: true } ? [] : Types(node);
+                foreach (var next in bodies[node].SelectMany(body => body.Uses).Select(use => use.Member).Concat(types))
+                {
+                    pending.Push(next);
+                }
+            }
+            return reached;
+        }
+    }
+
+    /// <summary>An accessor stands for its property.</summary>
+    private static ISymbol Member(ISymbol symbol) =>
+        (
+            symbol is IMethodSymbol method ? method.AssociatedSymbol ?? method.PartialDefinitionPart ?? method : symbol
+        ).OriginalDefinition;
+
+    /// <summary>The types that contain a symbol, the innermost first.</summary>
+    private static IEnumerable<INamedTypeSymbol> Types(ISymbol symbol)
+    {
+        for (var type = symbol.ContainingType; type is not null; type = type.ContainingType)
+        {
+            yield return type;
+        }
+    }
+
+    private static bool IsServerOnly(ISymbol symbol) =>
+        Types(symbol).Append(symbol).Any(one => GameReader.Find(one, "ServerOnly") is not null)
+        || (symbol is IMethodSymbol method && method.Parameters.Any(one => one.Type.Name == "EffectContext"));
+
+    private static bool IsServerRule(ISymbol symbol) =>
+        symbol is IMethodSymbol method
+        && GameReader.IsGameOrModule(method.ContainingType)
+        && method.Parameters.FirstOrDefault()?.Type.Name == "ReducerContext"
+        && !HasFlag(method, "Predicted");
+
+    private static bool IsCalledByClients(ISymbol symbol) =>
+        HasFlag(symbol, "Predicted") || GameReader.Find(symbol, "Query") is not null;
+
+    private static bool IsInternal(ISymbol symbol) => HasFlag(symbol, "Internal") || HasFlag(symbol, "Webhook");
+
+    private static bool HasFlag(ISymbol reducer, string flag) =>
+        GameReader.Find(reducer, "Reducer")?.NamedArguments.Any(one => one.Key == flag && one.Value.Value is true)
+        == true;
+
+    private static DiagnosticDescriptor Describe(string id, string title, string message) =>
+        new(
+            id,
+            title,
+            message,
+            "Egregore",
+            DiagnosticSeverity.Warning,
+            isEnabledByDefault: true,
+            customTags: WellKnownDiagnosticTags.CompilationEnd
+        );
+
+    /// <summary>The code of one method, property or initializer.</summary>
+    private sealed class Body(ISymbol owner)
+    {
+        public ISymbol Owner { get; } = owner;
+
+        public bool HasInitializer { get; set; }
+
+        /// <summary>What it is sent with: for an initializer, a constructor or an override, its type.</summary>
+        public ISymbol Node =>
+            (HasInitializer && Owner is not IFieldSymbol { IsConst: true })
+            || Owner is IMethodSymbol { MethodKind: MethodKind.Constructor or MethodKind.StaticConstructor }
+            || ((Owner.IsOverride || Owner.IsVirtual) && !IsServerRule(Owner) && !IsServerOnly(Owner))
+                ? Owner.ContainingType
+                : Owner;
+
+        public List<(ISymbol Member, Location Location)> Uses { get; } = [];
+
+        public List<Location> Secrets { get; } = [];
+    }
+}

@@ -1,0 +1,151 @@
+using Microsoft.CodeAnalysis;
+
+namespace Egregore.Generator.Game;
+
+/// <content>Effects, and the methods that take their outcomes.</content>
+internal sealed partial class GameReader
+{
+    private const int AttemptsMax = 1_000;
+    private const int TimeoutSecondsMax = 3_600;
+
+    private readonly List<EffectModel> _effects = [];
+
+    private void ReadEffect(IMethodSymbol method, AttributeData attribute)
+    {
+        var task = method.ReturnType as INamedTypeSymbol;
+        if (
+            method is { IsGenericMethod: true }
+            || task is not { Name: "Task" }
+            || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
+            || method.Parameters.FirstOrDefault()?.Type.Name != "EffectContext"
+            || Find(method, "Reducer") is not null
+        )
+        {
+            Fail(
+                GameErrorKind.Effect,
+                method,
+                $"declare the effect as 'async Task {method.Name}(EffectContext ctx, ...)' or with Task<T>, not "
+                    + "generic, not as a reducer, and without ref and out"
+            );
+            return;
+        }
+        var parameters = method.Parameters.Skip(1).ToArray();
+        var result = task.TypeArguments.FirstOrDefault();
+        if (
+            !TryTake(method.Name, method, "reducer")
+            || Describe(method.Name + Arguments, method, parameters, out var members) is not { } schema
+            || (result is not null && !TryAddResult(method, schema, result))
+        )
+        {
+            return;
+        }
+        _schema.Add(schema);
+        AddArguments(method, members);
+        var call = new ReducerModel(
+            method.Name,
+            GameNames.Snake(method.Name),
+            method.Name + Arguments,
+            IsPredicted: false,
+            IsInternal: true,
+            parameters.All(parameter => IsPublic(parameter.Type)),
+            ParametersOf(parameters),
+            Checks: ""
+        );
+        var arguments = parameters.Select(parameter => (GameTypes.CSharp(parameter.Type), parameter.Name)).ToArray();
+        var resultType = result is null ? "" : GameTypes.CSharp(result);
+        _effects.Add(
+            new EffectModel(
+                call,
+                result is null ? null : method.Name + Result,
+                resultType,
+                Callback(
+                    method,
+                    attribute,
+                    "OnSuccess",
+                    result is null ? arguments : [.. arguments, (resultType, "result")]
+                ),
+                Callback(method, attribute, "OnFailure", [.. arguments, ("string", "error")]),
+                Bounded(method, attribute, "Attempts", AttemptsMax),
+                Bounded(method, attribute, "TimeoutSeconds", TimeoutSecondsMax)
+            )
+        );
+        if (result is not null && Argument(attribute, "OnSuccess") is null)
+        {
+            Fail(
+                GameErrorKind.EffectCallback,
+                method,
+                $"nothing takes the result of {method.Name}: name a method with [Effect(OnSuccess = nameof(...))], or "
+                    + "return Task"
+            );
+        }
+    }
+
+    /// <summary>The name of the method that an effect names; null if it names none, or a wrong one.</summary>
+    private string? Callback(
+        IMethodSymbol effect,
+        AttributeData attribute,
+        string property,
+        (string Type, string Name)[] parameters
+    )
+    {
+        if (Argument(attribute, property) is not string name)
+        {
+            return null;
+        }
+        string[] types = ["global::Egregore.ReducerContext", .. parameters.Select(parameter => parameter.Type)];
+        var method = _game
+            .GetMembers(name)
+            .OfType<IMethodSymbol>()
+            .FirstOrDefault(candidate =>
+                candidate is { ReturnsVoid: true, IsAsync: false, IsGenericMethod: false }
+                && candidate.Parameters.All(parameter => parameter.RefKind == RefKind.None)
+                && candidate.Parameters.Select(parameter => GameTypes.CSharp(parameter.Type)).SequenceEqual(types)
+            );
+        if (method is null)
+        {
+            var list = string.Concat(parameters.Select(one => $", {one.Type.Replace("global::", "")} {one.Name}"));
+            Fail(
+                GameErrorKind.EffectCallback,
+                effect,
+                $"declare the {property} method of {effect.Name} as 'void {name}(ReducerContext ctx{list})'"
+            );
+            return null;
+        }
+        if (Find(method, "Reducer") is { } reducer && Argument(reducer, "Internal") is not true)
+        {
+            Fail(
+                GameErrorKind.EffectCallback,
+                method,
+                $"players could forge the outcome of {effect.Name} by calling {name}: remove [Reducer] from it"
+            );
+        }
+        return name;
+    }
+
+    private int Bounded(IMethodSymbol effect, AttributeData attribute, string property, int max)
+    {
+        var value = Argument(attribute, property) as int?;
+        if (value < 1 || value > max)
+        {
+            Fail(GameErrorKind.Effect, effect, $"{property} is {value}; it must be 1 to {max}");
+        }
+        return value ?? 0;
+    }
+}
+
+/// <param name="Call">The internal reducer that starts it.</param>
+/// <param name="Result">The table that holds its result; null if it has none.</param>
+/// <param name="ResultType">The result's type, as code writes it.</param>
+/// <param name="OnSuccess">The game's method, or null.</param>
+/// <param name="OnFailure">The game's method, or null.</param>
+/// <param name="Attempts">0 for the server's default.</param>
+/// <param name="TimeoutSeconds">0 for the server's default.</param>
+internal sealed record EffectModel(
+    ReducerModel Call,
+    string? Result,
+    string ResultType,
+    string? OnSuccess,
+    string? OnFailure,
+    int Attempts,
+    int TimeoutSeconds
+);

@@ -1,0 +1,76 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore;
+
+/// <summary>
+/// Runs a call with an idempotency key once. Its receipt is stored in the same transaction, and a repeated call gets
+/// the first one's return value.
+/// </summary>
+internal static class KeyedCalls
+{
+    private const string ReducerName = "$call";
+    private const string KeyIndex = "key";
+
+    // More than one, so that the table shrinks after its limit was lowered.
+    private const int EvictedMax = 16;
+
+    public static void Register(WorldBuilder world)
+    {
+        var receipts = world
+            .SystemTable<CallReceipt, long>("$receipts", static receipt => receipt.Number)
+            .Index(KeyIndex, static receipt => receipt.Key);
+        world.SystemReducer<KeyedCall>(ReducerName, (ctx, call) => Run(ctx, ctx.Table(receipts), call));
+    }
+
+    /// <param name="call">The call to run once.</param>
+    /// <param name="key">The idempotency key, with the name of its owner.</param>
+    /// <param name="receiptsMax">How many of the newest keys the world remembers.</param>
+    public static ReducerCall Wrap(ReducerCall call, string key, int receiptsMax) =>
+        new(
+            ReducerName,
+            new KeyedCall
+            {
+                Reducer = call.Reducer,
+                Arguments = call.Arguments,
+                Key = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(key)), 0, 18),
+                ReceiptsMax = receiptsMax,
+            }.ToArray()
+        );
+
+    /// <summary>The reducer that a call runs, also if it is wrapped.</summary>
+    public static string ReducerOf(ReducerCall call) =>
+        call.Reducer == ReducerName && KeyedCall.TryRead(call.Arguments.Span, out var keyed) == VerifyError.None
+            ? keyed!.Reducer
+            : call.Reducer;
+
+    private static byte[]? Run(ReducerContext ctx, Table<CallReceipt, long> receipts, KeyedCall call)
+    {
+        byte[] request = [.. Encoding.UTF8.GetBytes(call.Reducer), 0, .. call.Arguments.Span];
+        var digest = BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(request));
+        if (receipts.Where(KeyIndex, call.Key).FirstOrDefault() is { } known)
+        {
+            return known.Digest == digest
+                ? known.Value.ToArray()
+                : throw ctx.Reject("This idempotency key was used for another call. Use a new key for each call.");
+        }
+
+        var value = ctx.Run(new ReducerCall(call.Reducer, call.Arguments));
+        var number = receipts.Count == 0 ? 0 : receipts.Rows.First().Number + receipts.Count;
+        for (var i = 0; i < EvictedMax && receipts.Count >= call.ReceiptsMax; i++)
+            receipts.Delete(receipts.Rows.First().Number);
+        receipts.Insert(
+            new CallReceipt
+            {
+                Number = number,
+                Key = call.Key,
+                Digest = digest,
+                Value = value,
+            }
+        );
+        return value;
+    }
+}

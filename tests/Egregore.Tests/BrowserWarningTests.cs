@@ -1,0 +1,64 @@
+using Egregore.Generator;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Diagnostics;
+
+namespace Egregore.Tests;
+
+/// <summary>The build warns about what would reach a browser and should not.</summary>
+public sealed class BrowserWarningTests
+{
+    private const string Predicted = "[Reducer(Predicted = true)] void P(ReducerContext ctx)";
+
+    [Theory]
+    // A | stands where the warning is.
+    [InlineData("EGGAME201", "[ServerOnly] const int Answer = 42; [Query] int Q() => |Answer;")]
+    [InlineData("EGGAME201", "[ServerOnly] static class S { public static int[] A = []; } int[] _a = |S.A;")]
+    [InlineData("EGGAME201", "[ServerOnly] void S() { } void H() => |S(); " + Predicted + " => H();")]
+    [InlineData("EGGAME202", "[Reducer(Internal = true)] void I(ReducerContext c) { } " + Predicted + " => |I(ctx);")]
+    [InlineData("EGGAME202", "[Reducer(Internal = true, Predicted = true)] void |I(ReducerContext ctx) { }")]
+    [InlineData(
+        "EGGAME203",
+        "static readonly string ApiKey = |\"a\"; [Reducer] void R(ReducerContext c) => _ = ApiKey;"
+    )]
+    [InlineData("EGGAME203", "const string Password = |\"a\"; " + Predicted + " => _ = Password;")]
+    [InlineData("EGGAME203", "[Query] string Q() => |\"https://hooks.slack.com/services/T0/B0/x\";")]
+    [InlineData("EGGAME204", "[ServerOnly] static readonly int[] |Answers = [1];")]
+    public async Task The_warning_stands_at_the_cause(string id, string members)
+    {
+        var code = InGame(members);
+        var warning = Assert.Single(await AnalyzeAsync(code.Replace("|", "", StringComparison.Ordinal)));
+        Assert.Equal(
+            (id, DiagnosticSeverity.Warning, code.IndexOf('|', StringComparison.Ordinal)),
+            (warning.Id, warning.Severity, warning.Location.SourceSpan.Start)
+        );
+    }
+
+    [Fact]
+    public async Task Code_that_stays_on_the_server_gets_no_warning()
+    {
+        const string Members = $$"""
+            const string ApiKey = "a", UnusedSecret = "b", Token = "a piece on the board";
+            [ServerOnly] static class Words { public static readonly string[] All = ["sk_live_12345678"]; }
+            static class Hooks { public static readonly string Webhook = "c"; }
+            [Effect] async Task E(EffectContext ctx) => await Task.FromResult(ApiKey + Hooks.Webhook + Pick());
+            string Pick() => Words.All[0];
+            [Reducer(Internal = true)] void I(ReducerContext ctx) => Pick();
+            [Reducer] void R(ReducerContext ctx) => I(ctx);
+            protected override void OnJoin(ReducerContext ctx) => I(ctx);
+            [ServerOnly] void S() => Pick();
+            {{Predicted}} { _ = Token; ctx.Schedule(Calls.I(), 0); ctx.Start(Calls.E()); if (!ctx.IsPrediction) S(); }
+            """;
+        Assert.Empty(await AnalyzeAsync(InGame(Members)));
+    }
+
+    private static string InGame(string members) => $"public partial class G : Game {{ {members} }}";
+
+    private static async Task<IEnumerable<Diagnostic>> AnalyzeAsync(string code)
+    {
+        GameCompilation
+            .Driver()
+            .RunGeneratorsAndUpdateCompilation(GameCompilation.Of(code), out var compilation, out _);
+        Assert.DoesNotContain(compilation.GetDiagnostics(), said => said.Severity == DiagnosticSeverity.Error);
+        return await compilation.WithAnalyzers([new BrowserAnalyzer()]).GetAnalyzerDiagnosticsAsync();
+    }
+}
