@@ -195,6 +195,7 @@ internal sealed partial class WorldAuthority
             return;
         foreach (var peer in _truth.Sessions.Where(state => !state.HasEnded).Select(state => state.Peer).ToArray())
             EndPeer(peer, RefusalCode.RoomClosed, reason, nowMs);
+        _closedBy = 0;
         if (_seats is null)
             Rooms.Reopen(_truth, nowMs);
         else

@@ -114,7 +114,7 @@ public sealed partial class Truth
             {
                 continue;
             }
-            Position? position = States.Find(session.Viewer) is { IsEmpty: false } state
+            var position = States.Find(session.Viewer) is { IsEmpty: false } state
                 ? States.PositionOf(state)
                 : CameraOf?.Invoke(session.Viewer);
             foreach (var emitted in _events)

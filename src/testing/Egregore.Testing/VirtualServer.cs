@@ -102,11 +102,10 @@ internal sealed class VirtualServer : IZoneTransport
         var game = _test.NewGame();
         foreach (var (name, seats) in _seats)
         {
-            if (seats is { Players.Length: > 0 and var players, Listing: { } listing })
-                yield return (
-                    new(name, players, game.PlayersMax, seats.Spectators, game.SpectatorsMax, seats.IsLocked),
-                    listing
-                );
+            if (seats is not { Players.Length: > 0 and var players, Listing: { } listing })
+                continue;
+            ListedRoom room = new(name, players, game.PlayersMax, seats.Spectators, game.SpectatorsMax, seats.IsLocked);
+            yield return (room, listing);
         }
     }
 
