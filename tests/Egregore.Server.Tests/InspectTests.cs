@@ -12,7 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Egregore.Server.Tests;
 
 /// <summary>All rows of a game, for its makers and nobody else.</summary>
-public sealed class InspectTests
+public sealed partial class InspectTests
 {
     private const string Secret = "a-secret-of-24-characters";
 
@@ -101,6 +101,56 @@ public sealed class InspectTests
 
         server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret);
         Assert.Contains(Card, await server.Http.GetStringAsync("/api/inspect/hands"));
+    }
+
+    [Fact]
+    public async Task Makers_see_the_world_as_a_player_does()
+    {
+        await using var server = await TestServer.StartAsync(
+            options => options with { ApiKeys = [new ApiKey("maker", Secret)] },
+            game: new TeamGame()
+        );
+        server.Http.DefaultRequestHeaders.Authorization = new("Bearer", Secret);
+        await using var ada = await TestClient.JoinAsync(server);
+        await using var bob = await TestClient.JoinAsync(server);
+        await using var cay = await TestClient.JoinAsync(server);
+        foreach (var player in new[] { ada, bob, cay })
+        {
+            await player.SendAsync(Kind.Subscribe, new Subscribe { Id = 1, TableName = "hands" });
+            await player.ReceiveAsync(Kind.Delta, message => message.As<Delta>().Initial == 1);
+        }
+
+        Assert.Equal([0, 2], await CardsAsync(ada.Key.Id));
+        Assert.Equal([1], await CardsAsync(bob.Key.Id));
+        Assert.Empty(await CardsAsync(new PeerId(1, 1)));
+        var world = (await server.Http.GetFromJsonAsync<InspectedWorld>($"/api/inspect?as={ada.Key.Id}"))!;
+        Assert.Equal(
+            [("hands", true, 3, 2), ("seats", false, 3, 0)],
+            world.Tables.Take(2).Select(table => (table.Name, table.HasHiddenRows, table.Rows, table.Visible!.Value))
+        );
+
+        async Task<IEnumerable<int>> CardsAsync(PeerId viewer) =>
+            (await server.Http.GetFromJsonAsync<JsonElement[]>($"/api/inspect/hands?as={viewer}"))!
+                .Select(row => row.GetProperty("card").GetInt32())
+                .Order();
+    }
+
+    internal sealed partial class TeamGame : Game
+    {
+        [Table]
+        public partial record Hand([Key, Owner] PeerId Player, int Card);
+
+        [Table(Private = true)]
+        public partial record Seat([Key] PeerId Player, int Team);
+
+        protected override void OnJoin(ReducerContext ctx)
+        {
+            Hands.Put(new(ctx.Sender, Seats.Count));
+            Seats.Put(new(ctx.Sender, Seats.Count % 2));
+        }
+
+        [Visibility]
+        private bool Sees(PeerId viewer, Hand hand) => Seats.Find(viewer)!.Team == Seats.Find(hand.Player)!.Team;
     }
 
     private static Task<TestServer> StartAsync() =>

@@ -137,6 +137,13 @@ public sealed partial class Truth
         _sessions.Values.FirstOrDefault(state => state.Peer == peer && !state.HasEnded);
 
     /// <summary>
+    /// The rows of a table that a session has subscribed to and may see, by rising key, including changes that are not
+    /// durable yet. Read them before the next transaction. None for an unknown session or table.
+    /// </summary>
+    public IEnumerable<object> RowsSeenBy(ulong session, string table) =>
+        _sessions.TryGetValue(session, out var state) ? _publisher.Find(table)?.RowsSeenBy(state.Feed) ?? [] : [];
+
+    /// <summary>
     /// A Subscribe's bytes. First rows, or the difference for an area that moved, come with the next
     /// <see cref="Flush"/>. Anything but None is also sent as a Refusal that names the subscription.
     /// </summary>

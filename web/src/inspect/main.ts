@@ -10,8 +10,19 @@ import { inSight, matching, Rows, textOf, type Row } from './rows';
 /** `InspectedWorld` in src/hosts/Egregore.Server/Api/InspectApi.cs. */
 interface InspectedWorld {
   transaction: number;
-  tables: { name: string; key: string; columns: string[]; isPrivate: boolean; rows: number }[];
+  tables: InspectedTable[];
   players: SessionInfo[];
+}
+
+interface InspectedTable {
+  name: string;
+  key: string;
+  columns: string[];
+  isPrivate: boolean;
+  hasHiddenRows: boolean;
+  rows: number;
+  /** How many of them the chosen player sees. */
+  visible?: number;
 }
 
 const LOOK_MS = 500;
@@ -32,6 +43,7 @@ const room = new URLSearchParams(location.search).get('room');
 const scroll = element('scroll');
 const filter = element<HTMLInputElement>('filter');
 const reducer = element<HTMLSelectElement>('reducer');
+const viewer = element<HTMLSelectElement>('viewer');
 let game: GameDescription;
 let world: InspectedWorld = { transaction: 0, tables: [], players: [] };
 let table = '';
@@ -60,6 +72,11 @@ async function begin(): Promise<void> {
   element('call').addEventListener('submit', (event) => {
     event.preventDefault();
     void callReducer();
+  });
+  viewer.addEventListener('change', () => {
+    document.documentElement.toggleAttribute('data-viewer', viewer.value !== '');
+    table = '';
+    choose();
   });
   filter.addEventListener('input', () => {
     scroll.scrollTop = 0;
@@ -100,7 +117,9 @@ async function look(): Promise<boolean> {
     document.querySelector('main')!.hidden = false;
     choose();
     const [asked, { transaction }] = [rows, world];
-    const [found, lobby] = await Promise.all([transaction === readAt ? null : ask(`/${table}`), ask('/rooms/all')]);
+    // A player's view also changes without a transaction, as it moves.
+    const isCurrent = transaction === readAt && !viewer.value;
+    const [found, lobby] = await Promise.all([isCurrent ? null : ask(`/${table}`), ask('/rooms/all')]);
     if (found?.ok) {
       asked.update((await found.json()) as Row[], performance.now());
       if (asked === rows) readAt = transaction;
@@ -119,7 +138,8 @@ async function look(): Promise<boolean> {
 }
 
 function ask(path: string): Promise<Response> {
-  return askAsOperator(`/api/inspect${path}${room ? `?room=${encodeURIComponent(room)}` : ''}`);
+  const query = new URLSearchParams({ ...(room && { room }), ...(viewer.value && { as: viewer.value }) });
+  return askAsOperator(`/api/inspect${path}?${query}`);
 }
 
 async function problemOf(answer: Response): Promise<string> {
@@ -139,11 +159,13 @@ function choose(): void {
 }
 
 function showTables(): void {
-  list('tables', world.tables, (item, { name, rows, isPrivate }) => {
+  list('tables', world.tables, (item, { name, rows, visible, isPrivate, hasHiddenRows }) => {
     const link = linkIn(item, `#${name}`, camelCase(name));
     if (name === table) link.setAttribute('aria-current', 'true');
     if (isPrivate) append(link, 'small', 'private').title = 'Players do not see these rows.';
-    append(link, 'span', formatCount(rows));
+    if (hasHiddenRows) append(link, 'small', 'hidden').title = 'Each player sees only some of these rows.';
+    const share = visible !== undefined && visible < rows ? `${formatCount(visible)} of ` : '';
+    append(link, 'span', share + formatCount(rows));
   });
 }
 
@@ -157,7 +179,10 @@ function showRows(): void {
   const { tHead, tBodies } = element<HTMLTableElement>('rows');
   text('table-name', camelCase(table));
   const of = found.length < rows.all.length ? `${formatCount(found.length)} of ` : '';
-  const more = about.rows > ROWS_MAX ? `; there are ${formatCount(about.rows)}` : '';
+  const count = about.visible ?? about.rows;
+  const more =
+    (count > ROWS_MAX ? `; there are ${formatCount(count)}` : '') +
+    (count < about.rows ? `; ${formatCount(about.rows - count)} hidden from ${shown(viewer.value)}` : '');
   text('rows-note', `${of}${formatCount(rows.all.length)} ${rows.all.length === 1 ? 'row' : 'rows'}${more}`);
   fill(tHead!, [about.columns], (cell, column) => set(cell, column));
   const body = tBodies[0]!;
@@ -188,12 +213,22 @@ function showPlayers(): void {
     set,
   );
   element('players-empty').hidden = world.players.length > 0;
+  showViewers();
   for (const select of document.querySelectorAll<HTMLSelectElement>('#arguments select[data-peer]')) {
     const chosen = select.value;
     const field = argumentsNow().find(({ name }) => name === select.name)!;
     offer(select, askFor(field, world.players));
     select.value = chosen;
   }
+}
+
+/** The chosen player stays in the list after leaving, so that a reload does not switch to all rows. */
+function showViewers(): void {
+  const chosen = viewer.value;
+  const choices = world.players.map(({ peer }): [string, string] => [peer, shown(peer)]);
+  if (chosen && !choices.some(([peer]) => peer === chosen)) choices.push([chosen, `${shown(chosen)} (has left)`]);
+  offer(viewer, { kind: 'choice', choices: [['', 'The server (all rows)'], ...choices] });
+  viewer.value = chosen;
 }
 
 function showRooms(rooms: readonly { room: string; players: number; playersMax: number }[]): void {
@@ -229,8 +264,8 @@ function showArguments(): void {
 function offer(select: HTMLSelectElement, asked: ReturnType<typeof askFor>): void {
   if (asked.kind !== 'choice') return;
   const options = asked.choices.map(([value, name]) => new Option(name, value));
-  if (options.map(({ text }) => text).join() !== [...select.options].map(({ text }) => text).join())
-    select.replaceChildren(...options);
+  const summary = (all: HTMLOptionElement[]) => all.map(({ value, text }) => value + text).join();
+  if (summary(options) !== summary([...select.options])) select.replaceChildren(...options);
 }
 
 async function callReducer(): Promise<void> {
@@ -251,8 +286,9 @@ async function callReducer(): Promise<void> {
     const values = fields.map((field, i) => argumentOf(field, texts[i]!));
     const player = await joined();
     const began = performance.now();
-    await player.reducers[name]!(...values);
+    const result: unknown = await player.reducers[name]!(...values);
     outcome.textContent = `done in ${formatMs(performance.now() - began)}`;
+    if (result !== undefined) append(item, 'samp', `→ ${typeof result === 'string' ? quoted(result) : shown(result)}`);
     item.className = 'good';
   } catch (error) {
     outcome.textContent = (error as Error).message;
@@ -279,6 +315,9 @@ function shown(value: unknown): string {
   if (typeof value !== 'string' || !/^[0-9a-f]{32}$/.test(value)) return textOf(value);
   return world.players.find(({ peer }) => peer === value)?.name || `${value.slice(0, 6)}…`;
 }
+
+/** A player by name, and any other text in quotes. */
+const quoted = (value: string) => (shown(value) === value ? JSON.stringify(value) : shown(value));
 
 function close(why: string): void {
   text('why', why);

@@ -41,8 +41,12 @@ const isSame = (a: unknown, b: unknown) => a === b || (typeof a === 'object' && 
 /** A value as a cell shows it. */
 export function textOf(value: unknown): string {
   if (value === null || value === undefined) return '–';
-  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+  return typeof value === 'object' ? JSON.stringify(value, plain) : String(value);
 }
+
+/** Return values can hold what JSON has no form for. */
+const plain = (_: string, value: unknown) =>
+  typeof value === 'bigint' ? String(value) : value instanceof Uint8Array ? [...value] : value;
 
 /** Rows that have each word of the text somewhere. `shown` gives a value as the person sees it. */
 export function matching(rows: readonly Row[], text: string, shown: (value: unknown) => string): readonly Row[] {

@@ -41,6 +41,20 @@ internal sealed partial class TableFeed<TRow, TKey>
         }
     }
 
+    public override IEnumerable<object> RowsSeenBy(SessionFeed session)
+    {
+        RowFilter<TRow>[] filters =
+        [
+            .. session.Subscriptions.Where(one => one.Feed == this).Select(one => (RowFilter<TRow>)one.Filter),
+        ];
+        return Definition.IsHidden
+            ? []
+            : _table.Rows.Where(row =>
+                Array.Exists(filters, filter => filter.Matches(row))
+                && (!Definition.IsPrivate || Sees(session.Viewer, row))
+            );
+    }
+
     private PrivateView? FindView(SessionFeed session) =>
         _viewsByViewer.GetValueOrDefault(session.Viewer)?.Find(view => ReferenceEquals(view.Session, session));
 
@@ -74,11 +88,17 @@ internal sealed partial class TableFeed<TRow, TKey>
 
     private void PublishToOwners(FlushContext context)
     {
+        var ownerOf = _table.Typed.OwnerOf!;
         for (var i = 0; i < _batch.Count; i++)
         {
             (_, var before, var after) = _batch[i];
-            MarkForOwner(before, i);
-            MarkForOwner(after, i);
+            var was = before is null ? default : ownerOf(before);
+            var now = after is null ? default : ownerOf(after);
+            MarkForOwner(now, i);
+            if (was != now)
+            {
+                MarkForOwner(was, i);
+            }
         }
         foreach (var view in _changedViews)
         {
@@ -87,15 +107,15 @@ internal sealed partial class TableFeed<TRow, TKey>
         _changedViews.Clear();
     }
 
-    private void MarkForOwner(TRow? row, int entry)
+    private void MarkForOwner(PeerId owner, int entry)
     {
-        if (row is null || !_viewsByViewer.TryGetValue(_table.Typed.OwnerOf!(row), out var views))
+        if (owner.IsNone || !_viewsByViewer.TryGetValue(owner, out var views))
         {
             return;
         }
         foreach (var view in views)
         {
-            if (!view.IsLive || (view.Entries.Count > 0 && view.Entries[^1] == entry))
+            if (!view.IsLive)
             {
                 continue;
             }

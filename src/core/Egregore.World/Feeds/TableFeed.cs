@@ -88,6 +88,9 @@ internal abstract class TableFeed
     /// </summary>
     public abstract void Resume(FlushContext context, SessionFeed session, IEnumerable<RowChange> missed);
 
+    /// <summary>The rows that a session may see and has subscribed to, by rising key.</summary>
+    public abstract IEnumerable<object> RowsSeenBy(SessionFeed session);
+
     /// <summary>A session is gone.</summary>
     public abstract void Forget(SessionFeed session);
 }

@@ -33,7 +33,14 @@ public sealed record InspectedTable(
     IReadOnlyList<string> Columns,
     bool IsPrivate,
     int Rows = 0
-);
+)
+{
+    /// <summary>Whether an owner or a visibility method decides who is sent a row.</summary>
+    public bool HasHiddenRows { get; init; }
+
+    /// <summary>How many rows the player in the parameter <c>as</c> sees; null without that parameter.</summary>
+    public int? Visible { get; init; }
+}
 
 /// <summary>
 /// For the makers of a <see cref="Game"/>: who is in a world, and all its rows. Needs an API key.
@@ -51,7 +58,9 @@ internal static class InspectApi
         var inspect = api.MapGroup("/inspect").WithTags("inspect").WithMetadata(new RateLimited(RateOf.Api));
         inspect.RequireApiKey(ApiRoles.Auditor);
         inspect
-            .MapGet("", (string? room, MainWorld main, GameRooms rooms) => LookAsync(Find(room, main, rooms), tables))
+            .MapGet("", (string? room, string? @as, MainWorld main, GameRooms rooms) =>
+                LookAsync(Find(room, main, rooms), tables, @as)
+            )
             .WithSummary("Tables and players of the server's world, or of a room")
             .Produces<InspectedWorld>()
             .ProducesProblem(StatusCodes.Status403Forbidden)
@@ -72,10 +81,10 @@ internal static class InspectApi
             )
             .WithSummary("The reports of the modules in the server's world, or in a room");
         inspect
-            .MapGet("/{table}", (string table, string? room, MainWorld main, GameRooms rooms) =>
-                RowsAsync(Find(room, main, rooms), tables.GetValueOrDefault(table))
+            .MapGet("/{table}", (string table, string? room, string? @as, MainWorld main, GameRooms rooms) =>
+                RowsAsync(Find(room, main, rooms), tables.GetValueOrDefault(table), @as)
             )
-            .WithSummary($"Rows of a table by rising key, private ones too; the first {RowsMax}")
+            .WithSummary($"The first {RowsMax} rows of a table by rising key: all, or those that the player `as` sees")
             .Produces<object[]>()
             .ProducesProblem(StatusCodes.Status403Forbidden)
             .ProducesProblem(StatusCodes.Status404NotFound);
@@ -84,26 +93,41 @@ internal static class InspectApi
     private static WorldAuthority? Find(string? room, MainWorld main, GameRooms rooms) =>
         string.IsNullOrEmpty(room) ? main.World : rooms.FindWorld(GameRooms.Normalize(room));
 
-    private static async Task<IResult> LookAsync(WorldAuthority? world, Dictionary<string, Columns> tables)
+    private static async Task<IResult> LookAsync(WorldAuthority? world, Dictionary<string, Columns> tables, string? viewer)
     {
         if (world is null)
             return Missing("Nobody is in that room.");
         return TypedResults.Ok(
             await world.ReadAsync(truth => new InspectedWorld(
                 truth.Transaction,
-                [.. tables.Values.Select(table => table.Info with { Rows = truth.Db.Find(table.Info.Name)!.Count })],
+                [
+                    .. tables.Values.Select(table =>
+                        table.Info with
+                        {
+                            Rows = truth.Db.Find(table.Info.Name)!.Count,
+                            Visible = viewer is null ? null : RowsOf(world, table, viewer).Count(),
+                        }
+                    ),
+                ],
                 [.. world.Sessions.All.Take(PlayersMax).Select(one => WorldStatistics.Describe(one, world.Crowd))]
             ))
         );
     }
 
-    private static async Task<IResult> RowsAsync(WorldAuthority? world, Columns? table)
+    private static async Task<IResult> RowsAsync(WorldAuthority? world, Columns? table, string? viewer)
     {
         if (world is null || table is null)
             return Missing(world is null ? "Nobody is in that room." : "The game has no such table.");
-        var rows = await world.ReadAsync(truth => truth.Db.Find(table.Info.Name)!.Objects.Take(RowsMax).ToArray());
+        var rows = await world.ReadAsync(_ => RowsOf(world, table, viewer).Take(RowsMax).ToArray());
         return TypedResults.Json(rows.Select(table.Read), GameJson.Options);
     }
+
+    /// <summary>A viewer without a session sees nothing. For the world's loop only.</summary>
+    private static IEnumerable<object> RowsOf(WorldAuthority world, Columns table, string? viewer) =>
+        viewer is null ? world.Truth.Db.Find(table.Info.Name)!.Objects
+        : PeerId.TryParse(viewer, out var player) && world.Sessions.Find(player) is { } session
+            ? world.Truth.RowsSeenBy(session.Id, table.Info.Name)
+        : [];
 
     private static ProblemHttpResult Missing(string text) =>
         TypedResults.Problem(text, statusCode: StatusCodes.Status404NotFound);
@@ -129,7 +153,10 @@ internal static class InspectApi
                 _columns[Array.FindIndex(fields, field => field.Name == key)].Name,
                 [.. _columns.Select(column => column.Name)],
                 table.IsHidden
-            );
+            )
+            {
+                HasHiddenRows = table is { IsPrivate: true, IsHidden: false },
+            };
         }
 
         public InspectedTable Info { get; }
