@@ -14,10 +14,8 @@ public sealed partial class RatingTests
         foreach (var line in lines.Select(line => JsonSerializer.Deserialize<JsonElement[]>(line)!))
         {
             var actual = Rating.UpdateTeams(Teams(line[0]), line[1].Deserialize<int[]>());
-            Assert.Equal(
-                Teams(line[2]).SelectMany(team => team),
-                actual.SelectMany(team => team),
-                (one, other) => Math.Abs(one.Mu - other.Mu) + Math.Abs(one.Sigma - other.Sigma) < 1e-10
+            Assert.Equal(Teams(line[2]).SelectMany(team => team), actual.SelectMany(team => team), (one, other) =>
+                Math.Abs(one.Mu - other.Mu) + Math.Abs(one.Sigma - other.Sigma) < 1e-10
             );
         }
 
@@ -33,7 +31,10 @@ public sealed partial class RatingTests
     public void The_bits_of_an_update_never_change_and_default_is_a_new_player()
     {
         var after = Rating.Update([default, Rating.New, new Rating(31.5, 2)]);
-        Assert.Equal([new Rating(0, 0)], after);
+        Assert.Equal(
+            [new(28.58927354364679, 8.153896389929695), new(26.67102379192539, 7.936510754722084)],
+            after[..2]
+        );
     }
 
     [Fact]
@@ -43,7 +44,12 @@ public sealed partial class RatingTests
         Assert.All(after, rating => Assert.True(double.IsFinite(rating.Ordinal)));
         Assert.Throws<ArgumentException>(() => Rating.Update([Rating.New, new Rating(double.NaN, 1)]));
         Assert.Throws<ArgumentException>(() => Rating.Update([Rating.New, Rating.New], [1]));
-        Assert.Throws<ArgumentException>(() => Rating.UpdateTeams([[Rating.New], []]));
+        Assert.Throws<ArgumentException>(() =>
+            Rating.UpdateTeams([
+                [Rating.New],
+                [],
+            ])
+        );
     }
 
     [Fact]

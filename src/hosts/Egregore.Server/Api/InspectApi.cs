@@ -93,7 +93,11 @@ internal static class InspectApi
     private static WorldAuthority? Find(string? room, MainWorld main, GameRooms rooms) =>
         string.IsNullOrEmpty(room) ? main.World : rooms.FindWorld(GameRooms.Normalize(room));
 
-    private static async Task<IResult> LookAsync(WorldAuthority? world, Dictionary<string, Columns> tables, string? viewer)
+    private static async Task<IResult> LookAsync(
+        WorldAuthority? world,
+        Dictionary<string, Columns> tables,
+        string? viewer
+    )
     {
         if (world is null)
             return Missing("Nobody is in that room.");
