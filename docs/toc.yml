@@ -15,6 +15,8 @@
       href: guides/rooms.md
     - name: Call other services
       href: guides/server-side.md
+    - name: Share data between rooms
+      href: guides/shared-tables.md
     - name: Make an action game
       href: guides/action-games.md
     - name: Write a client

@@ -13,7 +13,7 @@ internal sealed class Node : IDisposable
     private Process _process = null!;
     private bool _isPaused;
 
-    private Node(string database, string game, string[] more)
+    private Node(string? database, string game, string[] more)
     {
         Address = new Uri($"http://127.0.0.1:{Postgres.FreePort()}");
         _arguments =
@@ -25,10 +25,9 @@ internal sealed class Node : IDisposable
             Address.ToString(),
             "--data",
             _folder,
-            "--cluster",
-            database,
-            "--node-endpoint",
-            $"127.0.0.1:{Postgres.FreePort()}",
+            .. database is null
+                ? []
+                : new[] { "--cluster", database, "--node-endpoint", $"127.0.0.1:{Postgres.FreePort()}" },
             .. more,
         ];
     }
@@ -40,6 +39,8 @@ internal sealed class Node : IDisposable
 
     /// <summary>What follows a page's address in the link that the node prints for its operator.</summary>
     public string KeyFragment => "#key=" + File.ReadAllText(Path.Combine(_folder, "operator.key"));
+
+    public string DataFolder => _folder;
 
     public bool HasEnded => _process.HasExited;
 
@@ -55,10 +56,10 @@ internal sealed class Node : IDisposable
         }
     }
 
-    /// <param name="database">The cluster's.</param>
+    /// <param name="database">The cluster's; null for a server that is alone, on SQLite.</param>
     /// <param name="game">The game's library.</param>
     /// <param name="more">For its command line.</param>
-    public static async Task<Node> StartAsync(string database, string game, params string[] more)
+    public static async Task<Node> StartAsync(string? database, string game, params string[] more)
     {
         var node = new Node(database, game, more);
         await node.StartAsync();

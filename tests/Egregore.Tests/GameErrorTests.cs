@@ -46,6 +46,28 @@ public sealed class GameErrorTests
         "in one cell",
         "[Table] public partial record Coin([Key] int Id, [Cell] Cell At, [Cell] Cell |X);"
     )]
+    [InlineData("EGGAME073", "whose account", "[Table(Scope = Scope.Account)] public partial record |A([Key] int Id);")]
+    [InlineData(
+        "EGGAME073",
+        "remove Durable",
+        "[Table(Scope = Scope.Game, Durable = false)] public partial record |A([Key] int Id);"
+    )]
+    [InlineData(
+        "EGGAME073",
+        "[Cell]",
+        "[Table(Scope = Scope.Game)] public partial record A([Key] int Id, [Cell] Cell |At);"
+    )]
+    [InlineData("EGGAME074", "only shared tables", "[Table] public partial record A([Key] int Id, [Ranked] int |X);")]
+    [InlineData(
+        "EGGAME074",
+        "cannot be ranked",
+        "[Table(Scope = Scope.Game)] public partial record A([Key] int Id, [Ranked] string |X);"
+    )]
+    [InlineData(
+        "EGGAME074",
+        "no field Y",
+        "[Table(Scope = Scope.Game)] public partial record A([Key] int Id, [Ranked(Per = \"Y\")] int |X);"
+    )]
     [InlineData("EGGAME012", "[Gone(3)]", "[Table, Gone(3)] public partial record |Coin([Key] int Id);")]
     [InlineData("EGGAME009", "a member Coins", "private int Coins; [Table] public partial record |Coin([Key] int Id);")]
     [InlineData("EGGAME009", "a member Calls", "[Table] public partial record |Call([Key] int Id);")]

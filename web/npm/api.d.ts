@@ -163,6 +163,11 @@ export interface Members {
   move(wish: Input | (() => Input)): void;
   /** The name of a current or former player; the start of the id if the server no longer stores the name. */
   nameOf(id: string): string;
+  /**
+   * Watches a leaderboard until it is closed; a page can watch eight at once. The name is that of a table and of its
+   * `[Ranked]` field, such as `records.wins`. If the server refuses the options, the console says why.
+   */
+  leaderboard(name: keyof Leaderboards, options?: LeaderboardOptions): Leaderboard;
   /** Calls back before each animation frame. Like all `on…` methods, it returns a function that unsubscribes. */
   onFrame(listener: () => void): () => void;
   /** Calls back now, and after each frame in which rows of any table have changed. */
@@ -239,6 +244,45 @@ export interface Module {
   request(request: Uint8Array): Uint8Array;
   /** Calls back with each event of the module's C# client part. Returns a function that unsubscribes. */
   onEvent(listener: (event: Uint8Array) => void): () => void;
+}
+
+export interface LeaderboardOptions {
+  /** How many of the best entries: 0 to 100, default 10. */
+  top?: number;
+  /** How many neighbours on each side of the player's own entry: 0 to 10, default 2. */
+  around?: number;
+  /** The value of the field that `[Ranked(Per = …)]` names, such as the season. */
+  per?: string | number | bigint;
+}
+
+/** A live part of a leaderboard. It keeps its last entries while the page is disconnected. */
+export interface Leaderboard {
+  /** Whether the server's first answer has arrived. Until then, it is empty. */
+  readonly isLoaded: boolean;
+  /** The best entries, best first. Each change replaces the array. */
+  readonly top: readonly LeaderboardEntry[];
+  /** The player's own entry with its neighbours; empty if the player has none. */
+  readonly around: readonly LeaderboardEntry[];
+  /** The player's best entry. */
+  readonly own: LeaderboardEntry | undefined;
+  /** The number of entries of the whole leaderboard. */
+  readonly count: number;
+  /** Calls back now if it is loaded, and after each change. Returns a function that unsubscribes. */
+  onChange(listener: () => void): () => void;
+  /** Ends the updates. */
+  close(): void;
+}
+
+export interface LeaderboardEntry {
+  /** From 1. Equal scores share a rank. */
+  readonly rank: number;
+  /** The id of the row's player; null if it has none. */
+  readonly player: string | null;
+  /** The player's name when the row last changed; else the start of its id, or the key. Untrusted text. */
+  readonly name: string;
+  readonly score: number;
+  /** The row's key, as text. */
+  readonly key: string;
 }
 
 /** JSON values by key. The last write wins, and any player may write any key. */
@@ -344,6 +388,9 @@ export interface Reducers {}
 
 /** The game's queries. They run synchronously in the page's own .NET, on the cached rows. */
 export interface Queries {}
+
+/** The names of the game's leaderboards, as keys. */
+export interface Leaderboards {}
 
 /** The game's events: `onBang` for `[Event] record Bang`. Each returns a function that unsubscribes. */
 export interface Events {}

@@ -2,6 +2,7 @@ using System.ComponentModel.DataAnnotations;
 using Egregore.Authority.Effects;
 using Egregore.Authority.Interest;
 using Egregore.Authority.Movement;
+using Egregore.Authority.Shared;
 using Egregore.Authority.Zones;
 using Egregore.Wire;
 using static Egregore.Authority.OptionBounds;
@@ -62,6 +63,9 @@ public record AuthorityOptions : IValidatableObject
     /// </summary>
     [Range(1, 1_000_000)]
     public int LogLinesPerSecond { get; init; } = 100;
+
+    /// <summary>Account-scoped and game-scoped tables, and leaderboards.</summary>
+    public SharedOptions Shared { get; init; } = new();
 
     /// <summary>Interest management.</summary>
     public InterestOptions Crowd { get; init; } = new();

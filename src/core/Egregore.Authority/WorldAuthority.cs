@@ -216,7 +216,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             LoopCatchUpMsMax = Math.Max(new TruthOptions().LoopCatchUpMsMax, 2_000 / _options.TickRateHz),
             RandomSecret = random.NextBytes(32),
         };
-        var world = WorldRecovery.Open(setup.Definition, setup.Store, new TruthOutput(this), options);
+        var world = OpenJournal(setup, options);
         if (world.Damage is { } damage)
             LogDamage(_log, damage.ToString(), world.Truth.Transaction, world.SetAside ?? "");
         foreach (var step in world.Schema.Preview())
@@ -330,6 +330,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             module.Tick(nowMs);
         Zone?.Tick(nowMs);
         Moderation?.Tick(nowMs);
+        _shared?.Leaderboards?.Tick(nowMs);
         var updateTicks = Step >= LoadStep.FewerUpdates ? 2 : 1;
         if (IsTurn(updateTicks))
             _truth.Flush();
@@ -434,6 +435,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         foreach (var connection in _sessions.Connections)
             connection.Close(RefusalCode.Stopping, why, CloseStatus.GoingAway);
         StopModules();
+        _shared?.Stop();
     }
 
     void ITruthWork.Faulted(Exception exception)

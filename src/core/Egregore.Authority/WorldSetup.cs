@@ -1,5 +1,6 @@
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Shared;
 using Egregore.World;
 using Egregore.World.Journal;
 
@@ -21,6 +22,12 @@ internal sealed record WorldSetup(
     ILogger Log
 )
 {
+    /// <summary>
+    /// The server's shared tables, and the world's name in their journal: empty for the main world. Null: there are
+    /// none.
+    /// </summary>
+    public (SharedData Data, string Name)? Shared { get; init; }
+
     /// <summary>Null for the main world and for zones.</summary>
     public RoomSetup? Room { get; init; }
 

@@ -19,7 +19,7 @@ internal readonly record struct TransactionLimits(int RowChangesMax, int RowSize
 /// <summary>
 /// All tables of one world, in memory: on the server, in a client's cache or in a replay. Not thread-safe.
 /// </summary>
-public sealed class Database
+public sealed partial class Database
 {
     private readonly Table[] _tables;
     private readonly Dictionary<string, Table> _byName = new(StringComparer.Ordinal);
@@ -78,7 +78,7 @@ public sealed class Database
     /// <summary>A table by its handle.</summary>
     public Table<TRow, TKey> Table<TRow, TKey>(TableDefinition<TRow, TKey> table)
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)_tables[table.Ordinal];
+        where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)Resolve(_tables[table.Ordinal]);
 
     /// <summary>
     /// Returns the first registered table with these row and key types, for code that lacks the table's handle.
@@ -86,13 +86,10 @@ public sealed class Database
     /// <exception cref="KeyNotFoundException">No such table.</exception>
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
-        where TKey : notnull, IComparable<TKey> =>
-        _byRow.TryGetValue(typeof(Table<TRow, TKey>), out var table)
-            ? (Table<TRow, TKey>)table
-            : throw new KeyNotFoundException($"No table of {typeof(TRow)} by {typeof(TKey)}.");
+        where TKey : notnull, IComparable<TKey> => (Table<TRow, TKey>)Resolve(OwnTable<TRow, TKey>());
 
     /// <summary>A table by its name, or null.</summary>
-    public Table? Find(string name) => _byName.GetValueOrDefault(name);
+    public Table? Find(string name) => _byName.TryGetValue(name, out var table) ? Resolve(table) : null;
 
     /// <summary>Copies all rows of a table, in the order of their keys.</summary>
     /// <exception cref="ArgumentException">The game has no table of such rows.</exception>
@@ -101,7 +98,10 @@ public sealed class Database
     {
         var table = Definition.Tables.FirstOrDefault(table => table.GetType().GenericTypeArguments[0] == typeof(TRow))
             ?? throw new ArgumentException($"{Definition.Name} has no table of {typeof(TRow).Name}.");
-        return [.. _byName[table.Name].Objects.Cast<TRow>()];
+        return
+        [
+            .. (table.IsShared && Shared is not null ? Shared.Rows(table) : _byName[table.Name].Objects).Cast<TRow>(),
+        ];
     }
 
     /// <summary>

@@ -84,7 +84,9 @@ public static class JournalReplay
         private readonly TruthOptions _options;
         private readonly JournalGroup _group = new();
         private readonly ChaCha20 _stream = new();
+        private readonly PartWriter _scratch = new();
         private readonly PeerStates _states;
+        private readonly bool _hasSharedTables;
 
         public Rerun(Database start, TruthOptions options)
         {
@@ -93,6 +95,7 @@ public static class JournalReplay
             Db = new Database(start.Definition);
             Db.CopyFrom(start);
             _context = new ReducerContext(Db);
+            _hasSharedTables = start.Definition.Tables.Any(table => table.IsShared);
             _states = new PeerStates(start.Definition.Motion);
         }
 
@@ -188,7 +191,10 @@ public static class JournalReplay
                     },
                     Db.Changes
                 );
-                if (_group.LastChanges.SequenceEqual(record.Changes))
+                if (
+                    _group.LastChanges.SequenceEqual(record.Changes)
+                    && (!_hasSharedTables || Db.RecallSharedChanges(_scratch))
+                )
                 {
                     Db.Commit();
                     return null;

@@ -3,6 +3,7 @@ using Egregore.World;
 using Egregore.World.Client;
 using Egregore.World.Feeds;
 using Egregore.World.Journal;
+using Egregore.World.Shared;
 
 namespace Egregore;
 
@@ -19,6 +20,7 @@ public sealed class Table<TRow, TKey> : Table
     private readonly TableIndex<TRow, TKey>[] _indexes;
     private readonly TableIndex<TRow, TKey, Cell>? _cells;
     private readonly TableIndex<TRow, TKey, PeerId>? _byOwner;
+    private readonly RankIndex<TRow, TKey>[] _rankings;
     private readonly Func<TRow, TKey> _key;
     private SmoothTracks<TRow, TKey>? _tracks;
 
@@ -28,6 +30,7 @@ public sealed class Table<TRow, TKey> : Table
         Typed = definition;
         _key = definition.Key;
         _indexes = indexes;
+        _rankings = definition.CreateRankIndexes?.Invoke() ?? [];
         _cells = definition.CellOf is null
             ? null
             : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>());
@@ -55,7 +58,7 @@ public sealed class Table<TRow, TKey> : Table
     {
         get
         {
-            BeginRead()?.NoteAll();
+            BeginRead(_rows.Count)?.NoteAll();
             return _rows;
         }
     }
@@ -158,6 +161,19 @@ public sealed class Table<TRow, TKey> : Table
         throw new ArgumentException($"Table {Typed.Name} has no index {index} of {typeof(TIndex)}.", nameof(index));
     }
 
+    /// <summary>For generated code: the rows in the order of a ranked field.</summary>
+    /// <param name="field">The field's name in the schema.</param>
+    /// <param name="group">The value of the field that groups the ranking, as text; empty if there is none.</param>
+    /// <exception cref="ArgumentException">The table has no ranked field of that name.</exception>
+    [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
+    public Ranking<TRow, TKey> RankedBy(string field, string group)
+    {
+        BeginRead();
+        var index = Array.Find(_rankings, ranking => ranking.Name == field)
+            ?? throw new ArgumentException($"Table {Typed.Name} has no ranked field {field}.", nameof(field));
+        return new Ranking<TRow, TKey>(this, index, group);
+    }
+
     /// <summary>The rows in one interest management cell, in ascending key order.</summary>
     /// <exception cref="InvalidOperationException">The table's rows have no cells.</exception>
     public OrderedMap<TKey, TRow> InCell(Cell cell) =>
@@ -170,16 +186,26 @@ public sealed class Table<TRow, TKey> : Table
     public bool IsLocal(TRow row) => Database.IsLocal?.Invoke(this, row) ?? true;
 
     /// <summary>Every read by a game's code calls it, which makes the table a dependency of a running rule.</summary>
-    /// <returns>Null unless the table is not durable, and a reducer is running on the server.</returns>
-    private TableReads<TRow, TKey>? BeginRead()
+    /// <param name="count">How many rows the caller is about to hand out at once.</param>
+    /// <returns>Null unless the world's journal lacks the table, and a reducer is running on the server.</returns>
+    private TableReads<TRow, TKey>? BeginRead(int count = 0)
     {
         Database.RuleReads?[Typed.Ordinal] = true;
-        return Typed.IsDurable ? null : Database.Reads?.Of(this, _rows);
+        if (Typed is { IsDurable: true, IsShared: false } || Database.Reads is not { } reads)
+        {
+            return null;
+        }
+        return count <= Database.SharedRowsMax
+            ? reads.Of(this, _rows)
+            : throw new ReducerRejectedException(
+                $"{Typed.Name}: a reducer can iterate over at most {Database.SharedRowsMax} shared rows "
+                    + "(Shared:RowsMax). Find rows by key, by index or by rank"
+            );
     }
 
     private OrderedMap<TKey, TRow> Read(OrderedMap<TKey, TRow> rows)
     {
-        BeginRead()?.Note(rows);
+        BeginRead(rows.Count)?.Note(rows);
         return rows;
     }
 
@@ -297,7 +323,9 @@ public sealed class Table<TRow, TKey> : Table
 
     internal override IEnumerable<object> RowsIn(Cell cell) => _cells is null ? [] : _cells.Rows(cell);
 
-    internal override PeerId? OwnerOf(object row) =>
+    internal override IReadOnlyList<IRankIndex> RankIndexes => _rankings;
+
+    internal override PeerId? PlayerOf(object row) =>
         Owner is { } ownerOf && ownerOf((TRow)row) is { IsNone: false } owner ? owner : null;
 
     internal override bool Travels => _cells is not null || Owner is not null;
@@ -305,7 +333,10 @@ public sealed class Table<TRow, TKey> : Table
     internal override object? ReadRow(ReadOnlySpan<byte> row) =>
         TRow.TryRead(row, out var value) == VerifyError.None ? value : null;
 
-    internal override IEnumerable<object> RowsOf(PeerId owner)
+    internal override int CountOfPlayer(PeerId owner) =>
+        RowsOfPlayer(owner) is var rows && rows is OrderedMap<TKey, TRow> indexed ? indexed.Count : rows.Count();
+
+    internal override IEnumerable<object> RowsOfPlayer(PeerId owner)
     {
         if (Owner is null || owner.IsNone)
         {
@@ -318,7 +349,7 @@ public sealed class Table<TRow, TKey> : Table
         return Owners!.Rows(owner);
     }
 
-    /// <summary>Selects the player that a row follows from zone to zone; null: rows stay.</summary>
+    /// <summary>Selects a row's player; null: rows have none.</summary>
     private Func<TRow, PeerId>? Owner =>
         _cells is not null || Typed.IsSystem ? null : Typed.OwnerOf ?? _key as Func<TRow, PeerId> ?? Owners?.Selector;
 
@@ -396,6 +427,10 @@ public sealed class Table<TRow, TKey> : Table
         foreach (var index in _indexes)
         {
             index.Change(key, before, after);
+        }
+        foreach (var ranking in _rankings)
+        {
+            ranking.Change(before, after);
         }
         _cells?.Change(key, before, after);
         _byOwner?.Change(key, before, after);

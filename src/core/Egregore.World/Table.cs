@@ -3,6 +3,7 @@ using Egregore.Wire;
 using Egregore.World.Client;
 using Egregore.World.Feeds;
 using Egregore.World.Journal;
+using Egregore.World.Shared;
 
 namespace Egregore.World;
 
@@ -117,10 +118,20 @@ public abstract class Table
     internal abstract IEnumerable<object> RowsIn(Cell cell);
 
     /// <summary>
-    /// The player that a row follows from zone to zone: its declared owner, its key, or its value in the table's first
-    /// index of players. Null: rows of this table stay where they are.
+    /// A row's player: its declared owner, its key, or its value in the table's first index of players. Null: it has
+    /// none.
     /// </summary>
-    internal abstract PeerId? OwnerOf(object row);
+    internal abstract PeerId? PlayerOf(object row);
+
+    internal abstract IEnumerable<object> RowsOfPlayer(PeerId owner);
+
+    internal abstract int CountOfPlayer(PeerId owner);
+
+    /// <summary>The indexes of <see cref="TableDefinition.Rankings"/>.</summary>
+    internal abstract IReadOnlyList<IRankIndex> RankIndexes { get; }
+
+    /// <summary>The player that a row follows from zone to zone. Null: it stays where it is.</summary>
+    internal PeerId? OwnerOf(object row) => Definition.IsDerived ? null : PlayerOf(row);
 
     /// <summary>Whether rows go from zone to zone, with their cell or with their player.</summary>
     internal abstract bool Travels { get; }
@@ -129,7 +140,7 @@ public abstract class Table
     internal abstract object? ReadRow(ReadOnlySpan<byte> row);
 
     /// <summary>The rows that go with a player.</summary>
-    internal abstract IEnumerable<object> RowsOf(PeerId owner);
+    internal IEnumerable<object> RowsOf(PeerId owner) => Definition.IsDerived ? [] : RowsOfPlayer(owner);
 
     /// <summary>Deletes a row of this table, logged when a transaction is open.</summary>
     internal abstract void Drop(object row);

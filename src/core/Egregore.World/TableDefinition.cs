@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Text;
 using Egregore.Wire;
+using Egregore.World.Shared;
 
 namespace Egregore.World;
 
@@ -34,8 +35,24 @@ public abstract class TableDefinition
     /// <summary>Whether no peer sees any row.</summary>
     public bool IsHidden { get; private protected set; }
 
-    /// <summary>Whether rows are stored in the journal. If not, the table is empty after a restart.</summary>
-    public bool IsDurable { get; private protected set; } = true;
+    /// <summary>
+    /// Whether rows are stored in the world's journal. If not, the table is shared, or is empty after a restart.
+    /// </summary>
+    public bool IsDurable { get; internal set; } = true;
+
+    /// <summary>Who shares the rows.</summary>
+    public Scope Scope { get; private protected set; }
+
+    /// <summary>Whether all worlds of the game share the rows. They have a journal of their own.</summary>
+    public bool IsShared => Scope != Scope.Room;
+
+    /// <summary>Whether the server fills the table in each world and zone, so that its rows never travel.</summary>
+    internal bool IsDerived { get; set; }
+
+    internal abstract Mirroring Mirroring { get; }
+
+    /// <summary>The ranked fields, in the order of their registration.</summary>
+    internal List<RankDefinition> Rankings { get; } = [];
 
     /// <summary>Whether inserting a row with the key 0 assigns a key.</summary>
     public bool HasAutoKey { get; private protected set; }
@@ -93,6 +110,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     private readonly List<string> _indexNames = [];
     private readonly List<Func<TableIndex<TRow, TKey>>> _indexes = [];
     private Func<TRow, TRow, bool>? _differs;
+    private bool _hasPlayerIndex;
 
     internal TableDefinition(string name, int ordinal, Func<TRow, TKey> key, KeyCodec<TKey> codec)
         : base(name, ordinal, TRow.Schema)
@@ -133,6 +151,16 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
 
     internal Func<TRow, long, TRow>? WithKey { get; private set; }
 
+    internal Func<RankIndex<TRow, TKey>[]>? CreateRankIndexes { get; private set; }
+
+    internal override Mirroring Mirroring =>
+        !IsShared || IsSystem ? Mirroring.None
+        : Scope == Scope.Account || OwnerOf is not null ? Mirroring.Players
+        : IsHidden ? Mirroring.None
+        : Rankings.Count == 0 ? Mirroring.All
+        : _hasPlayerIndex || typeof(TKey) == typeof(PeerId) ? Mirroring.Players
+        : Mirroring.None;
+
     /// <summary>
     /// Adds a secondary index (not unique): <c>ctx.Table(items).Where("owner", id)</c>, and subscriptions by equality
     /// on it.
@@ -156,6 +184,7 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         }
         var keyCodec = codec ?? KeyCodec.For<TIndex>();
         _indexNames.Add(name);
+        _hasPlayerIndex |= typeof(TIndex) == typeof(PeerId);
         _indexes.Add(() => new TableIndex<TRow, TKey, TIndex>(name, selector, keyCodec));
         return this;
     }
@@ -225,6 +254,37 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
     {
         Open();
         IsDurable = false;
+        return this;
+    }
+
+    /// <summary>Sets who shares the rows.</summary>
+    public TableDefinition<TRow, TKey> Scoped(Scope scope)
+    {
+        Open();
+        (Scope, IsDurable, IsDerived) = (scope, scope == Scope.Room, scope != Scope.Room);
+        return this;
+    }
+
+    /// <summary>Ranks the rows of a shared table by a field.</summary>
+    /// <param name="name">The field's name in the schema.</param>
+    /// <param name="score">A pure function of the row.</param>
+    /// <param name="isAscending">Whether the lowest score is the best.</param>
+    /// <param name="group">A pure function of the row, whose values each have their own ranking; null: none.</param>
+    public TableDefinition<TRow, TKey> Ranked(
+        string name,
+        Func<TRow, double> score,
+        bool isAscending,
+        Func<TRow, string>? group
+    )
+    {
+        Open();
+        if (!IsShared)
+        {
+            throw new ArgumentException($"Table {Name} is ranked, so it needs the scope Account or Game.");
+        }
+        Rankings.Add(new RankDefinition<TRow>(name, isAscending, score, group));
+        CreateRankIndexes = () =>
+            [.. Rankings.Select(field => new RankIndex<TRow, TKey>((RankDefinition<TRow>)field, Key))];
         return this;
     }
 

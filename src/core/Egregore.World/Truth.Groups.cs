@@ -27,6 +27,8 @@ public sealed partial class Truth
         {
             return null;
         }
+        // A player who joins, or whose call has changed shared rows, gets them with this group.
+        Db.Shared?.Update();
         _writing = _open;
         _open = _spare;
         _open.Clear();
@@ -73,6 +75,7 @@ public sealed partial class Truth
     /// <exception cref="InvalidOperationException">Not the group that was taken.</exception>
     public void Failed(JournalGroup group, string reason)
     {
+        Db.Shared?.Undo();
         TakeBack(group);
         Database.Undo(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_open.Changes));
         Database.Undo(System.Runtime.InteropServices.CollectionsMarshal.AsSpan(group.Changes));

@@ -36,7 +36,7 @@ public sealed partial class Truth
 
     /// <summary>The game's tables whose rows have neither a cell nor a player, so that no handoff takes them.</summary>
     public IEnumerable<string> TablesThatStay =>
-        Definition.Tables.Select(table => table.Name).Where(name => !Db.Find(name)!.Travels);
+        Definition.Tables.Where(table => !table.IsDerived && !Db.Find(table.Name)!.Travels).Select(table => table.Name);
 
     private Table<LandDeed, string> OwnershipRows => Db.Table<LandDeed, string>();
 

@@ -53,7 +53,16 @@ public sealed partial class Truth
             Disconnected(earlier.Id, nowMs);
             End(earlier, isReplaced: true);
         }
-        EndOthers(peer);
+        if (!TryEndOthers(peer))
+        {
+            return new SessionOpening(
+                RefusalCode.StorageUnavailable,
+                "the last session could not end",
+                0,
+                false,
+                false
+            );
+        }
         var id = NewSessionId();
         var reducer =
             earlier is not null ? null
@@ -192,6 +201,7 @@ public sealed partial class Truth
     /// </summary>
     public void Flush()
     {
+        Db.Shared?.Update();
         _inFlight.Clear();
         if (_writing is not null)
         {
@@ -220,7 +230,12 @@ public sealed partial class Truth
                     ArgumentBytes = call.Arguments.Span,
                 }
             );
-            if (outcome.Code == RefusalCode.None)
+            if (outcome.Code == RefusalCode.StorageUnavailable)
+            {
+                // It has to change shared rows. It stays first in line, and the next tick tries again.
+                _scheduledLeft = 0;
+            }
+            if (outcome.Code is RefusalCode.None or RefusalCode.StorageUnavailable)
             {
                 return;
             }
@@ -233,15 +248,18 @@ public sealed partial class Truth
         Execute(new Call(RecordKind.Scheduled, null, "") { Scheduled = id });
     }
 
-    private void EndOthers(PeerId peer)
+    private bool TryEndOthers(PeerId peer)
     {
+        var haveEnded = true;
         foreach (var other in _sessions.Values)
         {
             if (other.Peer == peer)
             {
                 EndForGood(other);
+                haveEnded &= other.Ending;
             }
         }
+        return haveEnded;
     }
 
     private void EndForGood(SessionState state)
@@ -260,6 +278,12 @@ public sealed partial class Truth
     private void End(SessionState state, bool isReplaced = false)
     {
         var outcome = Disconnect(isReplaced ? null : Definition.OnDisconnect);
+        if (outcome.Code == RefusalCode.StorageUnavailable)
+        {
+            // It has to change shared rows, and the next tick tries again.
+            state.HasEnded = true;
+            return;
+        }
         if (outcome.Code == RefusalCode.Rejected)
         {
             _output.ReducerRejected("OnLeave", outcome.Text);

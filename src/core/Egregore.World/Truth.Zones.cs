@@ -169,7 +169,7 @@ public sealed partial class Truth
             return Refused(RefusalCode.Overloaded, "that part of the world is full");
         }
         var rows = handoff[^reader.Left..];
-        EndOthers(state.Peer);
+        TryEndOthers(state.Peer);
         state.Came(Transaction + 1, WorldTimeMs);
         state.BroughtBy = broughtBy;
         var session = new PartWriter();

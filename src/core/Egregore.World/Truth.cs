@@ -3,6 +3,7 @@ using System.Text;
 using Egregore.Wire;
 using Egregore.World.Feeds;
 using Egregore.World.Journal;
+using Egregore.World.Shared;
 
 namespace Egregore.World;
 
@@ -320,6 +321,7 @@ public sealed partial class Truth
             }
             _context.BeginEvents();
             Db.Reads = _reads.Begin();
+            Db.Shared?.Begin(mayLag: call.DueMs is not null);
             value = call.Reducer?.Run(_context, call.Arguments);
             if (value.Length > _options.ReturnValueBytesMax)
             {
@@ -336,7 +338,8 @@ public sealed partial class Truth
                 return new CallOutcome(RefusalCode.None, "", Transaction);
             }
             unjournaledBytes = MeasureUnjournaled() + value.Length;
-            if (NeedsRecord(call))
+            var changesSharedRows = Db.Shared?.Prepare() == true;
+            if (changesSharedRows || NeedsRecord(call))
             {
                 _open.Add(
                     new TransactionRecord
@@ -363,6 +366,14 @@ public sealed partial class Truth
             {
                 _hasSkippedTransactions = true;
             }
+            if (changesSharedRows)
+            {
+                CommitShared();
+            }
+        }
+        catch (SharedTablesException failure)
+        {
+            return RetryOrRefuse(call, failure);
         }
         catch (ReducerRejectedException rejection)
         {
@@ -386,6 +397,7 @@ public sealed partial class Truth
         finally
         {
             Db.Reads = null;
+            Db.Shared?.End();
         }
         Db.Commit();
         Transaction = transaction;

@@ -9,6 +9,7 @@ public sealed class WorldBuilder
 {
     internal const string ConnectName = "$connect";
     internal const string DisconnectName = "$disconnect";
+    internal const string PendingName = "$pending";
 
     /// <summary>Runs in place of a <see cref="DisconnectName"/> that has failed.</summary>
     internal const string ForgetName = "$forget";
@@ -46,6 +47,11 @@ public sealed class WorldBuilder
 
     /// <summary>Who registers now, for error messages: the game or one of its modules.</summary>
     internal string Owner { get; set; } = "the game";
+
+    /// <summary>Whether this defines the journal of the shared tables, and not a world.</summary>
+    internal bool IsSharedJournal { get; set; }
+
+    internal bool HasLeaderboards => _tables.Exists(table => table is { IsHidden: false, Rankings.Count: > 0 });
 
     /// <summary>Registers a table. Keep the result: it is the handle to the rows (<c>ctx.Table(handle)</c>).</summary>
     /// <param name="name">Lower-case letters, digits, <c>-</c> and <c>_</c>, at most 48; never changed once a world has
@@ -213,6 +219,11 @@ public sealed class WorldBuilder
     {
         AddKeyCounters("$keys", isDurable: true);
         AddKeyCounters("$memory_keys", isDurable: false);
+        AddKeyCounters("$shared_keys", isDurable: false, isShared: true);
+        if (IsSharedJournal)
+        {
+            KeepSharedTables();
+        }
         foreach (var table in _tables)
         {
             table.Frozen = true;
@@ -227,30 +238,39 @@ public sealed class WorldBuilder
         };
     }
 
-    private void AddKeyCounters(string name, bool isDurable)
+    /// <summary>Only shared tables are stored. The others stay, so that ordinals are the same as in a world.</summary>
+    private void KeepSharedTables()
     {
-        var owners = _tables.FindAll(table => table.HasAutoKey && table.IsDurable == isDurable);
+        _tables.ForEach(table => table.IsDurable = table.IsShared || table == Scheduled);
+        _reducers.Clear();
+        _zoneCells = 0;
+        AddSystemTable(PendingName, static (PendingRecords row) => row.Id);
+        AddSystemTable("$names", static (RankedName row) => new PeerId(row.High, row.Low));
+    }
+
+    private TableDefinition<TRow, TKey> AddSystemTable<TRow, TKey>(string name, Func<TRow, TKey> key)
+        where TRow : class, IFlatTable<TRow>
+        where TKey : notnull, IComparable<TKey> =>
+        Add(new TableDefinition<TRow, TKey>(name, _tables.Count, key, KeyCodec.For<TKey>()) { IsSystem = true });
+
+    private void AddKeyCounters(string name, bool isDurable, bool isShared = false)
+    {
+        var owners = _tables.FindAll(table =>
+            table.HasAutoKey && (table.IsDurable, table.IsShared) == (isDurable, isShared)
+        );
         if (owners.Count == 0)
         {
             return;
         }
-        if (_zoneCells > 0)
+        if (_zoneCells > 0 && !isShared)
         {
             throw new ArgumentException(
                 $"The table {owners[0].Name} has an automatic key, which would repeat in each zone: remove Auto, and "
                     + "draw a long from ctx.Random."
             );
         }
-        var counters = new TableDefinition<KeyCounter, uint>(
-            name,
-            _tables.Count,
-            static row => row.Owner,
-            KeyCodec.For<uint>()
-        )
-        {
-            IsSystem = true,
-        };
-        Add(isDurable ? counters : counters.NotDurable());
+        var counters = AddSystemTable(name, static (KeyCounter row) => row.Owner);
+        counters.Scoped(isShared ? Scope.Game : Scope.Room).IsDurable = isDurable;
         owners.ForEach(table => table.Counters = counters);
     }
 

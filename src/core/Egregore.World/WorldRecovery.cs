@@ -11,6 +11,9 @@ public sealed record RecoveryOptions
     /// Drops rows of tables that this version of the game lacks; by default they are kept aside in the journal.
     /// </summary>
     public bool DropRemovedTables { get; init; }
+
+    /// <summary>What the world has committed in the shared journal. Its own gets the records that it lacks.</summary>
+    internal IReadOnlyList<PendingRecords> Pending { get; init; } = [];
 }
 
 /// <summary>A world opened from its journal.</summary>
@@ -164,6 +167,7 @@ public static class WorldRecovery
                 }
             }
             ApplyGroups();
+            AppendPending();
             Compare(FromOldest ? null : Target);
         }
 
@@ -177,6 +181,23 @@ public static class WorldRecovery
                 !steps.Any(step => step.Kind == SchemaStepKind.Refuse && step.Table == misfit.Table)
             );
             Plan = new SchemaPlan([.. steps, .. unexplained]);
+        }
+
+        private void AppendPending()
+        {
+            // A journal that has lost groups has nothing for these records to follow.
+            if (Damage is not null || recovery.Pending.Count == 0 || recovery.Pending[0].Group > _nextGroup + 1)
+            {
+                return;
+            }
+            var group = new JournalGroup();
+            group.AddAfter(_transaction, [.. recovery.Pending.SelectMany(pending => pending.Records.ToArray())]);
+            if (!group.IsEmpty)
+            {
+                group.Complete(_nextGroup, _head);
+                store.Append(group.Number, group.Bytes.Span);
+                ApplyGroup(new StoredGroup(group.Number, group.Bytes));
+            }
         }
 
         private void ApplyGroups()

@@ -38,6 +38,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     private readonly long _startStamp;
     private readonly IMotion _motion;
     private readonly RelevantRows _rows;
+    private readonly Leaderboards _leaderboards;
     private readonly ConcurrentDictionary<uint, TaskCompletionSource<ReadOnlyMemory<byte>>> _calls = [];
     private readonly Queue<(TaskCompletionSource<ReadOnlyMemory<byte>> Call, ActionResult Result)> _answered = new();
     private readonly byte[] _input;
@@ -98,6 +99,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         ClientCore.Cache.Settled = Settled;
         ClientCore.RefusedByTruth += refusal => NoticeReceived?.Invoke(refusal.Text);
         ClientCore.Heard += (speaker, text) => Said?.Invoke(speaker, text);
+        _leaderboards = new Leaderboards(ClientCore);
         _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
         _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
         _smooth = new SmoothRows(ClientCore.Cache, _clock);
@@ -208,6 +210,11 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     public Table<TRow, TKey> Table<TRow, TKey>()
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey> => ClientCore.Cache.Db.Table<TRow, TKey>();
+
+    /// <summary>Watches a leaderboard until it is disposed of. Its entries change in <see cref="Update"/>.</summary>
+    /// <inheritdoc cref="Leaderboards.Open" path="/*[not(self::summary)]"/>
+    public Leaderboard Leaderboard(string name, int top = 10, int around = 2, object? per = null) =>
+        _leaderboards.Open(name, top, around, per);
 
     /// <summary>
     /// Returns the name of a current player or of one of the last 1,000. If the name is unknown, returns the first six
@@ -338,6 +345,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         _own.Advance(now, _input);
         if (_own.HasBegun)
             _rows.Follow(_own.Position);
+        _leaderboards.Update((long)now);
         _host.Flush();
         GamePlayer[] views = [.. _views.At(now)];
         if (views.Length > 0)

@@ -82,6 +82,7 @@ public static class EgregoreServices
         services.TryAddSingleton<SocketEndpoint>();
         services.TryAddSingleton<GameFiles>();
         services.TryAddSingleton<PageFiles>();
+        services.TryAddSingleton<SharedHost>();
         services.TryAddSingleton(WorldStorage.OpenWorld);
         services.TryAddSingleton(s => s.GetRequiredService<WorldAuthority>().Statistics!);
         services.TryAddSingleton(_ => AuthorityServices.SlotsFor(options));
@@ -92,6 +93,7 @@ public static class EgregoreServices
             new(
                 s.GetRequiredService<MainWorld>(),
                 s.GetRequiredService<GameRooms>(),
+                s.GetRequiredService<SharedHost>(),
                 s.GetRequiredService<TimeProvider>()
             )
         );

@@ -14,17 +14,18 @@ namespace Egregore.Server;
 /// A room that sleeps is woken. A call creates a named room that does not exist, but a read does not. In a cluster,
 /// only the worlds that run on this node can be reached.
 /// </remarks>
-public sealed class EgregoreWorlds
+public sealed partial class EgregoreWorlds
 {
     // Rooms that the application creates share one quota, as those of one client address do.
     internal const string Address = "(server)";
 
     private readonly MainWorld _main;
     private readonly GameRooms _rooms;
+    private readonly SharedHost _shared;
     private readonly TimeProvider _time;
 
-    internal EgregoreWorlds(MainWorld main, GameRooms rooms, TimeProvider time) =>
-        (_main, _rooms, _time) = (main, rooms, time);
+    internal EgregoreWorlds(MainWorld main, GameRooms rooms, SharedHost shared, TimeProvider time) =>
+        (_main, _rooms, _shared, _time) = (main, rooms, shared, time);
 
     /// <summary>
     /// Runs a reducer as the server, and completes when its transaction is durable. <c>ctx.Sender</c> is no player, and
@@ -80,7 +81,10 @@ public sealed class EgregoreWorlds
         return outcome;
     }
 
-    /// <summary>Returns all rows of a table, private ones too, in the order of their keys.</summary>
+    /// <summary>
+    /// Returns all rows of a table, private ones too, in the order of their keys. For an account-scoped or game-scoped
+    /// table, these are the rows of all players.
+    /// </summary>
     /// <param name="room">The name or code of a room; null for the main world.</param>
     /// <exception cref="ArgumentException">The game has no table of such rows.</exception>
     /// <exception cref="RoomNotFoundException">There is no such room.</exception>
@@ -91,6 +95,7 @@ public sealed class EgregoreWorlds
 
     /// <summary>
     /// Runs a function on the world's thread, between two transactions. It sees transactions that are not durable yet.
+    /// Of a shared table, it sees the rows that the world's players can receive.
     /// </summary>
     /// <param name="read">Must be short and write nothing. It may return rows, but not tables or lazy queries.</param>
     /// <param name="room">The name or code of a room; null for the main world.</param>

@@ -1,3 +1,5 @@
+using Egregore.Authority.Shared;
+using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
 using Egregore.Storage.Sqlite;
 using Egregore.World.Journal;
@@ -5,7 +7,8 @@ using Egregore.World.Journal;
 namespace Egregore.Server;
 
 /// <summary>
-/// Backs up a data folder, including its rooms, helper credits and keys. Protect a backup like the folder itself.
+/// Backs up a data folder, including its rooms, shared tables, helper credits and keys. Protect a backup like the
+/// folder itself.
 /// </summary>
 public static class WorldBackup
 {
@@ -36,8 +39,9 @@ public static class WorldBackup
             List<string> rooms = [];
             List<(string Journal, string Problem)> damaged = [];
             // Players and land move between zones: copies of different moments would lose or double them.
-            var ends = SqliteBackup.FindEnds(() => ZoneJournals(from));
-            CopyFolder(from, part, until, rooms, damaged);
+            var shared = SharedHost.JournalIn(from);
+            var ends = SqliteBackup.FindEnds(() => ZoneJournals(from).Append(shared).Where(File.Exists));
+            CopyFolder(from, part, until, rooms, damaged, except: SharedHost.Folder);
             if (rooms.Remove(Path.GetFileName(part)) || rooms.Exists(GameRooms.IsZone))
             {
                 throw new EgregoreEnvironmentException(
@@ -52,6 +56,14 @@ public static class WorldBackup
                     continue;
                 if (!SqliteBackup.Rewind(journal, ends.GetValueOrDefault(original, 1)))
                     throw new EgregoreEnvironmentException($"{original} changed too much meanwhile; try again");
+            }
+
+            if (Directory.Exists(Path.GetDirectoryName(shared)))
+            {
+                // Last, so that it has every change that the copy of a room has made.
+                CopyFolder(Path.GetDirectoryName(shared)!, Path.Combine(part, SharedHost.Folder), null, rooms, damaged);
+                if (ends.TryGetValue(shared, out var end) && !damaged.Exists(one => one.Journal == shared))
+                    CutShared(from, part, end, until, rooms, damaged);
             }
 
             Directory.Move(part, to);
@@ -70,6 +82,49 @@ public static class WorldBackup
         finally
         {
             Clear(part);
+        }
+    }
+
+    /// <summary>Rooms and shared tables exchange coins and items, so their copies have to end together.</summary>
+    private static void CutShared(
+        string from,
+        string part,
+        long end,
+        DateTimeOffset? until,
+        List<string> tooLate,
+        List<(string Journal, string Problem)> damaged
+    )
+    {
+        var (shared, untilMs) = (SharedHost.JournalIn(part), until?.ToUnixTimeMilliseconds());
+        SharedCut cut;
+        using (var store = new SqliteJournalStore(shared, new SqliteJournalOptions { ReadOnly = true, Offline = true }))
+        {
+            if (JournalCheck.EarliestTimeMs(store) > untilMs)
+            {
+                throw new EgregoreEnvironmentException(
+                    $"{from} does not reach back to {until:u}; take an earlier copy"
+                );
+            }
+            cut = SharedCut.Find(store, (ulong)end, untilMs);
+        }
+
+        var ends = cut
+            .Worlds.Where(world => !tooLate.Contains(world.Key))
+            .Select(world =>
+                (Path.Combine(world.Key == "" ? "" : Path.Combine("rooms", world.Key), "world.db"), world.Value)
+            )
+            .Append((SharedHost.JournalIn(""), cut.Group));
+        foreach (var (journal, group) in ends)
+        {
+            var (original, copy) = (Path.Combine(from, journal), Path.Combine(part, journal));
+            if (
+                File.Exists(copy)
+                && !damaged.Exists(one => one.Journal == original)
+                && !SqliteBackup.Rewind(copy, (long)group)
+            )
+            {
+                throw new EgregoreEnvironmentException($"{original} changed too much meanwhile; try again");
+            }
         }
     }
 
@@ -94,13 +149,16 @@ public static class WorldBackup
         string to,
         DateTimeOffset? until,
         List<string> tooLate,
-        List<(string Journal, string Problem)> damaged
+        List<(string Journal, string Problem)> damaged,
+        string? except = null
     )
     {
         PrivateFolder.Create(to);
         // Zones first, while their journals still reach back to the beginning of the copy.
         foreach (var folder in Directory.EnumerateDirectories(from).OrderByDescending(IsZone))
         {
+            if (Path.GetFileName(folder) == except)
+                continue;
             var copy = Path.Combine(to, Path.GetFileName(folder));
             try
             {

@@ -69,6 +69,10 @@ public sealed record ClusterOptions : IValidatableObject
     [Range(0, 3_600)]
     public int DatabasePatienceSeconds { get; init; } = 20;
 
+    /// <summary>How long a node that starts waits while other nodes load the shared tables, in seconds.</summary>
+    [Range(1, 3_600)]
+    public int SharedOpenSeconds { get; init; } = 120;
+
     /// <summary>The size of this node's database connection pool.</summary>
     [Range(4, 1_000)]
     public int DatabaseConnectionsMax { get; init; } = 40;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Egregore.Authority.Shared;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Cluster.Worlds;
@@ -83,6 +84,7 @@ public static class EgregoreCluster
         services.AddSingleton(options);
         services.AddSingleton(_ => data);
         services.AddSingleton<INodes, ClusterNodes>();
+        services.AddSingleton<IClusterJournal, PgSharedJournal>();
         services.AddSingleton<EndedNodes>();
         services.AddSingleton<SharedRooms>();
         services.AddSingleton<NewRooms>();

@@ -35,6 +35,8 @@ public sealed class GameGenerator : IIncrementalGenerator
         [GameErrorKind.Room] = Describe("EGGAME040", "A method that cannot create or describe a room"),
         [GameErrorKind.Effect] = Describe("EGGAME030", "A method that cannot be an effect"),
         [GameErrorKind.EffectCallback] = Describe("EGGAME031", "A method that cannot take an effect's outcome"),
+        [GameErrorKind.Scope] = Describe("EGGAME073", "A table that cannot be shared"),
+        [GameErrorKind.Ranked] = Describe("EGGAME074", "A field that cannot be ranked"),
     };
 
     /// <inheritdoc/>

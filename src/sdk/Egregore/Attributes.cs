@@ -14,6 +14,12 @@ public sealed class TableAttribute : Attribute
     /// <summary>The property's name. Default null: the record's name in the plural.</summary>
     public string? Name { get; init; }
 
+    /// <summary>
+    /// Who shares the rows. Default: each room has its own. Reducers in all rooms read and write an account-scoped or
+    /// game-scoped table like any other, in the same transaction as the room's tables.
+    /// </summary>
+    public Scope Scope { get; init; }
+
     /// <summary>Whether rows stay on the server and are never sent to clients.</summary>
     public bool Private { get; init; }
 
@@ -98,6 +104,27 @@ public sealed class RoomListingAttribute : Attribute;
 /// </summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 public sealed class IndexAttribute : Attribute;
+
+/// <summary>
+/// Makes a numeric field or computed property of an account-scoped or game-scoped table a leaderboard. Reducers read it
+/// as <c>RecordsByWins</c>, and pages as <c>world.leaderboard("records.wins")</c>.
+/// </summary>
+/// <remarks>
+/// Unless the table is private, every player can see the field, the key and the player of its entries, also if the
+/// table has an owner or a visibility method. Scores are compared as <c>double</c>, which is exact up to 2^53.
+/// </remarks>
+[AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
+public sealed class RankedAttribute : Attribute
+{
+    /// <summary>Whether the lowest score is the best, as for lap times. Default false.</summary>
+    public bool Ascending { get; init; }
+
+    /// <summary>
+    /// The name of a field, such as a season or a level, whose values each have their own leaderboard. It is a whole
+    /// number, an enum or a string that is not empty. Default null: there is one leaderboard.
+    /// </summary>
+    public string? Per { get; init; }
+}
 
 /// <summary>
 /// Marks the field or computed property that gives a row's <see cref="Cell"/>, for interest management: each player

@@ -161,6 +161,7 @@ public abstract partial class Game
         world.SmoothDelayMs = SmoothDelayMs;
         foreach (var module in ActiveModules)
             module.Define(world);
+        LeaderboardViews.Register(world);
         world.OnConnect(ctx =>
         {
             foreach (var module in ActiveModules)

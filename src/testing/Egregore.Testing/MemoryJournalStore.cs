@@ -4,7 +4,8 @@ namespace Egregore.Testing;
 
 /// <summary>A journal in memory, which outlives the restarts of a virtual server.</summary>
 /// <param name="isFull">Whether writes fail now.</param>
-internal sealed class MemoryJournalStore(Func<bool> isFull) : IJournalStore
+/// <param name="perform">Is given each write, and performs it unless the test injects a fault.</param>
+internal sealed class MemoryJournalStore(Func<bool> isFull, Action<Action> perform) : IJournalStore
 {
     private readonly SortedDictionary<ulong, byte[]> _groups = [];
     private readonly Dictionary<ulong, List<ReadOnlyMemory<byte>>> _parts = [];
@@ -12,25 +13,29 @@ internal sealed class MemoryJournalStore(Func<bool> isFull) : IJournalStore
 
     public long SizeBytes => _groups.Values.Sum(group => (long)group.Length);
 
-    public void Append(ulong group, ReadOnlySpan<byte> bytes) => _groups[group] = Write(bytes);
+    public void Append(ulong group, ReadOnlySpan<byte> bytes)
+    {
+        var copy = Write(bytes);
+        perform(() => _groups[group] = copy);
+    }
 
     public IEnumerable<StoredGroup> ReadGroups(ulong from) =>
         _groups.Where(group => group.Key >= from).Select(group => new StoredGroup(group.Key, group.Value));
 
     public void WriteSnapshotPart(ulong snapshot, int part, ReadOnlySpan<byte> bytes)
     {
-        if (part == 0)
-            _parts[snapshot] = [];
-        _parts[snapshot].Add(Write(bytes));
+        var copy = Write(bytes);
+        perform(() => _parts[snapshot] = part == 0 ? [copy] : [.. _parts[snapshot], copy]);
     }
 
-    public void CompleteSnapshot(ulong snapshot, ulong keepGroupsFrom, ulong keepSnapshotsFrom)
-    {
-        _complete.Add(snapshot);
-        _complete.RemoveWhere(number => number < keepSnapshotsFrom && _parts.Remove(number));
-        foreach (var number in _groups.Keys.TakeWhile(number => number < keepGroupsFrom).ToArray())
-            _groups.Remove(number);
-    }
+    public void CompleteSnapshot(ulong snapshot, ulong keepGroupsFrom, ulong keepSnapshotsFrom) =>
+        perform(() =>
+        {
+            _complete.Add(snapshot);
+            _complete.RemoveWhere(number => number < keepSnapshotsFrom && _parts.Remove(number));
+            foreach (var number in _groups.Keys.TakeWhile(number => number < keepGroupsFrom).ToArray())
+                _groups.Remove(number);
+        });
 
     public IReadOnlyList<ulong> Snapshots() => [.. _complete.Reverse()];
 
@@ -41,5 +46,7 @@ internal sealed class MemoryJournalStore(Func<bool> isFull) : IJournalStore
     public void Dispose() { }
 
     private byte[] Write(ReadOnlySpan<byte> bytes) =>
-        isFull() ? throw new JournalStoreException("the virtual disk is full") : bytes.ToArray();
+        isFull()
+            ? throw new JournalStoreException("the virtual disk is full", damaged: false, full: true, new IOException())
+            : bytes.ToArray();
 }

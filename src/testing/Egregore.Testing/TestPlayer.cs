@@ -14,6 +14,7 @@ public sealed partial class TestPlayer
     private readonly IMotion _motion;
     private readonly OwnMotion _own;
     private readonly RelevantRows _rows;
+    private readonly Leaderboards _leaderboards;
     private readonly SortedDictionary<uint, TestCall> _calls = [];
     private readonly byte[] _input;
     private readonly Action _frame;
@@ -45,6 +46,7 @@ public sealed partial class TestPlayer
         _own = ClientCore.Player;
         ClientCore.Cache.Settled = OnSettled;
         _rows = new RelevantRows(ClientCore, definition.Tables.Where(table => !table.IsHidden));
+        _leaderboards = new Leaderboards(ClientCore);
         _clock = new ServerClock(ClientCore, game.SmoothDelayMs);
         _smooth = new SmoothRows(ClientCore.Cache, _clock);
         ClientCore.Events.Received += OnEvent;
@@ -252,6 +254,7 @@ public sealed partial class TestPlayer
         _own.Advance(Client.NowMs, _input);
         if (_own.HasBegun)
             _rows.Follow(Position);
+        _leaderboards.Update(Client.NowMs);
         Client.Flush();
         if (Refusal is { } refusal)
             FailCalls(ClientCore.TruthRefusal?.Code ?? RefusalCode.Forbidden, refusal);

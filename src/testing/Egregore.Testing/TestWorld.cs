@@ -38,7 +38,7 @@ public class TestWorld
     private readonly Func<Game> _newGame;
     private readonly Dictionary<string, MemoryJournalStore> _journals = new(StringComparer.Ordinal);
     private readonly List<TestPlayer> _players = [];
-    private readonly Dictionary<PeerId, VirtualClient> _clients = [];
+    private readonly Dictionary<(PeerId Peer, string Room), VirtualClient> _clients = [];
     private byte[]? _reputations;
     private int _addresses;
 
@@ -97,6 +97,9 @@ public class TestWorld
     internal Func<VirtualClient, VirtualClient, TestNetwork?> Path { get; set; } =
         (from, to) => from.Network.With(to.Network);
 
+    /// <summary>Is given each write to a journal, with the world's name. It may drop the write, or throw.</summary>
+    internal Action<string, Action> Disk { get; set; } = (_, write) => write();
+
     internal TestLogger Logger { get; } = new();
 
     internal TestLogger GameLogger { get; } = new() { Level = LogLevel.Information };
@@ -149,7 +152,10 @@ public class TestWorld
         }
     }
 
-    /// <summary>The server's rows of a table, private ones too, in the order of their keys.</summary>
+    /// <summary>
+    /// The server's rows of a table, private ones too, in the order of their keys. For an account-scoped or game-scoped
+    /// table, these are the rows of all players.
+    /// </summary>
     /// <param name="room">Null for the main world.</param>
     /// <exception cref="InvalidOperationException">The server is down.</exception>
     public IReadOnlyList<TRow> Rows<TRow>(string? room = null)
@@ -232,20 +238,22 @@ public class TestWorld
 
     /// <summary>Adds a host to the network. The caller supplies its client core and runs its frames.</summary>
     internal VirtualClient NewClient(EcdsaP256 key, string room) =>
-        _clients[key.Peer] = new VirtualClient(this, key, room, NextAddress());
+        _clients[(key.Peer, room)] = new VirtualClient(this, key, room, NextAddress());
 
     /// <summary>A new address, from the range for benchmarks.</summary>
     internal string NextAddress() => $"198.18.{_addresses >> 8}.{_addresses++ & 255}";
 
     internal Game NewGame() => _newGame();
 
-    internal VirtualClient? ClientOf(PeerId peer) => _clients.GetValueOrDefault(peer);
+    internal VirtualClient? ClientOf(PeerId peer, string room) => _clients.GetValueOrDefault((peer, room));
 
     /// <summary>The names of all worlds that have been opened.</summary>
     internal string[] Stored => [.. _journals.Keys.Order(StringComparer.Ordinal)];
 
     internal MemoryJournalStore Journal(string world) =>
-        _journals.TryGetValue(world, out var journal) ? journal : _journals[world] = new(() => IsDiskFull);
+        _journals.TryGetValue(world, out var journal)
+            ? journal
+            : _journals[world] = new(() => IsDiskFull, write => Disk(world, write));
 
     /// <summary>A world has stopped on an exception, which the test gets at the next event.</summary>
     internal void Fail(Exception exception) => Clock.After(0, ExceptionDispatchInfo.Capture(exception).Throw);

@@ -26,6 +26,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     private readonly List<byte> _batch = [];
     private readonly Dictionary<PeerId, Link> _links = [];
+    private readonly string _room = room;
     private string _world = room;
     private string? _ticket;
     private int _batched;
@@ -194,7 +195,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
         {
             HangUp(peer);
         }
-        else if (type == SignalType.Answer && test.ClientOf(peer) is { } other)
+        else if (type == SignalType.Answer && test.ClientOf(peer, _room) is { } other)
         {
             test.Clock.After(HandshakeOneWayTrips * (test.Path(this, other) ?? Network).LatencyMs, () =>
                 Open(other, connection)

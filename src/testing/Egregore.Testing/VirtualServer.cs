@@ -4,6 +4,7 @@ using Egregore.Authority.Effects;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Loop;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Shared;
 using Egregore.Authority.Zones;
 using Egregore.Effects;
 using Egregore.World;
@@ -15,6 +16,9 @@ namespace Egregore.Testing;
 /// <summary>One life of a server's process: the main world, and the rooms and zones that have been opened.</summary>
 internal sealed class VirtualServer : IZoneTransport
 {
+    /// <summary>Names the journal of the shared tables; no room has this name.</summary>
+    public const string SharedJournal = "(shared)";
+
     private const double CommitMs = 1;
     private const double ZoneLatencyMs = 0.5;
 
@@ -36,13 +40,25 @@ internal sealed class VirtualServer : IZoneTransport
             conduct.Import(reputations);
         var services = test.Options.Services ?? new ServiceContainer();
         var config = new GameConfig(key => test.Config.TryGetValue(key, out var value) ? value : null);
+        var definition = GameBounds.Define(test.NewGame(), options);
+        if (SharedData.IsUsedBy(definition) || test.Journal(SharedJournal).Snapshots().Count > 0)
+        {
+            Shared = new SharedData(
+                test.NewGame(),
+                test.Journal(SharedJournal),
+                options,
+                test.Clock,
+                _journal,
+                test.Logger
+            );
+        }
         Services = new AuthorityServices(
             test.Clock,
             test.Random,
             new Tickets(options, test.Clock, test.Random),
             conduct,
             new TrustSigner(test.ServerKey, conduct),
-            new SchemaDigest(GameBounds.Define(test.NewGame(), options)),
+            new SchemaDigest(definition),
             AuthorityServices.SlotsFor(options),
             this,
             new GameServices(
@@ -53,11 +69,14 @@ internal sealed class VirtualServer : IZoneTransport
         );
         World("");
         // As on a real server, time passes in a room whether or not a player comes back.
-        foreach (var room in test.Stored.Where(name => !ZoneId.TryParse(name, out _)))
+        foreach (var room in test.Stored.Where(name => name != SharedJournal && !ZoneId.TryParse(name, out _)))
             World(room);
     }
 
     public AuthorityServices Services { get; }
+
+    /// <summary>Null if the game has no shared tables.</summary>
+    public SharedData? Shared { get; }
 
     /// <summary>Runs the loops of all its worlds.</summary>
     public VirtualScheduler Scheduler { get; }
@@ -87,6 +106,7 @@ internal sealed class VirtualServer : IZoneTransport
             _test.Logger
         )
         {
+            Shared = Shared is null ? null : (Shared, name),
             Room = isRoom ? RoomSetup.Of(name, seats => _seats[name] = seats) : null,
             ReachableSinceMs = name.Length > 0 ? _startedMs : null,
         };
@@ -124,6 +144,7 @@ internal sealed class VirtualServer : IZoneTransport
             world.BeginStop();
         foreach (var world in _worlds.Values)
             world.Dispose();
+        Shared?.Dispose();
     }
 
     /// <summary>Stops at once: transactions that are not durable are lost.</summary>

@@ -12,6 +12,7 @@ import { GameEvent, type OnEvent } from './events';
 import type { LinkMetrics, StateTrace, TabExports } from './frame';
 import * as format from './frame_generated';
 import { RecordType, TruthState } from './frame_generated';
+import { Leaderboard, type LeaderboardOptions } from './leaderboard';
 import { Module } from './module';
 import { inputWriter, Players, type Player } from './players';
 import type { Progress } from './progress';
@@ -333,6 +334,11 @@ export class World {
   nameOf(id: string): string {
     const row = this.tables['keptSpectators']?.get(id) ?? this.tables['keptNames']?.get(id);
     return (row?.['name'] as string | undefined) || id.slice(0, 6);
+  }
+
+  /** Watches a leaderboard, such as `records.wins`, until it is closed. */
+  leaderboard(name: string, options: LeaderboardOptions = {}): Leaderboard {
+    return new Leaderboard(this, name, options);
   }
 
   /** Calls back before each frame that the browser draws. */

@@ -15,7 +15,10 @@ public sealed class JournalGroup
 {
     private byte[] _bytes = new byte[4 * 1024];
     private int _length = JournalFormat.GroupHeaderBytes;
+    private int _lastRecordAt;
     private int _lastChangesAt;
+    private int _recordsEnd = JournalFormat.GroupHeaderBytes;
+    private int _sharedEnd = JournalFormat.GroupHeaderBytes;
     private ushort _version = JournalFormat.Version;
 
     internal JournalGroup() { }
@@ -58,7 +61,7 @@ public sealed class JournalGroup
 
     internal void Clear()
     {
-        _length = JournalFormat.GroupHeaderBytes;
+        _length = _recordsEnd = _sharedEnd = JournalFormat.GroupHeaderBytes;
         Transactions = 0;
         _version = JournalFormat.Version;
         HeldBytes = SmoothTimeMs = 0;
@@ -119,14 +122,48 @@ public sealed class JournalGroup
             recordHeader[4..],
             JournalFormat.Crc32C(_bytes.AsSpan(bodyStart, position - bodyStart))
         );
-        if (Transactions == 0)
-        {
-            FirstTransaction = record.Transaction;
-        }
-        Transactions++;
-        _version = Math.Max(_version, record.Version);
         _lastChangesAt = changesAt;
-        _length = position;
+        EndRecord(record.Transaction, record.Version, position);
+    }
+
+    /// <summary>Adds those of some encoded records that are later than a transaction.</summary>
+    internal void AddAfter(ulong transaction, ReadOnlySpan<byte> records)
+    {
+        while (!records.IsEmpty)
+        {
+            var record = records[..(JournalFormat.RecordHeaderBytes + BinaryPrimitives.ReadInt32LittleEndian(records))];
+            records = records[record.Length..];
+            var number = BinaryPrimitives.ReadUInt64LittleEndian(record[(JournalFormat.RecordHeaderBytes + 8)..]);
+            if (number > transaction)
+            {
+                Room(record.Length);
+                record.CopyTo(_bytes.AsSpan(_length));
+                EndRecord(number, JournalFormat.VersionWithReads, _length + record.Length);
+            }
+        }
+    }
+
+    /// <summary>Takes back the record that was just added.</summary>
+    internal void RemoveLast()
+    {
+        _length = _recordsEnd = _lastRecordAt;
+        Transactions--;
+    }
+
+    /// <summary>The records that the journal of the shared tables has no copy of.</summary>
+    internal ReadOnlySpan<byte> UnsharedRecords => _bytes.AsSpan(_sharedEnd.._recordsEnd);
+
+    internal void MarkShared() => _sharedEnd = _recordsEnd;
+
+    private void EndRecord(ulong transaction, ushort version, int end)
+    {
+        if (Transactions++ == 0)
+        {
+            FirstTransaction = transaction;
+        }
+        _version = Math.Max(_version, version);
+        _lastRecordAt = _length;
+        _length = _recordsEnd = end;
     }
 
     /// <summary>The changes of the last record added, as encoded.</summary>

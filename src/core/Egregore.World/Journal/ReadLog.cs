@@ -5,8 +5,9 @@ using Egregore.Wire;
 namespace Egregore.World.Journal;
 
 /// <summary>
-/// What one reducer call has read that a replay cannot derive from the journal: rows of non-durable tables as they were
-/// before the call, rows that lag compensation has rewound, and the answers of <see cref="Table{TRow, TKey}.IsLocal"/>.
+/// What one reducer call has read that a replay cannot derive from the journal: rows of non-durable and shared tables
+/// as they were before the call, rows that lag compensation has rewound or a ranking has returned, ranks, and the
+/// answers of <see cref="Table{TRow, TKey}.IsLocal"/>.
 /// </summary>
 /// <remarks>
 /// Format: <c>u32 bytes that follow | u32 answers | one byte each</c>, then for each table <c>u32 id | u32 rows that it
@@ -50,6 +51,14 @@ internal sealed class ReadLog
     }
 
     public void NoteIsLocal(bool answer) => _answers.Add(answer ? (byte)1 : (byte)0);
+
+    public void NoteNumber(int number)
+    {
+        for (var shift = 0; shift < 32; shift += 8)
+        {
+            _answers.Add((byte)(number >> shift));
+        }
+    }
 
     public void NoteSeen(Table table, object row) => _seen.Add((table, row));
 
@@ -96,7 +105,7 @@ internal sealed class ReadLog
         }
         var reader = new PartReader(bytes);
         reader.UInt32();
-        var answers = new Queue<byte>(reader.Raw(reader.UInt32()).ToArray());
+        var answers = db.Recorded = new Queue<byte>(reader.Raw(reader.UInt32()).ToArray());
         db.IsLocal = (_, _) => !answers.TryDequeue(out var answer) || answer != 0;
         while (!reader.IsEnd)
         {

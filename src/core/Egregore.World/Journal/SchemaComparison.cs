@@ -114,12 +114,18 @@ internal sealed class SchemaComparison(
             return;
         }
         var property = SchemaWording.Pascal(old.Name);
-        if (definition.AllTables.Any(table => table.Id == old.Id))
+        if (definition.AllTables.FirstOrDefault(table => table.Id == old.Id) is { } unstored)
         {
+            // The shared journal is the only one that has the table of pending records.
+            var isRescoped =
+                unstored.IsShared || definition.AllTables.Any(table => table.Name == WorldBuilder.PendingName);
+            var change = isRescoped
+                ? "has another Scope now. Change it back"
+                : "is not durable now. Make it durable again";
             Add(
                 SchemaStepKind.Refuse,
                 old.Name,
-                $"the table has {Count(Rows(old.Id), "stored row")}, and is not durable now. Make it durable again, or "
+                $"the table has {Count(Rows(old.Id), "stored row")}, and {change}, or "
                     + $"write [RemovedTable(\"{property}\")] on the game's class to set the rows aside"
             );
             return;

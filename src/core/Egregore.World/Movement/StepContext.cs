@@ -46,7 +46,7 @@ public readonly ref struct StepContext
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
-        var table = Read(_world)?.Table<TRow, TKey>();
+        var table = Read(_world)?.OwnTable<TRow, TKey>();
         return table is not { Definition.IsPrivate: true }
             ? new StepTable<TRow, TKey>(table, _player, _rowsAsOfMs)
             : throw new InvalidOperationException(

@@ -25,14 +25,22 @@ internal static class WorldStorage
             ?? services.GetRequiredService<IJournalStore>();
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Server");
         // Before the main world takes the new schema: after a refusal, the previous version must still start.
+        var shared = services.GetRequiredService<SharedHost>();
         if (services.GetService<INodes>() is null)
+        {
             RoomSchemas.Check(definition, store, options, log);
+            // The shared tables take it first.
+            if (shared.Data is not null && SchemaPlan.Preview(definition, store) is { IsRefused: true } plan)
+                throw plan.ToException("its world");
+        }
+
         var modules = services.GetRequiredService<ServerModules>();
         var threads = HostThreads.Dedicated();
         try
         {
             var setup = new WorldSetup(services.GetRequiredService<Game>(), definition, options, store, threads, log)
             {
+                Shared = shared.For(""),
                 HostReports = modules.Reports(services),
             };
             return new WorldAuthority(setup, services.GetRequiredService<AuthorityServices>());

@@ -26,10 +26,11 @@ public static class PageTypes
         var tables = world.Tables.Where(table => !table.IsHidden && RowOf(table).Assembly != typeof(Game).Assembly);
         var text = new StringBuilder();
         Interface("Tables", [.. tables.Select(table => DeclareTable(table, types))]);
-        Interface(
-            "Reducers",
-            [.. world.Reducers.Where(reducer => !reducer.IsInternal).Select(reducer => DeclareCall(reducer, types))]
+        var reducers = world.Reducers.Where(reducer =>
+            reducer is { IsInternal: false, Name: not LeaderboardViews.ReducerName }
         );
+        Interface("Reducers", [.. reducers.Select(reducer => DeclareCall(reducer, types))]);
+        Interface("Leaderboards", [.. LeaderboardViews.Of(world).Select(board => $"'{CamelCase(board.Name)}': true;")]);
         Interface("Queries", [.. world.Queries.Select(query => DeclareQuery(query, types))]);
         Interface("Events", [.. world.Events.Select(declared => DeclareEvent(declared, types))]);
         Interface(

@@ -16,6 +16,7 @@ internal sealed partial class RoomWaker(
     Game game,
     ServerOptions options,
     AuthorityServices services,
+    SharedHost shared,
     ILoggerFactory logs,
     INodes? nodes = null
 ) : IDisposable
@@ -73,6 +74,7 @@ internal sealed partial class RoomWaker(
             var schedulers = new Schedulers(threads.Truth, threads.Journal);
             var setup = new WorldSetup(instance, definition, own, store, schedulers, LogOf(room))
             {
+                Shared = shared.For(room),
                 ReachableSinceMs = reachableSinceMs,
                 Room = isZone ? null : RoomSetup.Of(room, seatsChanged),
             };

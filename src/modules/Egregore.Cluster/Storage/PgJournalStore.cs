@@ -46,6 +46,11 @@ internal sealed class PgJournalStore : IJournalStore
     private PgJournalStore(NpgsqlDataSource data, string world, ClusterOptions options, long epoch) =>
         (_data, _world, _options, _epoch) = (data, world, options, epoch);
 
+    public string World => _world;
+
+    /// <summary>Names this owner in the world's row, until another one takes the world over.</summary>
+    public Guid Owner => _owner;
+
     /// <summary>Reads a world that stays its owner's. All writes are refused.</summary>
     public static PgJournalStore OpenToRead(NpgsqlDataSource data, string world, ClusterOptions options) =>
         new(data, world, options, epoch: -1);
@@ -250,7 +255,8 @@ internal sealed class PgJournalStore : IJournalStore
         return (long?)taking.GetAwaiter().GetResult();
     }
 
-    private static T Translated<T>(Func<T> call)
+    /// <summary>Turns the database's exception into a journal's.</summary>
+    public static T Translated<T>(Func<T> call)
     {
         try
         {

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Net.Http.Json;
 using Egregore.Cluster.Storage;
 using Egregore.Server.Api;
+using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
 using Egregore.World.Journal;
@@ -19,6 +20,7 @@ namespace Egregore.Cluster.Worlds;
 /// </summary>
 internal sealed partial class WarmUp(
     SchemaCheck schema,
+    SharedHost shared,
     RoomWaker waker,
     NpgsqlDataSource data,
     IServer web,
@@ -34,6 +36,7 @@ internal sealed partial class WarmUp(
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         await schema.RunAsync(cancellationToken);
+        shared.Data?.Open();
         if (waker.PlayersMax == 0)
             return;
         var room = GameRooms.NewMatchName() + "-warm-up";

@@ -133,7 +133,27 @@ internal static partial class GameEmitter
             );
             code.Line($"    {table.Property}.Where({CodeWriter.Quote(index.Name)}, {index.Cast}value);");
         }
+        foreach (var ranking in table.Rankings)
+        {
+            var (parameter, group) = ranking.Per.Length == 0 ? ("", "\"\"") : ($"({ranking.PerType} per)", Text("per"));
+            code.Line();
+            code.Line($"/// <summary>Rows ranked by <c>{ranking.Member}</c>, best first.</summary>");
+            code.Line($"private {Sdk}Ranking{types} {table.Property}By{ranking.Member}{parameter} =>");
+            code.Line($"    {table.Property}.RankedBy({CodeWriter.Quote(ranking.Name)}, {group});");
+        }
     }
+
+    private static string Text(string value) => $"global::System.FormattableString.Invariant($\"{{{value}}}\")";
+
+    private static string Sharing(TableModel table) =>
+        (table.Scope.Length > 0 ? $".Scoped({Sdk}Scope.{table.Scope})" : "")
+        + string.Concat(
+            table.Rankings.Select(ranking =>
+                $".Ranked({CodeWriter.Quote(ranking.Name)}, static row => row.@{ranking.Member}, "
+                + $"{(ranking.IsAscending ? "true" : "false")}, "
+                + $"{(ranking.Per.Length > 0 ? "static row => " + Text("row.@" + ranking.Per) : "null")})"
+            )
+        );
 
     private static void EmitRegister(CodeWriter code, GameModel game, Dictionary<string, TableDeclaration> tables)
     {
@@ -158,6 +178,7 @@ internal static partial class GameEmitter
                     + $"{(table.Cell.Length > 0 ? $".Cell(static row => row.{table.Cell})" : "")}"
                     + (table.HasAutoKey ? $".AutoKey(static (row, n) => row with {{ {table.Key} = {autoKey} }})" : "")
                     + (table.IsDurable ? "" : ".NotDurable()")
+                    + Sharing(table)
                     + (table.Smoothing.Length > 0 ? $".Smooth({table.Smoothing})" : "")
                     + (table.Owner.Length > 0 ? $".OwnedBy(static row => {table.Owner})" : "")
                     + (table.Visibility.Length > 0 ? $".VisibleTo((v, r, _) => @{table.Visibility}(v, r))" : "")

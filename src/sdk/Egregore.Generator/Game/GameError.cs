@@ -67,6 +67,12 @@ internal enum GameErrorKind
 
     /// <summary>EGGAME040: a method that cannot create or describe a room.</summary>
     Room = 40,
+
+    /// <summary>EGGAME073: a table that cannot be shared.</summary>
+    Scope = 73,
+
+    /// <summary>EGGAME074: a field that cannot be ranked.</summary>
+    Ranked = 74,
 }
 
 /// <summary>An error with its place; equal by value.</summary>

@@ -90,6 +90,12 @@ internal sealed record TableModel(
     /// <summary>The name of its visibility method; empty if it has none.</summary>
     public string Visibility { get; init; } = "";
 
+    /// <summary>The member of <c>Egregore.Scope</c>; empty for a room's table.</summary>
+    public string Scope { get; init; } = "";
+
+    /// <summary>Its ranked fields.</summary>
+    public ValueList<RankingModel> Rankings { get; init; } = new([]);
+
     /// <summary>Whether its key is automatic.</summary>
     public bool HasAutoKey { get; init; }
 
@@ -114,6 +120,13 @@ internal sealed record RecordModel(string Record, string CSharp);
 /// <param name="Type">Its type.</param>
 /// <param name="Cast">As in <c>(int)</c>, where it is kept as another type; else empty.</param>
 internal sealed record IndexModel(string Name, string Member, string Type, string Cast);
+
+/// <param name="Name">In the world.</param>
+/// <param name="Member">The field, or what is calculated from fields.</param>
+/// <param name="IsAscending">Whether the lowest score is the best.</param>
+/// <param name="Per">The member whose values each have their own ranking; empty: none.</param>
+/// <param name="PerType">Its type.</param>
+internal sealed record RankingModel(string Name, string Member, bool IsAscending, string Per, string PerType);
 
 /// <param name="Method">The game's method.</param>
 /// <param name="Name">In the world.</param>

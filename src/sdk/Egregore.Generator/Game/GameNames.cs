@@ -16,6 +16,8 @@ internal static class GameNames
         "keep_place",
         "kept_names",
         "keep_name",
+        "leaderboard_views",
+        "watch_leaderboard",
         "kept_match",
         "keep_match",
         "kept_room",

@@ -44,6 +44,12 @@ internal sealed partial class GameReader
         {
             isNamed &= index is not null && TryTakeMember($"{property}By{index.Member}", record);
         }
+        var scope = ScopeOf(record, members, attribute);
+        var rankings = RankingsOf(record, members, scope);
+        foreach (var ranking in rankings)
+        {
+            isNamed &= TryTakeMember($"{property}By{ranking.Member}", record);
+        }
         if (!isNamed)
         {
             return;
@@ -71,6 +77,8 @@ internal sealed partial class GameReader
                 Owner = OwnerOf(record, fields, attribute),
                 WasPrivate = Argument(attribute, "WasPrivate") is true,
                 IsDurable = Argument(attribute, "Durable") is not false,
+                Scope = scope,
+                Rankings = new ValueList<RankingModel>([.. rankings]),
                 HasAutoKey = key is not null && IsAuto(key),
                 Smoothing = SmoothingOf(fields),
             }

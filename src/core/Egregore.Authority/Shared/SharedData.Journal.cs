@@ -1,0 +1,195 @@
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Authority.Shared;
+
+// Recovery, snapshots, and the changes of other nodes.
+internal sealed partial class SharedData
+{
+    private const int GroupBytesEstimate = 512;
+
+    // A large snapshot is worth writing only after about its own size of groups.
+    private const int RowBytesEstimate = 64;
+
+    // Leaves the lock to the worlds between two parts of a snapshot.
+    private const int SnapshotPauseMs = 5;
+
+    private KeptTables _kept = new();
+    private long _bytesSinceSnapshot;
+    private volatile SnapshotJob? _snapshot;
+
+    // Why nothing can be written now. While it is set, worlds do not wait for the database; only the poll does.
+    private volatile string? _problem;
+    private volatile bool _mustCheckSchema;
+    private volatile bool _hasEnded;
+    private bool _hasOtherSchema;
+
+    /// <summary>This node cannot follow the journal any more, and has to stop. The reason is in the log.</summary>
+    public event Action? Ended;
+
+    /// <summary>Applies what other nodes have appended. Hold <see cref="Gate"/>, outside of a transaction.</summary>
+    /// <param name="isForced">Whether to ask the database although it has just failed.</param>
+    /// <returns>False if the rows may be out of date, and cannot be written.</returns>
+    public bool TryCatchUp(bool isForced = false)
+    {
+        if (_store is IClusterJournal && (isForced || _problem is null))
+            Follow();
+        return _problem is null;
+    }
+
+    private RecoveredWorld Recover()
+    {
+        for (var pausesWriters = false; ; pausesWriters = true)
+        {
+            using var reservation = (_store as IClusterJournal)?.Reserve(pausesWriters);
+            try
+            {
+                return WorldRecovery.Open(_definition, _store, new NoOutput());
+            }
+            catch (JournalStoreException exception) when (exception.IsTaken && !pausesWriters)
+            {
+                // This version changes the schema, and a running node has appended meanwhile.
+            }
+            catch (SchemaRefusedException exception)
+            {
+                throw new SchemaRefusedException($"In the shared tables: {exception.Message}", exception);
+            }
+        }
+    }
+
+    private int WaitMs() =>
+        _snapshot is not null ? SnapshotPauseMs
+        : _store is IClusterJournal && !_hasEnded ? _options.Shared.PollMs
+        : Timeout.Infinite;
+
+    private void Turn()
+    {
+        if (_mustCheckSchema)
+            CheckSchema();
+        if (_store is IClusterJournal)
+            Follow();
+        lock (Gate)
+        {
+            try
+            {
+                if (_isDisposed || _snapshot?.WriteNext(_store) == false)
+                    _snapshot = null;
+            }
+            catch (JournalStoreException exception)
+            {
+                // The groups are still there, and the next snapshot tries again.
+                Report(exception);
+                _snapshot = null;
+            }
+        }
+    }
+
+    private void CountForSnapshot(int bytes)
+    {
+        _bytesSinceSnapshot += bytes;
+        if (_bytesSinceSnapshot < _options.SnapshotEveryBytes || _snapshot is not null || _hasOtherSchema)
+            return;
+        if (_bytesSinceSnapshot < Db.Tables.ToArray().Sum(table => (long)table.Count) * RowBytesEstimate)
+            return;
+        _bytesSinceSnapshot = 0;
+        _snapshot = new SnapshotJob(Db, _kept, _nextGroup, _transaction, _timeMs, _head, []);
+        _loop.Wake();
+    }
+
+    /// <summary>The poll calls it without the lock, so that worlds do not wait for a database that is down.</summary>
+    private void Follow()
+    {
+        if (_hasEnded || _mustCheckSchema || _isDisposed)
+            return;
+        try
+        {
+            foreach (var stored in _store.ReadGroups(Volatile.Read(ref _nextGroup)))
+            {
+                lock (Gate)
+                {
+                    if (stored.Group >= _nextGroup && !_mustCheckSchema && !_hasEnded)
+                        Apply(stored);
+                }
+            }
+
+            lock (Gate)
+                _problem = _mustCheckSchema || _hasEnded || _isDisposed ? _problem : null;
+        }
+        catch (JournalStoreException exception)
+        {
+            lock (Gate)
+            {
+                Report(exception);
+                _problem ??= exception.Message;
+            }
+        }
+    }
+
+    private void Apply(in StoredGroup stored)
+    {
+        var reader = new GroupReader(stored.Bytes.Span, _nextGroup, NextTransaction, _head);
+        var (transaction, timeMs, fits, isNewSchema) = (_transaction, _timeMs, true, false);
+        Db.Begin(Limits);
+        while (reader.MoveNext())
+        {
+            var record = reader.Current;
+            (transaction, timeMs) = (record.Transaction, record.WorldTimeMs);
+            // Recovery appends a record without a reducer before it stores another schema.
+            isNewSchema |= record.Reducer.IsEmpty;
+            for (var changes = record.ReadChanges(); changes.MoveNext(); )
+            {
+                if (Db.FindDurable(changes.Table) is not { } table)
+                    _hasOtherSchema = true;
+                else if (changes.IsDelete)
+                    fits &= table.TryDeleteBytes(changes.Key);
+                else
+                    fits &= table.TryRestore(changes.Key, changes.Row);
+            }
+        }
+
+        if (reader.Damage is not null || !fits)
+        {
+            Db.Rollback();
+            End($"this node cannot apply group {stored.Group}: {reader.Damage?.Reason ?? "a row does not fit"}");
+            return;
+        }
+
+        Advance(reader.Head, transaction, timeMs);
+        if (isNewSchema)
+            (_problem, _mustCheckSchema, _hasOtherSchema) = ("another node is changing their schema", true, true);
+    }
+
+    /// <summary>Waits for the node that changes the schema, and goes on only if this version could start now.</summary>
+    private void CheckSchema()
+    {
+        try
+        {
+            using var reservation = ((IClusterJournal)_store).Reserve(pausesWriters: false);
+            if (SchemaPlan.Preview(_definition, _store).IsRefused)
+                End("a newer version of the game has taken them over");
+            _mustCheckSchema = false;
+        }
+        catch (JournalStoreException exception)
+        {
+            lock (Gate)
+                Report(exception);
+        }
+    }
+
+    private void End(string reason)
+    {
+        lock (Gate)
+            (_problem, _hasEnded) = (reason, true);
+        LogFailure(_log, reason + "; this node stops");
+        Ended?.Invoke();
+    }
+
+    /// <summary>The shared journal has no sessions and no reducers.</summary>
+    public sealed class NoOutput : ITruthOutput
+    {
+        public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
+
+        public void ReducerFailed(string reducer, Exception exception) { }
+    }
+}

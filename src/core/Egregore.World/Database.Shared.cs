@@ -1,0 +1,87 @@
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+using Egregore.World.Shared;
+
+namespace Egregore;
+
+/// <content>Tables that all worlds of a game share.</content>
+public sealed partial class Database
+{
+    /// <summary>Null except in a world on the server whose game has shared tables.</summary>
+    internal ISharedTables? Shared { get; set; }
+
+    /// <summary>The most rows of a shared table that a reducer may iterate over; the journal stores them.</summary>
+    internal int SharedRowsMax { get; set; } = int.MaxValue;
+
+    /// <summary>In a replay: the answers that the reducer got on the server, in order. Otherwise null.</summary>
+    internal Queue<byte>? Recorded { get; set; }
+
+    /// <summary>A table of this database, which for a shared table is the world's mirror.</summary>
+    internal Table<TRow, TKey> OwnTable<TRow, TKey>()
+        where TRow : class, IFlatTable<TRow>
+        where TKey : notnull, IComparable<TKey> =>
+        _byRow.TryGetValue(typeof(Table<TRow, TKey>), out var table)
+            ? (Table<TRow, TKey>)table
+            : throw new KeyNotFoundException($"No table of {typeof(TRow)} by {typeof(TKey)}.");
+
+    /// <summary>Records a number for the journal and returns it. A replay gets the recorded number instead.</summary>
+    internal int Recall(int number)
+    {
+        if (Recorded is null)
+        {
+            Reads?.NoteNumber(number);
+            return number;
+        }
+
+        number = 0;
+        for (var shift = 0; shift < 32 && Recorded.TryDequeue(out var part); shift += 8)
+            number |= part << shift;
+        return number;
+    }
+
+    /// <summary>
+    /// Records a checksum of the open transaction's changes of shared tables, which the world's journal does not have.
+    /// In a replay, returns whether they are the recorded ones.
+    /// </summary>
+    internal bool RecallSharedChanges(PartWriter scratch)
+    {
+        scratch.Clear();
+        foreach (var change in _log)
+        {
+            if (change.Table.Definition.IsShared)
+                scratch.Advance(ChangeWriter.Write(change, scratch.Room(ChangeWriter.SizeMax(change))));
+        }
+
+        var checksum = (int)JournalFormat.Crc32C(scratch.Written.Span);
+        return scratch.Length == 0 ? Recorded is not { Count: > 0 } : Recall(checksum) == checksum;
+    }
+
+    /// <summary>A reducer on the server gets the shared rows themselves; all other code gets the mirror.</summary>
+    private Table Resolve(Table table)
+    {
+        if (!table.Definition.IsShared || Shared is null)
+            return table;
+        if (Reads is not null)
+            return Shared.Open()._tables[table.Definition.Ordinal];
+        if (RuleReads is not null && table.Definition.Mirroring == Mirroring.None)
+        {
+            throw new InvalidOperationException(
+                $"A visibility method reads the table {table.Definition.Name}, whose rows no room has. Let a reducer "
+                    + "copy what the method needs into a table of the room."
+            );
+        }
+
+        return table;
+    }
+}
+
+/// <summary>Which rows of a shared table a world mirrors for its players.</summary>
+internal enum Mirroring
+{
+    None,
+
+    /// <summary>The rows of the players who have a session in it.</summary>
+    Players,
+    All,
+}

@@ -1,0 +1,71 @@
+using Egregore.Wire;
+using Egregore.World.Shared;
+
+namespace Egregore;
+
+/// <summary>A row of a <see cref="Ranking{TRow, TKey}"/>.</summary>
+/// <param name="Rank">From 1. Equal scores share a rank, as in 1, 2, 2, 4.</param>
+/// <param name="Row">The row.</param>
+public readonly record struct RankedRow<TRow>(int Rank, TRow Row);
+
+/// <summary>
+/// The rows of a table in the order of a <c>[Ranked]</c> field, best first; equal scores are in key order. It includes
+/// what the running reducer has written, and is valid only during that call.
+/// </summary>
+/// <remarks>In a prediction, a query or a visibility method, it has only the rows that the room has.</remarks>
+public readonly struct Ranking<TRow, TKey>
+    where TRow : class, IFlatTable<TRow>
+    where TKey : notnull, IComparable<TKey>
+{
+    private const int RowsMax = 1_000;
+
+    private readonly Table<TRow, TKey> _table;
+    private readonly RankIndex<TRow, TKey> _index;
+    private readonly string _group;
+
+    internal Ranking(Table<TRow, TKey> table, RankIndex<TRow, TKey> index, string group) =>
+        (_table, _index, _group) = (table, index, group);
+
+    /// <summary>The number of rows.</summary>
+    public int Count => _table.Database.Recall(_index.CountOf(_group));
+
+    /// <summary>The rank of a key's row, from 1; null if the ranking has no such row.</summary>
+    public int? RankOf(TKey key) => Around(key, 0) is [var own] ? own.Rank : null;
+
+    /// <summary>The best rows.</summary>
+    /// <param name="count">How many at most, 0 to 1,000.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The count is out of range.</exception>
+    public IReadOnlyList<RankedRow<TRow>> Top(int count) => Read(0, Checked(count));
+
+    /// <summary>A key's row with its neighbours; empty if the ranking has no such row.</summary>
+    /// <param name="key">The key of the row in the middle.</param>
+    /// <param name="count">How many neighbours on each side at most, 0 to 1,000.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The count is out of range.</exception>
+    public IReadOnlyList<RankedRow<TRow>> Around(TKey key, int count)
+    {
+        var position = _table.Find(key) is { } row ? _index.PositionOf(_group, row) : -1;
+        var from = Math.Max(0, position - Checked(count));
+        return Read(from, position < 0 ? 0 : position + count + 1 - from);
+    }
+
+    private static int Checked(int count) =>
+        count is >= 0 and <= RowsMax
+            ? count
+            : throw new ArgumentOutOfRangeException(nameof(count), count, $"It must be 0 to {RowsMax}.");
+
+    /// <summary>The journal stores the answer, because a replay does not have the other rows.</summary>
+    private RankedRow<TRow>[] Read(int from, int count)
+    {
+        var db = _table.Database;
+        RankedObject[] found = db.Recorded is null ? [.. _index.Range(_group, from, count)] : [];
+        var rows = new RankedRow<TRow>[Math.Clamp(db.Recall(found.Length), 0, (2 * RowsMax) + 1)];
+        for (var i = 0; i < rows.Length; i++)
+        {
+            var (rank, row) = db.Recorded is null ? (found[i].Rank, found[i].Row) : (0, _table.SeenRows!.Dequeue());
+            db.Reads?.NoteSeen(_table, row);
+            rows[i] = new RankedRow<TRow>(db.Recall(rank), (TRow)row);
+        }
+
+        return rows;
+    }
+}

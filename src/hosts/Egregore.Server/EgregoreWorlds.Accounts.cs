@@ -1,0 +1,43 @@
+using Egregore.World.Journal;
+
+namespace Egregore.Server;
+
+/// <content>A player's account-scoped rows. These methods work on any node of a cluster.</content>
+public sealed partial class EgregoreWorlds
+{
+    /// <summary>Returns a player's rows of all account-scoped tables, by the tables' names.</summary>
+    /// <param name="player">The player, who need not be online.</param>
+    /// <param name="includePrivate">Whether to include private tables, which the game hides from the player.</param>
+    /// <exception cref="InvalidOperationException">The shared tables cannot be read at the moment.</exception>
+    public Task<IReadOnlyDictionary<string, IReadOnlyList<object>>> ExportAccountAsync(
+        PeerId player,
+        bool includePrivate = false
+    ) =>
+        OffThreadAsync(() =>
+            _shared.Data?.Export(player, includePrivate) ?? new Dictionary<string, IReadOnlyList<object>>()
+        );
+
+    /// <summary>
+    /// Deletes a player's rows of all account-scoped tables, and its name on leaderboards. It completes when that is
+    /// durable, and may be repeated. Rooms keep their own rows.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The shared tables cannot be written at the moment.</exception>
+    public Task DeleteAccountRowsAsync(PeerId player) =>
+        OffThreadAsync(() =>
+        {
+            _shared.Data?.Delete(player);
+            return true;
+        });
+
+    private static async Task<T> OffThreadAsync<T>(Func<T> run)
+    {
+        try
+        {
+            return await Task.Run(run);
+        }
+        catch (JournalStoreException exception)
+        {
+            throw new InvalidOperationException($"The shared tables are unavailable: {exception.Message}", exception);
+        }
+    }
+}

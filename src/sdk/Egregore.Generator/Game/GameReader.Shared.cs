@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+using Microsoft.CodeAnalysis;
+
+namespace Egregore.Generator.Game;
+
+internal sealed partial class GameReader
+{
+    /// <summary>The member of <c>Egregore.Scope</c> that a table has; empty for a room's table.</summary>
+    private string ScopeOf(INamedTypeSymbol record, ISymbol[] members, AttributeData table)
+    {
+        if (Argument(table, "Scope") is not int scope || scope is not (1 or 2))
+        {
+            return "";
+        }
+        if (Argument(table, "Durable") is false)
+        {
+            Fail(GameErrorKind.Scope, record, $"{record.Name} is shared, so it is stored: remove Durable = false");
+        }
+        foreach (var attribute in new[] { "Cell", "Smooth" })
+        {
+            if (members.FirstOrDefault(member => Find(member, attribute) is not null) is { } member)
+            {
+                Fail(
+                    GameErrorKind.Scope,
+                    member,
+                    $"{record.Name} is shared by all rooms, so it cannot have [{attribute}]: keep {member.Name} in a "
+                        + "table of the room"
+                );
+            }
+        }
+        var hasPlayer = members.Any(member =>
+            Find(member, "Owner") is not null
+            || (Find(member, "Key") is not null && KeptAs(TypeOf(member))?.ToDisplayString() == PlayerType)
+            || (Find(member, "Index") is not null && TypeOf(member).ToDisplayString() == PlayerType)
+        );
+        if (scope == 1 && !hasPlayer)
+        {
+            Fail(
+                GameErrorKind.Scope,
+                record,
+                $"no field says whose account a row of {record.Name} belongs to: write [Key], [Owner] or [Index] "
+                    + "before a PeerId, or use Scope.Game"
+            );
+        }
+        return scope == 1 ? "Account" : "Game";
+    }
+
+    private ImmutableArray<RankingModel> RankingsOf(INamedTypeSymbol record, ISymbol[] members, string scope)
+    {
+        var rankings = ImmutableArray.CreateBuilder<RankingModel>();
+        foreach (var member in members)
+        {
+            if (Find(member, "Ranked") is not { } ranked)
+            {
+                continue;
+            }
+            var per = Argument(ranked, "Per") as string;
+            var group = members.FirstOrDefault(other => other.Name == per) is { } found ? TypeOf(found) : null;
+            var problem =
+                scope.Length == 0
+                    ? $"only shared tables are ranked: write [Table(Scope = Scope.Account)] on {record.Name}"
+                : !IsWhole(TypeOf(member))
+                && TypeOf(member).SpecialType is not (SpecialType.System_Single or SpecialType.System_Double)
+                    ? $"{member.Name} cannot be ranked: use a whole number, float or double"
+                : Find(member, "Index") is not null ? $"{member.Name} has [Index] and [Ranked]: remove one"
+                : per is not null && group is null ? $"{record.Name} has no field {per}: name one in Per"
+                : group is { TypeKind: not TypeKind.Enum, SpecialType: not SpecialType.System_String }
+                && !IsWhole(group)
+                    ? $"{per} cannot group a ranking: use a whole number, an enum or a string"
+                : null;
+            if (problem is not null)
+            {
+                Fail(GameErrorKind.Ranked, member, problem);
+                continue;
+            }
+            rankings.Add(
+                new RankingModel(
+                    GameNames.Snake(member.Name),
+                    member.Name,
+                    Argument(ranked, "Ascending") is true,
+                    per ?? "",
+                    group is null ? "" : GameTypes.CSharp(group)
+                )
+            );
+        }
+        return rankings.ToImmutable();
+
+        static bool IsWhole(ITypeSymbol type) =>
+            type.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_UInt64;
+    }
+}

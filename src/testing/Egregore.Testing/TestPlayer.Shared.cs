@@ -1,0 +1,24 @@
+using Egregore.Peer;
+
+namespace Egregore.Testing;
+
+/// <content>What reaches beyond one room.</content>
+public sealed partial class TestPlayer
+{
+    /// <summary>Joins another room as the same player, as in a second tab, and stays in this one.</summary>
+    /// <param name="room">A room, which is created if necessary; null for the main world.</param>
+    /// <returns>The player's client in that room.</returns>
+    /// <inheritdoc cref="TestWorld.Join" path="/exception"/>
+    public TestPlayer JoinAlso(string? room) => _world.Add(Name, room ?? "", Network, Client.Key).WaitUntilJoined();
+
+    /// <summary>
+    /// Watches a leaderboard, and advances time until its entries have arrived. They stay up to date as time passes.
+    /// </summary>
+    /// <inheritdoc cref="Leaderboards.Open" path="/*[not(self::summary)]"/>
+    public Leaderboard Leaderboard(string name, int top = 10, int around = 2, object? per = null)
+    {
+        var board = _leaderboards.Open(name, top, around, per);
+        _world.AdvanceUntil(() => board.IsLoaded);
+        return board;
+    }
+}

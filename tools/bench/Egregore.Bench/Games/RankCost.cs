@@ -1,0 +1,144 @@
+using System.Diagnostics;
+using Egregore.Authority;
+using Egregore.Authority.Shared;
+using Egregore.Server.Hosting;
+using Egregore.Storage.Sqlite;
+using Egregore.Wire;
+using Egregore.World;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Egregore.Bench.Games;
+
+/// <summary>
+/// A leaderboard of a million players on SQLite, after a restart. Each sample changes a random player's score in a
+/// reducer, and then asks for that player's rank twice: as a reducer does, and as a page does.
+/// </summary>
+internal static partial class RankCost
+{
+    private const int Entries = 1_000_000;
+    private const int RowsPerCommit = 4_000;
+    private const int SamplesPerRun = 1_000;
+
+    // Many players have the same score, as in a real game.
+    private const int ScoreMax = 10_000;
+
+    public static Task<Measure[]> RunAsync(BenchContext context)
+    {
+        var folder = Directory.CreateTempSubdirectory("egregore-ranks-").FullName;
+        try
+        {
+            return Task.FromResult(Run(context, folder));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static Measure[] Run(BenchContext context, string folder)
+    {
+        var random = new Random(1);
+        var players = new PeerId[Entries];
+        Fill(folder, players, random);
+        var (bytes, started) = (GC.GetTotalMemory(forceFullCollection: true), Stopwatch.GetTimestamp());
+        using var thread = new LoopThread("shared tables");
+        using var shared = Create(folder, thread);
+        shared.Open();
+        var loadSeconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
+        context.Log($"loaded in {loadSeconds:0.0} s, {(GC.GetTotalMemory(true) - bytes) / Entries} bytes an entry");
+
+        using var store = new SqliteJournalStore(Path.Combine(folder, "room.db"));
+        var truth = WorldRecovery.Open(WorldDefinition.Of(new Ladder()), store, new SharedData.NoOutput()).Truth;
+        _ = new SharedLink(shared, truth, "room", store, new SharedOptions());
+        List<double> ranks = [],
+            commits = [];
+        for (var run = -1; run < context.Repeats; run++)
+        {
+            var samples = Enumerable.Range(0, SamplesPerRun).Select(_ => Sample()).ToArray();
+            if (run < 0)
+                continue;
+            ranks.Add(samples.Select(sample => sample.RankMs).Order().ElementAt(SamplesPerRun * 99 / 100));
+            commits.Add(Sampling.Middle(samples.Select(sample => sample.CommitMs)));
+        }
+
+        return
+        [
+            Measure.Alone(
+                "games.rank_ms",
+                "ms",
+                Figure.Of(ranks),
+                $"99th percentile among {Entries:N0} entries: a reducer's rank, and a page's top ten and neighbours"
+            ),
+            Measure.Alone(
+                "games.shared_commit_ms",
+                "ms",
+                Figure.Of(commits),
+                "median time of a reducer that changes one of those rows, with its commit on SQLite"
+            ),
+        ];
+
+        (double CommitMs, double RankMs) Sample()
+        {
+            var player = players[random.Next(Entries)];
+            var (began, ask) = (Stopwatch.GetTimestamp(), Ladder.Calls.Rank());
+            var write = truth.Run(Ladder.Calls.Set(random.Next(ScoreMax)), player, 0);
+            var committed = Stopwatch.GetTimestamp();
+            var rank = ask.Read(truth.Run(ask, player, 0).Value);
+            var view = new LeaderboardView
+            {
+                Id = $"{player}:0",
+                Board = "standings.points",
+                Top = 10,
+                Around = 2,
+            };
+            lock (shared.Gate)
+                view = LeaderboardHost.Read(shared, view);
+            var rankMs = Stopwatch.GetElapsedTime(committed).TotalMilliseconds;
+            var group = truth.TakeGroup()!;
+            store.Append(group.Number, group.Bytes.Span);
+            truth.Persisted(group);
+            return write.Code == RefusalCode.None && view.Count == Entries && view.Ranks[view.Own] == rank
+                ? (Stopwatch.GetElapsedTime(began, committed).TotalMilliseconds, rankMs)
+                : throw new InvalidOperationException($"The write ended with {write.Code}, or the ranks differ.");
+        }
+    }
+
+    private static void Fill(string folder, PeerId[] players, Random random)
+    {
+        using var thread = new LoopThread("shared tables");
+        using var shared = Create(folder, thread);
+        foreach (var some in Enumerable.Range(0, Entries).Chunk(RowsPerCommit))
+        {
+            shared.Change(db =>
+            {
+                foreach (var i in some)
+                {
+                    players[i] = new PeerId((ulong)random.NextInt64(), (ulong)random.NextInt64());
+                    db.Table<Ladder.Standing, PeerId>().Insert(new(players[i], random.Next(ScoreMax)));
+                }
+            });
+        }
+    }
+
+    private static SharedData Create(string folder, LoopThread thread) =>
+        new(
+            new Ladder(),
+            new SqliteJournalStore(Path.Combine(folder, "shared.db")),
+            new AuthorityOptions(),
+            TimeProvider.System,
+            thread,
+            NullLogger.Instance
+        );
+
+    internal sealed partial class Ladder : Game
+    {
+        [Table(Scope = Scope.Account)]
+        public partial record Standing([Key] PeerId Player, [Ranked] int Points);
+
+        [Reducer]
+        private void Set(ReducerContext ctx, int points) => Standings.Put(new Standing(ctx.Sender, points));
+
+        [Reducer]
+        private int Rank(ReducerContext ctx) => StandingsByPoints.RankOf(ctx.Sender) ?? 0;
+    }
+}
