@@ -33,7 +33,9 @@ internal sealed partial class WorldAuthority
     /// <summary>When the next scheduled call of a room or zone is due, or null. Any thread.</summary>
     public long? WakeAtMs => Volatile.Read(ref _wakeAtMs) is not long.MaxValue and var atMs ? atMs : null;
 
-    /// <summary>When a player was here last, or has last joined before this world opened; 0: never. Any thread.</summary>
+    /// <summary>
+    /// When a player was here last, or has last joined before this world opened; 0: never. Any thread.
+    /// </summary>
     public long VisitedMs => Volatile.Read(ref _visitedMs);
 
     /// <summary>Runs the game's <c>OnCreate</c> as the server, unless it has run. Any thread.</summary>

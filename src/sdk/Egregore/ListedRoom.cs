@@ -18,12 +18,14 @@ public record ListedRoom(string Room, int Players, int PlayersMax, int Spectator
         TListing.TryRead(listing, out var value) == VerifyError.None
             ? new ListedRoom<TListing>(this, value!)
             : throw new InvalidOperationException(
-                $"The room {Room} has no {typeof(TListing).Name}: the game needs a [RoomListing] method that returns it."
+                $"The room {Room} has no {typeof(TListing).Name}: return it from a [RoomListing] method."
             );
 }
 
 /// <summary>A public room with the game's own fields.</summary>
-/// <typeparam name="TListing">What the game's <see cref="RoomListingAttribute">listing method</see> returns.</typeparam>
+/// <typeparam name="TListing">
+/// What the game's <see cref="RoomListingAttribute">listing method</see> returns.
+/// </typeparam>
 public sealed record ListedRoom<TListing> : ListedRoom
 {
     internal ListedRoom(ListedRoom room, TListing listing)

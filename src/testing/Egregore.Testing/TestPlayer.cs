@@ -207,7 +207,9 @@ public sealed partial class TestPlayer
     /// <summary>Leaves for good. The game's <c>OnLeave</c> runs when the goodbye has reached the server.</summary>
     public void Leave() => End(mayReturn: false);
 
-    /// <summary>Closes the page. The game's <c>OnDrop</c> runs, and its <c>OnLeave</c> after the grace period.</summary>
+    /// <summary>
+    /// Closes the page. The game's <c>OnDrop</c> runs, and its <c>OnLeave</c> after the grace period.
+    /// </summary>
     public void Drop() => End(mayReturn: true);
 
     /// <summary>

@@ -104,7 +104,7 @@ internal sealed class Periodic(Contestant player, int intervalMs, Action action)
 }
 
 /// <summary>Starts a new session as soon as it is stunned.</summary>
-internal sealed class ReloadWhenStunned(Contestant player) : Modification
+internal sealed class ReloadWhenStunned(Contestant player, bool keepsSeat) : Modification
 {
     private bool _hasReloaded;
 
@@ -113,7 +113,7 @@ internal sealed class ReloadWhenStunned(Contestant player) : Modification
         if (_hasReloaded || player.Test.Corrections == 0)
             return;
         _hasReloaded = true;
-        player.Rejoin(player.Test.Client.Key);
+        player.Rejoin(player.Test.Client.Key, keepsSeat);
     }
 }
 

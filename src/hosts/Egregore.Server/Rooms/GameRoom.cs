@@ -57,7 +57,9 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// <summary>Whether the game has closed it.</summary>
     public bool IsClosed { get; private set; }
 
-    /// <summary>While it sleeps: when its next scheduled call is due, or null. Set it before others see the room.</summary>
+    /// <summary>
+    /// While it sleeps: when its next scheduled call is due, or null. Set it before others see the room.
+    /// </summary>
     public long? AlarmMs { get; set; }
 
     /// <summary>Its seats, as matchmaking sees them.</summary>

@@ -98,7 +98,9 @@ internal sealed partial class GameRooms(
         }
     }
 
-    /// <summary>At most <see cref="ServerOptions.RoomsListedMax"/> rooms by name, those with a free seat first.</summary>
+    /// <summary>
+    /// At most <see cref="ServerOptions.RoomsListedMax"/> rooms by name, those with a free seat first.
+    /// </summary>
     public IReadOnlyList<RoomInfo> Shortlist(IEnumerable<RoomInfo> rooms) =>
         [
             .. rooms

@@ -89,13 +89,15 @@ internal sealed partial class RoomWaker(
         }
     }
 
-    /// <summary>When a room has to run again for its scheduled calls or effects; null: only a player wakes it.</summary>
+    /// <summary>
+    /// When a room has to run again for its scheduled calls or effects; null: only a player wakes it.
+    /// </summary>
     public long? WakeTimeOf(WorldAuthority room, long nowMs)
     {
         if (room.HasPendingEffects)
             return nowMs;
         var hours = GameRooms.IsForMatch(room.Name) ? Math.Min(1, options.RoomWakeHours) : options.RoomWakeHours;
-        // Zones and the rooms of the application have no creator who could abandon them.
+        // Nobody can abandon a zone, or a room that no player has entered.
         var isAbandoned = room.VisitedMs != 0 && room.Zone is null && nowMs - room.VisitedMs >= hours * HourMs;
         return hours == 0 || isAbandoned || room.IsClosed ? room.FailedEffectEndsMs : room.WakeAtMs;
     }
