@@ -27,6 +27,8 @@
       href: troubleshooting.md
 - name: Add features
   items:
+    - name: Accounts
+      href: guides/accounts.md
     - name: Physics
       href: guides/physics.md
     - name: Photos

@@ -35,6 +35,7 @@ const ENGINE: Entries = {
  * module's server assembly embeds the result (src/modules/ServerModule.props).
  */
 const MODULES: Record<string, Entries> = {
+  accounts: { account: 'account.html', 'modules/accounts': 'session.ts' },
   content: { studio: 'studio.html', content: 'content.ts', 'studio-worker': 'worker.ts' },
   helpers: { lend: 'lend.html', 'modules/helpers/panel': 'panel.ts' },
   photos: { 'modules/photos': 'main.ts' },

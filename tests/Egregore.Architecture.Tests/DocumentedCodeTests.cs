@@ -68,6 +68,7 @@ public sealed partial class DocumentedCodeTests
     }
 
     [Theory]
+    [InlineData("docs/guides/accounts.md")]
     [InlineData("docs/guides/action-games.md")]
     [InlineData("docs/guides/hidden-information.md")]
     [InlineData("docs/guides/rooms.md")]

@@ -76,6 +76,11 @@ internal sealed class OptionsReference(IEnumerable<ServerModule> modules)
             Row(property, property.GetValue(defaults), prefix + property.Name);
         foreach (var property in properties[true])
             Section(property.GetValue(defaults)!, $"{prefix}{property.Name}:");
+        foreach (var property in properties[false])
+        {
+            if (OptionsReader.NamedSectionOf(property.PropertyType) is { } each)
+                Section(Activator.CreateInstance(each)!, $"{prefix}{property.Name}:NAME:");
+        }
     }
 
     private void Row(PropertyInfo property, object? value, string key)

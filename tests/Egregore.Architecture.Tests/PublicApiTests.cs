@@ -29,6 +29,8 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Server")]
     [InlineData("Egregore.Testing")]
     [InlineData("Egregore.Helpers")]
+    [InlineData("Egregore.Accounts")]
+    [InlineData("Egregore.Accounts.Server")]
     [InlineData("Egregore.Photos")]
     [InlineData("Egregore.Cluster")]
     [InlineData("Egregore.Client")]

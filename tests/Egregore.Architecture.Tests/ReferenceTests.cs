@@ -103,6 +103,16 @@ public sealed class ReferenceTests
             "Egregore.Sandbox",
             "Egregore.Kernels",
         ],
+        ["Egregore.Accounts"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
+        ["Egregore.Accounts.Server"] =
+        [
+            "Egregore",
+            "Egregore.Wire",
+            "Egregore.World",
+            "Egregore.Authority",
+            "Egregore.Server",
+            "Egregore.Storage.Sqlite",
+        ],
         ["Egregore.Photos"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
         ["Egregore.Photos.Server"] =
         [
@@ -267,6 +277,7 @@ public sealed class ReferenceTests
         "Egregore.Kernels",
         "Egregore.Physics",
         "Egregore.Photos",
+        "Egregore.Accounts",
         "Egregore.Authority",
         "Egregore.Testing",
         "Egregore",

@@ -21,7 +21,7 @@ internal sealed class ServerProcess : IDisposable
         DataPath = dataPath;
     }
 
-    /// <summary>The printed address, as <c>http://127.0.0.1:PORT</c>.</summary>
+    /// <summary>The printed address, as <c>http://127.0.0.1:PORT</c>; with accounts, of <c>localhost</c>.</summary>
     public string Address { get; private set; } = "";
 
     public string DataPath { get; }
@@ -149,7 +149,10 @@ internal sealed class ServerProcess : IDisposable
                 awaited.Said.TrySetResult();
         }
 
-        var at = line.IndexOf("http://127.0.0.1:", StringComparison.Ordinal);
+        var at = Math.Max(
+            line.IndexOf("http://127.0.0.1:", StringComparison.Ordinal),
+            line.IndexOf("http://localhost:", StringComparison.Ordinal)
+        );
         if (at >= 0)
         {
             address.TrySetResult(
@@ -171,8 +174,8 @@ internal sealed class ServerProcess : IDisposable
         Path.Combine(Root(), "tools/Egregore.Tools/bin", Configuration, "net10.0/Egregore.Tools.dll");
 
     /// <summary>A game of <c>games/</c>, built.</summary>
-    public static string Game(string name) =>
-        Path.Combine(Root(), "games", name, "bin", Configuration, "net10.0", name + ".dll");
+    public static string Game(string name, string folder = "games") =>
+        Path.Combine(Root(), folder, name, "bin", Configuration, "net10.0", name + ".dll");
 
     /// <summary>The checkout.</summary>
     public static string Root([CallerFilePath] string here = "") =>

@@ -23,6 +23,11 @@ export type ErrorCode =
   | 'version-mismatch'
   | 'replaced'
   | 'removed'
+  | 'signed-out'
+  | 'sign-in-required'
+  | 'sign-in-failed'
+  | 'bad-token'
+  | 'provider-unavailable'
   | 'left'
   | 'bad-arguments'
   | 'too-large'
@@ -50,6 +55,8 @@ export interface JoinOptions extends LoadOptions {
   timeoutMs?: number;
   /** The display name, at most 32 characters; `Guest` by default. */
   name?: string;
+  /** A JSON Web Token from your own server, which signs this device in to an account. It needs `AccountsModule`. */
+  token?: string;
   /** A room's name, or a private room's code. A named room is created if it is missing. */
   room?: string;
   /** Creates a private room; `world.room` is the code to give to friends. */
@@ -113,6 +120,53 @@ export interface ListedRoom {
 
 /** The fields of the record that the game's `OnCreate` takes. */
 export interface RoomOptions {}
+
+/** The player's account, in a game that lists `AccountsModule`. Each call gives the same, live object. */
+export function account(options?: LoadOptions): Promise<Account>;
+
+/**
+ * An account, or a guest. Its methods reject with an {@link EgregoreError}, and then nothing has changed. If one of
+ * them makes this device another player while the page is in a world, the page reloads. Times are in milliseconds since
+ * the Unix epoch.
+ */
+export interface Account {
+  /** The player's id, as in `world.self`. */
+  readonly id: string;
+  readonly isGuest: boolean;
+  /** The time of the first sign-in; 0 for a guest. */
+  readonly createdMs: number;
+  readonly roles: readonly string[];
+  /** The ways to sign in. `provider` is `passkey`, `token` or a provider's name. */
+  readonly logins: readonly { id: string; provider: string; label: string; addedMs: number }[];
+  /** The devices that are signed in. */
+  readonly devices: readonly { id: string; label: string; addedMs: number; seenMs: number; isThis: boolean }[];
+  /** The operator's ban, if there is one. */
+  readonly ban: { endsMs: number; reason: string } | null;
+  /** The OpenID Connect providers that the server offers. */
+  readonly providers: readonly { name: string; title: string }[];
+  /** The address of the server's own page for all of this. Open it in the same tab. */
+  readonly pageUrl: string;
+  /** What went wrong outside of a method call, for the player: a provider has refused, or the device was revoked. */
+  readonly problem: string | null;
+  /** Creates a passkey. A guest gets an account by it, and keeps its id. Call it from a click. */
+  addPasskey(): Promise<void>;
+  /** Makes this device play as the owner of a passkey. The guest's data is not merged. Call it from a click. */
+  signInWithPasskey(): Promise<void>;
+  /** Leaves the page for a provider, which returns to the same address. The next `account` or `join` finishes it. */
+  signIn(provider: string): Promise<void>;
+  /** Makes this device a guest. */
+  signOut(): Promise<void>;
+  /** Signs another device out, and ends its sessions. */
+  revoke(device: string): Promise<void>;
+  /** Removes one of {@link logins}, but not the last one. */
+  removeLogin(login: string): Promise<void>;
+  /** Resolves to what the server stores of the player: the account, its account-scoped rows, and any sanction. */
+  export(): Promise<unknown>;
+  /** Deletes the account and its account-scoped rows for good, and makes this device a guest. Bans stay. */
+  delete(): Promise<void>;
+  /** Calls back after each change that this page has made or learned of. Returns a function that unsubscribes. */
+  onChange(listener: () => void): () => void;
+}
 
 /** The world as a page sees it. The game's tables, reducers, queries and events are members, too. */
 export interface World

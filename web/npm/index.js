@@ -9,6 +9,10 @@ export async function load(options) {
   return (await clientOf(options?.server)).load(options);
 }
 
+export async function account(options) {
+  return (await clientOf(options?.server)).account(options);
+}
+
 export async function find(player) {
   return (await clientOf()).find(player);
 }

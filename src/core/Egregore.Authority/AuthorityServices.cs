@@ -36,6 +36,10 @@ internal sealed record AuthorityServices(
 {
     public RelayMonitor Relays { get; } = new();
 
+    /// <summary>Null in a game without accounts, where each device is a player.</summary>
+    public AccountDirectory? Accounts { get; init; } =
+        (AccountDirectory?)ForModules.GetService(typeof(AccountDirectory));
+
     /// <summary>More slots than sessions: some connections are being replaced, or have not sent a hello yet.</summary>
     public static AddressSlots SlotsFor(AuthorityOptions options) =>
         new(options.SessionsMax + (options.SessionsMax / 4) + 16, options.ConnectionsPerAddressMax);

@@ -16,6 +16,12 @@ internal sealed partial class WorldAuthority
             return;
         var now = NowMs;
         var hello = greeting.Hello;
+        if (RefusalOf(greeting.Login, hello.Player ?? greeting.Login.Device, now) is { } refusal)
+        {
+            Refuse(connection, refusal.Code, refusal.Text, CloseStatus.Policy);
+            return;
+        }
+
         if (Zone is not null && !IsHere(connection, greeting))
             return;
         // What is overdue happens before a player joins: sessions that were not resumed end, scheduled reducers run.
@@ -39,14 +45,17 @@ internal sealed partial class WorldAuthority
             || (
                 _seats is null ? old is not null || HasPlace(connection, now) : HasSeat(connection, greeting.Peer, now)
             );
-        if (!hasRoom || !TryCreate(connection, greeting, now))
+        if (!hasRoom)
+            return;
+        StoreAccount(greeting.Login, now);
+        if (!TryCreate(connection, greeting, now))
             return;
 
         // A spectator's session continues only over a restart, and never as a player's.
         if (_room.IsSpectator(greeting.Peer) && (!hello.IsSpectator || _sessions.Find(greeting.Peer) is not null))
             EndPeer(greeting.Peer, RefusalCode.Replaced, "the peer connected again", now);
 
-        // A peer has one session: the latest connection with its key takes it over.
+        // A peer has one session: the latest connection of any of its devices takes it over.
         if (old?.Connection is { } other)
         {
             Drop(old, now);
@@ -104,6 +113,7 @@ internal sealed partial class WorldAuthority
             ServerMeter.SessionsResumed.Add(1);
         }
 
+        session.Login = greeting.Login;
         session.DetachedMs = 0;
         session.IsOpen = true;
         connection.Allowance = session.Allowance ??= _sessions.TakeAllowance(session.Peer) ?? connection.Allowance;
@@ -230,6 +240,7 @@ internal sealed partial class WorldAuthority
                 State = session.LastState,
                 StateTick = session.Motion?.Tick ?? 0,
                 Crowd = _crowd?.Id ?? 0,
+                ServerKey = _serverKey,
                 TurnUsername = turn.Username,
                 TurnPassword = turn.Password,
             }.ToArray()
@@ -331,6 +342,7 @@ internal sealed partial class WorldAuthority
     /// <summary>Ends what waited too long: hellos, silent connections, sessions nobody resumed.</summary>
     private void Sweep(long nowMs)
     {
+        FollowAccounts(nowMs);
         foreach (var connection in _sessions.Connections)
         {
             if (connection.Session is null && nowMs - connection.OpenedMs > _options.HelloTimeoutMs)

@@ -69,6 +69,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         _log = setup.Log;
         _time = services.Time;
         _conduct = services.Conduct;
+        (_accounts, _accountRules) = (services.Accounts, setup.Game.AccountRules);
+        _serverKey = _accounts is null ? default : services.Trust.PublicKey;
         _sessions = new SessionTable(options);
         _relays = services.Relays;
         Links = new LinkHost(LinkHost.PolicyOf(setup.Game, setup.Definition, options), _sessions, services.Random);
@@ -244,6 +246,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                         break;
                     case CommandType.Message
                         when command.Session is { IsOpen: true } session && session.Connection == command.Connection:
+                        RestoreAccount(session, nowMs);
                         MessageKinds.Find(command.Kind)!.OnLoop!(this, session, command.Payload, nowMs);
                         break;
                     case CommandType.Inputs when command.Session?.Connection == command.Connection:

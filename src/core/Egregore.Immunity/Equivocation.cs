@@ -2,6 +2,9 @@ using Egregore.Wire;
 
 namespace Egregore.Immunity;
 
+/// <summary>Whether a device's signature counts as a player's. Without one, the two ids must be equal.</summary>
+public delegate bool SignsFor(PeerId device, PeerId player);
+
 /// <summary>
 /// A player told two neighbours different things of one tick, and signed both. A chain's checkpoints follow each other,
 /// so two of them that overlap are proof enough, without any state.
@@ -21,22 +24,25 @@ public sealed record Equivocation(ChainCheckpoint One, ChainCheckpoint Other)
             : null;
 
     /// <summary>The proof in an <see cref="Accusation"/> of any content, signatures included; null: none.</summary>
-    public static Equivocation? Verify(ReadOnlySpan<byte> accusation) =>
+    public static Equivocation? Verify(ReadOnlySpan<byte> accusation, SignsFor? signsFor = null) =>
         AccusationView.TryRead(accusation, out var view) == VerifyError.None
-        && VerifyOne(view.Checkpoint) is { } one
-        && VerifyOne(view.OtherCheckpoint) is { } other
+        && VerifyOne(view.Checkpoint, signsFor) is { } one
+        && VerifyOne(view.OtherCheckpoint, signsFor) is { } other
             ? Find(one, other)
             : null;
 
     /// <summary>What a <see cref="Kind.Checkpoint"/> of any content signs; null: its signature is wrong.</summary>
-    public static ChainCheckpoint? VerifyOne(ReadOnlySpan<byte> checkpoint)
+    public static ChainCheckpoint? VerifyOne(ReadOnlySpan<byte> checkpoint, SignsFor? signsFor = null)
     {
         Span<byte> bytes = stackalloc byte[ChainCheckpoint.SigningBytes];
         return
             CheckpointView.TryRead(checkpoint, out var view) == VerifyError.None
-            && view.PublicKey.Length == EcdsaP256.PublicKeyBytes
+            && PlayerKeys.IsWellFormed(view.PublicKey)
             && ChainCheckpoint.TryFrom(view, PeerId.FromPublicKey(view.PublicKey), out var signed)
-            && EcdsaP256.Verify(view.PublicKey, bytes[..signed.WriteSigningBytes(bytes)], view.Signature)
+            && PlayerKeys.DeviceOf(view.PublicKey) is var device
+            && (signsFor?.Invoke(device, signed.Peer) ?? device == signed.Peer)
+            && signed.WriteSigningBytes(bytes) == bytes.Length
+            && EcdsaP256.Verify(PlayerKeys.Point(view.PublicKey), bytes, view.Signature)
             ? signed
             : null;
     }

@@ -38,17 +38,12 @@ public sealed record MovementProof(ChainCheckpoint Checkpoint, uint Tick, string
     /// <summary>
     /// The proof in an <see cref="Kind.Accusation"/> of any content, its signature included; null: it is none.
     /// </summary>
-    public static MovementProof? Verify(ReadOnlySpan<byte> accusation, IMotionRules rules)
-    {
-        Span<byte> signed = stackalloc byte[ChainCheckpoint.SigningBytes];
-        return
-            AccusationView.TryRead(accusation, out var view) == VerifyError.None
-            && Judge(view, rules, out var checkpoint, out var proof) == AccusationError.None
-            && proof!.Checkpoint.WriteSigningBytes(signed) == signed.Length
-            && EcdsaP256.Verify(checkpoint.PublicKey, signed, checkpoint.Signature)
+    public static MovementProof? Verify(ReadOnlySpan<byte> accusation, IMotionRules rules, SignsFor? signsFor = null) =>
+        AccusationView.TryRead(accusation, out var view) == VerifyError.None
+        && Judge(view, rules, out _, out var proof) == AccusationError.None
+        && Equivocation.VerifyOne(view.Checkpoint, signsFor) is not null
             ? proof
             : null;
-    }
 
     /// <summary>
     /// Judges a stranger's accusation, all but the signature: the host checks that next, over
@@ -70,7 +65,7 @@ public sealed record MovementProof(ChainCheckpoint Checkpoint, uint Tick, string
         var states = accusation.States;
         if (
             CheckpointView.TryRead(accusation.Checkpoint, out checkpoint) != VerifyError.None
-            || checkpoint.PublicKey.Length != 65
+            || !PlayerKeys.IsWellFormed(checkpoint.PublicKey)
             || !ChainCheckpoint.TryFrom(checkpoint, PeerId.FromPublicKey(checkpoint.PublicKey), out var signed)
             || accusation.Link.Length != ChainHash.SizeBytes
             || states.Length % size != 0

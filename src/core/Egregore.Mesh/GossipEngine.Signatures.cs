@@ -66,7 +66,7 @@ internal sealed partial class GossipEngine
     {
         if (
             envelope.Signature.Length != EnvelopeCodec.SignatureBytes
-            || view.PublicKey.Length != EcdsaP256.PublicKeyBytes
+            || !PlayerKeys.IsWellFormed(view.PublicKey)
             || PeerId.FromPublicKey(view.PublicKey) != id.Origin
         )
         {

@@ -31,7 +31,7 @@ public sealed class ClientCore
     private uint _request;
     private long _second;
 
-    /// <param name="publicKey">The raw P-256 point, 65 bytes; its hash is the player's id.</param>
+    /// <param name="publicKey">Gives the player's id; see <see cref="PlayerKeys"/>.</param>
     /// <param name="name">The player's name, at most 64 bytes of UTF-8.</param>
     /// <param name="world">The game's definition.</param>
     /// <param name="options">Parameters and bounds.</param>
@@ -63,6 +63,7 @@ public sealed class ClientCore
         Events = new GameEvents(world);
         var crowd = UncompressedStates.Of(Rules);
         Server = new ServerSession(this);
+        Certificates = new KeyCertificates(this);
         Pacer = new RequestPacer(this);
         Signalling = new Signalling(this, (uint)(seed >> 32) | 1);
         Permissions = new LinkPermissions(this);
@@ -110,7 +111,7 @@ public sealed class ClientCore
     /// <summary>The player's id.</summary>
     public PeerId Self { get; }
 
-    /// <summary>The raw public key that <see cref="Self"/> is the hash of.</summary>
+    /// <summary>The key that goes with the player's signatures; see <see cref="PlayerKeys"/>.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; }
 
     /// <summary>The name that other players see.</summary>
@@ -189,6 +190,8 @@ public sealed class ClientCore
     internal byte[] Scratch { get; } = new byte[ProtocolLimits.MessageBytesMax + 512];
 
     internal ServerSession Server { get; }
+
+    internal KeyCertificates Certificates { get; }
 
     internal RequestPacer Pacer { get; }
 
@@ -412,6 +415,7 @@ public sealed class ClientCore
     public void Verified(uint request, bool valid, long nowMs)
     {
         NowMs = nowMs;
+        Certificates.OnVerified(request, valid);
         _meshOutput.OnVerified(request, valid);
         Signalling.Crypto.OnVerified(request, valid);
         Accounts.Crypto.OnVerified(request, valid);

@@ -25,7 +25,7 @@ internal sealed class CryptoQueue(ClientCore client, int pendingMax)
         ReadOnlySpan<byte> signature,
         ReadOnlySpan<byte> bytes,
         Action<bool> then
-    ) => client.Host.Verify(Add(_verifying, then), publicKey, signature, bytes);
+    ) => client.Certificates.Verify(Add(_verifying, then), publicKey, signature, bytes);
 
     /// <summary>Completes the request, if it is in this queue.</summary>
     public void OnSigned(uint request, ReadOnlySpan<byte> signature)

@@ -6,7 +6,7 @@ namespace Egregore;
 
 /// <summary>
 /// A peer's globally unique id: the first 16 bytes of the SHA-256 of its raw public key (65 bytes, 0x04 || X || Y),
-/// read big-endian. The default value means no peer.
+/// read big-endian. All devices of an account share one id. The default value means no peer.
 /// </summary>
 public readonly partial record struct PeerId : IComparable<PeerId>
 {
@@ -17,10 +17,17 @@ public readonly partial record struct PeerId : IComparable<PeerId>
     public bool IsNone => (High | Low) == 0;
 
     /// <summary>Derives a peer's id from its public key.</summary>
-    /// <param name="rawPoint">The uncompressed P-256 point, 65 bytes.</param>
-    /// <exception cref="ArgumentException">Not 65 bytes.</exception>
+    /// <param name="rawPoint">
+    /// The uncompressed P-256 point, 65 bytes. For a point with a certificate (<see cref="Wire.PlayerKeys"/>), the
+    /// result is the player that the certificate names; it is not verified here.
+    /// </param>
+    /// <exception cref="ArgumentException">It has another length.</exception>
     public static PeerId FromPublicKey(ReadOnlySpan<byte> rawPoint)
     {
+        if (rawPoint.Length == Wire.PlayerKeys.CertifiedBytes)
+        {
+            return Read(rawPoint[Wire.PlayerKeys.PointBytes..]);
+        }
         if (rawPoint.Length != 65)
         {
             throw new ArgumentException("A raw P-256 point has 65 bytes", nameof(rawPoint));

@@ -46,6 +46,16 @@ public abstract class ReducerDefinition
 
     internal byte[] NameUtf8 { get; }
 
+    /// <summary>The role that a calling player needs; null: none.</summary>
+    internal string? Role { get; private set; }
+
+    /// <summary>Rejects the calls of players whose account lacks a role.</summary>
+    public ReducerDefinition ForRole(string role)
+    {
+        Role = role;
+        return this;
+    }
+
     /// <summary>Lets clients run it on their cache at once, and truth confirm it or roll it back.</summary>
     public ReducerDefinition Predicted()
     {
@@ -95,6 +105,10 @@ public abstract class ReducerDefinition
     /// <returns>The encoded result table; null for a void reducer.</returns>
     internal byte[]? Run(ReducerContext context, object arguments)
     {
+        if (Role is not null)
+        {
+            context.RequireRole(Role);
+        }
         var outer = ReducerContext.Enter(context);
         context.Running = this;
         try

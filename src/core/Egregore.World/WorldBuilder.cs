@@ -217,6 +217,13 @@ public sealed class WorldBuilder
 
     internal WorldDefinition Build(string name, int version)
     {
+        if (
+            _reducers.Find(reducer => reducer.Role is not null) is { } guarded
+            && !_tables.Exists(table => table.Name == StoredAccounts.TableName)
+        )
+        {
+            throw new ArgumentException($"The reducer {guarded.Name} requires a role: {StoredAccounts.Missing}.");
+        }
         AddKeyCounters("$keys", isDurable: true);
         AddKeyCounters("$memory_keys", isDurable: false);
         AddKeyCounters("$shared_keys", isDurable: false, isShared: true);

@@ -11,6 +11,7 @@ public static class EgregoreCli
     /// <summary>The packages that bring these commands and options, for the error when one is missing.</summary>
     private static readonly Dictionary<string, string> Packages = new(StringComparer.Ordinal)
     {
+        ["accounts"] = "Egregore.Accounts",
         ["lend"] = "Egregore.Helpers",
         ["--no-helpers"] = "Egregore.Helpers",
         ["--cluster"] = "Egregore.Cluster",

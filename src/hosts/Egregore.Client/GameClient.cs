@@ -52,6 +52,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         Game game,
         HttpClient http,
         EcdsaP256 key,
+        ReadOnlyMemory<byte> playerKey,
         ulong seed,
         string room,
         GameClientOptions options,
@@ -74,7 +75,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
                 : new DirectLinks(_rtc, RtcCertificate.Generate()) { HidesAddress = options.HideAddress }
         );
         ClientCore = new ClientCore(
-            key.PublicKey,
+            playerKey,
             PlayerName.Clean(options.Name),
             world,
             new ClientCoreOptions
@@ -152,6 +153,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// <exception cref="ArgumentException">The room options are not of the game's type.</exception>
     /// <exception cref="IOException">The key's file or the modules' folder cannot be read or written.</exception>
     /// <exception cref="CryptographicException">The key file contains no valid key.</exception>
+    /// <exception cref="ArgumentException">There is a token, but the game has no accounts.</exception>
     public static async Task<GameClient> JoinAsync(
         Uri server,
         Game game,
@@ -161,6 +163,9 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     )
     {
         options ??= new GameClientOptions();
+        var hasAccounts = game.Modules.OfType<Modules.IAccountRules>().Any();
+        if (options.Token is not null && !hasAccounts)
+            throw new ArgumentException("A token needs new AccountsModule() in the game's Modules.", nameof(options));
         var key = PlayerKey.Load(options.KeyFile);
         var http = new HttpClient { BaseAddress = server, Timeout = TimeSpan.FromMilliseconds(JoinTimeoutMs) };
         GameClient? client = null;
@@ -170,9 +175,20 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         {
             var login = new TruthLogin(http);
             var seed = await login.SeedAsync(limit.Token);
+            var playerKey = hasAccounts ? await login.PlayerKeyAsync(key, options.Token, limit.Token) : key.PublicKey;
             // Last, since a place in a match is kept for some seconds only.
             var room = await login.RoomAsync(options, limit.Token);
-            client = new GameClient(server, game, http, key, seed, room, options, time ?? TimeProvider.System);
+            client = new GameClient(
+                server,
+                game,
+                http,
+                key,
+                playerKey,
+                seed,
+                room,
+                options,
+                time ?? TimeProvider.System
+            );
             client._store?.Attach(client.ClientCore, (long)client.NowMs);
             await client._host.ConnectAsync((long)client.NowMs, limit.Token);
             await client.EnterAsync(limit);

@@ -40,6 +40,12 @@ public sealed record GameClientOptions
     public string? KeyFile { get; init; }
 
     /// <summary>
+    /// A JSON Web Token of the host, which signs this device in to an account. The game must list
+    /// <c>AccountsModule</c>. With a <see cref="KeyFile"/>, the device stays signed in. Default null: no sign-in.
+    /// </summary>
+    public string? Token { get; init; }
+
+    /// <summary>
     /// A folder for the saved state of client modules, such as the content library. Created if it is missing. Default
     /// null: nothing is stored.
     /// </summary>

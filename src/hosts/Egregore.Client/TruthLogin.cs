@@ -113,6 +113,21 @@ public sealed class TruthLogin(HttpClient http)
         return ticket.Ticket;
     }
 
+    /// <summary>In a game with accounts: asks whom this device plays, after signing it in with the token.</summary>
+    /// <returns>The key for its signatures; see <see cref="PlayerKeys"/>.</returns>
+    /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
+    internal async Task<byte[]> PlayerKeyAsync(EcdsaP256 key, string? token, CancellationToken cancel)
+    {
+        var reply = await PostAsync(
+            "api/account/login",
+            new AccountRequest(await TicketAsync(key, cancel), Base64Url.EncodeToString(key.PublicKey.Span), token),
+            LoginJson.Default.AccountRequest,
+            LoginJson.Default.AccountReply,
+            cancel
+        );
+        return Base64Url.DecodeFromChars(reply.Key);
+    }
+
     /// <summary>Fetches the world's seed, from which games generate procedural terrain.</summary>
     /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
     public async Task<ulong> SeedAsync(CancellationToken cancel)
@@ -206,6 +221,10 @@ internal sealed record TicketRequest(string PublicKey, string Challenge, string 
 
 internal sealed record TicketReply(string Ticket);
 
+internal sealed record AccountRequest(string Ticket, string PublicKey, string? Token);
+
+internal sealed record AccountReply(string Key);
+
 internal sealed record RoomRequest(string? Room, bool Private, bool Match, bool Create);
 
 internal sealed record RoomReply(string Room);
@@ -234,6 +253,8 @@ internal sealed record ProblemReply(string? Title, string? Detail);
 [JsonSerializable(typeof(ChallengeReply))]
 [JsonSerializable(typeof(TicketRequest))]
 [JsonSerializable(typeof(TicketReply))]
+[JsonSerializable(typeof(AccountRequest))]
+[JsonSerializable(typeof(AccountReply))]
 [JsonSerializable(typeof(RoomRequest))]
 [JsonSerializable(typeof(RoomReply))]
 [JsonSerializable(typeof(ListReply[]))]

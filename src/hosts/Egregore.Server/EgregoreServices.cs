@@ -67,6 +67,7 @@ public static class EgregoreServices
             s.GetService<INodes>()
         ));
         services.TryAddSingleton<Tickets>();
+        services.TryAddSingleton<PlayerLogins>();
         services.TryAddSingleton(s => new LanCertificate(options.DataFolder, s.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton(s => new CertificateFile(
             options.CertificateFile,

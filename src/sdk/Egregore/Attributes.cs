@@ -167,6 +167,12 @@ public sealed class ReducerAttribute : Attribute
     public bool Spectators { get; init; }
 
     /// <summary>
+    /// The role that a player's account needs for this call, such as <c>moderator</c>. Other players' calls are
+    /// rejected; scheduled calls and server code need no role. The game must list <c>AccountsModule</c>.
+    /// </summary>
+    public string? Role { get; init; }
+
+    /// <summary>
     /// Makes the reducer a game loop with this period, 10 to 86,400,000 milliseconds. The server runs it at every
     /// multiple of the period while the world is awake. A run that throws is rolled back and logged, and the loop
     /// continues. It takes only the context, and players cannot call it.

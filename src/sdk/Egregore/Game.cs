@@ -103,6 +103,9 @@ public abstract partial class Game
     /// <summary>The instances of <see cref="Modules"/> that belong to this game's world.</summary>
     internal IReadOnlyList<Module> ActiveModules => AreModulesDeferred ? [] : _modules ??= Module.Check(Modules);
 
+    /// <summary>Null for a game without accounts.</summary>
+    internal Modules.IAccountRules? AccountRules => ActiveModules.OfType<Modules.IAccountRules>().FirstOrDefault();
+
     /// <summary>While true, <see cref="Modules"/> is not read: a browser has not loaded their assemblies yet.</summary>
     internal bool AreModulesDeferred { get; set; }
 

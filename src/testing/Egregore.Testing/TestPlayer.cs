@@ -33,7 +33,7 @@ public sealed partial class TestPlayer
             RoomOptions = game.EncodeOptions(entry.Options),
         };
         ClientCore = client.ClientCore = new ClientCore(
-            client.Key.PublicKey,
+            client.PlayerKey,
             PlayerName.Clean(name),
             definition,
             options,

@@ -30,7 +30,7 @@ public sealed class TestWorld<TGame>(ulong seed = 1, TestWorldOptions? options =
 /// Time passes only in <see cref="Advance"/>, and in methods that wait for the server. It is not thread-safe, but
 /// separate instances can run in parallel. Modules run without their <c>ServerModule</c>, and rooms never sleep.
 /// </remarks>
-public class TestWorld
+public partial class TestWorld
 {
     /// <summary>How long a method waits for the server, in seconds of virtual time.</summary>
     internal const double PatienceSeconds = 60;
@@ -237,8 +237,11 @@ public class TestWorld
     }
 
     /// <summary>Adds a host to the network. The caller supplies its client core and runs its frames.</summary>
-    internal VirtualClient NewClient(EcdsaP256 key, string room) =>
-        _clients[(key.Peer, room)] = new VirtualClient(this, key, room, NextAddress());
+    internal VirtualClient NewClient(EcdsaP256 key, string room)
+    {
+        var client = new VirtualClient(this, key, room, NextAddress());
+        return _clients[(PeerId.FromPublicKey(client.PlayerKey), room)] = client;
+    }
 
     /// <summary>A new address, from the range for benchmarks.</summary>
     internal string NextAddress() => $"198.18.{_addresses >> 8}.{_addresses++ & 255}";

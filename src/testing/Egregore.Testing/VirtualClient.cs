@@ -48,6 +48,9 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     public EcdsaP256 Key => key;
 
+    /// <summary>See <see cref="PlayerKeys"/>.</summary>
+    public byte[] PlayerKey { get; } = test.PlayerKeyOf(key);
+
     /// <summary>How far the client's clock is ahead of the server's. It may only grow once the player exists.</summary>
     public long ClockAheadMs { get; set; }
 
@@ -175,10 +178,10 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
         void Arrive()
         {
-            if (!other.HasLink(key.Peer, link.Attempt))
+            if (!other.HasLink(ClientCore.Self, link.Attempt))
                 return;
-            other.Arriving?.Invoke(key.Peer, bytes);
-            other.ClientCore.ReceiveLink(key.Peer, bytes, other.NowMs);
+            other.Arriving?.Invoke(ClientCore.Self, bytes);
+            other.ClientCore.ReceiveLink(ClientCore.Self, bytes, other.NowMs);
             other.Flush();
         }
     }
@@ -206,7 +209,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
     public void HangUp(PeerId peer)
     {
         if (_links.Remove(peer, out var link) && link.Other is { } other && test.Path(this, other) is { } path)
-            link.Channel.SendReliable(path, () => other.Lose(key.Peer, link.Attempt));
+            link.Channel.SendReliable(path, () => other.Lose(ClientCore.Self, link.Attempt));
     }
 
     /// <summary>The direct link fails, and both ends notice.</summary>
@@ -245,7 +248,7 @@ internal sealed class VirtualClient(TestWorld test, EcdsaP256 key, string room, 
 
     private void Open(VirtualClient other, uint attempt)
     {
-        var (self, peer) = (key.Peer, other.ClientCore.Self);
+        var (self, peer) = (ClientCore.Self, other.ClientCore.Self);
         if (
             !Network.DirectLinks
             || !other.Network.DirectLinks

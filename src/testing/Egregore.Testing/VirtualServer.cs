@@ -40,7 +40,8 @@ internal sealed class VirtualServer : IZoneTransport
             conduct.Import(reputations);
         var services = test.Options.Services ?? new ServiceContainer();
         var config = new GameConfig(key => test.Config.TryGetValue(key, out var value) ? value : null);
-        var definition = GameBounds.Define(test.NewGame(), options);
+        var game = test.NewGame();
+        var definition = GameBounds.Define(game, options);
         if (SharedData.IsUsedBy(definition) || test.Journal(SharedJournal).Snapshots().Count > 0)
         {
             Shared = new SharedData(
@@ -66,7 +67,10 @@ internal sealed class VirtualServer : IZoneTransport
                 new EffectEnvironment(test.Http.Start, test.Http.CreateHandler, config, services)
             ),
             services
-        );
+        )
+        {
+            Accounts = game.AccountRules is null ? null : test.Accounts ??= new MemoryAccounts(test.Clock),
+        };
         World("");
         // As on a real server, time passes in a room whether or not a player comes back.
         foreach (var room in test.Stored.Where(name => name != SharedJournal && !ZoneId.TryParse(name, out _)))

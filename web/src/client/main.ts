@@ -1,3 +1,4 @@
+import type { Account } from '../../npm/api';
 import { startError } from '../edge/away';
 import { bootFrame, type Booted } from '../edge/boot';
 import { carryFrom } from '../edge/carry';
@@ -19,6 +20,7 @@ import {
   type RoomRequest,
 } from '../edge/session';
 import { RefusalCode } from '../wire/egregore_generated';
+import { accountSession, logIn } from './accounts';
 import type { GameDescription } from './description';
 import type { TabExports } from './frame';
 import { Progress } from './progress';
@@ -45,6 +47,8 @@ export interface JoinOptions extends RoomRequest, LoadOptions {
   options?: Record<string, unknown>;
   /** Whether to watch, without a seat. */
   spectate?: boolean;
+  /** A JSON Web Token of the host, which signs this device in. */
+  token?: string;
   /**
    * Whether other players are not to learn this machine's network address: direct links then go through the world's
    * TURN server, and where it has none, the server relays.
@@ -161,6 +165,41 @@ export function watchRooms(
   return pollRooms(roomSource(describe), listener, options.onError ?? console.warn);
 }
 
+/** The player's account, in a game with the accounts module. It does not load .NET. Rejects as `join` does. */
+export async function account(options: LoadOptions = {}): Promise<Account> {
+  try {
+    useServer(options);
+    const [game] = await Promise.all([describe(), prepare()]);
+    const session = await accountSession(game, followPlayer);
+    await session.load();
+    return session.account;
+  } catch (error) {
+    throw startError(error);
+  }
+}
+
+/** A world belongs to one player, and so does whatever the page has built on it. */
+function followPlayer(id: string): void {
+  if (world && world.self !== id) location.reload();
+}
+
+/** In a game with accounts, finds out whom this device plays. Waits out an outage. */
+async function signIn(game: GameDescription, options: JoinOptions, progress: Progress): Promise<void> {
+  while (options.token !== undefined || game.modules.includes('accounts')) {
+    try {
+      return await logIn(accountSession(game, followPlayer), options.token, options.early ?? false);
+    } catch (error) {
+      if (startError(error).code !== 'unreachable') throw error;
+    }
+    progress.tell('Server unreachable. Trying again…');
+    await pause(progress);
+  }
+}
+
+function prepare(): Promise<unknown> {
+  return (prepared ??= Promise.all([cryptoStart(location.search), carryFrom(location.search)]));
+}
+
 function useServer(options: LoadOptions): void {
   if (!options.server) return;
   const address = String(options.server).replace(/\/*$/, '/');
@@ -174,8 +213,7 @@ function useServer(options: LoadOptions): void {
 
 function start(): NonNullable<typeof loaded> {
   loaded ??= (async () => {
-    prepared ??= Promise.all([cryptoStart(location.search), carryFrom(location.search)]);
-    const [game] = await Promise.all([describe(), prepared]);
+    const [game] = await Promise.all([describe(), prepare()]);
     hasBooted = true;
     const booting = bootFrame<TabExports>({
       program: PROGRAM,
@@ -196,6 +234,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const [game, { frame, load: loadLater }] = await startWhenBack(progress);
   progress.begin('Joining the world…');
   const roomOptions = writeRoomOptions(game, options.options);
+  await signIn(game, options, progress);
   // Last, since a place in a match is kept for some seconds only.
   const asked = { room: options.room, private: options.private, create: options.create, match: options.match };
   // A page with a router removes the invitation from its address when the player goes elsewhere.

@@ -51,6 +51,10 @@ export function endText(
       return ['There is a new version of the game', `Reload the page to play on.${lost}`, 'Reload'];
     case RefusalCode.RoomClosed:
       return ['The room is closed', `${text}${lost}`, 'Reload'];
+    case RefusalCode.SignedOut:
+      return ['You were signed out', `${text}${lost}`, 'Continue'];
+    case RefusalCode.SignInRequired:
+      return ['This game needs an account', `${text} Open /account in this tab.${lost}`, 'Try again'];
     case RefusalCode.Internal:
       return ['The game could not let you in', `Its code failed; the server's log has the error.${lost}`, 'Try again'];
     default:

@@ -1,6 +1,6 @@
 import type { ByteView } from './bytes';
 import { clockNow } from './clock';
-import { cryptoPublicKey, cryptoRandom, cryptoSign, cryptoVerify, ownKey } from './crypto';
+import { cryptoRandom, cryptoSign, cryptoVerify, ownKey, playerKey } from './crypto';
 import { messageOf } from './errors';
 import { kernelLoad, kernelRun } from './kernel';
 import { rtcClose, rtcConfigure, rtcDrain, rtcOffer, rtcSend, rtcSignal, rtcStats } from './rtc';
@@ -11,7 +11,7 @@ import { storeLoad, storeSave, storeTake } from './store';
 /** What C# imports, under the module name `egregore`. */
 export const edgeImports = {
   clockNow,
-  cryptoPublicKey,
+  cryptoPublicKey: playerKey,
   cryptoRandom,
   cryptoSign,
   cryptoVerify,

@@ -1,6 +1,6 @@
 import { toBase64, type ByteView } from './bytes';
 import { EgregoreError } from './errors';
-import { readValue, writeValue } from './store';
+import { readValue, tabValue, writeValue } from './store';
 
 /**
  * The peer's identity: an ECDSA P-256 key pair in WebCrypto. The private key cannot be exported; IndexedDB keeps the
@@ -25,26 +25,63 @@ interface Identity {
 
 let keys: CryptoKeyPair | null = null;
 let rawPublicKey = new Uint8Array();
+let certifiedKey: Uint8Array | null = null;
 let name = '';
 
 /**
  * Loads or makes the identity; before any other function here. Resolves to its name. Throws where WebCrypto is missing
- * (a page that is not from https or localhost).
+ * (a page that is not from https or localhost). A page that does not play `shares` the identity of its tab, or else of
+ * the browser's first player, with any tab that has it.
  */
-export async function cryptoStart(query: string): Promise<string> {
+export async function cryptoStart(query: string, shares = false): Promise<string> {
   if (!globalThis.crypto?.subtle)
     throw new EgregoreError(
       'insecure-context',
       'From another device this needs HTTPS: serve with --lan, and open the address shown.',
     );
   const asked = new URLSearchParams(query).get('identity');
-  name = asked ? `named:${asked.slice(0, 64)}` : await tabIdentity();
+  if (asked) name = `named:${asked.slice(0, 64)}`;
+  else name = shares ? (tabValue('egregore.identity') ?? 'tab:1') : await tabIdentity();
   const kept = (await readValue(PREFIX + name)) as Identity | undefined;
-  keys = kept?.keys ?? ((await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify'])) as CryptoKeyPair);
-  rawPublicKey = new Uint8Array(await crypto.subtle.exportKey('raw', keys.publicKey));
+  await useKeys(kept?.keys);
   // A key that could not be read this time is not written over.
-  if (!kept?.keys) await writeValue(PREFIX + name, { keys } satisfies Identity, kept === undefined ? 'add' : 'put');
+  if (!kept?.keys) await storeKeys(kept === undefined ? 'add' : 'put');
   return name;
+}
+
+/** Replaces a key that the server refuses for good, unless another tab has done so already. */
+export async function cryptoReplaceKey(): Promise<void> {
+  const refused = toBase64(rawPublicKey);
+  await useKeys(((await readValue(PREFIX + name)) as Identity | undefined)?.keys);
+  if (toBase64(rawPublicKey) !== refused) return;
+  await useKeys();
+  await storeKeys('put');
+}
+
+/**
+ * Sets the key that goes with the player's signatures, as a login has returned it. Null: the login has failed, and the
+ * last one counts.
+ */
+export async function cryptoUsePlayerKey(key: Uint8Array | null): Promise<void> {
+  const stored = ownKey('player-key');
+  const found = key ?? ((await readValue(stored)) as Uint8Array | undefined);
+  certifiedKey = found && rawPublicKey.every((byte, i) => byte === found[i]) ? found : null;
+  if (key) await writeValue(stored, key);
+}
+
+/** The device's public key, with the server's certificate if the player's id is not its hash (`PlayerKeys` in C#). */
+export function playerKey(): Uint8Array {
+  return certifiedKey ?? rawPublicKey;
+}
+
+async function useKeys(pair?: CryptoKeyPair): Promise<void> {
+  keys = pair ?? ((await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify'])) as CryptoKeyPair);
+  rawPublicKey = new Uint8Array(await crypto.subtle.exportKey('raw', keys.publicKey));
+  certifiedKey = null;
+}
+
+function storeKeys(how: 'add' | 'put'): Promise<boolean> {
+  return writeValue(PREFIX + name, { keys: keys! } satisfies Identity, how);
 }
 
 /** The store's key for a value of this player: two tabs would write over each other's. */

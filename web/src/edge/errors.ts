@@ -30,6 +30,8 @@ const CODES: Readonly<Record<number, ErrorCode>> = {
   [RefusalCode.Removed]: 'removed',
   [RefusalCode.RoomLocked]: 'room-locked',
   [RefusalCode.RoomClosed]: 'room-closed',
+  [RefusalCode.SignedOut]: 'signed-out',
+  [RefusalCode.SignInRequired]: 'sign-in-required',
 };
 
 /** The page's code for a `RefusalCode` that ends or prevents a session. */

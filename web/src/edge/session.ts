@@ -1,6 +1,6 @@
 import { RefusalCode } from '../wire/egregore_generated';
 import { fromBase64, toBase64Url } from './bytes';
-import { cryptoPublicKey, sign } from './crypto';
+import { cryptoPublicKey, playerKey, sign } from './crypto';
 import { EgregoreError, sessionCode, type ErrorCode } from './errors';
 
 /** How long the server may take to answer one request. */
@@ -132,7 +132,7 @@ export async function sessionRoom(wanted: RoomRequest): Promise<RoomInfo> {
 
 /** Asks for a match: the previous one if this player still has a seat there, or else another. */
 export async function sessionMatch(previous: string | null): Promise<RoomInfo> {
-  return post<RoomInfo>('/api/rooms', { match: true, room: previous, publicKey: toBase64Url(cryptoPublicKey()) });
+  return post<RoomInfo>('/api/rooms', { match: true, room: previous, publicKey: toBase64Url(playerKey()) });
 }
 
 /** Where a player is, by id; null: not here. */

@@ -99,7 +99,9 @@ export enum RefusalCode {
   Moved = 19,
   ValueLost = 20,
   RoomLocked = 21,
-  RoomClosed = 22
+  RoomClosed = 22,
+  SignedOut = 23,
+  SignInRequired = 24
 }
 
 export enum SignalType {
@@ -437,8 +439,13 @@ isSpectator():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
+player(obj?:PeerId):PeerId|null {
+  const offset = this.bb!.__offset(this.bb_pos, 24);
+  return offset ? (obj || new PeerId()).__init(this.bb_pos + offset, this.bb!) : null;
+}
+
 static startHello(builder:flatbuffers.Builder) {
-  builder.startObject(10);
+  builder.startObject(11);
 }
 
 static addTicket(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset) {
@@ -505,26 +512,16 @@ static addIsSpectator(builder:flatbuffers.Builder, isSpectator:boolean) {
   builder.addFieldInt8(9, +isSpectator, +false);
 }
 
+static addPlayer(builder:flatbuffers.Builder, playerOffset:flatbuffers.Offset) {
+  builder.addFieldStruct(10, playerOffset, 0);
+}
+
 static endHello(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // ticket
   return offset;
 }
 
-static createHello(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset, protocol:number, gameOffset:flatbuffers.Offset, session:bigint, lastTransaction:bigint, nameOffset:flatbuffers.Offset, motion:number, schemasOffset:flatbuffers.Offset, optionsOffset:flatbuffers.Offset, isSpectator:boolean):flatbuffers.Offset {
-  Hello.startHello(builder);
-  Hello.addTicket(builder, ticketOffset);
-  Hello.addProtocol(builder, protocol);
-  Hello.addGame(builder, gameOffset);
-  Hello.addSession(builder, session);
-  Hello.addLastTransaction(builder, lastTransaction);
-  Hello.addName(builder, nameOffset);
-  Hello.addMotion(builder, motion);
-  Hello.addSchemas(builder, schemasOffset);
-  Hello.addOptions(builder, optionsOffset);
-  Hello.addIsSpectator(builder, isSpectator);
-  return Hello.endHello(builder);
-}
 }
 
 export class Welcome {
@@ -685,8 +682,23 @@ filtersChat():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
+serverKey(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 50);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+serverKeyLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 50);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+serverKeyArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 50);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
 static startWelcome(builder:flatbuffers.Builder) {
-  builder.startObject(23);
+  builder.startObject(24);
 }
 
 static addSession(builder:flatbuffers.Builder, session:bigint) {
@@ -803,6 +815,22 @@ static addStateTick(builder:flatbuffers.Builder, stateTick:bigint) {
 
 static addFiltersChat(builder:flatbuffers.Builder, filtersChat:boolean) {
   builder.addFieldInt8(22, +filtersChat, +false);
+}
+
+static addServerKey(builder:flatbuffers.Builder, serverKeyOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(23, serverKeyOffset, 0);
+}
+
+static createServerKeyVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startServerKeyVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
 }
 
 static endWelcome(builder:flatbuffers.Builder):flatbuffers.Offset {

@@ -112,7 +112,7 @@ internal sealed class Tickets
         return IdentityResult.Ok;
     }
 
-    /// <summary>A ticket for a peer whose session comes from another zone, which knows that it is the peer's.</summary>
+    /// <summary>A ticket for a device whose session comes from another zone, where it has logged in.</summary>
     public string IssueFor(PeerId peer) => Issue(peer, NowMs + _lifetimeMs);
 
     private string Issue(PeerId peer, long expiresMs)
@@ -126,7 +126,7 @@ internal sealed class Tickets
         return Base64Url.EncodeToString(bytes);
     }
 
-    /// <summary>Takes a ticket, once.</summary>
+    /// <summary>Takes a ticket, once. It names a device, which is the player unless the game has accounts.</summary>
     public IdentityResult TryRedeem(ReadOnlySpan<char> ticket, out PeerId peer)
     {
         peer = default;

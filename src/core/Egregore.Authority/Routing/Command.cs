@@ -26,7 +26,10 @@ internal enum CommandType : byte
 }
 
 /// <summary>A hello whose ticket was good.</summary>
-internal sealed record Greeting(PeerId Peer, Hello Hello);
+internal sealed record Greeting(Identity.Login Login, Hello Hello)
+{
+    public PeerId Peer => Login.Player;
+}
 
 /// <summary>A command for the world's loop. The payload is rented; the consumer of the command returns it.</summary>
 internal readonly record struct Command(

@@ -145,7 +145,8 @@ internal sealed partial class MessageRouter
         }
 
         session.ShowedMs = nowMs;
-        if (payload.Length > ChainCheckpoint.TableBytesMax || Equivocation.VerifyOne(payload) is not { } signed)
+        var isShort = payload.Length <= ChainCheckpoint.TableBytesMax;
+        if (!isShort || Equivocation.VerifyOne(payload, router.SignsFor) is not { } signed)
             ServerMeter.Refused(RefusalCode.Malformed);
         else if (router._sessions.Find(signed.Peer) is { } player)
             router._services.Conduct.Compare(player, signed, payload.ToArray(), nowMs);
@@ -161,8 +162,17 @@ internal sealed partial class MessageRouter
         ReadOnlySpan<byte> payload
     )
     {
-        if (router._game.Motion is not { } rules || MovementProof.Verify(payload, rules) is not { } proof)
+        if (router._game.Motion is not { } rules)
             return false;
+        // An accuser cannot know that a device has left or was revoked, so that is no offence.
+        var counts = false;
+        var proof = MovementProof.Verify(payload, rules, (device, player) =>
+        {
+            counts = router.SignsFor(device, player);
+            return counts || router._services.Accounts is not null;
+        });
+        if (proof is null || !counts)
+            return proof is not null;
         ServerMeter.Proofs.Add(1);
         var (conduct, nowMs) = (router._services.Conduct, connection.LastReceivedMs);
         var accused = router._sessions.Find(proof.Checkpoint.Peer);
@@ -171,4 +181,10 @@ internal sealed partial class MessageRouter
             router._commands.TryAdd(Command.Removal(theirs, accused));
         return true;
     }
+
+    /// <summary>
+    /// With accounts, only the device of a session signs evidence: a revoked one could frame its player.
+    /// </summary>
+    private bool SignsFor(PeerId device, PeerId player) =>
+        device == (_services.Accounts is null ? player : _sessions.Find(player)?.Login?.Device);
 }

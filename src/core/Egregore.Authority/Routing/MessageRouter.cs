@@ -180,16 +180,10 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        var result = _services.Tickets.TryRedeem(hello!.Ticket, out var peer);
+        var result = _services.Tickets.TryRedeem(hello!.Ticket, out var device);
         if (result != IdentityResult.Ok)
         {
             Turn(connection, Texts.CodeOf(result), Texts.OfTicket(result));
-            return;
-        }
-
-        if (_services.Conduct.TextFor(peer, connection.LastReceivedMs) is { } text)
-        {
-            Turn(connection, RefusalCode.Removed, text);
             return;
         }
 
@@ -212,7 +206,19 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        if (!_commands.TryAdd(Command.Hello(connection, new Greeting(peer, hello))))
+        if (_services.Accounts is { } accounts)
+            accounts.Find(device, login => Admit(connection, login, hello));
+        else
+            Admit(connection, Login.OfGuest(device), hello);
+    }
+
+    private void Admit(Connection connection, Login? login, Hello hello)
+    {
+        if (login is null)
+            connection.Close(RefusalCode.StorageUnavailable, Texts.NoAccounts, CloseStatus.TryAgainLater);
+        else if (_services.Conduct.TextFor(login.Player, connection.LastReceivedMs) is { } text)
+            Turn(connection, RefusalCode.Removed, text);
+        else if (!_commands.TryAdd(Command.Hello(connection, new Greeting(login, hello))))
             connection.Close(RefusalCode.Overloaded, "the world is overloaded", CloseStatus.TryAgainLater);
     }
 

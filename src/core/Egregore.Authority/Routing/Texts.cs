@@ -6,6 +6,8 @@ namespace Egregore.Authority.Routing;
 /// <summary>Texts of refusals, made once.</summary>
 internal static class Texts
 {
+    public const string NoAccounts = "Accounts cannot be reached at the moment. Try again.";
+
     private static readonly string[] Errors =
     [
         .. Enum.GetValues<VerifyError>().Select(error => "not a valid message: " + error),

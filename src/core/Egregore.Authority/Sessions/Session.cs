@@ -1,3 +1,4 @@
+using Egregore.Authority.Identity;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Routing;
 using Egregore.Immunity.Detectors;
@@ -57,6 +58,12 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
 
     /// <summary>The address that opened it; for limits only, never shown.</summary>
     public required string Address { get; init; }
+
+    /// <summary>Its device and its account; null for a player of another zone. Any thread may read it.</summary>
+    public Login? Login { get; set; }
+
+    /// <summary>Whether <see cref="Login"/> is being looked up again.</summary>
+    public bool IsLookedUp { get; set; }
 
     /// <summary>The rate limits of its key; null for a player of another zone.</summary>
     public Allowance? Allowance { get; set; }

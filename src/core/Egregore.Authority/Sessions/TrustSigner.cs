@@ -2,11 +2,16 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Sessions;
 
-/// <summary>Signs one snapshot of trust for all players, every ten minutes if somebody asks. Any thread.</summary>
+/// <summary>
+/// Signs with the server's key: one snapshot of trust for all players, every ten minutes if somebody asks, and the
+/// certificates of devices. Any thread.
+/// </summary>
 internal sealed class TrustSigner(EcdsaP256 key, Conduct conduct) : IDisposable
 {
     private readonly Lock _lock = new();
     private TrustSnapshot? _signed;
+
+    public ReadOnlyMemory<byte> PublicKey => key.PublicKey;
 
     public TrustSnapshot Current(long nowMs)
     {
@@ -17,6 +22,13 @@ internal sealed class TrustSigner(EcdsaP256 key, Conduct conduct) : IDisposable
             var snapshot = conduct.Snapshot(nowMs);
             return _signed = snapshot with { PublicKey = key.PublicKey, Signature = key.Sign(snapshot.SigningBytes()) };
         }
+    }
+
+    /// <summary>See <see cref="PlayerKeys.Certify"/>.</summary>
+    public byte[] Certify(ReadOnlySpan<byte> point, PeerId player)
+    {
+        lock (_lock)
+            return PlayerKeys.Certify(key, point, player);
     }
 
     public void Dispose() => key.Dispose();

@@ -199,7 +199,7 @@ internal sealed partial class ZoneHost
             else if (arrival.Refusal is { } refusal)
                 arrival.Done.Send(new ZoneReply { Refusal = refusal });
             else
-                arrival.Done.Send(Reply() with { Ticket = _services.Tickets.IssueFor(arrival.Peer) });
+                arrival.Done.Send(Reply() with { Ticket = TicketFor(arrival.Device) });
         }
 
         foreach (var (peer, departure) in _departures.ToArray())
@@ -275,9 +275,9 @@ internal sealed partial class ZoneHost
 
     private static string? SplitProblem(Truth truth, int sideCellsMin) =>
         sideCellsMin < SideCellsLeast ? $"ZoneCellsMin is {sideCellsMin}; it must be 0, or at least {SideCellsLeast}"
-        // Each zone keeps the names of the players who come to it.
+        // Each zone keeps the names and accounts of the players who come to it.
         : truth.TablesThatStay.FirstOrDefault(table =>
-            table is not (StoredNames.TableName or Rooms.TableName or Rooms.LockTableName)
+            table is not (StoredNames.TableName or StoredAccounts.TableName or Rooms.TableName or Rooms.LockTableName)
         )
             is { } table
             ? $"the rows of {table} have neither a cell nor a player, so a merge would leave them behind"
@@ -386,6 +386,7 @@ internal sealed partial class ZoneHost
             Peer = Write(peer),
             Number = place.Number,
             Bytes = place.Handoff,
+            Device = departure.Session?.Login is { } login ? Write(login.Device) : null,
         };
         _mail.Post(
             next,
@@ -455,6 +456,8 @@ internal sealed partial class ZoneHost
             done.Send(Reply() with { Merges = Merges(message.RoomPercent) });
     }
 
+    private string TicketFor(PeerId? device) => device is { } id ? _services.Tickets.IssueFor(id) : "";
+
     private ZoneReply Reply() => new() { Node = _services.Zones.Node, Ownerships = _mail.Ownerships };
 
     /// <summary>A zone without players may have woken up for this question, and knows no calm period yet.</summary>
@@ -473,7 +476,12 @@ internal sealed partial class ZoneHost
                 : new CallOutcome(RefusalCode.Overloaded, "that part of the world is full", 0);
         var isTaken = outcome.Code == RefusalCode.None;
         var transaction = isTaken ? outcome.Transaction : _truth.TurnAway(peer, handoff.Number, from, nowMs);
-        _arrivals.Add(new Arrival(peer, handoff.Number, transaction, isTaken ? null : outcome.Text, done));
+        // A ticket names a device. Without one, the client logs in as it does on joining.
+        PeerId? device =
+            _services.Accounts is null ? peer
+            : handoff.Device is { } key ? new PeerId(key.High, key.Low)
+            : null;
+        _arrivals.Add(new Arrival(peer, device, handoff.Number, transaction, isTaken ? null : outcome.Text, done));
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "player {Peer} stays in its zone: {Why}")]
@@ -482,7 +490,14 @@ internal sealed partial class ZoneHost
     [LoggerMessage(Level = LogLevel.Information, Message = "player {Peer} waits for zone {Zone}: {Why}")]
     private static partial void LogWaits(ILogger log, PeerId peer, ZoneId zone, string why);
 
-    private sealed record Arrival(PeerId Peer, uint Number, ulong Transaction, string? Refusal, PendingReply Done);
+    private sealed record Arrival(
+        PeerId Peer,
+        PeerId? Device,
+        uint Number,
+        ulong Transaction,
+        string? Refusal,
+        PendingReply Done
+    );
 
     /// <param name="session">Null: the player has none here, or an earlier run sent it on.</param>
     /// <param name="number">Of the border that it crosses.</param>

@@ -165,7 +165,7 @@ internal sealed class SignedAccounts(ClientCore client)
             client.Nearby.Find(from) is not { } neighbour
             || CheckpointView.TryRead(payload, out var view) != VerifyError.None
             || !ChainCheckpoint.TryFrom(view, from, out var checkpoint)
-            || view.PublicKey.Length != EcdsaP256.PublicKeyBytes
+            || !PlayerKeys.IsWellFormed(view.PublicKey)
             || PeerId.FromPublicKey(view.PublicKey) != from
         )
         {

@@ -55,7 +55,7 @@ internal sealed class MeshOutput(ClientCore client) : IMeshOutput
     {
         var own = client.NextRequest();
         _gossipToVerify[own] = request;
-        client.Host.Verify(own, publicKey, signature, bytes);
+        client.Certificates.Verify(own, publicKey, signature, bytes);
     }
 
     public void OnSigned(uint request, ReadOnlySpan<byte> signature)

@@ -343,7 +343,7 @@ internal sealed class Signalling(ClientCore client, uint firstConnection)
             Signal.TryRead(payload, out var signal) != VerifyError.None
             || signal is null
             || signature.Length != EnvelopeCodec.SignatureBytes
-            || signal.PublicKey.Length != 65
+            || !PlayerKeys.IsWellFormed(signal.PublicKey.Span)
             || PeerId.FromPublicKey(signal.PublicKey.Span) != sender
             || !Crypto.CanVerify
         )

@@ -92,6 +92,7 @@ internal sealed class ServerSession(ClientCore client)
             Schemas = client.Options.Schemas,
             Options = client.Options.RoomOptions,
             IsSpectator = client.Options.IsSpectator,
+            Player = client.PublicKey.Length == PlayerKeys.CertifiedBytes ? client.Self : null,
         };
         Send(Kind.Hello, hello.ToArray());
     }
@@ -131,6 +132,7 @@ internal sealed class ServerSession(ClientCore client)
         Id = welcome.Session;
         Authority = welcome.Authority;
         Seed = welcome.Seed;
+        client.Certificates.ServerKey = welcome.ServerKey;
         // The server may have been slow to answer, so an earlier estimate is better unless this is another clock.
         // A clock that starts behind would make the server measure a delay that falls only slowly.
         var offsetMs = (long)welcome.Time - nowMs;
@@ -162,7 +164,7 @@ internal sealed class ServerSession(ClientCore client)
             return;
         }
 
-        if (!IsLive || refusal.Code is RefusalCode.Replaced or RefusalCode.Removed or RefusalCode.RoomClosed)
+        if (!IsLive || EndsSession(refusal.Code))
         {
             State = TruthState.Down;
             OnMissed(refusal);
@@ -279,8 +281,15 @@ internal sealed class ServerSession(ClientCore client)
                 or RefusalCode.Rejected
                 or RefusalCode.BadArguments
                 or RefusalCode.RoomLocked
-                or RefusalCode.RoomClosed
                 or RefusalCode.Internal
-                or RefusalCode.Replaced
-                or RefusalCode.Removed;
+        || EndsSession(code);
+
+    /// <summary>Whether a code is final in a live session too, where most refusals are of one message.</summary>
+    private static bool EndsSession(RefusalCode code) =>
+        code
+            is RefusalCode.Replaced
+                or RefusalCode.Removed
+                or RefusalCode.RoomClosed
+                or RefusalCode.SignedOut
+                or RefusalCode.SignInRequired;
 }

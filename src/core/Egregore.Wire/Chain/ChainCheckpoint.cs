@@ -21,7 +21,7 @@ public readonly record struct ChainCheckpoint(PeerId Peer, ulong Chain, uint Fir
     public const int SigningBytes = 16 + PeerId.SizeBytes + 8 + 4 + 2 + ChainHash.SizeBytes;
 
     /// <summary>Room that is always enough for <see cref="WriteTable"/>.</summary>
-    public const int TableBytesMax = 320;
+    public const int TableBytesMax = 400;
 
     private static ReadOnlySpan<byte> SigningDomain => "egregore/chk/1\0\0"u8;
 
@@ -47,7 +47,7 @@ public readonly record struct ChainCheckpoint(PeerId Peer, ulong Chain, uint Fir
     /// <summary>Writes the payload of <see cref="Kind.Checkpoint"/>.</summary>
     /// <param name="destination">Room of <see cref="TableBytesMax"/> bytes.</param>
     /// <param name="signature">64 bytes over <see cref="WriteSigningBytes"/>.</param>
-    /// <param name="publicKey">65 bytes for receivers that may not know it, or empty.</param>
+    /// <param name="publicKey">See <see cref="PlayerKeys"/>; empty if the receiver knows it.</param>
     /// <returns>Bytes written.</returns>
     public int WriteTable(Span<byte> destination, ReadOnlySpan<byte> signature, ReadOnlySpan<byte> publicKey = default)
     {
@@ -81,7 +81,7 @@ public readonly record struct ChainCheckpoint(PeerId Peer, ulong Chain, uint Fir
         var sound =
             view.Head.Length == ChainHash.SizeBytes
             && view.Signature.Length == EnvelopeCodec.SignatureBytes
-            && (view.PublicKey.IsEmpty || view.PublicKey.Length == 65)
+            && (view.PublicKey.IsEmpty || PlayerKeys.IsWellFormed(view.PublicKey))
             && view.Count is > 0 and <= StateChain.CheckpointStatesMax
             && view.First <= uint.MaxValue - view.Count;
         if (sound)

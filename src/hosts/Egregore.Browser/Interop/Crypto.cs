@@ -5,7 +5,7 @@ namespace Egregore.Browser.Interop;
 /// <summary>web/src/edge/crypto.ts: the tab's key pair, in WebCrypto.</summary>
 public static partial class Crypto
 {
-    /// <summary>65 bytes: the uncompressed point.</summary>
+    /// <summary>The uncompressed point, with a certificate on a further device of an account.</summary>
     [JSImport("cryptoPublicKey", Edge.Module)]
     public static partial byte[] PublicKey();
 

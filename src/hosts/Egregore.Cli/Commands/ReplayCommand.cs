@@ -84,13 +84,13 @@ internal sealed class ReplayCommand : Command
             throw new EgregoreEnvironmentException($"{path}: {e.Message}", e);
         }
 
-        if (Equivocation.Verify(evidence) is { One: var one, Other: var other })
+        if (Equivocation.Verify(evidence, NoteDevice) is { One: var one, Other: var other })
         {
             Console.WriteLine($"{one.Peer} signed two accounts of tick {Math.Max(one.First, other.First)}.");
             return ExitCodes.Success;
         }
 
-        if (MovementProof.Verify(evidence, rules) is not { } proof)
+        if (MovementProof.Verify(evidence, rules, NoteDevice) is not { } proof)
         {
             Console.WriteLine($"{path} proves nothing by the rules of {game.Name} {game.Version}");
             return ExitCodes.Failed;
@@ -99,6 +99,13 @@ internal sealed class ReplayCommand : Command
         Console.WriteLine($"{proof.Checkpoint.Peer} broke the rules at tick {proof.Tick}: {proof.Reason}");
         Console.WriteLine("The states are signed by that player.");
         return ExitCodes.Success;
+
+        static bool NoteDevice(PeerId device, PeerId player)
+        {
+            if (device != player)
+                Console.WriteLine($"This holds if {device} is a device of {player}: see `accounts show {player}`.");
+            return true;
+        }
     }
 
     private WorldOptions OptionsOf(string path, ParseResult result)

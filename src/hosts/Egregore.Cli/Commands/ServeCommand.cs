@@ -84,7 +84,8 @@ internal sealed class ServeCommand : Command
         if (ownKey is not null)
             options = options with { ApiKeys = [ownKey] };
         await using var server = await StartAsync(game, options, seed, cancel);
-        Announce(server, options, inside: ownKey is null ? "inspect" : $"inspect#key={ownKey.Secret}");
+        var hasPasskeys = game.AccountRules is not null;
+        Announce(server, options, hasPasskeys, inside: ownKey is null ? "inspect" : $"inspect#key={ownKey.Secret}");
         await server.WaitForShutdownAsync(cancel);
         return ExitCodes.Success;
     }
@@ -101,9 +102,12 @@ internal sealed class ServeCommand : Command
         return EgregoreServer.StartAsync(game, options, cancellationToken: cancel);
     }
 
-    private static void Announce(EgregoreServer server, ServerOptions options, string inside)
+    private static void Announce(EgregoreServer server, ServerOptions options, bool hasPasskeys, string inside)
     {
         var address = server.Address.ToString().TrimEnd('/');
+        // WebAuthn refuses IP addresses.
+        if (hasPasskeys)
+            address = address.Replace("//127.0.0.1:", "//localhost:", StringComparison.Ordinal);
         Console.WriteLine(
             options.Log
                 ? $"World '{options.World}' ({options.Authority.ToString().ToLowerInvariant()}): {address}"

@@ -1,9 +1,8 @@
 using System.Text.Json.Serialization;
-using Egregore.Authority.Identity;
-using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Server.Access;
+using Egregore.Server.Identity;
 using Egregore.Wire;
 
 namespace Egregore.Server.Api;
@@ -17,7 +16,7 @@ internal static class AppealApi
     {
         var group = api.MapGroup("").WithTags("appeals").WithMetadata(new RateLimited(RateOf.Api));
         group
-            .MapPost("/penalty", Ask)
+            .MapPost("/penalty", AskAsync)
             .WithSummary("The penalty of the player with this ticket; with a text, an appeal against it")
             .Produces<PenaltyInfo>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
@@ -37,13 +36,19 @@ internal static class AppealApi
             .RequireApiKey(ApiRoles.Host);
     }
 
-    private static IResult Ask(PenaltyRequest request, Tickets tickets, Conduct conduct, TimeProvider time)
+    private static async Task<IResult> AskAsync(
+        PenaltyRequest request,
+        PlayerLogins logins,
+        Conduct conduct,
+        TimeProvider time
+    )
     {
         var text = request.Appeal?.Trim();
         if (text is { Length: 0 or > TextLengthMax })
             return Problem(StatusCodes.Status400BadRequest, $"Say what happened in 1 to {TextLengthMax} characters.");
-        if (tickets.TryRedeem(request.Ticket ?? "", out var player) is var result and not IdentityResult.Ok)
-            return Problem(StatusCodes.Status401Unauthorized, Texts.OfTicket(result));
+        var (player, refusal) = await logins.RedeemAsync(request.Ticket);
+        if (refusal is not null)
+            return refusal;
         return text is null || conduct.TryAppeal(player, text, MsOf(time))
             ? TypedResults.Ok(conduct.Describe(player, MsOf(time)))
             : Problem(StatusCodes.Status409Conflict, "You have no penalty, or have appealed against it already.");

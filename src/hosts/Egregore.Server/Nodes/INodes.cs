@@ -19,6 +19,9 @@ internal interface INodes
     /// <summary>Addresses of the nodes that are up, as players reach them.</summary>
     IReadOnlyList<Uri> All { get; }
 
+    /// <summary>The PostgreSQL database that the nodes share, for modules with tables of their own.</summary>
+    System.Data.Common.DbDataSource Database { get; }
+
     /// <summary>Whether a page of that origin came from a node, perhaps from one that has ended since.</summary>
     bool HasServed(string origin);
 

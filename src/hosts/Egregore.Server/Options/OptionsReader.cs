@@ -1,3 +1,4 @@
+using System.Collections;
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
 using Egregore.Authority;
@@ -55,6 +56,10 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
                 Bind(inner, entry, name + ":", []);
                 property.SetValue(options, inner);
             }
+            else if (NamedSectionOf(property.PropertyType) is { } each)
+            {
+                property.SetValue(options, ReadSections(entry, each, name));
+            }
             else if (entry.Exists())
             {
                 var type = property.PropertyType;
@@ -73,6 +78,23 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
         type.IsArray && type != typeof(byte[]) ? type.GetElementType()
         : type.GenericTypeArguments is [var element] && element.MakeArrayType().IsAssignableTo(type) ? element
         : null;
+
+    /// <summary>The value type of a dictionary of sections by name; null for any other type.</summary>
+    public static Type? NamedSectionOf(Type type) =>
+        type.GenericTypeArguments is [var key, { IsClass: true } each]
+        && key == typeof(string)
+        && each.GetConstructor([]) is not null
+            ? each
+            : null;
+
+    /// <summary>Reads a dictionary whose keys are names and whose values are sections.</summary>
+    private IDictionary ReadSections(IConfigurationSection sections, Type type, string name)
+    {
+        var all = (IDictionary)Activator.CreateInstance(typeof(Dictionary<,>).MakeGenericType(typeof(string), type))!;
+        foreach (var entry in sections.GetChildren())
+            Bind(all[entry.Key] = Activator.CreateInstance(type)!, entry, $"{name}:{entry.Key}:", []);
+        return all;
+    }
 
     /// <summary>Reads a list from the last source that sets it. A single value is a list of one.</summary>
     private Array ReadList(IConfigurationSection list, Type element, string name)

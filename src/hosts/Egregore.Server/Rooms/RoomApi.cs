@@ -118,8 +118,9 @@ internal static class RoomApi
     {
         var address = RateLimits.AddressOf(context);
         var shared = context.RequestServices.GetService<SharedRooms>();
-        var key = new byte[EcdsaP256.PublicKeyBytes];
-        PeerId? player = SessionApi.TryDecode(request.PublicKey, key) ? PeerId.FromPublicKey(key) : null;
+        byte[][] keys = [new byte[EcdsaP256.PublicKeyBytes], new byte[PlayerKeys.CertifiedBytes]];
+        var key = Array.Find(keys, bytes => SessionApi.TryDecode(request.PublicKey, bytes));
+        PeerId? player = key is null ? null : PeerId.FromPublicKey(key);
         var name = GameRooms.Normalize(request.Room ?? "");
         GameRoom? room = null;
         RoomRefusal refusal;

@@ -17,6 +17,7 @@ internal static class CrossOrigin
         "/where",
         "/ws",
         "/api/session",
+        "/api/account",
         "/api/rooms",
         "/api/players",
         "/api/world",

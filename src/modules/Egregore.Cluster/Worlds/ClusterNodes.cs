@@ -37,6 +37,8 @@ internal sealed class ClusterNodes(
 
     public string Here => options.NodeUrl;
 
+    public System.Data.Common.DbDataSource Database => data;
+
     // A silo's name is its node's address.
     public IReadOnlyList<Uri> All =>
         [

@@ -107,7 +107,7 @@ public sealed partial class ContentClient
     private bool IsWellFormed(Review review) =>
         review.Stars is >= 1 and <= 5
         && review.Creation.Length == ContentId.SizeBytes
-        && review.PublicKey.Length == EcdsaP256.PublicKeyBytes
+        && PlayerKeys.IsWellFormed(review.PublicKey.Span)
         && review.Signature.Length == EnvelopeCodec.SignatureBytes
         && review.Time <= Host.NowMs + TimeMsMax;
 

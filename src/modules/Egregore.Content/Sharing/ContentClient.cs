@@ -282,7 +282,7 @@ public sealed partial class ContentClient : ClientModule
 
     private static bool IsWellFormed(Ballot ballot) =>
         ballot.Proposal.Length == ContentId.SizeBytes
-        && ballot.PublicKey.Length == EcdsaP256.PublicKeyBytes
+        && PlayerKeys.IsWellFormed(ballot.PublicKey.Span)
         && ballot.Signature.Length == EnvelopeCodec.SignatureBytes
         && ballot.Reason.Length <= ReasonLengthMax;
 

@@ -213,6 +213,7 @@ internal static partial class GameEmitter
                 : ($"Reducer<Calls.{reducer.Arguments}>", run);
             code.Line(
                 $"world.{register}({CodeWriter.Quote(reducer.Name)}, (ctx, args) => {body}{checks})"
+                    + (reducer.Role is { } role ? $".ForRole({CodeWriter.Quote(role)})" : "")
                     + (reducer.EveryMs > 0 ? $".Every({reducer.EveryMs})" : "")
                     + (reducer.IsForSpectators ? ".ForSpectators()" : "")
                     + (reducer.IsWebhook ? ".Webhook()" : "")

@@ -156,6 +156,9 @@ internal sealed record ReducerModel(
     /// <summary>Whether other services may call it.</summary>
     public bool IsWebhook { get; init; }
 
+    /// <summary>The role that a calling player needs; null: none.</summary>
+    public string? Role { get; init; }
+
     /// <summary>The table that holds the return value; null for a void reducer.</summary>
     public string? Result { get; init; }
 

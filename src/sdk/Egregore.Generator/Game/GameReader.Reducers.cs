@@ -58,10 +58,24 @@ internal sealed partial class GameReader
                 EveryMs = PeriodOf(method, attribute),
                 IsForSpectators = Argument(attribute, "Spectators") is true,
                 IsWebhook = Argument(attribute, "Webhook") is true,
+                Role = RoleOf(method, attribute),
                 Result = method.ReturnsVoid ? null : method.Name + Result,
                 ResultType = GameTypes.CSharp(method.ReturnType),
             }
         );
+    }
+
+    private string? RoleOf(IMethodSymbol method, AttributeData attribute)
+    {
+        if (Argument(attribute, "Role") is not string role)
+        {
+            return null;
+        }
+        if (!System.Text.RegularExpressions.Regex.IsMatch(role, @"\A[A-Za-z0-9_.:-]{1,64}\z"))
+        {
+            Fail(GameErrorKind.Name, method, "Role names one role, in 1 to 64 letters, digits and the signs _ . : -");
+        }
+        return role;
     }
 
     /// <summary>Declares the class that the build makes of a method's parameters.</summary>

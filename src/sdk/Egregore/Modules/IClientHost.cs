@@ -8,7 +8,10 @@ public interface IClientHost
     /// <summary>The player's id.</summary>
     PeerId Self { get; }
 
-    /// <summary>The player's public key, 65 bytes; its hash is <see cref="Self"/>.</summary>
+    /// <summary>
+    /// The key to send with a signature: 65 bytes, or 145 on a further device of an account.
+    /// <see cref="PeerId.FromPublicKey"/> turns it into <see cref="Self"/>.
+    /// </summary>
     ReadOnlyMemory<byte> PublicKey { get; }
 
     /// <summary>The client's estimate of the server's clock, in milliseconds since the Unix epoch.</summary>

@@ -54,6 +54,8 @@ const REFUSALS: Record<RefusalCode, string> = {
   [RefusalCode.ValueLost]: 'has lost a return value',
   [RefusalCode.RoomLocked]: 'room locked',
   [RefusalCode.RoomClosed]: 'room closed',
+  [RefusalCode.SignedOut]: 'signed out',
+  [RefusalCode.SignInRequired]: 'sign-in required',
 };
 
 /** What the link needs of a WebSocket. */

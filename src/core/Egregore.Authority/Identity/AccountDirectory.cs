@@ -1,0 +1,93 @@
+using Egregore.Wire;
+
+namespace Egregore.Authority.Identity;
+
+/// <summary>Who plays on a device, as the account store said at one moment.</summary>
+/// <param name="Device">The hash of the device's key.</param>
+/// <param name="Player">The same for a guest.</param>
+/// <param name="Account">What reducers see.</param>
+internal sealed record Login(PeerId Device, PeerId Player, PlayerAccount Account)
+{
+    public const string Revoked = "This device was signed out of its account. Sign in again, or play as a guest.";
+
+    /// <summary>Why the device may not play: it was revoked, or its player is banned. Null: it may.</summary>
+    public (RefusalCode Code, string Text)? Refusal { get; init; }
+
+    /// <summary>A <see cref="AccountDirectory.Version"/> at which this was still true.</summary>
+    public long Version { get; set; }
+
+    public static PlayerAccount Guest => PlayerAccount.Guest;
+
+    public static Login OfGuest(PeerId device) => new(device, device, Guest);
+
+    /// <summary>An account with its names sorted, and each of them once.</summary>
+    public static PlayerAccount AccountOf(long createdMs, IEnumerable<string> providers, IEnumerable<string> roles) =>
+        new(
+            createdMs,
+            [.. providers.Distinct().Order(StringComparer.Ordinal)],
+            [.. roles.Distinct().Order(StringComparer.Ordinal)]
+        );
+}
+
+/// <summary>
+/// Maps devices to players, for all worlds of a game with accounts. The host supplies the store. Worlds learn of
+/// changes by comparing versions, so none is missed between a lookup and the start of its session. Thread-safe.
+/// </summary>
+internal abstract class AccountDirectory
+{
+    private const int ChangesMax = 4_096;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<PeerId, long> _changes = [];
+    private long _version;
+    private long _forgotten;
+
+    /// <summary>Rises with each change.</summary>
+    public long Version => Volatile.Read(ref _version);
+
+    /// <summary>Looks up a device.</summary>
+    /// <param name="device">The hash of its key.</param>
+    /// <param name="done">Called once, on any thread; with null if the store does not answer.</param>
+    public void Find(PeerId device, Action<Login?> done)
+    {
+        var version = Version;
+        Read(device, login => done(login is null ? null : login with { Version = version }));
+    }
+
+    /// <summary>Call it after a change to a player's devices, logins, roles or ban has been stored.</summary>
+    /// <param name="player">Null: any player may have changed.</param>
+    public void Changed(PeerId? player)
+    {
+        lock (_lock)
+        {
+            if (player is null || _changes.Count >= ChangesMax)
+            {
+                _changes.Clear();
+                _forgotten = _version + 1;
+            }
+            else
+            {
+                _changes[player.Value] = _version + 1;
+            }
+
+            Volatile.Write(ref _version, _version + 1);
+        }
+    }
+
+    /// <summary>False if a login has to be looked up again.</summary>
+    public bool IsCurrent(Login login)
+    {
+        if (login.Version == Version)
+            return true;
+        lock (_lock)
+        {
+            if (Math.Max(_forgotten, _changes.GetValueOrDefault(login.Player)) > login.Version)
+                return false;
+            login.Version = _version;
+            return true;
+        }
+    }
+
+    /// <inheritdoc cref="Find"/>
+    protected abstract void Read(PeerId device, Action<Login?> done);
+}

@@ -1,0 +1,73 @@
+namespace Egregore.World;
+
+/// <summary>
+/// A world's copy of its players' accounts, in a private table. The server writes it through a reducer, so the journal
+/// has every change, and a replay sees the roles of that moment.
+/// </summary>
+internal static class StoredAccounts
+{
+    public const string TableName = "kept_accounts";
+    public const string Missing = "add the package Egregore.Accounts, and new AccountsModule() to the game's Modules";
+
+    private const string ReducerName = "keep_account";
+
+    /// <summary>Rows of players who have left. Beyond this many, the oldest goes.</summary>
+    private const int AbsentMax = 1_000;
+
+    public static void Register(WorldBuilder world)
+    {
+        var accounts = world.Table<KeptAccount, PeerId>(TableName, PlayerOf).Hidden();
+        world
+            .Reducer<KeptAccount>(ReducerName, (ctx, account) =>
+            {
+                if (account.Providers.IsEmpty)
+                    ctx.Table(accounts).Delete(PlayerOf(account));
+                else
+                    ctx.Table(accounts).Put(account);
+            })
+            .Internal();
+    }
+
+    /// <exception cref="InvalidOperationException">The game has no accounts.</exception>
+    public static PlayerAccount Find(Database db, PeerId player) =>
+        RowsOf(db).Find(player) is { } row ? new(row.Created, row.Providers, row.Roles) : PlayerAccount.Guest;
+
+    /// <summary>Runs a transaction if the row differs from the account. Otherwise it does not allocate.</summary>
+    public static void Keep(Truth truth, PeerId player, PlayerAccount account, long nowMs)
+    {
+        var isSame = RowsOf(truth.Db).Find(player) is { } row
+            ? row.Created == account.CreatedMs
+                && row.Providers.AsSpan().SequenceEqual(account.Providers.AsSpan())
+                && row.Roles.AsSpan().SequenceEqual(account.Roles.AsSpan())
+            : account.IsGuest;
+        if (isSame)
+            return;
+        var kept = new KeptAccount
+        {
+            High = player.High,
+            Low = player.Low,
+            Created = account.CreatedMs,
+            Providers = account.Providers,
+            Roles = account.Roles,
+            Written = nowMs,
+        };
+        truth.Run(ReducerName, kept, player, nowMs);
+    }
+
+    /// <summary>Deletes the oldest row of an absent player, if there are too many.</summary>
+    public static void Evict(Truth truth, Func<PeerId, bool> isHere, long nowMs)
+    {
+        var rows = RowsOf(truth.Db);
+        if (rows.Count > truth.SessionCount + AbsentMax && Oldest(rows, isHere) is { } oldest)
+            Keep(truth, PlayerOf(oldest), PlayerAccount.Guest, nowMs);
+    }
+
+    private static KeptAccount? Oldest(Table<KeptAccount, PeerId> rows, Func<PeerId, bool> isHere) =>
+        rows.Rows.Where(row => !isHere(PlayerOf(row))).MinBy(row => row.Written);
+
+    private static Table<KeptAccount, PeerId> RowsOf(Database db) =>
+        db.Find(TableName) as Table<KeptAccount, PeerId>
+        ?? throw new InvalidOperationException($"This game has no accounts: {Missing}.");
+
+    private static PeerId PlayerOf(KeptAccount account) => new(account.High, account.Low);
+}

@@ -1,0 +1,135 @@
+using System.ComponentModel.DataAnnotations;
+using System.Text;
+
+namespace Egregore.Accounts.Server;
+
+/// <summary>The configuration section <c>Accounts</c>. Guests and passkeys work without any of it.</summary>
+public sealed record AccountOptions : IValidatableObject
+{
+    /// <summary>
+    /// OpenID Connect providers by name, each with <c>Authority</c>, <c>ClientId</c> and <c>ClientSecret</c>. A name
+    /// has 1 to 32 lower-case letters, digits and hyphens. Logins are stored under it, so never reuse it for another
+    /// provider.
+    /// </summary>
+    public IReadOnlyDictionary<string, ProviderOptions> Providers { get; init; } =
+        new Dictionary<string, ProviderOptions>();
+
+    /// <summary>The host's own tokens.</summary>
+    public TokenOptions Token { get; init; } = new();
+
+    /// <summary>
+    /// The domain that passkeys belong to, such as <c>example.com</c> for all its subdomains. Changing it makes
+    /// existing passkeys useless. Empty: the host name of the page.
+    /// </summary>
+    public string PasskeyDomain { get; init; } = "";
+
+    /// <summary>Devices of one account. One more signs out the device that was used longest ago.</summary>
+    [Range(1, 1_000)]
+    public int DevicesMax { get; init; } = 32;
+
+    /// <summary>Passkeys and providers of one account.</summary>
+    [Range(1, 100)]
+    public int LoginsMax { get; init; } = 16;
+
+    /// <summary>
+    /// How many days a provider's login stays tied to its player after the account was deleted or the login removed,
+    /// so that sanctions still apply. The server keeps only a hash. An operator's ban extends the time.
+    /// </summary>
+    [Range(0, 36_500)]
+    public int DeletedDays { get; init; } = 365;
+
+    /// <summary>How long a provider may take to answer one request, in seconds.</summary>
+    [Range(1, 60)]
+    public int ProviderTimeoutSeconds { get; init; } = 5;
+
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        foreach (var (name, provider) in Providers)
+        {
+            var isName =
+                name is { Length: > 0 and <= 32 } and not (Proof.Passkey or Proof.Token)
+                && name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-');
+            var problem =
+                !isName ? " needs a name of 1 to 32 lower-case letters, digits and hyphens, not passkey or token"
+                : !IsAuthority(provider.Authority) ? ":Authority must be the provider's address, https://…"
+                : provider.ClientId.Length == 0 ? ":ClientId must be the id that the provider gave you"
+                : null;
+            if (problem is not null)
+                yield return new($"Providers:{name}{problem}", [nameof(Providers)]);
+        }
+    }
+
+    /// <summary>Signing keys come from there, so plain HTTP is for this machine only.</summary>
+    internal static bool IsAuthority(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url is { Scheme: "https" } or { Scheme: "http", IsLoopback: true };
+}
+
+/// <summary>An OpenID Connect provider. Its redirect URI is <c>SERVER/api/account/callback/NAME</c>.</summary>
+public sealed record ProviderOptions
+{
+    /// <summary>The issuer's address, below which <c>.well-known/openid-configuration</c> is found.</summary>
+    public string Authority { get; init; } = "";
+
+    /// <summary>The id that the provider gave the game.</summary>
+    public string ClientId { get; init; } = "";
+
+    /// <summary>The game's secret at the provider. Empty for a public client.</summary>
+    public string ClientSecret { get; init; } = "";
+
+    /// <summary>What its button says after "Sign in with". Empty: its name with a capital letter.</summary>
+    public string Title { get; init; } = "";
+
+    /// <summary>The scopes to ask for, separated by spaces.</summary>
+    public string Scopes { get; init; } = "openid profile";
+
+    /// <summary>The claim of the ID token that lists roles, read at each sign-in. Empty: it grants none.</summary>
+    public string RolesClaim { get; init; } = "";
+}
+
+/// <summary>JSON Web Tokens with which the host's own site signs players in: <c>join({ token })</c>.</summary>
+public sealed record TokenOptions : IValidatableObject
+{
+    /// <summary>The key of tokens that are signed with HS256: at least 32 bytes of text.</summary>
+    public string Secret { get; init; } = "";
+
+    /// <summary>In place of a secret: the address of an issuer that publishes its keys by OpenID discovery.</summary>
+    public string Authority { get; init; } = "";
+
+    /// <summary>What the claim <c>iss</c> must be. Empty: that of the authority, or any with a secret.</summary>
+    public string Issuer { get; init; } = "";
+
+    /// <summary>
+    /// What the claim <c>aud</c> must contain. Required, so that tokens for other services are refused.
+    /// </summary>
+    public string Audience { get; init; } = "";
+
+    /// <summary>The claim that lists roles, read from each token. Empty: tokens grant none.</summary>
+    public string RolesClaim { get; init; } = "roles";
+
+    /// <summary>Tokens that expire later than this many hours from now are refused.</summary>
+    [Range(1, 8_760)]
+    public int LifetimeHoursMax { get; init; } = 24;
+
+    /// <summary>
+    /// Whether one token may sign in several devices, including revoked ones. If not, it works only on the device that
+    /// used it first.
+    /// </summary>
+    public bool IsReusable { get; init; }
+
+    internal bool IsSet => Secret.Length + Authority.Length > 0;
+
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        if (Secret.Length > 0 && Authority.Length > 0)
+            yield return new("Secret is set, and so is Authority; keep one", [nameof(Secret)]);
+        if (Secret.Length > 0 && Encoding.UTF8.GetByteCount(Secret) < 32)
+            yield return new("Secret must have at least 32 bytes", [nameof(Secret)]);
+        if (Authority.Length > 0 && !AccountOptions.IsAuthority(Authority))
+            yield return new("Authority must be the issuer's address, https://…", [nameof(Authority)]);
+        if (IsSet && Audience.Length == 0)
+            yield return new("Audience must be what the tokens' aud claim holds", [nameof(Audience)]);
+    }
+}

@@ -1,0 +1,34 @@
+using System.Diagnostics.CodeAnalysis;
+using Egregore.Authority.Identity;
+
+namespace Egregore.Accounts.Server;
+
+/// <summary>Ends a request and rolls its transaction back. The player reads the message.</summary>
+/// <param name="status">The HTTP status.</param>
+/// <param name="code">The page's error code.</param>
+/// <param name="message">Full sentences.</param>
+[SuppressMessage("Design", "CA1064", Justification = "Routes turn it into a response.")]
+[SuppressMessage("Naming", "CA1710", Justification = "It is an answer, not a fault.")]
+internal sealed class AccountRefusal(int status, string code, string message) : Exception(message)
+{
+    public int Status => status;
+
+    public string Code => code;
+
+    public static AccountRefusal SignedOut() => new(StatusCodes.Status403Forbidden, "signed-out", Login.Revoked);
+
+    public static AccountRefusal BadToken(string message) =>
+        new(StatusCodes.Status401Unauthorized, "bad-token", message);
+
+    public static AccountRefusal Failed(string message) =>
+        new(StatusCodes.Status401Unauthorized, "sign-in-failed", message);
+
+    public static AccountRefusal Bad(string message) => new(StatusCodes.Status400BadRequest, "bad-arguments", message);
+
+    public static AccountRefusal Unavailable(string provider) =>
+        new(
+            StatusCodes.Status503ServiceUnavailable,
+            "provider-unavailable",
+            $"{provider} does not answer. Nothing has changed; try again later."
+        );
+}

@@ -1,0 +1,51 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using Egregore.Accounts.Server.Api;
+using Egregore.Accounts.Server.SignIn;
+using Egregore.Accounts.Server.Storage;
+using Egregore.Authority.Identity;
+using Egregore.Server;
+using Egregore.Server.Identity;
+
+namespace Egregore.Accounts.Server;
+
+/// <summary>The server part of <c>AccountsModule</c>, configured by <see cref="AccountOptions"/>.</summary>
+public sealed class AccountsServer : ServerModule
+{
+    /// <inheritdoc/>
+    public override IEnumerable<Command> Commands => [new AccountsCommand()];
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> ProtectedPages => ["account"];
+
+    /// <inheritdoc/>
+    public override void ConfigureServices(IServiceCollection services) =>
+        services
+            .AddModuleOptions<AccountOptions>("Accounts")
+            .AddSingleton<AccountDatabase>()
+            .AddSingleton<AccountStore>()
+            .AddSingleton<AccountDirectory>(s => s.GetRequiredService<AccountStore>())
+            .AddSingleton(s => new EgregoreAccounts(s.GetRequiredService<AccountStore>()))
+            .AddSingleton(s => SealOf(s.GetRequiredService<ServerOptions>()))
+            .AddSingleton<ProviderHttp>()
+            .AddSingleton<HostTokens>()
+            .AddSingleton<Passkeys>()
+            .AddSingleton<OpenIdProviders>()
+            .AddSingleton<PlayerApi>()
+            .AddHostedService<AccountUpkeep>();
+
+    /// <inheritdoc/>
+    public override void Map(IEndpointRouteBuilder routes)
+    {
+        var players = routes.ServiceProvider.GetRequiredService<PlayerApi>();
+        var api = routes.MapGroup("/api").WithTags("accounts").AddEndpointFilter(players.AnswerAsync);
+        players.Map(api.MapGroup("/account"));
+        OperatorApi.Map(api.MapGroup("/accounts"), routes.ServiceProvider.GetRequiredService<EgregoreAccounts>());
+    }
+
+    private static Seal SealOf(ServerOptions options)
+    {
+        using var key = TruthKey.Load(options);
+        return new Seal(SHA256.HashData(key.ExportPrivateKey())).For("accounts");
+    }
+}

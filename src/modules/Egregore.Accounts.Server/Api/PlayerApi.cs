@@ -1,0 +1,204 @@
+using System.Buffers.Text;
+using System.Text.Json;
+using Egregore.Accounts.Server.SignIn;
+using Egregore.Accounts.Server.Storage;
+using Egregore.Authority.Identity;
+using Egregore.Authority.Routing;
+using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
+using Egregore.Server;
+using Egregore.Server.Api;
+using Egregore.Wire;
+
+namespace Egregore.Accounts.Server.Api;
+
+/// <summary>The body of every request of a device. Each route reads the fields that it needs.</summary>
+/// <param name="Ticket">From <c>/api/session/ticket</c>. It names the device, and works once.</param>
+/// <param name="PublicKey">The device's key, base64url.</param>
+/// <param name="Token">The host's own token.</param>
+/// <param name="Id">A device, a login or a provider.</param>
+/// <param name="State">A passkey challenge's state, or the code that a provider's sign-in has returned.</param>
+/// <param name="Secret">What the page chose before it left for the provider.</param>
+/// <param name="Credential">A <c>PublicKeyCredential</c> in its JSON form.</param>
+internal sealed record DeviceRequest(
+    string? Ticket,
+    string? PublicKey = null,
+    string? Token = null,
+    string? Id = null,
+    string? State = null,
+    string? Secret = null,
+    JsonElement? Credential = null
+);
+
+/// <summary>Who plays on a device.</summary>
+/// <param name="Account">Its account or its guest.</param>
+/// <param name="Device">Its own id.</param>
+/// <param name="Key">The key for its signatures on the mesh, base64url; see <see cref="PlayerKeys"/>.</param>
+/// <param name="Providers">Those that the server offers.</param>
+internal sealed record LoginResponse(
+    AccountInfo Account,
+    string Device,
+    string Key,
+    IReadOnlyList<ProviderInfo> Providers
+);
+
+/// <summary>
+/// The routes below <c>/api/account</c>. They take no cookies, so other sites cannot make a browser use them.
+/// </summary>
+internal sealed class PlayerApi(
+    AccountStore store,
+    EgregoreWorlds worlds,
+    Tickets tickets,
+    TrustSigner signer,
+    Conduct conduct,
+    HostTokens tokens,
+    Passkeys passkeys,
+    OpenIdProviders providers
+)
+{
+    private static readonly string[] Browsers = ["Edg", "Firefox", "Chrome", "Safari"];
+    private static readonly string[] Systems = ["Android", "iPhone", "iPad", "Windows", "Mac", "Linux"];
+
+    private delegate Task<object> Handler(PeerId device, DeviceRequest request, HttpContext context);
+
+    public void Map(RouteGroupBuilder api)
+    {
+        // Each join makes this request.
+        Post("/login", "The player of a device; with a token, signs it in first", LoginAsync)
+            .WithMetadata(new RateLimited(RateOf.Way));
+        Post("/passkey/add/begin", "The options for creating a passkey", async (device, _, context) =>
+            await passkeys.BeginAddAsync(context, device, (await RequireAsync(device)).Id)
+        );
+        Change("/passkey/add", "Adds a passkey", (device, request, context) =>
+            passkeys.AddAsync(context, device, LabelOf(context), request.State, $"{request.Credential}")
+        );
+        Post("/passkey/use/begin", "The options for signing in with a passkey", async (device, _, context) =>
+            await passkeys.BeginSignInAsync(context, device)
+        );
+        Change("/passkey/use", "Signs in with a passkey", (device, request, context) =>
+            passkeys.SignInAsync(context, device, LabelOf(context), request.State, $"{request.Credential}")
+        );
+        Change("/provider/probe", "Checks that a provider answers", (_, request, _) =>
+            providers.ProbeAsync(request.Id ?? "")
+        );
+        api.MapGet("/start/{name}", providers.StartAsync).ExcludeFromDescription();
+        api.MapGet("/callback/{name}", providers.FinishAsync).ExcludeFromDescription();
+        Change(
+            "/provider/redeem",
+            "Signs in with the code that a provider's sign-in has returned",
+            (device, request, context) =>
+                store.SignInAsync(device, LabelOf(context), providers.Redeem(request.State, request.Secret))
+        );
+        Change("/sign-out", "Signs this device out", (device, _, _) => store.SignOutAsync(device));
+        Change("/revoke", "Signs another device out, and ends its sessions", (device, request, _) =>
+            store.RevokeAsync(device, PeerId.TryParse(request.Id, out var other) ? other : default)
+        );
+        Change("/remove-login", "Removes a passkey or a provider", (device, request, _) =>
+            store.RemoveLoginAsync(device, request.Id ?? "")
+        );
+        Post("/export", "Everything that the server stores under the player's id", ExportAsync);
+        Change("/delete", "Deletes the account and its rows", (device, _, _) => DeleteAsync(device));
+
+        RouteHandlerBuilder Post(string path, string summary, Handler handle) =>
+            api.MapPost(path, (DeviceRequest request, HttpContext context) =>
+                    handle(DeviceOf(request), request, context)
+                )
+                .WithSummary(summary);
+
+        void Change(string path, string summary, Func<PeerId, DeviceRequest, HttpContext, Task> change) =>
+            Post(path, summary, async (device, request, context) =>
+            {
+                await change(device, request, context);
+                return new { };
+            });
+    }
+
+    /// <summary>An endpoint filter that turns refusals and outages into problem details with a code.</summary>
+    public async ValueTask<object?> AnswerAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
+    {
+        invocation.HttpContext.Response.Headers.CacheControl = "no-store";
+        try
+        {
+            return await next(invocation);
+        }
+        catch (AccountRefusal refusal)
+        {
+            ServerMeter.Refused(RefusalCode.Unauthenticated);
+            return Problem(refusal.Status, refusal.Code, refusal.Message);
+        }
+        catch (Exception e) when (AccountStore.IsOutage(e))
+        {
+            store.NoteOutage(e);
+            return Problem(StatusCodes.Status503ServiceUnavailable, "unreachable", Texts.NoAccounts);
+        }
+
+        static IResult Problem(int status, string code, string text) =>
+            TypedResults.Problem(text, statusCode: status, extensions: [new("code", code)]);
+    }
+
+    /// <summary>A name for a device from fixed words, so nothing that it sends is stored.</summary>
+    private static string LabelOf(HttpContext context)
+    {
+        var agent = context.Request.Headers.UserAgent.ToString();
+        var browser = Array.Find(Browsers, agent.Contains)?.Replace("Edg", "Edge", StringComparison.Ordinal) ?? "App";
+        return Array.Find(Systems, agent.Contains) is { } system ? $"{browser} on {system}" : browser;
+    }
+
+    private PeerId DeviceOf(DeviceRequest request) =>
+        tickets.TryRedeem(request.Ticket, out var device) is var result and not IdentityResult.Ok
+            ? throw new AccountRefusal(StatusCodes.Status401Unauthorized, "refused", Texts.OfTicket(result))
+            : device;
+
+    private async Task<AccountInfo> RequireAsync(PeerId device) =>
+        await store.FindByDeviceAsync(device) ?? throw AccountRefusal.SignedOut();
+
+    private async Task<object> LoginAsync(PeerId device, DeviceRequest request, HttpContext context)
+    {
+        var point = new byte[EcdsaP256.PublicKeyBytes];
+        if (!SessionApi.TryDecode(request.PublicKey, point) || PeerId.FromPublicKey(point) != device)
+            throw AccountRefusal.Bad("publicKey must be the key that the ticket was issued for.");
+        if (request.Token is { } token)
+            await store.SignInAsync(device, LabelOf(context), await tokens.VerifyAsync(token, store.NowMs));
+        var account = await RequireAsync(device);
+        if (account.Devices.FirstOrDefault(one => one.Id == device.ToString()) is { } own)
+            await store.NoteSeenAsync(own);
+        var key = signer.Certify(point, account.Player);
+        return new LoginResponse(account, device.ToString(), Base64Url.EncodeToString(key), providers.All);
+    }
+
+    private async Task<object> ExportAsync(PeerId device, DeviceRequest request, HttpContext context)
+    {
+        var account = await RequireAsync(device);
+        try
+        {
+            var rows = JsonSerializer.SerializeToElement(
+                await worlds.ExportAccountAsync(account.Player),
+                GameJson.Options
+            );
+            return new
+            {
+                account,
+                rows,
+                sanction = conduct.Describe(account.Player, store.NowMs),
+            };
+        }
+        catch (InvalidOperationException)
+        {
+            const string Text = "Your data cannot be read at the moment. Try again.";
+            throw new AccountRefusal(StatusCodes.Status503ServiceUnavailable, "storage-unavailable", Text);
+        }
+    }
+
+    private async Task DeleteAsync(PeerId device)
+    {
+        var player = await store.DeleteAsync(device);
+        try
+        {
+            await worlds.DeleteAccountRowsAsync(player);
+        }
+        catch (InvalidOperationException)
+        {
+            // The account is gone. AccountUpkeep erases the rows, and logs why while it cannot.
+        }
+    }
+}

@@ -1,0 +1,44 @@
+namespace Egregore.Accounts.Server.SignIn;
+
+/// <summary>The connections to identity providers, bounded in time and size.</summary>
+internal sealed partial class ProviderHttp(AccountOptions options, ILogger<ProviderHttp> log) : IDisposable
+{
+    public HttpClient Client { get; } =
+        new(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5), MaxConnectionsPerServer = 32 })
+        {
+            Timeout = TimeSpan.FromSeconds(options.ProviderTimeoutSeconds),
+            MaxResponseContentBufferSize = 1 << 20,
+        };
+
+    public static Uri DiscoveryOf(string authority) =>
+        new(authority.TrimEnd('/') + "/.well-known/openid-configuration");
+
+    /// <summary>Whether an exception, or one of its causes, means that a provider gave no answer.</summary>
+    public static bool IsOutage(Exception? exception) =>
+        exception is HttpRequestException or IOException or OperationCanceledException
+        || (exception?.InnerException is { } cause && IsOutage(cause));
+
+    /// <exception cref="AccountRefusal">
+    /// The provider does not answer, or not as it should. The log says why.
+    /// </exception>
+    public async Task AskAsync(string title, Func<Task> ask)
+    {
+        try
+        {
+            await ask().WaitAsync(Client.Timeout);
+        }
+        catch (Exception e) when (IsOutage(e) || e is InvalidOperationException or TimeoutException)
+        {
+            Note(title, e);
+            throw AccountRefusal.Unavailable(title);
+        }
+    }
+
+    public void Note(string title, Exception exception) =>
+        LogFailed(log, title, Proof.Clean(exception.GetBaseException().Message, 300));
+
+    public void Dispose() => Client.Dispose();
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "a sign-in failed: {Provider}: {Why}")]
+    private static partial void LogFailed(ILogger log, string provider, string why);
+}

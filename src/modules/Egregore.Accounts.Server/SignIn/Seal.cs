@@ -1,0 +1,64 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Microsoft.AspNetCore.DataProtection;
+
+namespace Egregore.Accounts.Server.SignIn;
+
+/// <summary>
+/// Encrypts and authenticates the state of a sign-in that a browser carries between two requests (AES-GCM). The key
+/// derives from the server's, so a sign-in survives a restart and may end on another node.
+/// </summary>
+internal sealed class Seal(byte[] key) : IDataProtector
+{
+    private const int NonceBytes = 12;
+    private const int TagBytes = 16;
+
+    public IDataProtector CreateProtector(string purpose) => For(purpose);
+
+    /// <summary>A seal whose texts no other purpose accepts.</summary>
+    public Seal For(string purpose) => new(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(purpose)));
+
+    public byte[] Protect(byte[] plaintext)
+    {
+        var (nonce, tag) = (RandomNumberGenerator.GetBytes(NonceBytes), new byte[TagBytes]);
+        var cipher = new byte[plaintext.Length];
+        using var aes = new AesGcm(key, TagBytes);
+        aes.Encrypt(nonce, plaintext, cipher, tag);
+        return [.. nonce, .. tag, .. cipher];
+    }
+
+    public byte[] Unprotect(byte[] protectedData)
+    {
+        const int Head = NonceBytes + TagBytes;
+        if (protectedData.Length < Head)
+            throw new CryptographicException("The sealed text is too short.");
+        var plain = new byte[protectedData.Length - Head];
+        using var aes = new AesGcm(key, TagBytes);
+        aes.Decrypt(protectedData[..NonceBytes], protectedData[Head..], protectedData[NonceBytes..Head], plain);
+        return plain;
+    }
+
+    /// <summary>Seals a value until a time, as base64url.</summary>
+    public string Close<T>(T value, long endsMs) =>
+        Base64Url.EncodeToString(Protect(JsonSerializer.SerializeToUtf8Bytes(new Sealed<T>(value, endsMs))));
+
+    /// <exception cref="AccountRefusal">The text is forged or has expired.</exception>
+    public Sealed<T> Open<T>(string? text, long nowMs)
+    {
+        try
+        {
+            var opened = JsonSerializer.Deserialize<Sealed<T>>(Unprotect(Base64Url.DecodeFromChars(text)))!;
+            return opened.EndsMs > nowMs
+                ? opened
+                : throw AccountRefusal.Failed("The sign-in took too long. Try again.");
+        }
+        catch (Exception e) when (e is CryptographicException or FormatException)
+        {
+            throw AccountRefusal.Failed("This sign-in did not begin here. Try again.");
+        }
+    }
+}
+
+internal sealed record Sealed<T>(T Value, long EndsMs);

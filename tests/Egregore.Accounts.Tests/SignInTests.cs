@@ -1,0 +1,262 @@
+using System.Buffers.Text;
+using System.CommandLine;
+using System.Net;
+using System.Security.Cryptography;
+using Egregore.Accounts.Server;
+using Egregore.Accounts.Tests.Support;
+using static Egregore.Accounts.Tests.Support.Device;
+
+namespace Egregore.Accounts.Tests;
+
+public sealed class SqliteSignInTests(ClubServer club) : SignInTests(club), IClassFixture<ClubServer>;
+
+/// <summary>Signing in and out, and attacks on both, against a real server.</summary>
+public abstract class SignInTests(ClubServer club)
+{
+    [Fact]
+    public async Task A_token_keeps_the_guest_and_brings_the_same_player_and_its_roles_to_another_device()
+    {
+        using Device desktop = club.NewDevice(),
+            phone = club.NewDevice();
+        await using (var guest = await desktop.JoinAsync())
+            await CallAsync(guest, Club.Calls.Win());
+        Assert.Equal(desktop.Id.ToString(), await desktop.LogInAsync(club.Token("ada")));
+
+        await using var ada = await phone.JoinAsync(club.Token("ada", roles: ["moderator", "not a role"]));
+        Assert.Equal(desktop.Id, ada.Self);
+        Assert.Equal(2, await CallAsync(ada, Club.Calls.Win()));
+        Assert.Equal("token moderator", await CallAsync(ada, Club.Calls.Describe()));
+
+        // Another person at the first device gets an account of their own.
+        Assert.NotEqual(desktop.Id.ToString(), await desktop.LogInAsync(club.Token("ada's brother")));
+        Assert.Equal(desktop.Id.ToString(), await phone.LogInAsync());
+    }
+
+    [Fact]
+    public async Task Forged_expired_and_replayed_tokens_are_refused_and_change_nothing()
+    {
+        using Device bob = club.NewDevice(),
+            eve = club.NewDevice();
+        var token = club.Token("bob");
+        await bob.LogInAsync(token);
+        var unsigned = $"{Base64Url.EncodeToString("{\"alg\":\"none\"}"u8)}.{club.Token("bob").Split('.')[1]}.";
+        (string Token, string Why)[] attacks =
+        [
+            (club.Token("bob", secret: new string('x', 32)), "signature is not valid"),
+            (unsigned, "signature is not valid"),
+            (club.Token("bob", minutes: -2), "has expired"),
+            (club.Token("bob", minutes: 25 * 60), "within 24 hours"),
+            (club.Token("bob", audience: "shop"), "another service"),
+            (club.Token(null), "subject"),
+            (token, "used already"),
+            ("nonsense", "not a signed JSON Web Token"),
+        ];
+        foreach (var (attack, why) in attacks)
+            Assert.Matches($"^bad-token: .*{why}", await RefusalAsync(() => eve.LogInAsync(attack)));
+        Assert.Equal(
+            "The token has been used already. Ask for a new one.",
+            await RefusalAsync(() => eve.JoinAsync(token))
+        );
+
+        Assert.Equal(eve.Id.ToString(), await eve.LogInAsync());
+        Assert.Equal(bob.Id.ToString(), await bob.LogInAsync(token));
+        Assert.Single((await club.Accounts.FindAsync(bob.Id)).Devices);
+    }
+
+    [Fact]
+    public async Task A_revoked_device_loses_its_session_and_its_token_and_the_account_loses_nothing()
+    {
+        using Device stolen = club.NewDevice(),
+            phone = club.NewDevice(),
+            eve = club.NewDevice();
+        var token = club.Token("cy");
+        await using var thief = await stolen.JoinAsync(token, room: "red");
+        await CallAsync(thief, Club.Calls.Win());
+        await phone.LogInAsync(club.Token("cy"));
+        Assert.StartsWith(
+            "bad-arguments",
+            await RefusalAsync(() => eve.AskAsync("revoke", new() { ["id"] = $"{phone.Id}" }))
+        );
+
+        await phone.AskAsync("revoke", new() { ["id"] = $"{stolen.Id}" });
+        await UntilAsync(thief, () => thief.Refusal is not null);
+        Assert.StartsWith("This device was signed out", thief.Refusal);
+        Assert.Contains("used already", await RefusalAsync(() => stolen.JoinAsync(token)));
+        await stolen.AskAsync("sign-out");
+        foreach (var path in (string[])["login", "export", "delete", "revoke", "passkey/add/begin"])
+            Assert.StartsWith("signed-out", await RefusalAsync(() => stolen.AskAsync(path)));
+
+        await using var cy = await phone.JoinAsync(room: "red");
+        Assert.Equal(2, await CallAsync(cy, Club.Calls.Win()));
+    }
+
+    [Fact]
+    public async Task A_device_returns_to_its_guest_when_it_signs_out_or_is_one_too_many()
+    {
+        var devices = Enumerable.Range(0, 4).Select(_ => club.NewDevice()).ToArray();
+        foreach (var device in devices)
+        {
+            club.Time.Advance(TimeSpan.FromMilliseconds(5));
+            Assert.Equal($"{devices[0].Id}", await device.LogInAsync(club.Token("dee")));
+        }
+
+        Assert.StartsWith("signed-out", await RefusalAsync(() => devices[0].LogInAsync()));
+        await devices[1].AskAsync("sign-out");
+        Assert.Equal($"{devices[1].Id}", await devices[1].LogInAsync());
+        Assert.Equal(2, (await club.Accounts.FindAsync(devices[0].Id)).Devices.Count);
+    }
+
+    [Fact]
+    public async Task A_passkey_signs_in_once_for_the_device_and_the_origin_that_asked()
+    {
+        using Device first = club.NewDevice(),
+            second = club.NewDevice(),
+            eve = club.NewDevice();
+        using SoftPasskey passkey = new(),
+            eves = new();
+        await passkey.AddAsync(first);
+        await eves.AddAsync(eve);
+
+        var answer = await passkey.SignAsync(second);
+        Assert.Contains("did not begin here", await RefusalAsync(() => eve.AskAsync("passkey/use", answer)));
+        await second.AskAsync("passkey/use", answer);
+        Assert.Equal($"{first.Id}", await second.LogInAsync());
+        Assert.Contains("used already", await RefusalAsync(() => second.AskAsync("passkey/use", answer)));
+
+        var phished = await passkey.SignAsync(eve, origin: "https://evil.example");
+        Assert.StartsWith("sign-in-failed", await RefusalAsync(() => eve.AskAsync("passkey/use", phished)));
+        eves.User = passkey.User;
+        Assert.StartsWith("sign-in-failed", await RefusalAsync(() => eves.UseAsync(eve)));
+        passkey.Key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        Assert.StartsWith("sign-in-failed", await RefusalAsync(() => passkey.UseAsync(eve)));
+        Assert.Equal($"{eve.Id}", await eve.LogInAsync());
+    }
+
+    [Fact]
+    public async Task A_removed_login_opens_neither_its_account_nor_a_new_one_and_the_last_login_stays()
+    {
+        using Device fay = club.NewDevice(),
+            other = club.NewDevice();
+        using var passkey = new SoftPasskey();
+        await fay.LogInAsync(club.Token("fay"));
+        await passkey.AddAsync(fay);
+        var logins = (await club.Accounts.FindAsync(fay.Id)).Logins.ToDictionary(one => one.Provider, one => one.Id);
+        await fay.AskAsync("remove-login", new() { ["id"] = logins["token"] });
+        Assert.Contains(
+            "the last one",
+            await RefusalAsync(() => fay.AskAsync("remove-login", new() { ["id"] = logins["passkey"] }))
+        );
+        Assert.Contains("was removed", await RefusalAsync(() => other.LogInAsync(club.Token("fay"))));
+        Assert.Equal($"{fay.Id}", await fay.LogInAsync(club.Token("fay")));
+    }
+
+    [Fact]
+    public async Task Deleting_an_account_keeps_its_ban_and_nothing_else()
+    {
+        using Device gus = club.NewDevice(),
+            fresh = club.NewDevice();
+        await using var client = await gus.JoinAsync(club.Token("gus"));
+        await CallAsync(client, Club.Calls.SetMotto("Buy now"));
+        await club.Accounts.GrantAsync(gus.Id, "tester");
+        await club.Accounts.BanAsync(gus.Id, TimeSpan.FromDays(3), "Spam.");
+        await UntilAsync(client, () => client.Refusal is not null);
+        Assert.Matches("^You are banned until .* UTC: Spam.$", client.Refusal);
+        var export = await gus.AskAsync("export");
+        Assert.Equal("gus", (string?)export["account"]!["logins"]![0]!["subject"]);
+        Assert.Equal("Buy now", (string?)export["rows"]!["profiles"]![0]!["motto"]);
+
+        await gus.AskAsync("delete");
+        Assert.StartsWith("signed-out", await RefusalAsync(() => gus.LogInAsync()));
+        var refusal = "";
+        for (var i = 0; i < 1_000 && !refusal.Contains("banned", StringComparison.Ordinal); i++)
+        {
+            // The deletion ends in the background.
+            club.Time.Advance(TimeSpan.FromSeconds(i < 3 ? 5 : 0));
+            await Task.Delay(50);
+            refusal = await RefusalAsync(() => fresh.JoinAsync(club.Token("gus")));
+        }
+
+        Assert.EndsWith("Spam.", refusal);
+        await club.Accounts.UnbanAsync(gus.Id);
+        await using var again = await fresh.JoinAsync();
+        Assert.Equal("token", await CallAsync(again, Club.Calls.Describe()));
+        Assert.Equal("", await CallAsync(again, Club.Calls.SetMotto("Sorry")));
+    }
+
+    [Fact]
+    public async Task A_provider_that_is_down_gives_a_clear_error_and_a_sign_in_returns_to_no_other_site()
+    {
+        using var device = club.NewDevice();
+        Assert.Equal(
+            "provider-unavailable: Down does not answer. Nothing has changed; try again later.",
+            await RefusalAsync(() => device.AskAsync("provider/probe", new() { ["id"] = "down" }))
+        );
+        Assert.Contains(
+            "did not begin here",
+            await RefusalAsync(() => device.AskAsync("provider/redeem", new() { ["state"] = "AAAA" }))
+        );
+
+        var home = club.Server.Address.ToString();
+        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false })
+        {
+            BaseAddress = club.Server.Address,
+        };
+        Assert.StartsWith(
+            $"{home}#egregore-problem=Down",
+            (await StartAsync(home, home)).Headers.Location!.OriginalString
+        );
+        Assert.Equal(HttpStatusCode.BadRequest, (await StartAsync(home, "https://evil.example/")).StatusCode);
+        Assert.Equal(
+            HttpStatusCode.BadRequest,
+            (await StartAsync("https://evil.example/", "https://evil.example/")).StatusCode
+        );
+        var forged = await http.GetAsync(new Uri("api/account/callback/down?code=1&state=2", UriKind.Relative));
+        Assert.Equal(HttpStatusCode.Unauthorized, forged.StatusCode);
+
+        Task<HttpResponseMessage> StartAsync(string server, string page) =>
+            http.GetAsync(
+                new Uri(
+                    $"api/account/start/down?home={server}&page={page}&challenge={new string('0', 64)}",
+                    UriKind.Relative
+                )
+            );
+    }
+
+    [Fact]
+    public async Task Only_an_operator_grants_roles_and_a_live_session_gets_them()
+    {
+        using Device hal = club.NewDevice(),
+            guest = club.NewDevice();
+        await using var client = await hal.JoinAsync(club.Token("hal"));
+        var keyFile = Path.Combine(club.DataFolder, "operator.key");
+        await File.WriteAllTextAsync(keyFile, "a guess");
+        Assert.Contains("needs an API key", await FailureAsync($"grant {hal.Id} admin"));
+        await File.WriteAllTextAsync(keyFile, ClubServer.ApiKey);
+        Assert.Contains("has no account", await FailureAsync($"grant {guest.Id} admin"));
+
+        Assert.Contains("\"moderator\"", await RunAsync($"grant {hal.Id} moderator"));
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (await CallAsync(client, Club.Calls.Describe()) != "token moderator")
+            await Task.Delay(50, limit.Token);
+        Assert.DoesNotContain("moderator", await RunAsync($"revoke {hal.Id} moderator"));
+        Assert.Contains("Rude.", await RunAsync($"ban {guest.Id} --days 1 --reason Rude."));
+        Assert.EndsWith("Rude.", await RefusalAsync(() => guest.JoinAsync()));
+
+        async Task<string> FailureAsync(string line) =>
+            (await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => RunAsync(line))).Message;
+
+        async Task<string> RunAsync(string line)
+        {
+            await using var output = new StringWriter();
+            string[] arguments = [.. line.Split(' '), "--url", $"{club.Server.Address}", "--data", club.DataFolder];
+            var parsed = new AccountsServer().Commands.Single().Parse(arguments);
+            await parsed.InvokeAsync(
+                new InvocationConfiguration { Output = output, EnableDefaultExceptionHandler = false }
+            );
+            return output.ToString();
+        }
+    }
+
+    internal static async Task<string> RefusalAsync(Func<Task> attempt) =>
+        (await Assert.ThrowsAsync<HttpRequestException>(attempt)).Message;
+}

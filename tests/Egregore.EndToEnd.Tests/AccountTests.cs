@@ -1,0 +1,129 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using static Microsoft.Playwright.Assertions;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>Accounts in Chromium, with the game in <c>tests/Egregore.Accounts.Game</c>.</summary>
+[Trait("Suite", "Full")]
+public sealed class AccountTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+{
+    private static readonly string Club = ServerProcess.Game("Egregore.Accounts.Game", "tests");
+
+    [Fact]
+    public async Task A_guest_adds_a_passkey_finds_its_wins_on_a_phone_and_revokes_and_deletes_from_there()
+    {
+        using var server = await ServerProcess.StartAsync(Club);
+        Assert.StartsWith("http://localhost:", server.Address);
+        await using var desktop = await browser.VisitAsync(server.Address);
+        var authenticator = await VirtualAuthenticator.AddAsync(desktop.Page);
+        await WinAsync(desktop, total: 1);
+        await desktop.Page.ClickAsync("#account");
+        await desktop.Page.ClickAsync("#add-passkey");
+        await SeesAsync(desktop, "#state", "You are signed in.");
+        await desktop.Page.ClickAsync("#back");
+        await WinAsync(desktop, total: 2);
+
+        await using var phone = await browser.VisitAsync($"{server.Address}/account?room=red", isPhone: true);
+        await authenticator.SyncToAsync(phone.Page);
+        await SeesAsync(phone, "#state", "You are playing as a guest.");
+        await phone.PictureAsync("account-guest");
+        await phone.Page.ClickAsync("#use-passkey");
+        await Expect(phone.Page.Locator("#devices li")).ToHaveCountAsync(2);
+        await phone.PictureAsync("account-devices");
+        Assert.True(await phone.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+
+        await phone.Page.ClickAsync("#devices >> text=Revoke");
+        await phone.PictureAsync("account-revoke");
+        await phone.Page.ClickAsync("#confirm");
+        await SeesAsync(desktop, "#state", "signed-out");
+        await desktop.Page.ReloadAsync();
+        await SeesAsync(desktop, "#who", "This device was signed out");
+        await SeesAsync(desktop, "#state", "0 wins");
+
+        // The phone's key is not the one that gave the player its id, and the desktop's guest trusts it all the same.
+        await phone.Page.GotoAsync(server.Address);
+        await WinAsync(phone, total: 3);
+        await desktop.Page.EvaluateAsync("() => void world.onBroadcast(({ value }) => (globalThis.heard = value))");
+        await phone.UntilAsync("world.players[1]?.way === 'direct' && world.broadcast('hello')");
+        await desktop.UntilAsync("globalThis.heard === 'hello'");
+
+        await phone.Page.ClickAsync("#account");
+        var download = await phone.Page.RunAndWaitForDownloadAsync(() => phone.Page.ClickAsync("#export"));
+        Assert.Contains("\"provider\": \"passkey\"", await File.ReadAllTextAsync(await download.PathAsync()));
+        await phone.Page.ClickAsync("#delete");
+        await phone.Page.ClickAsync("#confirm");
+        await SeesAsync(phone, "#state", "You are playing as a guest.");
+        await phone.Page.ClickAsync("#use-passkey");
+        await SeesAsync(phone, "#problem", "The passkey was not accepted.");
+    }
+
+    [Fact]
+    public async Task A_guest_signs_in_with_a_provider_on_two_devices_and_plays_on_when_the_provider_is_down()
+    {
+        using var provider = await OidcProvider.StartAsync();
+        using var server = await ServerProcess.StartAsync([Club, .. provider.Arguments]);
+        await using var first = await browser.VisitAsync(server.Address);
+        await WinAsync(first, total: 1);
+        await OidcProvider.SignInAsync(first.Page, "#sign-in", name: null);
+        await SeesAsync(first, "#who", "Test did not sign you in. Nothing has changed.");
+        await OidcProvider.SignInAsync(first.Page, "#sign-in", "bob");
+        await SeesAsync(first, "#who", "member tester");
+        await WinAsync(first, total: 2);
+        Assert.Equal(server.Address + "/", first.Page.Url);
+
+        // Whoever steals the code on its way to the page lacks that page's secret.
+        await using var second = await browser.VisitAsync($"{server.Address}/account");
+        var answer = second.Page.WaitForResponseAsync("**/api/account/callback/**", new() { Timeout = 60_000 });
+        await OidcProvider.SignInAsync(second.Page, "text=Sign in with Test", "bob");
+        await SeesAsync(second, "#logins", "bob");
+        await using var eve = await browser.VisitAsync(
+            (await (await answer).HeaderValueAsync("location"))!,
+            "sessionStorage.setItem('egregore.sign-in', 'a-guess')"
+        );
+        await SeesAsync(eve, "#problem", "This sign-in began in another browser.");
+
+        provider.Dispose();
+        await eve.Page.ClickAsync("text=Sign in with Test");
+        await SeesAsync(eve, "#problem", "Test does not answer. Nothing has changed");
+        await second.Page.ClickAsync("#back");
+        await WinAsync(second, total: 3);
+        await SeesAsync(first, "#state", "replaced");
+
+        await server.KillAsync();
+        await server.RestartAsync([Club, .. provider.Arguments]);
+        await WinAsync(second, total: 4);
+    }
+
+    [Fact]
+    public async Task A_token_signs_a_page_in_once()
+    {
+        const string Secret = "a secret of more than thirty-two bytes";
+        string[] settings = ["--set", $"Accounts:Token:Secret={Secret}", "--set", "Accounts:Token:Audience=club"];
+        using var server = await ServerProcess.StartAsync([Club, .. settings]);
+        var expires = DateTimeOffset.UtcNow.AddMinutes(10).ToUnixTimeSeconds();
+        var claims = $$"""{"sub":"ada","aud":"club","exp":{{expires}},"roles":"admin"}""";
+        var signed = $"{Encode("""{"alg":"HS256"}"""u8)}.{Encode(Encoding.UTF8.GetBytes(claims))}";
+        var token =
+            $"{signed}.{Encode(HMACSHA256.HashData(Encoding.UTF8.GetBytes(Secret), Encoding.UTF8.GetBytes(signed)))}";
+
+        await using var ada = await browser.VisitAsync($"{server.Address}/?token={token}");
+        await WinAsync(ada, total: 1);
+        await SeesAsync(ada, "#who", "member admin");
+        await using var eve = await browser.VisitAsync($"{server.Address}/?token={token}");
+        await SeesAsync(eve, "#state", "bad-token");
+
+        static string Encode(ReadOnlySpan<byte> bytes) => Base64Url.EncodeToString(bytes);
+    }
+
+    private static Task SeesAsync(Player player, string selector, string text) =>
+        Expect(player.Page.Locator(selector)).ToContainTextAsync(text);
+
+    private static async Task WinAsync(Player player, int total)
+    {
+        await SeesAsync(player, "#state", $"{total - 1} wins");
+        await player.Page.ClickAsync("#win");
+        await SeesAsync(player, "#state", $"{total} wins");
+    }
+}

@@ -1,0 +1,34 @@
+import type { Account } from '../../npm/api';
+import { startError } from './away';
+import { toBase64Url } from './bytes';
+import { cryptoPublicKey, cryptoReplaceKey } from './crypto';
+import { EgregoreError, type ErrorCode } from './errors';
+import { post, sessionAddress, sessionTicket } from './session';
+
+/** What the accounts module's script, a bundle of its own, uses of this page's key and server. */
+export const device = {
+  /** Sends a request below `/api/account` in this device's name. Rejects with an {@link EgregoreError}. */
+  async ask<T>(path: string, body: object = {}): Promise<T> {
+    try {
+      const publicKey = toBase64Url(cryptoPublicKey());
+      return await post<T>(`/api/account/${path}`, { ...body, publicKey, ticket: await sessionTicket() });
+    } catch (error) {
+      throw startError(error);
+    }
+  },
+  /** The address of a path on the server that the page began with. */
+  address: (path: string): string => sessionAddress(path, ''),
+  error: (code: ErrorCode, message: string): Error => new EgregoreError(code, message),
+  replaceKey: cryptoReplaceKey,
+};
+
+export type Device = typeof device;
+
+/** What `/modules/accounts.js` makes of a {@link Device}. */
+export interface AccountSession {
+  readonly account: Account;
+  /** Fills {@link account} unless that has happened. A device that was signed out goes on as a guest. */
+  load(): Promise<void>;
+  /** Resolves to the player's key. Rejects once with `signed-out` for a device that was signed out. */
+  logIn(token?: string): Promise<Uint8Array>;
+}

@@ -1,0 +1,128 @@
+import type { Account } from '../../../npm/api';
+import { text } from '../../dashboard/table';
+import { cryptoStart } from '../../edge/crypto';
+import { device } from '../../edge/device';
+import { messageOf } from '../../edge/errors';
+import './account.css';
+import { connect } from './session';
+
+const session = connect(device);
+const { account } = session;
+const byId = (id: string) => document.getElementById(id)!;
+const controls = byId('controls') as HTMLFieldSetElement;
+const dialog = document.querySelector('dialog')!;
+
+(byId('back') as HTMLAnchorElement).search = location.search;
+byId('add-passkey').onclick = () => run(account.addPasskey);
+byId('use-passkey').onclick = () => run(account.signInWithPasskey);
+byId('export').onclick = () => run(download);
+byId('delete').onclick = () =>
+  confirmThen(
+    'Delete your account?',
+    'Your progress, logins and devices are deleted for good. A ban or a sanction stays.',
+    'Delete for good',
+    account.delete,
+  );
+account.onChange(draw);
+void run(() => cryptoStart(location.search, true).then(session.load));
+
+async function run(action: () => Promise<unknown>): Promise<void> {
+  const focused = document.activeElement as HTMLElement | null;
+  controls.disabled = true;
+  showProblem(null);
+  try {
+    await action();
+  } catch (error) {
+    showProblem(messageOf(error));
+    if (!account.id) text('state', 'Reload the page to try again.');
+  }
+  controls.disabled = false;
+  focused?.focus();
+}
+
+function confirmThen(question: string, consequence: string, yes: string, action: () => Promise<void>): void {
+  text('question', question);
+  text('consequence', consequence);
+  text('confirm', yes);
+  dialog.returnValue = '';
+  dialog.onclose = () => dialog.returnValue === 'yes' && run(action);
+  dialog.showModal();
+}
+
+function draw(): void {
+  const { isGuest, roles, ban, logins } = account;
+  showProblem(account.problem);
+  text('state', isGuest ? 'You are playing as a guest.' : 'You are signed in.');
+  const member = `Since ${dayOf(account.createdMs)}.${roles.length > 0 ? ` Roles: ${roles.join(', ')}.` : ''}`;
+  text('about', isGuest ? 'Your progress belongs to this browser, and is lost if you clear its data.' : member);
+  byId('ban').hidden = !ban;
+  if (ban) text('ban', `You are banned until ${new Date(ban.endsMs).toLocaleString()}: ${ban.reason}`);
+  text('id', account.id);
+  text('logins-title', isGuest ? 'Keep your progress, and play on other devices' : 'Ways to sign in');
+  byId('add-passkey').classList.toggle('primary', isGuest);
+  byId('logins').replaceChildren(...logins.map(loginRow));
+  byId('devices').replaceChildren(...account.devices.map(deviceRow));
+  byId('providers').replaceChildren(
+    ...account.providers
+      .filter(({ name }) => logins.every((login) => login.provider !== name))
+      .map(({ name, title }) =>
+        button(`${isGuest ? 'Sign in with' : 'Add'} ${title}`, () => run(() => account.signIn(name))),
+      ),
+  );
+  byId('returning').hidden = !isGuest;
+  byId('signed-in').hidden = isGuest;
+  controls.hidden = false;
+}
+
+function loginRow({ id, provider, label, addedMs }: Account['logins'][number]): HTMLElement {
+  const known = { passkey: 'Passkey', token: 'Website login' }[provider];
+  const title = known ?? account.providers.find(({ name }) => name === provider)?.title ?? provider;
+  const remove = () =>
+    confirmThen(`Remove this login (${title})?`, 'It will no longer sign you in.', 'Remove', () =>
+      account.removeLogin(id),
+    );
+  const detail = `${label ? `${label}, added` : 'Added'} ${dayOf(addedMs)}`;
+  return row(title, detail, account.logins.length > 1 ? [button('Remove', remove)] : []);
+}
+
+function deviceRow({ id, label, seenMs, isThis }: Account['devices'][number]): HTMLElement {
+  const revoke = () =>
+    confirmThen(`Revoke ${label}?`, 'It leaves the game at once, and has to sign in again.', 'Revoke', () =>
+      account.revoke(id),
+    );
+  return isThis
+    ? row(label, 'This device', [button('Sign out', () => run(account.signOut))])
+    : row(label, `Last used ${dayOf(seenMs)}`, [button('Revoke', revoke)]);
+}
+
+function row(title: string, detail: string, buttons: HTMLElement[]): HTMLElement {
+  const texts = element('div');
+  texts.append(element('strong', title), Object.assign(element('p', detail), { className: 'soft' }));
+  const item = element('li');
+  item.append(texts, ...buttons);
+  return item;
+}
+
+function button(label: string, onclick: () => unknown): HTMLElement {
+  return Object.assign(element('button', label), { onclick });
+}
+
+function element(tag: string, textContent = ''): HTMLElement {
+  return Object.assign(document.createElement(tag), { textContent });
+}
+
+async function download(): Promise<void> {
+  const file = new Blob([JSON.stringify(await account.export(), null, 2)], { type: 'application/json' });
+  const href = URL.createObjectURL(file);
+  Object.assign(element('a'), { href, download: `account-${account.id}.json` }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+function showProblem(problem: string | null): void {
+  text('problem', problem ?? '');
+  byId('problem').hidden = !problem;
+}
+
+function dayOf(ms: number): string {
+  return new Date(ms).toLocaleDateString(undefined, { dateStyle: 'medium' });
+}

@@ -1,0 +1,127 @@
+import type { Account, EgregoreError } from '../../../npm/api';
+import { fromBase64, toBase64Url } from '../../edge/bytes';
+import type { AccountSession, Device } from '../../edge/device';
+import { tabValue } from '../../edge/store';
+import { runPasskey } from './passkeys';
+
+/** `LoginResponse` in src/modules/Egregore.Accounts.Server/Api/PlayerApi.cs. */
+interface Login {
+  account: Account;
+  device: string;
+  key: string;
+  providers: Account['providers'];
+}
+
+/** In `sessionStorage` while the browser is at a provider: the secret that redeems its answer, then the fragment. */
+const PENDING = 'egregore.sign-in';
+
+export function connect(device: Device): AccountSession {
+  const listeners = new Set<() => void>();
+  let key: Uint8Array | null = null;
+  let queue: Promise<unknown> = Promise.resolve();
+
+  const account: { -readonly [K in keyof Account]: Account[K] } = {
+    id: '',
+    isGuest: true,
+    createdMs: 0,
+    roles: [],
+    logins: [],
+    devices: [],
+    ban: null,
+    providers: [],
+    problem: null,
+    get pageUrl() {
+      return device.address('/account') + location.search;
+    },
+    addPasskey: () => change(() => runPasskey(device, 'add')),
+    signInWithPasskey: () => change(() => runPasskey(device, 'use')),
+    signIn: leaveFor,
+    signOut: () => change(() => device.ask('sign-out')),
+    revoke: (id) => change(() => device.ask('revoke', { id })),
+    removeLogin: (id) => change(() => device.ask('remove-login', { id })),
+    export: () => device.ask('export'),
+    delete: () => change(() => device.ask('delete')),
+    onChange: (listener) => (listeners.add(listener), () => void listeners.delete(listener)),
+  };
+
+  return {
+    account,
+    load: () =>
+      inTurn(async () => {
+        if (key) return;
+        await finishSignIn();
+        await refresh(undefined, (error) => (account.problem = error.message));
+      }),
+    logIn: (token) =>
+      inTurn(async () => {
+        let refusal: EgregoreError | undefined;
+        await finishSignIn();
+        await refresh(token, (error) => (account.problem = (refusal = error).message));
+        if (refusal) throw refusal;
+        return key!;
+      }),
+  };
+
+  /** One login at a time, since each may replace the key. */
+  function inTurn<T>(run: () => Promise<T>): Promise<T> {
+    const result = queue.then(run);
+    queue = result.catch(() => {});
+    return result;
+  }
+
+  async function change(run: () => Promise<unknown>): Promise<void> {
+    await run();
+    account.problem = null;
+    await inTurn(() => refresh());
+  }
+
+  /** Reads the account. A device that was signed out returns to its earlier guest, or takes a new key. */
+  async function refresh(token?: string, onSignedOut?: (error: EgregoreError) => void): Promise<void> {
+    const attempt = (body?: object) =>
+      device.ask<Login>('login', body).catch((error: EgregoreError) => {
+        if (error.code !== 'signed-out') throw error;
+        onSignedOut?.(error);
+        return null;
+      });
+    let login = await attempt({ token });
+    if (!login) {
+      await device.ask('sign-out');
+      login = await attempt();
+    }
+    if (!login) {
+      await device.replaceKey();
+      login = await device.ask<Login>('login');
+    }
+    key = fromBase64(login.key);
+    const devices = login.account.devices.map((one) => ({ ...one, isThis: one.id === login.device }));
+    Object.assign(account, { ban: null }, login.account, { devices, providers: login.providers });
+    for (const listener of listeners) queueMicrotask(listener);
+  }
+
+  async function leaveFor(provider: string): Promise<void> {
+    await device.ask('provider/probe', { id: provider });
+    const secret = toBase64Url(crypto.getRandomValues(new Uint8Array(32)));
+    if (!tabValue(PENDING, secret + location.hash))
+      throw device.error('sign-in-failed', 'This browser stores nothing for this page, so it cannot sign in.');
+    const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret)));
+    const challenge = Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    const query = new URLSearchParams({ home: device.address('/'), page: location.href.split('#')[0]!, challenge });
+    location.assign(device.address(`/api/account/start/${provider}?${query}`));
+  }
+
+  /** Redeems what a provider's sign-in has left in the page's address, if this tab began one. */
+  async function finishSignIn(): Promise<void> {
+    const [, kind, value] = /^#egregore-(code|problem)=(.*)/.exec(location.hash) ?? [];
+    const [, secret, fragment] = /^([^#]+)(.*)/.exec(tabValue(PENDING) ?? '') ?? [];
+    if (!value || !secret) return;
+    if (kind === 'problem') account.problem = decodeURIComponent(value);
+    else
+      await device.ask('provider/redeem', { state: value, secret }).catch((error: EgregoreError) => {
+        // The code is still good for the next attempt.
+        if (error.code === 'unreachable') throw error;
+        account.problem = error.message;
+      });
+    tabValue(PENDING, '');
+    history.replaceState(history.state, '', location.pathname + location.search + fragment);
+  }
+}
