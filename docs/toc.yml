@@ -13,6 +13,10 @@
       href: guides/hidden-information.md
     - name: Run a room
       href: guides/rooms.md
+    - name: Match players
+      href: guides/matchmaking.md
+    - name: Save and load rooms
+      href: guides/saves.md
     - name: Call other services
       href: guides/server-side.md
     - name: Share data between rooms

@@ -12,22 +12,21 @@ namespace Egregore.Server.Tests;
 // Seats over reloads and restarts, room codes, and stuck rooms.
 public sealed partial class GameRoomTests
 {
-    private static readonly RoomRequest AnyMatch = new(Match: true);
-
     [Fact]
     public async Task A_reload_keeps_the_seat_and_a_stranger_gets_another_match()
     {
         await using var server = await StartAsync();
-        var room = (await AskAsync(server, AnyMatch)).Room;
-        await using var ada = await EnterAsync(server, room);
+        var key = new TestKey();
+        var room = await MatchAsync(server, key);
+        await using var ada = await TestClient.JoinAsync(server, key, path: "/ws/" + room);
         await using var bob = await EnterAsync(server, room);
         Assert.Empty(await LobbyAsync(server));
         await bob.SendAsync(Kind.PeerLeave, new PeerLeave { Peer = bob.Key.Id, Reason = "reload" });
         await bob.ReceiveUntilClosedAsync();
 
-        Assert.NotEqual(room, (await AskAsync(server, AnyMatch)).Room);
+        Assert.NotEqual(room, await MatchAsync(server));
         Assert.Equal(RefusalCode.Overloaded, (await RefusedAsync(server, room)).Code);
-        var again = AnyMatch with { Room = room, PublicKey = Base64Url.EncodeToString(bob.Key.PublicKey) };
+        var again = new RoomRequest(room, PublicKey: Base64Url.EncodeToString(bob.Key.PublicKey));
         Assert.Equal(room, (await AskAsync(server, again)).Room);
         await using var back = await TestClient.JoinAsync(server, bob.Key, path: "/ws/" + room);
     }
@@ -40,7 +39,7 @@ public sealed partial class GameRoomTests
         TestClient ada;
         await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new SeatGame()))
         {
-            room = (await AskAsync(server, AnyMatch)).Room;
+            room = await MatchAsync(server);
             ada = await EnterAsync(server, room);
             await ada.ActAsync(1, "close", new SetMark().ToArray());
             await ada.ReceiveAsync(Kind.ActionResult);
@@ -49,7 +48,7 @@ public sealed partial class GameRoomTests
 
         await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new SeatGame()))
         {
-            Assert.NotEqual(room, (await AskAsync(server, AnyMatch)).Room);
+            Assert.NotEqual(room, await MatchAsync(server));
             Assert.Equal(RefusalCode.RoomLocked, (await RefusedAsync(server, room)).Code);
             await using var back = await TestClient.JoinAsync(
                 server,
@@ -79,15 +78,14 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
-    public async Task One_address_takes_half_of_the_seats_of_a_large_match()
+    public async Task One_address_takes_half_of_the_seats_of_a_large_room()
     {
         await using var server = await TestServer.StartAsync(game: new SeatGame());
-        var room = (await AskAsync(server, AnyMatch)).Room;
+        var room = "blue";
         var players = new List<TestClient>();
         for (var i = 0; i < 32; i++)
             players.Add(await EnterAsync(server, room));
         Assert.Equal("too many sessions from this address", (await RefusedAsync(server, room)).Text);
-        Assert.NotEqual(room, (await AskAsync(server, AnyMatch)).Room);
         players.Add(await TestClient.JoinAsync(server, address: "203.0.113.7", path: "/ws/" + room));
         foreach (var player in players)
             await player.DisposeAsync();
@@ -139,7 +137,7 @@ public sealed partial class GameRoomTests
         await using (var server = await StartAsync(folder.Path, options => options with { RoomsPerAddressMax = 1 }))
         {
             Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync(server, new RoomRequest("red")));
-            Assert.Equal(HttpStatusCode.OK, await StatusAsync(server, AnyMatch));
+            Assert.StartsWith("m-", await MatchAsync(server), StringComparison.Ordinal);
         }
     }
 

@@ -71,12 +71,14 @@ public sealed partial class GameRoomTests
         using var folder = new TestFolder();
         await using var server = await StartAsync(folder.Path);
         var rooms = new List<string>();
-        for (var i = 0; i < 3; i++)
-            rooms.Add((await AskAsync(server, new RoomRequest(Match: true))).Room);
+        TestKey[] keys = [new(), new(), new()];
+        foreach (var key in keys)
+            rooms.Add(await MatchAsync(server, key));
         Assert.Equal(rooms[0], rooms[1]);
         Assert.NotEqual(rooms[0], rooms[2]);
-        await using (await EnterAsync(server, rooms[0]))
-        await using (await EnterAsync(server, rooms[0]))
+        Assert.Equal(RefusalCode.Overloaded, (await RefusedAsync(server, rooms[0])).Code);
+        await using (await TestClient.JoinAsync(server, keys[0], path: "/ws/" + rooms[0]))
+        await using (await TestClient.JoinAsync(server, keys[1], path: "/ws/" + rooms[0]))
         {
             Assert.Equal("the room is full: PlayersMax is 2", (await RefusedAsync(server, rooms[0])).Text);
         }
@@ -84,6 +86,28 @@ public sealed partial class GameRoomTests
         await SleepAsync(server, rooms[0]);
         Assert.False(Directory.Exists(Path.Combine(folder.Path, "rooms", rooms[0])));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, new RoomRequest(rooms[0])));
+    }
+
+    [Fact]
+    public async Task A_search_needs_an_unused_ticket_and_the_games_options()
+    {
+        await using var server = await StartAsync();
+        await using var client = new TestClient();
+        var ticket = await client.TicketAsync(server);
+        Assert.Equal(HttpStatusCode.Unauthorized, await SearchAsync(new(null, "1")));
+        Assert.Equal(HttpStatusCode.BadRequest, await SearchAsync(new(ticket, "1", Options: [1, 2, 3])));
+        Assert.Equal(HttpStatusCode.Unauthorized, await SearchAsync(new(ticket, "1")));
+        Assert.Equal(HttpStatusCode.BadRequest, await SearchAsync(new(await client.TicketAsync(server), Search: null)));
+        Assert.Equal(
+            HttpStatusCode.BadRequest,
+            await SearchAsync(new(await client.TicketAsync(server), "1", Party: new(null!, 2)))
+        );
+
+        async Task<HttpStatusCode> SearchAsync(SearchRequest request)
+        {
+            using var answer = await server.Http.PostAsJsonAsync("/api/matches", request);
+            return answer.StatusCode;
+        }
     }
 
     [Fact]
@@ -97,7 +121,7 @@ public sealed partial class GameRoomTests
         Assert.Equal(room, (await AskAsync(server, new RoomRequest(room))).Room);
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, new RoomRequest("p-222222")));
         await Assert.ThrowsAsync<WebSocketException>(() => EnterAsync(server, "p-222222"));
-        Assert.NotEqual(room, (await AskAsync(server, new RoomRequest(Match: true))).Room);
+        Assert.NotEqual(room, await MatchAsync(server));
     }
 
     [Fact]
@@ -200,6 +224,17 @@ public sealed partial class GameRoomTests
             new Hello { Ticket = await client.TicketAsync(server), Protocol = ProtocolLimits.Version }
         );
         return await client.ReceiveUntilClosedAsync();
+    }
+
+    private static async Task<string> MatchAsync(TestServer server, TestKey? key = null)
+    {
+        await using var client = new TestClient(key);
+        using var answer = await server.Http.PostAsJsonAsync(
+            "/api/matches",
+            new SearchRequest(await client.TicketAsync(server), "1")
+        );
+        answer.EnsureSuccessStatusCode();
+        return (await answer.Content.ReadFromJsonAsync<SearchReply>())!.Room!;
     }
 
     private static async Task<RoomInfo> AskAsync(TestServer server, RoomRequest request)

@@ -157,6 +157,10 @@ public sealed class GameErrorTests
         "already describes",
         "partial record A(int X); [RoomListing] A? B() => null; [RoomListing] A? |C() => null;"
     )]
+    [InlineData(
+        "the record that OnCreate takes",
+        "partial record A(int X); MatchRules |OnMatch(ReducerContext ctx, A a) => new();"
+    )]
     public void A_method_cannot_create_or_describe_a_room(string says, string code) =>
         Check("EGGAME040", says, InGame(code));
 

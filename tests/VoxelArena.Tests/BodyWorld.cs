@@ -1,5 +1,6 @@
 using System.Numerics;
 using Egregore;
+using Egregore.Authority.Loop;
 using Egregore.Physics;
 using Egregore.Testing;
 using Egregore.Voxels;
@@ -22,7 +23,7 @@ internal sealed class BodyWorld : ITruthOutput, IDisposable
     private const float Gravity = 20;
 
     private static readonly WorldOptions Options = new() { Seed = 7 };
-    private readonly MemoryJournalStore _journal = new(isFull: () => false);
+    private readonly MemoryJournalStore _journal = new(isFull: () => false, write => write());
     private readonly ulong _session;
     private ClientCache? _cache;
     private uint _frame;

@@ -12,6 +12,9 @@ export type ErrorCode =
   | 'room-locked'
   | 'room-closed'
   | 'room-not-found'
+  | 'no-match'
+  | 'cancelled'
+  | 'bad-save'
   | 'bad-room-name'
   | 'room-unavailable'
   | 'too-many-rooms'
@@ -67,8 +70,23 @@ export interface JoinOptions extends LoadOptions {
   options?: RoomOptions;
   /** Joins as a spectator, without a seat or a position. The game must set `SpectatorsMax`. */
   spectate?: boolean;
-  /** Uses matchmaking: joins a room in which other players wait. */
+  /**
+   * Uses matchmaking, with `options` as the criteria. `join` resolves when there is a match, and rejects with `no-match`
+   * after the game's timeout.
+   */
   match?: boolean;
+  /**
+   * With `match`: friends who want to be on one team each pass the same secret `code`, of 8 to 64 characters, and the
+   * party's `size`. The code of their private room will do.
+   */
+  party?: { readonly code: string; readonly size: number };
+  /**
+   * Starts a private room from one of the player's save slots, or from a save file. A reloaded page returns to that
+   * room, unless it has called `world.leave()`.
+   */
+  load?: number | Blob;
+  /** Cancels the wait: `join` rejects with `cancelled`. It has no effect once `join` has resolved. */
+  signal?: AbortSignal;
   /**
    * Hides this machine's IP address from other players. Direct links then go through the world's TURN server; if there
    * is none, the server relays.
@@ -104,6 +122,23 @@ export function watchRooms(
   listener: (rooms: ListedRoom[]) => void,
   options?: LoadOptions & { onError?: (error: EgregoreError) => void },
 ): () => void;
+
+/** Fetches the player's used save slots, in order. It does not load the game. */
+export function listSaves(options?: LoadOptions): Promise<SavedRoom[]>;
+
+/** Fetches a save slot as a sealed file, for `join({ load })`. The game must set `AllowsSaveFiles`. */
+export function downloadSave(slot: number, options?: LoadOptions): Promise<Blob>;
+
+/** A used save slot. */
+export interface SavedRoom {
+  readonly slot: number;
+  /** A random number, as the game's `OnLoad` gets it. */
+  readonly id: number;
+  /** What the game has passed to `ctx.Save`. */
+  readonly title: string;
+  /** Milliseconds since the Unix epoch. */
+  readonly savedAtMs: number;
+}
 
 /** A room in the room list. `listing` has what the game's `[RoomListing]` method returns. */
 export interface ListedRoom {

@@ -43,6 +43,14 @@ export async function join(options) {
   return (await clientOf(options?.server)).join(options);
 }
 
+export async function listSaves(options) {
+  return (await clientOf(options?.server)).listSaves(options);
+}
+
+export async function downloadSave(slot, options) {
+  return (await clientOf(options?.server)).downloadSave(slot, options);
+}
+
 /** The client comes from the game's server when the page runs, so that it fits the server's build. */
 function clientOf(server) {
   client ??= importClient(server).catch((error) => {

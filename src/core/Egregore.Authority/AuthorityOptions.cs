@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Egregore.Authority.Effects;
 using Egregore.Authority.Interest;
+using Egregore.Authority.Matchmaking;
 using Egregore.Authority.Movement;
 using Egregore.Authority.Shared;
 using Egregore.Authority.Zones;
@@ -66,6 +67,9 @@ public record AuthorityOptions : IValidatableObject
 
     /// <summary>Account-scoped and game-scoped tables, and leaderboards.</summary>
     public SharedOptions Shared { get; init; } = new();
+
+    /// <summary>The bounds of matchmaking.</summary>
+    public MatchmakingOptions Matchmaking { get; init; } = new();
 
     /// <summary>Interest management.</summary>
     public InterestOptions Crowd { get; init; } = new();

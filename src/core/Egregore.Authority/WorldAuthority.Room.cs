@@ -72,7 +72,7 @@ internal sealed partial class WorldAuthority
             return (RefusalCode.Removed, kick);
         if (hello.IsSpectator)
             return SpectatorRefusal(peer, address);
-        if (_room.Lock != RoomLock.Locked || IsSeated(peer))
+        if (_room.Lock != RoomLock.Locked || IsSeated(peer) || _room.Reservations.Contains(peer))
             return null;
         if (_isMatch || _truth.Sessions.Any(other => !other.HasEnded && !_room.IsSpectator(other.Peer)))
             return (RefusalCode.RoomLocked, "This room is locked, and takes no new players.");

@@ -30,6 +30,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private readonly AuthorityOptions _options;
     private readonly ILogger _log;
     private readonly TimeProvider _time;
+    private readonly RandomSource _random;
     private readonly Truth _truth;
     private readonly long _awayFromMs;
     private readonly SessionTable _sessions;
@@ -68,6 +69,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         (Game, _isMatch, _handlesDrops) = (setup.Game, setup.Room?.IsMatch == true, setup.Game.HandlesDrops);
         _log = setup.Log;
         _time = services.Time;
+        _random = services.Random;
         _conduct = services.Conduct;
         (_accounts, _accountRules) = (services.Accounts, setup.Game.AccountRules);
         _serverKey = _accounts is null ? default : services.Trust.PublicKey;

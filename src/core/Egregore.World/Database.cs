@@ -149,6 +149,10 @@ public sealed partial class Database
         }
     }
 
+    /// <summary>The rows of the tables that the journal stores, as they are now.</summary>
+    internal TableImage[] DurableImages() =>
+        [.. _tables.Where(table => table.Definition.IsDurable).Select(table => table.Image())];
+
     internal Table? Find(uint id) => _byId.GetValueOrDefault(id);
 
     internal Table? FindDurable(uint id) => Find(id) is { Definition.IsDurable: true } table ? table : null;
@@ -161,6 +165,10 @@ public sealed partial class Database
         _logging = true;
         _writable = true;
     }
+
+    /// <summary>Raises the open transaction's limit by changes that the engine makes, and has bounded itself.</summary>
+    internal void AllowChanges(int count) =>
+        _limits = _limits with { RowChangesMax = (int)Math.Min(int.MaxValue, (long)_limits.RowChangesMax + count) };
 
     /// <summary>
     /// Ends the transaction and keeps its writes; <see cref="Changes"/> holds them until the next one begins.

@@ -14,6 +14,9 @@ namespace Egregore;
 /// </remarks>
 public sealed partial class ReducerContext
 {
+    /// <summary>In a room that has started from a save: the new times of its scheduled calls, by number.</summary>
+    internal const string MovedCallsName = "$moved_calls";
+
     [ThreadStatic]
     private static ReducerContext? _s_current;
 
@@ -141,7 +144,14 @@ public sealed partial class ReducerContext
     }
 
     /// <summary>Cancels a scheduled call. Returns false if it is not scheduled, or in a prediction.</summary>
-    public bool Cancel(ScheduledId id) => !IsPrediction && Db.Table(Db.Definition.Scheduled).Delete(id);
+    public bool Cancel(ScheduledId id)
+    {
+        if ((Db.Find(MovedCallsName) as Table<ScheduledCall, ulong>)?.Find(id.Number) is { } moved)
+        {
+            id = id with { AtMs = moved.At };
+        }
+        return !IsPrediction && Db.Table(Db.Definition.Scheduled).Delete(id);
+    }
 
     /// <summary>
     /// Reports a hit by the sender to the server's aimbot detector. Many hits within 150 ms flag the player for the

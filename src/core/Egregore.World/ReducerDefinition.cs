@@ -110,6 +110,7 @@ public abstract class ReducerDefinition
             context.RequireRole(Role);
         }
         var outer = ReducerContext.Enter(context);
+        var caller = context.Running;
         context.Running = this;
         try
         {
@@ -117,7 +118,7 @@ public abstract class ReducerDefinition
         }
         finally
         {
-            context.Running = null;
+            context.Running = caller;
             ReducerContext.Enter(outer);
         }
     }

@@ -60,6 +60,15 @@ public sealed partial class Truth
     private void TakeImage(ulong number, ulong transaction, ReadOnlySpan<byte> head)
     {
         _snapshotRequested = false;
-        _snapshot = new SnapshotJob(Db, Kept, number, transaction, WorldTimeMs, head, _sessions.Values);
+        _snapshot = new SnapshotJob(
+            Definition,
+            Db.DurableImages(),
+            Kept,
+            number,
+            transaction,
+            WorldTimeMs,
+            head,
+            _sessions.Values
+        );
     }
 }

@@ -66,6 +66,8 @@ public static class EgregoreCli
             new CallCommand(),
             new BackupCommand(),
             new RestoreCommand(),
+            SaveCommands.Save(),
+            SaveCommands.Load(),
             new ReplayCommand(),
             new SchemaCommand(),
             new TypesCommand(),

@@ -45,12 +45,15 @@ public sealed partial class GameClient
     /// <exception cref="InvalidOperationException">This client is not a spectator.</exception>
     public void LookAt(Position position) => _own.LookAt(position);
 
-    private static async Task<ListReply[]> FetchRoomsAsync(Uri server, CancellationToken cancel)
+    private static Task<ListReply[]> FetchRoomsAsync(Uri server, CancellationToken cancel) =>
+        AskAsync(server, login => login.RoomsAsync(cancel), cancel);
+
+    private static async Task<T> AskAsync<T>(Uri server, Func<TruthLogin, Task<T>> ask, CancellationToken cancel)
     {
         using var http = new HttpClient { BaseAddress = server, Timeout = TimeSpan.FromMilliseconds(JoinTimeoutMs) };
         try
         {
-            return await new TruthLogin(http).RoomsAsync(cancel);
+            return await ask(new TruthLogin(http));
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {

@@ -176,8 +176,27 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             var login = new TruthLogin(http);
             var seed = await login.SeedAsync(limit.Token);
             var playerKey = hasAccounts ? await login.PlayerKeyAsync(key, options.Token, limit.Token) : key.PublicKey;
-            // Last, since a place in a match is kept for some seconds only.
-            var room = await login.RoomAsync(options, limit.Token);
+            string room;
+            if (options is { Match: true, Room: null })
+            {
+                limit.CancelAfter(Timeout.Infinite);
+                room = await login.MatchAsync(
+                    key,
+                    game.EncodeMatchOptions(options.RoomOptions),
+                    options.Party,
+                    limit.Token
+                );
+                limit.CancelAfter(JoinTimeoutMs);
+            }
+            else if (options.LoadSlot is not null || !options.LoadFile.IsEmpty)
+            {
+                room = await login.LoadAsync(key, options.LoadSlot, options.LoadFile, limit.Token);
+            }
+            else
+            {
+                room = await login.RoomAsync(options, limit.Token);
+            }
+
             client = new GameClient(
                 server,
                 game,

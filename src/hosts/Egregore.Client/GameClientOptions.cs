@@ -30,8 +30,18 @@ public sealed record GameClientOptions
     /// <summary>Whether to join as a spectator, without a seat or a position.</summary>
     public bool Spectate { get; init; }
 
-    /// <summary>Whether to use matchmaking, which joins a room where other players wait.</summary>
+    /// <summary>Whether to use matchmaking, with <see cref="RoomOptions"/> as the criteria.</summary>
+    /// <remarks>Joining then lasts until there is a match, or the game's timeout is over. Cancel it to stop.</remarks>
     public bool Match { get; init; }
+
+    /// <summary>With <see cref="Match"/>: the friends with whom to search. Default null: none.</summary>
+    public MatchParty? Party { get; init; }
+
+    /// <summary>A save slot of the player, from which to start a private room. Default null: none.</summary>
+    public int? LoadSlot { get; init; }
+
+    /// <summary>A sealed save file, from which to start a private room. Default empty: none.</summary>
+    public ReadOnlyMemory<byte> LoadFile { get; init; }
 
     /// <summary>
     /// The file that stores the player's key, and so its identity, between runs. Created if it is missing. Default

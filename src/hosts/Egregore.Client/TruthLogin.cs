@@ -18,6 +18,8 @@ namespace Egregore.Client;
 public sealed class TruthLogin(HttpClient http)
 {
     private const int NodesMax = 16;
+    private const int RetryMs = 2_000;
+    private const int RetriesMax = 15;
 
     private Uri _node = Folder(http.BaseAddress!);
     private Uri[] _nodes = [Folder(http.BaseAddress!)];
@@ -140,12 +142,100 @@ public sealed class TruthLogin(HttpClient http)
     /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
     public async Task<string> RoomAsync(GameClientOptions options, CancellationToken cancel)
     {
-        if (options is { Room: null, Private: false, Match: false, Create: false })
+        if (options is { Room: null, Private: false, Create: false })
             return "";
-        var request = new RoomRequest(options.Room, options.Private, options.Match, options.Create);
+        var request = new RoomRequest(options.Room, options.Private, options.Create);
         return (
             await PostAsync("api/rooms", request, LoginJson.Default.RoomRequest, LoginJson.Default.RoomReply, cancel)
         ).Room;
+    }
+
+    /// <summary>Searches until there is a match, and returns its room. It waits out an outage of half a minute.</summary>
+    /// <exception cref="HttpRequestException">The search has failed or timed out; the message says why.</exception>
+    internal async Task<string> MatchAsync(EcdsaP256 key, byte[] options, MatchParty? party, CancellationToken cancel)
+    {
+        var search = Guid.NewGuid().ToString("N");
+        for (var failures = 0; ; )
+        {
+            try
+            {
+                // The queue is on the node of the main world.
+                await FindAsync("/ws", cancel);
+                var request = new SearchRequest(await TicketAsync(key, cancel), search, options, party);
+                var reply = await PostAsync(
+                    "api/matches",
+                    request,
+                    LoginJson.Default.SearchRequest,
+                    LoginJson.Default.SearchReply,
+                    cancel
+                );
+                if (reply.Room is { } room)
+                    return room;
+                failures = 0;
+            }
+            catch (Exception e) when (IsOutage(e) && !cancel.IsCancellationRequested && ++failures <= RetriesMax)
+            {
+                await Task.Delay(RetryMs, cancel);
+            }
+        }
+
+        static bool IsOutage(Exception e) =>
+            e
+                is OperationCanceledException
+                    or HttpRequestException { StatusCode: null or >= System.Net.HttpStatusCode.BadGateway };
+    }
+
+    internal async Task<IReadOnlyList<SavedRoom>> SavesAsync(EcdsaP256 key, CancellationToken cancel)
+    {
+        using var reply = await SendAsPlayerAsync(key, "api/saves", body: null, cancel);
+        var slots = await ReadAsync(reply, LoginJson.Default.SlotReplyArray, cancel);
+        return
+        [
+            .. slots.Select(slot => new SavedRoom(
+                slot.Id,
+                PeerId.TryParse(slot.Owner, out var owner) ? owner : default,
+                slot.Slot,
+                slot.Title,
+                slot.SavedAtMs
+            )),
+        ];
+    }
+
+    internal async Task<byte[]> SaveFileAsync(EcdsaP256 key, int slot, CancellationToken cancel)
+    {
+        using var reply = await SendAsPlayerAsync(key, $"api/saves/{slot}", body: null, cancel);
+        return reply.IsSuccessStatusCode
+            ? await reply.Content.ReadAsByteArrayAsync(cancel)
+            : throw await FailureAsync(reply, cancel);
+    }
+
+    /// <summary>Starts a private room from a slot, or else from a file, and returns its code.</summary>
+    internal async Task<string> LoadAsync(EcdsaP256 key, int? slot, ReadOnlyMemory<byte> file, CancellationToken cancel)
+    {
+        using var body = new ReadOnlyMemoryContent(slot is null ? file : default);
+        using var reply = await SendAsPlayerAsync(
+            key,
+            slot is null ? "api/saves/load" : $"api/saves/load?slot={slot}",
+            body,
+            cancel
+        );
+        return (await ReadAsync(reply, LoginJson.Default.RoomReply, cancel)).Room;
+    }
+
+    private async Task<HttpResponseMessage> SendAsPlayerAsync(
+        EcdsaP256 key,
+        string path,
+        HttpContent? body,
+        CancellationToken cancel
+    )
+    {
+        using var request = new HttpRequestMessage(
+            body is null ? HttpMethod.Get : HttpMethod.Post,
+            new Uri(_node, path)
+        );
+        request.Content = body;
+        request.Headers.Add("Egregore-Ticket", await TicketAsync(key, cancel));
+        return await http.SendAsync(request, cancel);
     }
 
     internal async Task<ListReply[]> RoomsAsync(CancellationToken cancel)
@@ -225,7 +315,13 @@ internal sealed record AccountRequest(string Ticket, string PublicKey, string? T
 
 internal sealed record AccountReply(string Key);
 
-internal sealed record RoomRequest(string? Room, bool Private, bool Match, bool Create);
+internal sealed record RoomRequest(string? Room, bool Private, bool Create);
+
+internal sealed record SearchRequest(string Ticket, string Search, byte[] Options, MatchParty? Party);
+
+internal sealed record SearchReply(string? Room);
+
+internal sealed record SlotReply(long Id, string Owner, int Slot, string Title, long SavedAtMs);
 
 internal sealed record RoomReply(string Room);
 
@@ -257,6 +353,9 @@ internal sealed record ProblemReply(string? Title, string? Detail);
 [JsonSerializable(typeof(AccountReply))]
 [JsonSerializable(typeof(RoomRequest))]
 [JsonSerializable(typeof(RoomReply))]
+[JsonSerializable(typeof(SearchRequest))]
+[JsonSerializable(typeof(SearchReply))]
+[JsonSerializable(typeof(SlotReply[]))]
 [JsonSerializable(typeof(ListReply[]))]
 [JsonSerializable(typeof(WorldReply))]
 [JsonSerializable(typeof(PlaceReply))]

@@ -1,6 +1,7 @@
 using System.Net;
 using Egregore.Authority;
 using Egregore.Authority.Identity;
+using Egregore.Authority.Matchmaking;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Zones;
@@ -95,6 +96,7 @@ public static class EgregoreServices
                 s.GetRequiredService<MainWorld>(),
                 s.GetRequiredService<GameRooms>(),
                 s.GetRequiredService<SharedHost>(),
+                s.GetRequiredService<RoomSaves>(),
                 s.GetRequiredService<TimeProvider>()
             )
         );
@@ -114,6 +116,14 @@ public static class EgregoreServices
         services.TryAddSingleton<HostedWorlds>();
         services.TryAddSingleton<WorldCalls>();
         services.TryAddSingleton<CallApi>();
+        services.TryAddSingleton<RoomOrders>();
+        services.TryAddSingleton<RoomSaves>();
+        services.TryAddSingleton<SaveFormat>();
+        services.TryAddSingleton(s => new Matchmaker(
+            s.GetRequiredService<ServerOptions>().Matchmaking,
+            s.GetRequiredService<TimeProvider>(),
+            s.GetRequiredService<RoomOrders>()
+        ));
         services.AddCors();
         services.ConfigureHttpJsonOptions(json =>
             json.SerializerOptions.DefaultIgnoreCondition = System
@@ -207,6 +217,8 @@ public static class EgregoreServices
         AppealApi.Map(api);
         CallApi.Map(api);
         RoomApi.Map(app, api);
+        MatchApi.Map(api);
+        SaveApi.Map(api);
         InspectApi.Map(app, api);
         HealthApi.Map(app);
         NodeApi.Map(app);

@@ -22,10 +22,11 @@ public sealed partial class EgregoreWorlds
     private readonly MainWorld _main;
     private readonly GameRooms _rooms;
     private readonly SharedHost _shared;
+    private readonly RoomSaves _saves;
     private readonly TimeProvider _time;
 
-    internal EgregoreWorlds(MainWorld main, GameRooms rooms, SharedHost shared, TimeProvider time) =>
-        (_main, _rooms, _shared, _time) = (main, rooms, shared, time);
+    internal EgregoreWorlds(MainWorld main, GameRooms rooms, SharedHost shared, RoomSaves saves, TimeProvider time) =>
+        (_main, _rooms, _shared, _saves, _time) = (main, rooms, shared, saves, time);
 
     /// <summary>
     /// Runs a reducer as the server, and completes when its transaction is durable. <c>ctx.Sender</c> is no player, and
@@ -65,6 +66,23 @@ public sealed partial class EgregoreWorlds
         var bytes = world.Game.EncodeOptions(options);
         return (await SettleAsync("OnCreate", done => world.Create(bytes, done))).Transaction != 0;
     }
+
+    /// <summary>Saves a room, on any node, as a plain file. It has all hidden and private rows.</summary>
+    /// <param name="room">The name or code of a room.</param>
+    /// <param name="cancellationToken">Cancels the wait for a cluster.</param>
+    /// <exception cref="RoomNotFoundException">There is no such room.</exception>
+    /// <exception cref="InvalidOperationException">It is unavailable, or exceeds <c>SaveFileBytesMax</c>.</exception>
+    public Task<byte[]> SaveRoomAsync(string room, CancellationToken cancellationToken = default) =>
+        _saves.SaveAsync(room, cancellationToken);
+
+    /// <summary>Starts a private room from a save, and returns its code when the game's <c>OnLoad</c> is durable.</summary>
+    /// <param name="file">A plain file, which is trusted, or a sealed one. Never pass on what a player has sent.</param>
+    /// <param name="cancellationToken">Cancels the wait for a cluster.</param>
+    /// <exception cref="InvalidDataException">It is damaged, or this game or version cannot read it.</exception>
+    /// <exception cref="ReducerRejectedException"><c>OnLoad</c> has rejected it.</exception>
+    /// <exception cref="InvalidOperationException">No room can be opened, or <c>OnLoad</c> threw.</exception>
+    public async Task<string> LoadRoomAsync(ReadOnlyMemory<byte> file, CancellationToken cancellationToken = default) =>
+        await _saves.LoadAsync(file.Span, Address, cancellationToken);
 
     private async Task<ReadOnlyMemory<byte>> RunAsync(ReducerCall call, string? room) =>
         (await SettleAsync(call.Reducer, done => Find(room, writes: true).Call(call, done))).Value;

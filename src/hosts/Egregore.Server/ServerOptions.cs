@@ -105,6 +105,10 @@ public sealed record ServerOptions : AuthorityOptions
     /// </summary>
     public IReadOnlyList<string> HostNames { get; init; } = [];
 
+    /// <summary>The largest room that an operator can save to a file or load from one, in bytes.</summary>
+    [Range(16 << 10, 64 << 20)]
+    public int SaveFileBytesMax { get; init; } = 32 << 20;
+
     /// <summary>
     /// The limit of concurrent HTTP connections, not counting WebSockets. One IP address may hold half of them; beyond
     /// that, a new connection closes its oldest.

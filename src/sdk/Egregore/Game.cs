@@ -153,6 +153,8 @@ public abstract partial class Game
         KeyedCalls.Register(world);
         Sanctions.Register(world, OnSanction);
         DefineRoom(world);
+        DefineMatches(world);
+        Saves.Register(world, this, OnLoad);
         Area.Register(world, ActiveAreas, (ctx, area, isExit) =>
         {
             if (isExit)
@@ -167,6 +169,7 @@ public abstract partial class Game
         LeaderboardViews.Register(world);
         world.OnConnect(ctx =>
         {
+            Matches.Arrive(ctx);
             foreach (var module in ActiveModules)
                 module.Joined(ctx);
             OnJoin(ctx);

@@ -12,7 +12,7 @@ public static class StoredPositions
     private const int ForgottenParts = 16;
     private const int ForgottenAtOnceMax = 1_000;
 
-    private const string TableName = "kept_places";
+    public const string TableName = "kept_places";
     private const string ReducerName = "keep_place";
 
     /// <param name="world">The game's world.</param>

@@ -61,6 +61,9 @@ public sealed partial class TestPlayer
     /// <summary>The name that others see.</summary>
     public string Name => ClientCore.Name;
 
+    /// <summary>The name of the player's room; empty in the main world.</summary>
+    public string Room => _room;
+
     /// <summary>Whether the player has a session with the server now.</summary>
     public bool IsConnected => !Client.HasEnded && ClientCore.TruthLive;
 
@@ -206,6 +209,15 @@ public sealed partial class TestPlayer
 
     /// <summary>Leaves for good. The game's <c>OnLeave</c> runs when the goodbye has reached the server.</summary>
     public void Leave() => End(mayReturn: false);
+
+    /// <summary>Leaves, and searches for a match as the same player. It does not advance time.</summary>
+    /// <param name="options">The record for the game's <c>OnMatch</c> and <c>OnCreate</c>.</param>
+    /// <param name="party">The same for all friends who want to be on one team.</param>
+    public TestSearch FindMatch(object? options = null, MatchParty? party = null)
+    {
+        Leave();
+        return new TestSearch(_world, Name, Client.Key, options, party);
+    }
 
     /// <summary>
     /// Closes the page. The game's <c>OnDrop</c> runs, and its <c>OnLeave</c> after the grace period.

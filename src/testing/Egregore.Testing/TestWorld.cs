@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Egregore.Authority;
+using Egregore.Authority.Loop;
 using Egregore.Wire;
 using Egregore.World;
 using Microsoft.Extensions.Logging;
@@ -126,6 +127,13 @@ public partial class TestWorld
     /// <inheritdoc cref="Join" path="/exception"/>
     public TestPlayer Spectate(string name, string? room = null) =>
         Add(name, room ?? "", null, Random.NextKey(), entry: new(IsSpectator: true)).WaitUntilJoined();
+
+    /// <summary>Adds a player who searches for a match. It does not advance time, so that several can wait.</summary>
+    /// <param name="name">The name that others see.</param>
+    /// <param name="options">The record for the game's <c>OnMatch</c> and <c>OnCreate</c>.</param>
+    /// <param name="party">The same for all friends who want to be on one team.</param>
+    public TestSearch FindMatch(string name, object? options = null, MatchParty? party = null) =>
+        new(this, name, Random.NextKey(), options, party);
 
     /// <summary>The room list, by name. A change takes up to a second to show.</summary>
     public IReadOnlyList<ListedRoom> Rooms() => [.. Server?.Listed().Select(room => room.Room) ?? []];

@@ -14,7 +14,7 @@ using Egregore.World.Zones;
 namespace Egregore.Testing;
 
 /// <summary>One life of a server's process: the main world, and the rooms and zones that have been opened.</summary>
-internal sealed class VirtualServer : IZoneTransport
+internal sealed partial class VirtualServer : IZoneTransport
 {
     /// <summary>Names the journal of the shared tables; no room has this name.</summary>
     public const string SharedJournal = "(shared)";

@@ -11,8 +11,8 @@ import {
   sessionAddress,
   sessionFind,
   sessionFindPlayer,
-  sessionMatch,
   sessionRoom,
+  sessionSeat,
   sessionTicket,
   sessionUse,
   unreachable,
@@ -23,8 +23,10 @@ import { RefusalCode } from '../wire/egregore_generated';
 import { accountSession, logIn } from './accounts';
 import type { GameDescription } from './description';
 import type { TabExports } from './frame';
+import { matchSearch, type Party } from './matches';
 import { Progress } from './progress';
 import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './rooms';
+import { fetchSaveFile, fetchSaves, loadSave, type SavedRoom } from './saves';
 import { tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
@@ -45,6 +47,14 @@ export interface JoinOptions extends RoomRequest, LoadOptions {
   name?: string;
   /** For the game's `OnCreate`, if this player creates the room. */
   options?: Record<string, unknown>;
+  /** Whether to use matchmaking, with `options` as the criteria. */
+  match?: boolean;
+  /** With `match`: the friends with whom to search. */
+  party?: Party;
+  /** A save slot or a save file, from which to start a private room. */
+  load?: number | Blob;
+  /** Cancels the wait. */
+  signal?: AbortSignal;
   /** Whether to watch, without a seat. */
   spectate?: boolean;
   /** A JSON Web Token of the host, which signs this device in. */
@@ -63,6 +73,8 @@ export interface JoinOptions extends RoomRequest, LoadOptions {
   /** How long `join` waits in all, in milliseconds; ten minutes by default. */
   timeoutMs?: number;
 }
+
+type Named = Pick<RoomInfo, 'room'>;
 
 /** The tab's program for any game. */
 const PROGRAM = 'Egregore.Tab';
@@ -85,6 +97,10 @@ const PRIVATE = 'private';
 
 /** In `sessionStorage`: the public room that this tab has created. */
 const CREATED = 'created';
+
+/** In `sessionStorage`: the room that this tab has started from a save, and that save. */
+const LOADED = 'loaded';
+const LOADED_FROM = 'loaded-from';
 
 /** Not written into `new URL`, where the bundler would take the result for a file to bundle. */
 const SCRIPT = import.meta.url;
@@ -119,7 +135,14 @@ export async function load(options: LoadOptions = {}): Promise<void> {
  */
 export function join(options: JoinOptions = {}): Promise<World> {
   const wanted =
-    options.room || (options.private ? '?private' : options.create ? '?create' : options.match ? '?match' : '');
+    options.room ||
+    (options.private || options.load !== undefined
+      ? '?private'
+      : options.create
+        ? '?create'
+        : options.match
+          ? '?match'
+          : '');
   if (joined) {
     const isSameRoom = !wanted || wanted === joined.wanted || wanted === world?.room;
     if (isSameRoom && (options.spectate ?? joined.spectates) === joined.spectates) return joined.world;
@@ -127,7 +150,7 @@ export function join(options: JoinOptions = {}): Promise<World> {
       new EgregoreError('already-joined', 'This page is in a world already: leave that one first.'),
     );
   }
-  const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus);
+  const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus, options.signal);
   const entered = Promise.race([enter(options, progress), progress.timeout]).then(
     (entered) => (progress.finish(), entered),
     (cause: unknown) => {
@@ -196,6 +219,20 @@ async function signIn(game: GameDescription, options: JoinOptions, progress: Pro
   }
 }
 
+/** The player's used save slots. It does not load the game. */
+export async function listSaves(options: LoadOptions = {}): Promise<SavedRoom[]> {
+  useServer(options);
+  await prepare();
+  return fetchSaves();
+}
+
+/** A save slot as a sealed file. */
+export async function downloadSave(slot: number, options: LoadOptions = {}): Promise<Blob> {
+  useServer(options);
+  await prepare();
+  return fetchSaveFile(slot);
+}
+
 function prepare(): Promise<unknown> {
   return (prepared ??= Promise.all([cryptoStart(location.search), carryFrom(location.search)]));
 }
@@ -236,11 +273,13 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const roomOptions = writeRoomOptions(game, options.options);
   await signIn(game, options, progress);
   // Last, since a place in a match is kept for some seconds only.
-  const asked = { room: options.room, private: options.private, create: options.create, match: options.match };
+  const asked = { room: options.room, private: options.private, create: options.create };
   // A page with a router removes the invitation from its address when the player goes elsewhere.
   if (invited !== new URLSearchParams(location.search).get('room')) invited = null;
-  const wanted: RoomRequest = !asked.room && invited ? { room: invited } : asked;
-  const room = await findRoom(wanted, progress, onStatus !== undefined);
+  const wanted: RoomRequest =
+    options.load !== undefined ? await savedRoom(options.load) : !asked.room && invited ? { room: invited } : asked;
+  const search = options.match ? matchSearch(roomOptions, options.party, progress.signal) : null;
+  const room = await findRoom(wanted, search, progress, onStatus !== undefined);
   if (!room && roomOptions.length > 0)
     throw new EgregoreError('bad-arguments', 'The main world takes no options: add create, private or room.');
   progress.signal.throwIfAborted();
@@ -256,7 +295,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
     onEnd: (code) => {
       if (code === 'left' || code === 'room-closed' || code === 'room-locked' || code === 'removed') {
         invited = null;
-        for (const kind of [MATCH, PRIVATE, CREATED]) tabValue(kind, '');
+        for (const kind of [MATCH, PRIVATE, CREATED, LOADED]) tabValue(kind, '');
       }
       forget();
     },
@@ -266,13 +305,20 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
 }
 
 /** Null: the server's own world. Waits out an outage, and a full room if the page asks for that. */
-async function findRoom(wanted: RoomRequest, progress: Progress, waitsForSeat: boolean): Promise<RoomInfo | null> {
+async function findRoom(
+  wanted: RoomRequest,
+  search: (() => Promise<string>) | null,
+  progress: Progress,
+  waitsForSeat: boolean,
+): Promise<Named | null> {
   for (;;) {
     try {
       if (wanted.room) return await sessionRoom(wanted);
       if (wanted.private || wanted.create)
         return await rejoin(wanted.private ? PRIVATE : CREATED, (previous) => ownRoom(previous, wanted));
-      return wanted.match ? await rejoin(MATCH, sessionMatch) : null;
+      if (!search) return null;
+      progress.begin('Looking for a match…');
+      return await rejoin(MATCH, (previous) => ownMatch(previous, search));
     } catch (error) {
       const { code, message } = startError(error);
       if (code === 'unreachable') progress.tell('Server unreachable. Trying again…');
@@ -334,7 +380,7 @@ async function startWhenBack(progress: Progress): NonNullable<typeof loaded> {
 }
 
 /** Asks for a room and remembers it, so that a reloaded page can ask for the same one. */
-async function rejoin(kind: string, ask: (previous: string | null) => Promise<RoomInfo>): Promise<RoomInfo> {
+async function rejoin(kind: string, ask: (previous: string | null) => Promise<Named>): Promise<Named> {
   const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
   const found = await ask(page?.type === 'navigate' ? null : tabValue(kind) || null);
   tabValue(kind, found.room);
@@ -346,6 +392,28 @@ function ownRoom(previous: string | null, wanted: RoomRequest): Promise<RoomInfo
   if (!previous) return sessionRoom(wanted.private ? { private: true } : { create: true });
   return sessionRoom({ room: previous }).catch((error: unknown) =>
     startError(error).code === 'room-not-found' ? ownRoom(null, wanted) : Promise.reject(error),
+  );
+}
+
+/** Starts a room from a save. A reloaded page returns to that room, or it would lose what happened there since. */
+function savedRoom(save: number | Blob): Promise<Named> {
+  const source = typeof save === 'number' ? `${save}` : `${(save as File).name} ${save.size}`;
+  return rejoin(LOADED, async (previous) => {
+    const isSame = previous && tabValue(LOADED_FROM) === source;
+    tabValue(LOADED_FROM, source);
+    return (isSame && (await seatIn(previous))) || loadSave(save);
+  });
+}
+
+/** The match that this tab has played before if the player still has a seat there, or else another. */
+async function ownMatch(previous: string | null, search: () => Promise<string>): Promise<Named> {
+  return (previous && (await seatIn(previous))) || { room: await search() };
+}
+
+/** Null if the room is gone, or has no seat for this player. */
+function seatIn(room: string): Promise<Named | null> {
+  return sessionSeat(room).catch((error: unknown) =>
+    ['room-not-found', 'room-full'].includes(startError(error).code) ? null : Promise.reject(error),
   );
 }
 

@@ -9,7 +9,7 @@ const DELAY_MS_MAX = 2 ** 31 - 1;
 
 /** Tells the player why `join` waits, by the page's `onStatus` or else by a banner, and bounds the wait. */
 export class Progress {
-  /** Rejects when the time is up. */
+  /** Rejects when the time is up, or the page cancels. */
   readonly timeout: Promise<never>;
   readonly #abort = new AbortController();
   readonly #onStatus: ((change: StatusChange) => void) | undefined;
@@ -18,20 +18,29 @@ export class Progress {
   #text = '';
   #isOver = false;
 
-  constructor(timeoutMs: number, onStatus?: (change: StatusChange) => void) {
+  constructor(timeoutMs: number, onStatus?: (change: StatusChange) => void, cancel?: AbortSignal) {
     this.#onStatus = onStatus;
     showBanner('');
     this.timeout = new Promise((_, reject) => {
-      const giveUp = () => {
-        const error = new EgregoreError('timeout', `Joining took too long. ${this.#text}`.trim());
+      const giveUp = (error: EgregoreError) => {
         reject(error);
         this.#abort.abort(error);
       };
-      this.#deadline = setTimeout(giveUp, Math.min(timeoutMs, DELAY_MS_MAX));
+      this.#deadline = setTimeout(
+        () => giveUp(new EgregoreError('timeout', `Joining took too long. ${this.#text}`.trim())),
+        Math.min(timeoutMs, DELAY_MS_MAX),
+      );
+      const onCancel = () => {
+        if (this.#isOver) return;
+        this.finish();
+        giveUp(new EgregoreError('cancelled', 'Joining was cancelled.'));
+      };
+      if (cancel?.aborted) queueMicrotask(onCancel);
+      cancel?.addEventListener('abort', onCancel, { once: true });
     });
   }
 
-  /** Aborted when the time is up. */
+  /** Aborted at the same moment. */
   get signal(): AbortSignal {
     return this.#abort.signal;
   }

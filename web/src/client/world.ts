@@ -239,7 +239,10 @@ export class World {
       draw: () => this.#tell('frame', undefined),
       leave: (now) => tab.leave(now, true),
     });
-    progress.signal.onabort = () => this.#end('timeout', (progress.signal.reason as Error).message.replace(/\.$/, ''));
+    progress.signal.onabort = () => {
+      const { code, message } = progress.signal.reason as EgregoreError;
+      this.#end(code, message.replace(/\.$/, ''));
+    };
     if (early) this.#enter();
   }
 

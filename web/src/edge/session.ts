@@ -114,8 +114,6 @@ export interface RoomRequest {
   private?: boolean;
   /** A new public room, whose name the server draws. */
   create?: boolean;
-  /** A room in which others wait, or a new one. */
-  match?: boolean;
 }
 
 export interface RoomInfo {
@@ -130,9 +128,9 @@ export async function sessionRoom(wanted: RoomRequest): Promise<RoomInfo> {
   return post<RoomInfo>('/api/rooms', wanted);
 }
 
-/** Asks for a match: the previous one if this player still has a seat there, or else another. */
-export async function sessionMatch(previous: string | null): Promise<RoomInfo> {
-  return post<RoomInfo>('/api/rooms', { match: true, room: previous, publicKey: toBase64Url(playerKey()) });
+/** Asks for a room in which this player has a seat, or can get one. Rejects with `room-full` otherwise. */
+export async function sessionSeat(room: string): Promise<RoomInfo> {
+  return post<RoomInfo>('/api/rooms', { room, publicKey: toBase64Url(playerKey()) });
 }
 
 /** Where a player is, by id; null: not here. */
@@ -161,13 +159,14 @@ export function post<T>(path: string, body: unknown): Promise<T> {
   });
 }
 
-/** Asks a node for JSON. Rejects as {@link sessionTicket} does. */
-export async function request<T>(path: string, init: RequestInit, at = node): Promise<T> {
+/** Asks a node for JSON, or for a `Blob`. Rejects as {@link sessionTicket} does. */
+export async function request<T>(path: string, init: RequestInit & { isFile?: boolean }, at = node): Promise<T> {
   const address = sessionAddress(path, at);
   let response: Response;
   let text: string;
   try {
     response = await fetch(address, { signal: AbortSignal.timeout(TIMEOUT_MS), cache: 'no-store', ...init });
+    if (init.isFile && response.ok) return (await response.blob()) as T;
     text = await response.text();
   } catch {
     throw unreachable();

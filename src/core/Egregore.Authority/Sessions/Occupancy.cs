@@ -11,10 +11,13 @@ internal sealed record Occupancy(PeerId[] Players, string[] Addresses, PeerId[]?
     /// <summary>Seats that one address can always take, so that a household or a team fills a small room.</summary>
     private const int SeatsAlwaysGranted = 16;
 
-    /// <summary>How many of the players are connected. The others have dropped.</summary>
-    public int Connected { get; init; }
-
     public int Spectators { get; init; }
+
+    /// <summary>How many more seats are held for matched players who have not joined yet.</summary>
+    public int Reserved { get; init; }
+
+    /// <summary>Null unless it is a match that takes waiting players now.</summary>
+    public MatchVacancy? Vacancy { get; init; }
 
     public bool IsLocked => Members is not null;
 

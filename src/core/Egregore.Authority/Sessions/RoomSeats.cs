@@ -1,3 +1,4 @@
+using Egregore.Authority.Matchmaking;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -5,7 +6,7 @@ namespace Egregore.Authority.Sessions;
 
 /// <summary>
 /// The seats of a running room. A player has one while it has a session, also a dropped one or one from before a
-/// restart. The world's thread only.
+/// restart, and while matchmaking holds one for it. The world's thread only.
 /// </summary>
 /// <param name="options">The room's options.</param>
 /// <param name="sessions">Its sessions.</param>
@@ -26,10 +27,18 @@ internal sealed class RoomSeats(
 
     // Sessions that only the journal knows, until their players reconnect.
     private SessionState[] _recovered = [];
-    private Occupancy _occupancy = new([], [], null);
+    private volatile Occupancy _occupancy = new([], [], null);
     private Session[]? _published;
-    private (RoomLock Lock, bool IsClosed, int Spectators) _state;
+    private (RoomLock Lock, bool IsClosed, int Spectators, int Reserved) _state;
     private (ulong? Transaction, long AtMs) _listed;
+
+    /// <summary>The latest snapshot. Any thread.</summary>
+    public Occupancy Occupancy => _occupancy;
+
+    private int Capacity => Math.Min(options.SessionsMax, Matches.TermsOf(truth.Db)?.PlayersMax ?? int.MaxValue);
+
+    /// <summary>The players who have a seat or a reservation.</summary>
+    public HashSet<PeerId> Taken() => [.. _occupancy.Players, .. Reserved()];
 
     /// <summary>A player has dropped or returned: the next update publishes a snapshot.</summary>
     public void Invalidate() => _published = null;
@@ -37,11 +46,11 @@ internal sealed class RoomSeats(
     /// <summary>Why a player gets no seat; null: it gets one.</summary>
     public (RefusalCode Code, string Text)? Refusal(PeerId player, string address)
     {
-        if (_occupancy.Players.Contains(player))
+        if (_occupancy.Players.Contains(player) || state.Reservations.Contains(player))
             return null;
-        var free = options.SessionsMax - _occupancy.Players.Length;
+        var free = Capacity - _occupancy.Players.Length - _occupancy.Reserved;
         if (free <= 0)
-            return (RefusalCode.Overloaded, $"the room is full: PlayersMax is {options.SessionsMax}");
+            return (RefusalCode.Overloaded, $"the room is full: PlayersMax is {Capacity}");
         if (_occupancy.IsClosedTo(player))
             return (RefusalCode.RoomLocked, "This match has begun, and takes no new players.");
         // Only invited players know the code of a private room.
@@ -59,7 +68,7 @@ internal sealed class RoomSeats(
         Update(nowMs);
         if (session.IsSpectator || !room.IsMatch || state.Lock != RoomLock.Open)
             return;
-        if (_occupancy.Players.Length >= options.SessionsMax)
+        if (_occupancy.Players.Length >= Capacity)
             Rooms.SetLock(truth, RoomLock.Filled, nowMs);
         Update(nowMs);
     }
@@ -85,8 +94,10 @@ internal sealed class RoomSeats(
         }
     }
 
-    private (RoomLock Lock, bool IsClosed, int Spectators) State =>
-        (state.Lock, state.ClosedBecause is not null, state.Spectators);
+    private (RoomLock Lock, bool IsClosed, int Spectators, int Reserved) State =>
+        (state.Lock, state.ClosedBecause is not null, state.Spectators, state.Reservations.Count);
+
+    private IEnumerable<PeerId> Reserved() => state.Reservations.Rows.Select(seat => new PeerId(seat.High, seat.Low));
 
     private void Publish(long nowMs)
     {
@@ -103,25 +114,51 @@ internal sealed class RoomSeats(
             .. players.Select(session => (session.Peer, session.Address)),
             .. _recovered.Select(session => (session.Peer, "")),
         ];
-        if (state.Lock == RoomLock.Filled && players.Length == 1 && seats.Length == 1 && options.SessionsMax > 1)
+        if (state.Lock == RoomLock.Filled && players.Length == 1 && seats.Length == 1 && Capacity > 1)
             Rooms.SetLock(truth, RoomLock.Open, nowMs);
         _state = State;
         var names = truth.Db.Table<KeptName, string>();
         PeerId[] seated = [.. seats.Select(seat => seat.Player)];
         // A match that all its players have left is over, and its rows are not for strangers.
         var isOver = room.IsMatch && seats.Length == 0 && names.Count > 1;
+        var terms = Matches.TermsOf(truth.Db);
+        PeerId[] taken = [.. seated, .. Reserved()];
         var members =
-            _state.IsClosed || (_state.Lock == RoomLock.Locked && (room.IsMatch || seats.Length > 0)) ? seated
+            _state.IsClosed || (_state.Lock == RoomLock.Locked && (room.IsMatch || seats.Length > 0)) ? taken
+            : terms is { AllowInvites: false } ? [.. Matches.Members(truth.Db).Rows.Select(Matches.IdOf)]
             : _state.Lock == RoomLock.Filled || isOver
-                ? [.. names.Rows.Select(name => PeerId.TryParse(name.Player, out var id) ? id : default)]
+                ? [.. names.Rows.Select(name => PeerId.TryParse(name.Player, out var id) ? id : default), .. Reserved()]
             : null;
+        var connected = players.Count(session => session.Connection is not null);
+        // Players who have all dropped have probably given up waiting.
+        var isOpen = _state is { Lock: RoomLock.Open, IsClosed: false } && connected + _state.Reserved > 0;
         _occupancy = new Occupancy(seated, [.. seats.Select(seat => seat.Address)], members)
         {
-            Connected = players.Count(session => session.Connection is not null),
+            Reserved = _state.Reserved,
+            Vacancy = isOpen && terms is { Backfill: true } ? VacancyOf(terms, taken) : null,
             Spectators = _state.Spectators,
             Listing = _occupancy.Listing,
         };
         room.SeatsChanged(_occupancy);
+    }
+
+    private MatchVacancy? VacancyOf(MatchTerms terms, PeerId[] taken)
+    {
+        if (taken.Length >= Capacity)
+            return null;
+        // An invited player is no member, and there is only one team then.
+        MatchMember?[] members = [.. taken.Select(Matches.Members(truth.Db).Find)];
+        var free = new int[terms.Teams];
+        Array.Fill(free, Capacity / terms.Teams);
+        foreach (var member in members)
+            free[member?.Team ?? 0]--;
+        return new MatchVacancy
+        {
+            Room = options.World,
+            Pool = SearchParty.PoolOf(terms),
+            Skill = members.Average(member => member?.Skill) ?? 0,
+            Free = [.. free],
+        };
     }
 
     private void UpdateListing(long nowMs)

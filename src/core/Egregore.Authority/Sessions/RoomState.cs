@@ -34,6 +34,9 @@ internal sealed class RoomState
 
     public RoomLock Lock => Rooms.LockOf(_truth.Db);
 
+    /// <summary>The seats that are held for matched players.</summary>
+    public Table<MatchReservation, PeerId> Reservations => field ??= Matches.Reservations(_truth.Db);
+
     public int Spectators => Presence.Spectators(_truth.Db).Count;
 
     public bool IsSpectator(PeerId peer) => Presence.Spectators(_truth.Db).Contains(peer);

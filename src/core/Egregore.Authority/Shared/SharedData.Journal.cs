@@ -93,7 +93,16 @@ internal sealed partial class SharedData
         if (_bytesSinceSnapshot < Db.Tables.ToArray().Sum(table => (long)table.Count) * RowBytesEstimate)
             return;
         _bytesSinceSnapshot = 0;
-        _snapshot = new SnapshotJob(Db, _kept, _nextGroup, _transaction, _timeMs, _head, []);
+        _snapshot = new SnapshotJob(
+            Db.Definition,
+            Db.DurableImages(),
+            _kept,
+            _nextGroup,
+            _transaction,
+            _timeMs,
+            _head,
+            []
+        );
         _loop.Wake();
     }
 

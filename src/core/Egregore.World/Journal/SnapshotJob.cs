@@ -31,7 +31,8 @@ public sealed class SnapshotJob
     private ulong _rows;
 
     internal SnapshotJob(
-        Database db,
+        WorldDefinition definition,
+        TableImage[] images,
         KeptTables kept,
         ulong number,
         ulong transaction,
@@ -42,9 +43,9 @@ public sealed class SnapshotJob
     {
         Number = number;
         _transaction = transaction;
-        _images = [.. db.Tables.ToArray().Where(table => table.Definition.IsDurable).Select(table => table.Image())];
+        _images = images;
         _kept = [.. kept.Tables];
-        _header = SnapshotHeader.Write(db.Definition, kept, number, transaction, worldTimeMs, head);
+        _header = SnapshotHeader.Write(definition, kept, number, transaction, worldTimeMs, head);
         _sessions = WriteSessions(sessions);
     }
 
@@ -140,6 +141,27 @@ public sealed class SnapshotJob
         }
         store.CompleteSnapshot(Number, keepFrom, keepFrom);
         return false;
+    }
+
+    /// <summary>The first snapshot of a new journal: some rows, and no sessions.</summary>
+    internal static SnapshotJob OfRows(
+        WorldDefinition definition,
+        TableImage[] images,
+        KeptTables kept,
+        ulong transaction,
+        long worldTimeMs
+    ) => new(definition, images, kept, number: 1, transaction, worldTimeMs, new byte[JournalFormat.HashBytes], []);
+
+    /// <summary>Cuts parts that were written one after the other. Damaged bytes give a damaged part.</summary>
+    internal static IEnumerable<ReadOnlyMemory<byte>> Split(ReadOnlyMemory<byte> parts)
+    {
+        while (!parts.IsEmpty)
+        {
+            var claimed = parts.Length < PartHeaderBytes ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(parts.Span[8..]);
+            var length = (int)Math.Min(parts.Length, (long)PartHeaderBytes + claimed);
+            yield return parts[..length];
+            parts = parts[length..];
+        }
     }
 
     /// <summary>Goes on with the hash over all parts: SHA-256 of the chain so far and the part's own SHA-256.</summary>

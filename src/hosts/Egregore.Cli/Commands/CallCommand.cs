@@ -9,7 +9,6 @@ namespace Egregore.Cli.Commands;
 /// <summary><c>egregore call</c>: runs a reducer on a running server, and prints its return value.</summary>
 internal sealed class CallCommand : Command
 {
-    private const string KeyVariable = "EGREGORE_API_KEY";
     private const int AttemptsMax = 5;
 
     private readonly Argument<string> _reducer = new("reducer")
@@ -25,14 +24,7 @@ internal sealed class CallCommand : Command
         Description = "A room's name or code [default: the main world]",
     };
     private readonly Option<bool> _create = new("--create") { Description = "Create the room if it does not exist" };
-    private readonly Option<string?> _url = new("--url")
-    {
-        Description = "The server's address [default: the option Url]",
-    };
-    private readonly Option<string?> _keyFile = new("--api-key-file")
-    {
-        Description = $"A file with the API key [default: {KeyVariable}, or else operator.key in the data folder]",
-    };
+    private readonly RunningServer _server;
     private readonly Option<string?> _idempotencyKey = new("--idempotency-key")
     {
         Description = "Commands with the same key run the reducer only once [default: a random key]",
@@ -43,8 +35,9 @@ internal sealed class CallCommand : Command
     {
         Add(_reducer);
         Add(_arguments);
-        foreach (var option in (Option[])[_room, _create, _url, _keyFile, _idempotencyKey])
+        foreach (var option in (Option[])[_room, _create, _idempotencyKey])
             Add(option);
+        _server = new RunningServer(this);
         _arguments.Validators.Add(result =>
         {
             if (result.Tokens.Any(token => token.Value.IndexOf('=', StringComparison.Ordinal) < 1))
@@ -55,31 +48,22 @@ internal sealed class CallCommand : Command
 
     private async Task<int> RunAsync(ParseResult result, CancellationToken cancel)
     {
-        var settings = new CommandSettings();
-        var server = result.GetValue(_url) ?? settings.Url;
         var path =
-            $"/api/call/{Uri.EscapeDataString(result.GetValue(_reducer)!)}"
+            $"api/call/{Uri.EscapeDataString(result.GetValue(_reducer)!)}"
             + $"?room={Uri.EscapeDataString(result.GetValue(_room) ?? "")}&create={result.GetValue(_create)}";
-        if (
-            !Uri.TryCreate(server.TrimEnd('/') + path, UriKind.Absolute, out var url)
-            || url.Scheme is not ("http" or "https")
-        )
-        {
-            throw new EgregoreEnvironmentException($"'{server}' is not an address such as http://127.0.0.1:5170");
-        }
         Dictionary<string, string> arguments = [];
         foreach (var parts in (result.GetValue(_arguments) ?? []).Select(argument => argument.Split('=', 2)))
             arguments[parts[0]] = parts[1];
         var key = result.GetValue(_idempotencyKey) ?? Guid.NewGuid().ToString("N");
-        using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(40) };
-        http.DefaultRequestHeaders.Authorization = new("Bearer", ApiKeyOf(result, settings));
+        using var http = _server.Connect(result, "caller");
+        http.Timeout = TimeSpan.FromSeconds(40);
         http.DefaultRequestHeaders.Add("Idempotency-Key", Uri.EscapeDataString(key));
         for (var attempt = 1; ; attempt++)
         {
             string problem;
             try
             {
-                using var response = await http.PostAsJsonAsync(url, arguments, cancel);
+                using var response = await http.PostAsJsonAsync(path, arguments, cancel);
                 var answer = await response.Content.ReadFromJsonAsync<Answer>(cancel);
                 if (response.IsSuccessStatusCode)
                 {
@@ -106,29 +90,13 @@ internal sealed class CallCommand : Command
             if (attempt == AttemptsMax)
             {
                 throw new EgregoreEnvironmentException(
-                    $"{server} has not confirmed the call: {problem.TrimEnd('.')}. To repeat it without running it "
+                    $"{http.BaseAddress} has not confirmed the call: {problem.TrimEnd('.')}. To repeat it without running it "
                         + $"twice, add --idempotency-key {key}"
                 );
             }
 
             await Task.Delay(100 << attempt, cancel);
         }
-    }
-
-    private string ApiKeyOf(ParseResult result, CommandSettings settings)
-    {
-        if (result.GetValue(_keyFile) is { } file)
-            return SecretFile.Read(file);
-        if (Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } key)
-            return key.Trim();
-        // This machine's key must not go to a server that the command line names.
-        var own = Path.Combine(settings.DataFolder, OperatorKey.FileName);
-        var isLocal = result.GetValue(_url) is not { } url || new Uri(url).IsLoopback;
-        return isLocal && File.Exists(own)
-            ? SecretFile.Read(own)
-            : throw new EgregoreEnvironmentException(
-                $"the call needs an API key with the role caller: set {KeyVariable}, or use --api-key-file"
-            );
     }
 
     private sealed record Answer(JsonElement Value, string? Detail);

@@ -46,7 +46,7 @@ internal static class AppealApi
         var text = request.Appeal?.Trim();
         if (text is { Length: 0 or > TextLengthMax })
             return Problem(StatusCodes.Status400BadRequest, $"Say what happened in 1 to {TextLengthMax} characters.");
-        var (player, refusal) = await logins.RedeemAsync(request.Ticket);
+        var (player, _, refusal) = await logins.RedeemAsync(request.Ticket);
         if (refusal is not null)
             return refusal;
         return text is null || conduct.TryAppeal(player, text, MsOf(time))

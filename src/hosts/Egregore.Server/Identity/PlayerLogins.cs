@@ -7,13 +7,13 @@ namespace Egregore.Server.Identity;
 internal sealed class PlayerLogins(Tickets tickets, AccountDirectory? accounts = null)
 {
     /// <summary>Takes a ticket, once.</summary>
-    /// <returns>The player, who may be banned, or else the response that says why there is none.</returns>
-    public async Task<(PeerId Player, IResult? Refusal)> RedeemAsync(string? ticket)
+    /// <returns>The player, who may be banned, and its device; or the response that says why not.</returns>
+    public async Task<(PeerId Player, PeerId Device, IResult? Refusal)> RedeemAsync(string? ticket)
     {
         if (tickets.TryRedeem(ticket, out var device) is var result and not IdentityResult.Ok)
             return Refuse(StatusCodes.Status401Unauthorized, "refused", Texts.OfTicket(result));
         if (accounts is null)
-            return (device, null);
+            return (device, device, null);
         var found = new TaskCompletionSource<Login?>();
         accounts.Find(device, found.SetResult);
         return await found.Task switch
@@ -24,10 +24,10 @@ internal sealed class PlayerLogins(Tickets tickets, AccountDirectory? accounts =
                 "signed-out",
                 Login.Revoked
             ),
-            var login => (login.Player, null),
+            var login => (login.Player, device, null),
         };
     }
 
-    private static (PeerId, IResult?) Refuse(int status, string code, string text) =>
-        (default, TypedResults.Problem(text, statusCode: status, extensions: [new("code", code)]));
+    private static (PeerId, PeerId, IResult?) Refuse(int status, string code, string text) =>
+        (default, default, TypedResults.Problem(text, statusCode: status, extensions: [new("code", code)]));
 }

@@ -1,3 +1,4 @@
+using Egregore.Authority.Sessions;
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
@@ -27,14 +28,23 @@ internal sealed class HostedWorlds(MainWorld main, GameRooms rooms, IHostApplica
     public bool IsRunning(string world) =>
         !IsStopping && (world == Main ? main.World is not null : rooms.FindWorld(world) is not null);
 
-    /// <summary>Gives a zone that runs here a message of another one, and keeps it awake.</summary>
+    /// <summary>Gives a zone a message of another one, or a room an order, and keeps it awake.</summary>
     /// <returns>As <see cref="INodes.TellAsync"/>.</returns>
     /// <exception cref="InvalidOperationException">It does not run here.</exception>
     public Task<byte[]> TellAsync(string world, byte[] message)
     {
-        var zone = (world == Main ? main.World : rooms.Visit(world))?.Zone
-            ?? throw new InvalidOperationException($"zone {world} does not run here");
+        var running = (world == Main ? main.World : rooms.Visit(world))
+            ?? throw new InvalidOperationException($"{world} does not run here");
         var done = new TaskCompletionSource<byte[]>(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (running.Zone is not { } zone)
+        {
+            running.Obey(
+                RoomOrder.TryRead(message, out var order) == VerifyError.None ? order! : new RoomOrder(),
+                answer => done.SetResult(answer.ToArray())
+            );
+            return done.Task;
+        }
+
         zone.Receive(message, (reply, failure) =>
         {
             if (reply is null)

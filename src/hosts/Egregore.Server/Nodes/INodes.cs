@@ -1,3 +1,4 @@
+using Egregore.Authority.Sessions;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
 using Egregore.World.Journal;
@@ -29,7 +30,7 @@ internal interface INodes
     /// <exception cref="EgregoreEnvironmentException">No node could start it in time.</exception>
     Task<Uri> FindAsync(string world, CancellationToken cancel);
 
-    /// <summary>Brings a message to a zone, which is started where it does not run.</summary>
+    /// <summary>Brings a message to a zone, or an order to a room, which is started where it does not run.</summary>
     /// <returns>Its reply, when that is done and kept.</returns>
     Task<byte[]> TellAsync(string world, byte[] message);
 
@@ -44,8 +45,9 @@ internal interface INodes
     /// <summary>The world in which a player is, on whichever node; null: in none.</summary>
     Task<string?> FindPlayerAsync(PeerId player, CancellationToken cancel);
 
-    /// <summary>A room of earlier matches that has a place left, or the name of a new one.</summary>
-    Task<string> MatchAsync(string address, int playersMax, CancellationToken cancel);
+    /// <summary>The matches of all nodes that take waiting players, as of about a second ago.</summary>
+    /// <exception cref="EgregoreEnvironmentException">No node answers.</exception>
+    Task<IReadOnlyList<MatchVacancy>> VacanciesAsync();
 
     /// <summary>False if a match is known to have no seat for a player.</summary>
     Task<bool> AdmitsAsync(string room, PeerId player, int playersMax, CancellationToken cancel);

@@ -6,20 +6,9 @@ namespace Egregore.Server.Nodes;
 /// <summary>Rooms as players ask for them where any of several nodes may run them.</summary>
 internal sealed class SharedRooms(INodes nodes, GameRooms here)
 {
-    /// <summary>A seat in a match, or a new room; or why there is none.</summary>
-    public async Task<(RoomRefusal Refusal, string Room)> CreateAsync(
-        RoomRequest request,
-        string address,
-        CancellationToken cancel
-    )
-    {
-        if (here.PlayersMax == 0)
-            return (RoomRefusal.NotOffered, "");
-        var room = request.Match
-            ? await nodes.MatchAsync(address, here.PlayersMax, cancel)
-            : GameRooms.NewName(request.Private);
-        return (await MakeAsync(room, address, cancel), room);
-    }
+    /// <summary>Creates a room whose name the server has drawn.</summary>
+    public async Task<RoomRefusal> CreateAsync(string room, string address, CancellationToken cancel) =>
+        here.PlayersMax == 0 ? RoomRefusal.NotOffered : await MakeAsync(room, address, cancel);
 
     /// <summary>False if a match is known to have no seat for a player.</summary>
     public Task<bool> AdmitsAsync(string room, PeerId player, CancellationToken cancel) =>

@@ -28,6 +28,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
 
     private readonly Lock _gate = new();
     private Awake? _awake;
+    private volatile Occupancy? _seats;
     private int _visitors;
     private long _emptySinceMs = usedMs ?? nowMs;
     private long _reachableSinceMs = nowMs;
@@ -62,18 +63,14 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     /// </summary>
     public long? AlarmMs { get; set; }
 
-    /// <summary>Its seats, as matchmaking sees them.</summary>
-    public SeatReservations Seats { get; } = new();
+    /// <summary>The latest snapshot of its seats; null if it has not run here yet.</summary>
+    public Occupancy? Seats => _seats;
 
     /// <summary>Players who have a seat, connected or not.</summary>
     public int Players => Peers.Length;
 
     /// <summary>Who they are.</summary>
-    public PeerId[] Peers =>
-        Volatile.Read(ref _awake) is { } awake ? Seats.Occupancy?.Players ?? awake.Sessions.Peers : [];
-
-    /// <summary>Whether matchmaking may send players here. A stored match has to run before that is known.</summary>
-    public bool IsOffered => !_isGone && !_isUnavailable && (IsAwake || !_wasUsed);
+    public PeerId[] Peers => Volatile.Read(ref _awake) is { } awake ? Seats?.Players ?? awake.Sessions.Peers : [];
 
     /// <summary>Wakes it if need be, for somebody who will enter soon.</summary>
     /// <exception cref="JournalStoreException">Its journal cannot be opened.</exception>
@@ -88,7 +85,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                 return;
             try
             {
-                _awake = waker.Wake(Name, _reachableSinceMs, Seats.Update);
+                _awake = waker.Wake(Name, _reachableSinceMs, seats => _seats = seats);
             }
             finally
             {
@@ -184,7 +181,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
             // Dropped players learn in this time that it is closed, and their attempts do not extend it.
             _closedMs ??= World is { IsClosed: true } ? nowMs : null;
             var emptyMs = nowMs - (_closedMs ?? _emptySinceMs);
-            if (_visitors > 0 || Players > 0 || Seats.Count(nowMs) > 0 || emptyMs < sleepAfterMs)
+            if (_visitors > 0 || Players > 0 || (IsAwake && Seats?.Reserved > 0) || emptyMs < sleepAfterMs)
                 return false;
             if (World is { } world)
             {

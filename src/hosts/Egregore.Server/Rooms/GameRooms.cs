@@ -92,7 +92,7 @@ internal sealed partial class GameRooms(
             return Shortlist(
                 _rooms
                     .Values.Where(room => room.Players > 0 && IsListed(room.Name))
-                    .Select(room => Describe(room.Name, room.Seats.Occupancy))
+                    .Select(room => Describe(room.Name, room.Seats))
                     .Where(room => room.Listing is not null)
             );
         }
@@ -141,7 +141,7 @@ internal sealed partial class GameRooms(
             [
                 .. _rooms
                     .Values.Where(room => IsForMatch(room.Name) && room.IsAwake)
-                    .Select(room => (room.Name, room.Seats.Occupancy!)),
+                    .Select(room => (room.Name, room.Seats!)),
             ];
         }
     }
@@ -215,24 +215,16 @@ internal sealed partial class GameRooms(
             return PlayersMax == 0 ? RoomRefusal.NotOffered : Add(name, address, out room);
     }
 
-    /// <summary>The fullest room of an open match that has a seat left, or a new one.</summary>
-    public RoomRefusal Match(string address, out GameRoom? room)
+    /// <summary>Wakes a room of a single server. False: there is none, or the log says why it cannot run.</summary>
+    public bool TryWake(string name)
     {
-        room = null;
-        if (PlayersMax == 0)
-            return RoomRefusal.NotOffered;
+        GameRoom? room;
         lock (_gate)
-        {
-            room = _rooms
-                .Values.Where(other => IsForMatch(other.Name) && other.IsOffered)
-                .OrderByDescending(other => other.Players)
-                .FirstOrDefault(other => other.Seats.TryReserve(address, PlayersMax, options, NowMs));
-            if (room is not null)
-                return RoomRefusal.None;
-            var refusal = Add(NewMatchName(), address, out room);
-            room?.Seats.TryReserve(address, PlayersMax, options, NowMs);
-            return refusal;
-        }
+            room = _rooms.GetValueOrDefault(name);
+        if (room?.Enter(NowMs) is null)
+            return false;
+        room.Leave(NowMs);
+        return true;
     }
 
     /// <summary>Whether only the server makes rooms of such a name.</summary>

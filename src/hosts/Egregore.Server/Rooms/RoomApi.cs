@@ -8,17 +8,14 @@ using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Egregore.Server.Rooms;
 
-/// <summary>Asks for a room: by name or code, a new private one, or any that has a place.</summary>
+/// <summary>Asks for a room: by name or code, or a new one.</summary>
 /// <param name="Room">Name of a public room, made where it is missing, or the code of a private one.</param>
 /// <param name="Private">True: a new room that only its code opens.</param>
-/// <param name="Match">True: a room in which others wait, or a new one. With <paramref name="Room"/>, that match is
-/// preferred if it still has a seat for the player.</param>
 /// <param name="PublicKey">The player's key, base64url. With it, a full room is refused.</param>
 /// <param name="Create">True: a new public room, whose name the server draws.</param>
 public sealed record RoomRequest(
     string? Room = null,
     bool Private = false,
-    bool Match = false,
     string? PublicKey = null,
     bool Create = false
 );
@@ -124,7 +121,7 @@ internal static class RoomApi
         var name = GameRooms.Normalize(request.Room ?? "");
         GameRoom? room = null;
         RoomRefusal refusal;
-        if (request.Match ? GameRooms.IsForMatch(name) : !request.Private && !request.Create)
+        if (!request.Private && !request.Create)
         {
             // A game may give its own rooms names that look like codes, so a name without such a room stays a name.
             var code = GameRooms.AsPrivateCode(name);
@@ -136,29 +133,20 @@ internal static class RoomApi
             if (refusal == RoomRefusal.None && player is { } asker)
             {
                 var isAdmitted = shared is null
-                    ? room!.Seats.Occupancy?.Admits(asker, rooms.PlayersMax) != false
+                    ? room!.Seats?.Admits(asker, rooms.PlayersMax) != false
                     : await shared.AdmitsAsync(name, asker, cancel);
                 refusal = isAdmitted ? RoomRefusal.None : RoomRefusal.Full;
             }
-
-            if (refusal == RoomRefusal.None)
-                return TypedResults.Ok(new RoomInfo(name, room?.Players ?? 0, rooms.PlayersMax));
-            if (!request.Match || refusal == RoomRefusal.RateLimited)
-                return Refuse(refusal);
         }
-
-        if (shared is not null)
+        else
         {
-            (refusal, name) = await shared.CreateAsync(request, address, cancel);
-            return refusal == RoomRefusal.None
-                ? TypedResults.Ok(new RoomInfo(name, 0, rooms.PlayersMax))
-                : Refuse(refusal);
+            name = GameRooms.NewName(request.Private);
+            refusal = await context.RequestServices.GetRequiredService<RoomOrders>().CreateAsync(name, address, cancel);
         }
 
-        refusal = request.Match
-            ? rooms.Match(address, out room)
-            : rooms.Create(GameRooms.NewName(request.Private), address, out room);
-        return refusal == RoomRefusal.None ? TypedResults.Ok(Describe(rooms, room!)) : Refuse(refusal);
+        return refusal == RoomRefusal.None
+            ? TypedResults.Ok(new RoomInfo(name, room?.Players ?? 0, rooms.PlayersMax))
+            : Refuse(refusal);
 
         Task<RoomRefusal> FindRoomAsync(string wanted) =>
             LookUpAsync(wanted, context, async () =>
@@ -234,8 +222,6 @@ internal static class RoomApi
         }
     }
 
-    private static RoomInfo Describe(GameRooms rooms, GameRoom room) => new(room.Name, room.Players, rooms.PlayersMax);
-
     public static ProblemHttpResult Refuse(RoomRefusal refusal) =>
         refusal switch
         {
@@ -274,6 +260,6 @@ internal static class RoomApi
             ),
         };
 
-    private static ProblemHttpResult Problem(int status, string code, string detail) =>
+    public static ProblemHttpResult Problem(int status, string code, string detail) =>
         TypedResults.Problem(detail, statusCode: status, extensions: [new("code", code)]);
 }

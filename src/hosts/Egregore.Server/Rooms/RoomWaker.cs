@@ -6,6 +6,7 @@ using Egregore.Authority.Sessions;
 using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.World;
+using Egregore.World.Journal;
 
 namespace Egregore.Server.Rooms;
 
@@ -51,6 +52,17 @@ internal sealed partial class RoomWaker(
     /// <summary>The folder of all of them.</summary>
     public string RoomsFolder { get; } = Path.Combine(options.DataFolder, "rooms");
 
+    /// <summary>An instance of the game that no world uses yet.</summary>
+    public (Game Game, WorldDefinition Definition) NewGame(string room = "")
+    {
+        var instance = (Game)Activator.CreateInstance(game.GetType())!;
+        return (instance, WorldDefinition.Of(instance, new WorldOptions { Seed = options.Seed, Room = room }));
+    }
+
+    /// <summary>Opens or creates a room's journal.</summary>
+    public IJournalStore OpenJournal(string room) =>
+        nodes?.OpenJournal(room) ?? WorldStorage.OpenStore(options with { DataFolder = FolderOf(room) });
+
     /// <summary>Opens a room's journal and starts its world.</summary>
     /// <param name="room">Its name.</param>
     /// <param name="reachableSinceMs">Since when players could have resumed the sessions in its journal.</param>
@@ -62,12 +74,8 @@ internal sealed partial class RoomWaker(
         if (!isZone)
             own = own with { SessionsMax = PlayersMax };
 
-        var instance = (Game)Activator.CreateInstance(game.GetType())!;
-        var definition = WorldDefinition.Of(
-            instance,
-            new WorldOptions { Seed = options.Seed, Room = isZone ? "" : room }
-        );
-        var store = nodes?.OpenJournal(room) ?? WorldStorage.OpenStore(own);
+        var (instance, definition) = NewGame(isZone ? "" : room);
+        var store = OpenJournal(room);
         try
         {
             var threads = _threads.Next();

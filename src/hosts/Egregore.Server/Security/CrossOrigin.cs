@@ -19,7 +19,9 @@ internal static class CrossOrigin
         "/api/session",
         "/api/account",
         "/api/rooms",
+        "/api/matches",
         "/api/players",
+        "/api/saves",
         "/api/world",
     ];
 

@@ -76,7 +76,7 @@ internal sealed class HttpConnections(int max)
         }
 
         /// <summary>
-        /// Gives the place back: the connection ended, or became a WebSocket, which has a bound of its own.
+        /// Gives the place back: the connection ended, or is a WebSocket or a search, which have their own bounds.
         /// </summary>
         public void Leave()
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
+using Egregore.Authority.Sessions;
 using Egregore.Cluster.Storage;
 using Egregore.Server;
 using Egregore.Server.Nodes;
@@ -108,8 +109,12 @@ internal sealed class ClusterNodes(
     public Task<string?> FindPlayerAsync(PeerId player, CancellationToken cancel) =>
         AskAsync(() => Lobby.FindAsync(player.High, player.Low), cancel);
 
-    public Task<string> MatchAsync(string address, int playersMax, CancellationToken cancel) =>
-        AskAsync(() => Lobby.MatchAsync(address, playersMax), cancel);
+    public async Task<IReadOnlyList<MatchVacancy>> VacanciesAsync() =>
+        [
+            .. (await AskAsync(() => Lobby.VacanciesAsync(), CancellationToken.None))
+                .Select(bytes => MatchVacancy.TryRead(bytes, out var vacancy) == VerifyError.None ? vacancy : null)
+                .OfType<MatchVacancy>(),
+        ];
 
     public Task<bool> AdmitsAsync(string room, PeerId player, int playersMax, CancellationToken cancel) =>
         AskAsync(() => Lobby.AdmitsAsync(room, player.High, player.Low, playersMax), cancel);

@@ -8,7 +8,7 @@ internal interface IWorldGrain : IGrainWithStringKey
     /// <summary>The address of the node it runs on, as players reach it.</summary>
     Task<string> WhereAsync();
 
-    /// <summary>Gives it a message of another zone, for a reply.</summary>
+    /// <summary>Gives a zone a message of another one, or a room an order, for a reply.</summary>
     [AlwaysInterleave]
     Task<byte[]> TellAsync(byte[] message);
 

@@ -1,13 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Authority.Sessions;
-using Egregore.Server;
-using Egregore.Server.Rooms;
 using Egregore.Wire;
 
 namespace Egregore.Cluster.Worlds;
 
-/// <summary>Knows in which worlds somebody is, on all nodes, and fills the rooms of matches. There is one.</summary>
+/// <summary>Knows in which worlds somebody is, on all nodes, and the seats of matches. There is one.</summary>
 internal interface ILobbyGrain : IGrainWithIntegerKey
 {
     /// <summary>A node says, once a second, who is in its worlds.</summary>
@@ -16,9 +14,7 @@ internal interface ILobbyGrain : IGrainWithIntegerKey
     Task<bool> ReportAsync((string World, byte[]? Players)[] worlds);
 
     /// <summary>A node reports its matches once a second, as the fields of <see cref="Occupancy"/>.</summary>
-    Task ReportMatchesAsync(
-        (string Room, byte[] Players, string[] Addresses, byte[]? Members, int Connected)[] matches
-    );
+    Task ReportMatchesAsync((string Room, byte[] Players, byte[]? Members, byte[]? Vacancy)[] matches);
 
     /// <summary>False if a match is known to have no seat for a player, named by the two halves of the id.</summary>
     Task<bool> AdmitsAsync(string room, ulong high, ulong low, int playersMax);
@@ -29,12 +25,12 @@ internal interface ILobbyGrain : IGrainWithIntegerKey
     /// <summary>Worlds in which somebody is, by name.</summary>
     Task<(string World, int Players)[]> WorldsAsync();
 
-    /// <summary>The fullest room of earlier matches that has a place left, or the name of a new one.</summary>
-    Task<string> MatchAsync(string address, int playersMax);
+    /// <summary>The matches that take waiting players, each as an encoded <see cref="MatchVacancy"/>.</summary>
+    Task<byte[][]> VacanciesAsync();
 }
 
 /// <summary>It keeps nothing: after a move, the nodes' next reports tell it all again.</summary>
-internal sealed class LobbyGrain(ServerOptions options, TimeProvider time) : Grain, ILobbyGrain
+internal sealed class LobbyGrain(TimeProvider time) : Grain, ILobbyGrain
 {
     /// <summary>A room is forgotten when no node has named it for so long.</summary>
     private const int KeepMs = 3_000;
@@ -47,7 +43,6 @@ internal sealed class LobbyGrain(ServerOptions options, TimeProvider time) : Gra
         foreach (var (name, players) in worlds)
         {
             var room = Find(name);
-            // A match may have promised a place in a room of which no node has told yet.
             isKnown &= players is not null || room.ToldMs > 0;
             room.Told(players, NowMs);
         }
@@ -71,16 +66,13 @@ internal sealed class LobbyGrain(ServerOptions options, TimeProvider time) : Gra
         );
     }
 
-    public Task ReportMatchesAsync(
-        (string Room, byte[] Players, string[] Addresses, byte[]? Members, int Connected)[] matches
-    )
+    public Task ReportMatchesAsync((string Room, byte[] Players, byte[]? Members, byte[]? Vacancy)[] matches)
     {
-        foreach (var (name, players, addresses, members, connected) in matches)
+        foreach (var (name, players, members, vacancy) in matches)
         {
             var room = Find(name);
-            room.Seats.Update(
-                new Occupancy(Ids(players), addresses, members is null ? null : Ids(members)) { Connected = connected }
-            );
+            room.Seats = new Occupancy(Ids(players), [], members is null ? null : Ids(members));
+            room.Vacancy = vacancy;
             room.Told(players, NowMs);
         }
 
@@ -90,29 +82,12 @@ internal sealed class LobbyGrain(ServerOptions options, TimeProvider time) : Gra
     }
 
     public Task<bool> AdmitsAsync(string room, ulong high, ulong low, int playersMax) =>
-        Task.FromResult(
-            _rooms.GetValueOrDefault(room)?.Seats.Occupancy?.Admits(new PeerId(high, low), playersMax) != false
-        );
+        Task.FromResult(_rooms.GetValueOrDefault(room)?.Seats?.Admits(new PeerId(high, low), playersMax) != false);
 
-    public Task<string> MatchAsync(string address, int playersMax)
+    public Task<byte[][]> VacanciesAsync()
     {
         Forget();
-        var now = NowMs;
-        // A match of which only the players are known may be closed.
-        var matches = _rooms
-            .Where(room =>
-                GameRooms.IsForMatch(room.Key) && (room.Value.Seats.Occupancy is not null || room.Value.ToldMs == 0)
-            )
-            .OrderByDescending(room => room.Value.Players + room.Value.Seats.Count(now));
-        foreach (var (open, room) in matches)
-        {
-            if (room.Seats.TryReserve(address, playersMax, options, now))
-                return Task.FromResult(open);
-        }
-
-        var name = GameRooms.NewMatchName();
-        Find(name).Seats.TryReserve(address, playersMax, options, now);
-        return Task.FromResult(name);
+        return Task.FromResult(_rooms.Values.Select(room => room.Vacancy).OfType<byte[]>().ToArray());
     }
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -129,7 +104,7 @@ internal sealed class LobbyGrain(ServerOptions options, TimeProvider time) : Gra
         var now = NowMs;
         foreach (var (name, room) in _rooms.ToArray())
         {
-            if (room.Seats.Count(now) == 0 && now - room.ToldMs > KeepMs)
+            if (now - room.ToldMs > KeepMs)
                 _rooms.Remove(name);
         }
     }
@@ -142,7 +117,9 @@ internal sealed class LobbyGrain(ServerOptions options, TimeProvider time) : Gra
 
         public long ToldMs { get; private set; }
 
-        public SeatReservations Seats { get; } = new();
+        public Occupancy? Seats { get; set; }
+
+        public byte[]? Vacancy { get; set; }
 
         public bool Has(PeerId player) => MemoryMarshal.Cast<byte, PeerId>(_players).Contains(player);
 

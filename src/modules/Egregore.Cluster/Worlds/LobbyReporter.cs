@@ -33,9 +33,8 @@ internal sealed partial class LobbyReporter(
                     (
                         match.Room,
                         Bytes(match.Seats.Players),
-                        match.Seats.Addresses,
                         match.Seats.Members is { } members ? Bytes(members) : null,
-                        match.Seats.Connected
+                        match.Seats.Vacancy?.ToArray()
                     )
                 )
                 .ToArray();

@@ -21,6 +21,7 @@ internal static class GameNames
         "kept_match",
         "keep_match",
         "kept_room",
+        "kept_saves",
         "kept_drops",
         "kept_mutes",
         "kept_spectators",

@@ -28,6 +28,9 @@ internal sealed partial class GameReader
                 ? ReadOptions(creator)
                 : null,
             listers.Length > 0 ? ReadListing(listers[0]) : null,
+            IsGame(_game)
+                ? ReadMatch([.. methods.Where(method => method.Name == "OnMatch")], creators.FirstOrDefault())
+                : null,
         ];
         return new ValueList<string>(statements.OfType<string>());
     }
@@ -56,6 +59,35 @@ internal sealed partial class GameReader
         var checks = ArgumentChecks.Of(fields, name => "@" + name);
         return $"RegisterOptions<{GameTypes.CSharp(NotNull(method.Parameters[1].Type))}>(world, OnCreate"
             + $"{(checks.Length == 0 ? "" : $", static args => {{ {checks}return null; }}")});";
+    }
+
+    private string? ReadMatch(IMethodSymbol[] methods, IMethodSymbol? creator)
+    {
+        if (methods.All(one => one is { IsOverride: true, Parameters.Length: 1 }))
+        {
+            return null;
+        }
+        var method = methods[methods.Length - 1];
+        if (
+            methods.Length == 1
+            && method is { Arity: 0, Parameters.Length: 2 }
+            && method.Parameters.All(parameter => parameter.RefKind == RefKind.None)
+            && method.Parameters[0].Type.ToDisplayString() == "Egregore.ReducerContext"
+            && method.ReturnType.ToDisplayString() == "Egregore.MatchRules"
+            && creator is { Parameters.Length: 2 }
+            && SymbolEqualityComparer.Default.Equals(method.Parameters[1].Type, creator.Parameters[1].Type)
+            && Find(method, "Reducer") is null
+        )
+        {
+            return $"RegisterMatch<{GameTypes.CSharp(NotNull(method.Parameters[1].Type))}>(OnMatch);";
+        }
+        Fail(
+            GameErrorKind.Room,
+            method,
+            "declare it once and without [Reducer], as 'protected override MatchRules OnMatch(ReducerContext ctx)', "
+                + "or with the record that OnCreate takes as 'private MatchRules OnMatch(ReducerContext ctx, Rules rules)'"
+        );
+        return null;
     }
 
     private string? ReadListing(IMethodSymbol method)

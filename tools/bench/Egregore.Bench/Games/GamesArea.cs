@@ -5,7 +5,12 @@ namespace Egregore.Bench.Games;
 /// <summary>What the features of complete games cost. Each part is a class with a method <c>RunAsync</c>.</summary>
 public sealed class GamesArea : IBenchArea
 {
-    private static readonly Func<BenchContext, Task<Measure[]>>[] Parts = [HiddenCost.RunAsync, RankCost.RunAsync];
+    private static readonly Func<BenchContext, Task<Measure[]>>[] Parts =
+    [
+        HiddenCost.RunAsync,
+        MatchRound.RunAsync,
+        RankCost.RunAsync,
+    ];
 
     /// <inheritdoc/>
     public string Name => "games";

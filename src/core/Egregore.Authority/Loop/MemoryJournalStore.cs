@@ -1,8 +1,8 @@
 using Egregore.World.Journal;
 
-namespace Egregore.Testing;
+namespace Egregore.Authority.Loop;
 
-/// <summary>A journal in memory, which outlives the restarts of a virtual server.</summary>
+/// <summary>A journal in memory: for a save while it is opened, and for a virtual server.</summary>
 /// <param name="isFull">Whether writes fail now.</param>
 /// <param name="perform">Is given each write, and performs it unless the test injects a fault.</param>
 internal sealed class MemoryJournalStore(Func<bool> isFull, Action<Action> perform) : IJournalStore

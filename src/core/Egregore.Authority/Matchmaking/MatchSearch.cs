@@ -1,0 +1,85 @@
+using System.Security.Cryptography;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Matchmaking;
+
+/// <summary>A player's request for a match. All but the player and its address is untrusted.</summary>
+/// <param name="Player">Authenticated.</param>
+/// <param name="Address">Its network address.</param>
+/// <param name="Id">Chosen by the client. The same id continues a search, and another one replaces it.</param>
+/// <param name="Options">For the game's <c>OnCreate</c>.</param>
+/// <param name="Party">Null for a single player.</param>
+internal sealed record MatchRequest(PeerId Player, string Address, string Id, byte[] Options, MatchParty? Party);
+
+/// <summary>The end of a search.</summary>
+/// <param name="Room">Where a seat is reserved; null if the search has failed.</param>
+/// <param name="Code">Of a failure, as pages have it.</param>
+/// <param name="Text">Of a failure, for the player.</param>
+internal sealed record MatchResult(string? Room, string Code = "", string Text = "")
+{
+    /// <summary>The same request may succeed later.</summary>
+    public const string Unreachable = "unreachable";
+
+    public static MatchResult Failed(string code, string text) => new(null, code, text);
+}
+
+/// <summary>A client that waits for a result. A player is matched only while it waits. Any thread.</summary>
+/// <param name="done">Must be short. It may still be called after <see cref="End"/>.</param>
+internal sealed class MatchWait(Action<MatchResult> done)
+{
+    private long _endedMs;
+
+    /// <summary>0 while the client waits.</summary>
+    public long EndedMs => Volatile.Read(ref _endedMs);
+
+    /// <summary>The client has gone, or will ask again.</summary>
+    public void End(long nowMs) => Interlocked.CompareExchange(ref _endedMs, nowMs, 0);
+
+    public void Answer(MatchResult result, long nowMs)
+    {
+        if (Interlocked.CompareExchange(ref _endedMs, nowMs, 0) == 0)
+            done(result);
+    }
+}
+
+/// <summary>One player's search, from its request until shortly after its result.</summary>
+internal sealed class MatchSearch(MatchRequest request, double skill, long sinceMs, SearchParty party, MatchWait wait)
+{
+    public MatchRequest Request => request;
+
+    public double Skill => skill;
+
+    public long SinceMs => sinceMs;
+
+    public SearchParty Party => party;
+
+    public MatchWait Wait { get; set; } = wait;
+
+    public MatchResult? Result { get; set; }
+}
+
+/// <summary>Players who go into the same team. A single player is a party of one.</summary>
+internal sealed class SearchParty(MatchTerms terms, string pool, int size)
+{
+    public MatchTerms Terms => terms;
+
+    /// <summary>See <see cref="PoolOf"/>.</summary>
+    public string Pool => pool;
+
+    public int Size => size;
+
+    public List<MatchSearch> Members { get; } = new(size);
+
+    /// <summary>Whether a room has been asked for its seats, and has not answered yet.</summary>
+    public bool IsBeingPlaced { get; set; }
+
+    /// <summary>After a room could not be created: when to try again, and why.</summary>
+    public (long AtMs, string Why)? Retry { get; set; }
+
+    /// <summary>The rooms that have refused it, for example because a member is banned there.</summary>
+    public HashSet<string>? RefusedBy { get; set; }
+
+    /// <summary>Equal for terms that differ only in the skill.</summary>
+    public static string PoolOf(MatchTerms terms) =>
+        Convert.ToHexString(SHA256.HashData((terms with { Skill = 0 }).ToArray()), 0, 16);
+}

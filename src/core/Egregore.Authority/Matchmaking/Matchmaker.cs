@@ -1,0 +1,354 @@
+using System.Runtime.InteropServices;
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Matchmaking;
+
+/// <summary>
+/// The queue of players who wait for a match. There is one, beside the main world. It stores nothing: after a restart,
+/// clients ask again. Rooms have the last word on their seats. Thread-safe.
+/// </summary>
+internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, IMatchHost host)
+{
+    /// <summary>How long a client has to ask again, to continue its search or to fetch its result.</summary>
+    private const int KeepMs = 10_000;
+
+    /// <summary>How long a room's own answer stands in for the host's list, which may lag.</summary>
+    private const int AnswerMs = 3_000;
+
+    private const int RetryMs = 2_000;
+    private const int TextMax = 64;
+    private const int PartyCodeMin = 8;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<PeerId, MatchSearch> _searches = [];
+    private readonly Dictionary<string, int> _byAddress = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SearchParty> _parties = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _placing = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (MatchVacancy Vacancy, long AtMs)> _answered = new(StringComparer.Ordinal);
+    private bool _isRunning;
+    private bool _needsVacancies;
+
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Begins a search by the rules that the main world's <c>OnMatch</c> returns, or continues one.</summary>
+    public void Search(MatchRequest request, PeerId device, WorldAuthority main, MatchWait wait)
+    {
+        if (ProblemOf(request, main.Game) is { } problem)
+        {
+            wait.Answer(problem, NowMs);
+            return;
+        }
+
+        lock (_gate)
+        {
+            if (TryContinue(request, wait) || RefusesMore(request, wait))
+                return;
+        }
+
+        var call = new ReducerCall(Game.MatchName, new MatchWish { Options = request.Options }.ToArray());
+        main.CallAs(device, call, outcome =>
+        {
+            if (
+                outcome.Code == RefusalCode.None
+                && MatchTerms.TryRead(outcome.Value.Span, out var terms) == VerifyError.None
+            )
+            {
+                Add(request, terms!, wait);
+            }
+            else
+            {
+                wait.Answer(ResultOf(outcome.Code, outcome.Text, "OnMatch"), NowMs);
+            }
+        });
+    }
+
+    /// <summary>Queues a search whose terms are known.</summary>
+    public void Add(MatchRequest request, MatchTerms terms, MatchWait wait)
+    {
+        var pool = SearchParty.PoolOf(terms);
+        lock (_gate)
+        {
+            if (TryContinue(request, wait) || RefusesMore(request, wait))
+                return;
+            if (_searches.GetValueOrDefault(request.Player) is { } earlier)
+                Remove(earlier, MatchResult.Failed("replaced", "This player has begun another search."));
+            if (PartyFor(request.Party, terms, pool, out var party) is { } problem)
+            {
+                wait.Answer(MatchResult.Failed("bad-arguments", problem), NowMs);
+                return;
+            }
+
+            var search = new MatchSearch(request, terms.Skill, NowMs, party, wait);
+            party.Members.Add(search);
+            _searches.Add(request.Player, search);
+            Count(_byAddress, request.Address, 1);
+            _needsVacancies |= terms.Backfill;
+            if (_isRunning)
+                return;
+            _isRunning = true;
+        }
+
+        host.After(0, BeginRound);
+    }
+
+    /// <summary>Ends the searches whose time is over, matches the others, and asks rooms for their seats.</summary>
+    public void Round(IReadOnlyList<MatchVacancy> listed)
+    {
+        List<Proposal> proposals = [];
+        List<(Proposal Proposal, MatchSearch[] Searches, RoomOrder Order)> orders = [];
+        bool goesOn;
+        lock (_gate)
+        {
+            var nowMs = NowMs;
+            var pools = Sweep(nowMs);
+            var vacancies = Vacancies(listed, nowMs).ToLookup(vacancy => vacancy.Pool);
+            foreach (var (pool, candidates) in pools)
+                new PoolRound(candidates[0].Party.Terms, candidates).Run(vacancies[pool], nowMs, proposals);
+            foreach (var proposal in proposals)
+            {
+                Array.ForEach(proposal.Parties, one => one.Party.IsBeingPlaced = true);
+                Count(_placing, proposal.Parties[0].Party.Pool, 1);
+                orders.Add((proposal, [.. proposal.Parties.SelectMany(one => one.Party.Members)], OrderOf(proposal)));
+            }
+
+            goesOn = _isRunning = _searches.Count > 0;
+        }
+
+        foreach (var (proposal, searches, order) in orders)
+        {
+            host.Place(proposal.Room, searches[0].Request.Address, order, (room, answer) =>
+                Placed(proposal, searches, room, answer)
+            );
+        }
+
+        if (goesOn)
+            host.After(options.RoundMs, BeginRound);
+    }
+
+    private static MatchResult ResultOf(RefusalCode code, string text, string rule) =>
+        code switch
+        {
+            RefusalCode.Rejected => MatchResult.Failed("rejected", text),
+            RefusalCode.SignInRequired => MatchResult.Failed("sign-in-required", text),
+            RefusalCode.Removed => MatchResult.Failed("removed", text),
+            RefusalCode.Internal => MatchResult.Failed(
+                "game-error",
+                $"The game's {rule} failed; the server's log has the error."
+            ),
+            _ => MatchResult.Failed(MatchResult.Unreachable, text),
+        };
+
+    private static void Count(Dictionary<string, int> counts, string key, int change)
+    {
+        if ((CollectionsMarshal.GetValueRefOrAddDefault(counts, key, out _) += change) == 0)
+            counts.Remove(key);
+    }
+
+    private MatchResult? ProblemOf(MatchRequest request, Game game)
+    {
+        var problem =
+            request.Id is not { Length: > 0 and <= TextMax } ? $"A search has an id of 1 to {TextMax} characters."
+            : request.Party is not { } party ? null
+            : party.Code is not { Length: >= PartyCodeMin and <= TextMax }
+                ? $"A party's code has {PartyCodeMin} to {TextMax} characters."
+            : party.Size < 1 || party.Size > options.PartySizeMax ? $"A party has 1 to {options.PartySizeMax} players."
+            : null;
+        return game.PlayersMax == 0 ? MatchResult.Failed("room-not-found", "This game has no rooms.")
+            : problem is null ? null
+            : MatchResult.Failed("bad-arguments", problem);
+    }
+
+    private bool TryContinue(MatchRequest request, MatchWait wait)
+    {
+        if (!_searches.TryGetValue(request.Player, out var search) || search.Request.Id != request.Id)
+            return false;
+        search.Wait.Answer(MatchResult.Failed("replaced", "A later request continues this search."), NowMs);
+        search.Wait = wait;
+        if (search.Result is { } result)
+            wait.Answer(result, NowMs);
+        return true;
+    }
+
+    private bool RefusesMore(MatchRequest request, MatchWait wait)
+    {
+        var earlier = _searches.GetValueOrDefault(request.Player);
+        var refusal =
+            earlier?.Request.Address != request.Address
+            && _byAddress.GetValueOrDefault(request.Address) >= options.SearchesPerAddressMax
+                ? MatchResult.Failed("rate-limited", "Too many players from this address search for a match.")
+            : earlier is null && _searches.Count >= options.SearchesMax
+                ? MatchResult.Failed("server-full", "Too many players search for a match. Try again in a moment.")
+            : null;
+        if (refusal is not null)
+            wait.Answer(refusal, NowMs);
+        return refusal is not null;
+    }
+
+    /// <summary>Finds or creates a party with a place for one more. Returns why there is none, or null.</summary>
+    private string? PartyFor(MatchParty? wanted, MatchTerms terms, string pool, out SearchParty party)
+    {
+        party = new SearchParty(terms, pool, wanted?.Size ?? 1);
+        if (wanted is null)
+            return null;
+        if (wanted.Size > terms.PlayersMax / terms.Teams)
+            return $"A party in this match has at most {terms.PlayersMax / terms.Teams} players.";
+        if (_parties.TryGetValue(wanted.Code, out var known) && !Fits(known))
+        {
+            // Members who have cancelled must not keep the others from changing their plan.
+            foreach (var gone in known.Members.FindAll(member => member.Wait.EndedMs != 0))
+                Remove(gone, null);
+        }
+
+        if (!_parties.TryGetValue(wanted.Code, out known))
+            _parties.Add(wanted.Code, known = party);
+        party = known;
+        return Fits(known) ? null
+            : known.Pool != pool ? "The other members of this party search for another kind of match."
+            : known.Size != wanted.Size ? $"The other members of this party have given its size as {known.Size}."
+            : "This party is full.";
+
+        bool Fits(SearchParty one) =>
+            one.Pool == pool && one.Size == wanted.Size && one.Members.Count < one.Size && !one.IsBeingPlaced;
+    }
+
+    private void BeginRound()
+    {
+        if (Volatile.Read(ref _needsVacancies))
+            host.ListVacancies(Round);
+        else
+            Round([]);
+    }
+
+    /// <summary>Ends searches, and returns the parties that are ready, by pool.</summary>
+    private Dictionary<string, List<Candidate>> Sweep(long nowMs)
+    {
+        Dictionary<string, List<Candidate>> pools = new(StringComparer.Ordinal);
+        _needsVacancies = false;
+        foreach (var search in _searches.Values)
+        {
+            var (party, endedMs) = (search.Party, search.Wait.EndedMs);
+            if (endedMs != 0 && nowMs - endedMs > KeepMs)
+                Remove(search, null);
+            else if (search.Result is null && !party.IsBeingPlaced && nowMs - search.SinceMs >= party.Terms.TimeoutMs)
+                Finish(search, TimedOut(party));
+        }
+
+        foreach (var search in _searches.Values)
+        {
+            var party = search.Party;
+            if (search.Result is not null || party.Members[0] != search)
+                continue;
+            _needsVacancies |= party.Terms.Backfill;
+            // The room that is being created may have a seat for it.
+            if (
+                (party.Terms.Backfill && _placing.ContainsKey(party.Pool)) || CandidateOf(party, nowMs) is not { } ready
+            )
+            {
+                continue;
+            }
+            (CollectionsMarshal.GetValueRefOrAddDefault(pools, party.Pool, out _) ??= []).Add(ready);
+        }
+
+        return pools;
+    }
+
+    private static Candidate? CandidateOf(SearchParty party, long nowMs)
+    {
+        if (party.IsBeingPlaced || party.Members.Count < party.Size || party.Retry?.AtMs > nowMs)
+            return null;
+        var (skill, sinceMs) = (0.0, 0L);
+        foreach (var member in party.Members)
+        {
+            if (member.Wait.EndedMs != 0)
+                return null;
+            (skill, sinceMs) = (skill + member.Skill, Math.Max(sinceMs, member.SinceMs));
+        }
+
+        var window = party.Terms.Window + (party.Terms.WindowPerSecond * Math.Max(0, nowMs - sinceMs) / 1_000);
+        return new Candidate(party, skill / party.Size, sinceMs, Math.Min(window, party.Terms.WindowMax));
+    }
+
+    private static MatchResult TimedOut(SearchParty party)
+    {
+        var why =
+            party.Retry is { } retry ? $" No room could be opened: {retry.Why}."
+            : party.Members.Count(member => member.Wait.EndedMs == 0) is var count && count < party.Size
+                ? $" Only {count} of the party's {party.Size} players were searching."
+            : "";
+        return MatchResult.Failed("no-match", $"No match was found in {party.Terms.TimeoutMs / 1_000} s.{why}");
+    }
+
+    private IEnumerable<MatchVacancy> Vacancies(IReadOnlyList<MatchVacancy> listed, long nowMs)
+    {
+        foreach (var (room, answer) in _answered)
+        {
+            if (nowMs - answer.AtMs > AnswerMs)
+                _answered.Remove(room);
+        }
+
+        return listed.Concat(_answered.Values.Select(answer => answer.Vacancy)).DistinctBy(vacancy => vacancy.Room);
+    }
+
+    private RoomOrder OrderOf(Proposal proposal)
+    {
+        var placement = new MatchPlacement
+        {
+            Terms = proposal.Room is null ? proposal.Parties[0].Party.Terms with { Skill = 0 } : null,
+            Members =
+            [
+                .. proposal.Parties.SelectMany(one =>
+                    one.Party.Members.Select(member => new MatchMember
+                    {
+                        High = member.Request.Player.High,
+                        Low = member.Request.Player.Low,
+                        Team = one.Team,
+                        Skill = member.Skill,
+                    })
+                ),
+            ],
+            JoinMs = options.JoinSeconds * 1_000,
+        };
+        return new RoomOrder { Placement = placement.ToArray() };
+    }
+
+    private void Placed(Proposal proposal, MatchSearch[] searches, string room, RoomAnswer answer)
+    {
+        lock (_gate)
+        {
+            var code = (RefusalCode)answer.Code;
+            Count(_placing, proposal.Parties[0].Party.Pool, -1);
+            if (answer.Vacancy is { } vacancy)
+                _answered[room] = (vacancy, NowMs);
+            else
+                _answered.Remove(room);
+            var result = code == RefusalCode.None ? new MatchResult(room) : ResultOf(code, answer.Text, "OnCreate");
+            foreach (var search in searches)
+            {
+                var party = search.Party;
+                party.IsBeingPlaced = false;
+                if (result.Room is null && proposal.Room is not null)
+                    (party.RefusedBy ??= []).Add(room);
+                else if (result.Code == MatchResult.Unreachable)
+                    party.Retry = (NowMs + RetryMs, result.Text);
+                else
+                    Finish(search, result);
+            }
+        }
+    }
+
+    private void Finish(MatchSearch search, MatchResult? result)
+    {
+        if (search.Party.Members.Remove(search) && search.Party.Members.Count == 0 && search.Request.Party is { } party)
+            _parties.Remove(party.Code);
+        if ((search.Result ??= result) is { } known)
+            search.Wait.Answer(known, NowMs);
+    }
+
+    private void Remove(MatchSearch search, MatchResult? result)
+    {
+        Finish(search, result);
+        _searches.Remove(search.Request.Player);
+        Count(_byAddress, search.Request.Address, -1);
+    }
+}

@@ -1,0 +1,77 @@
+using Egregore.Authority.Loop;
+using Egregore.Authority.Shared;
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Authority.Sessions;
+
+/// <summary>A save that this version of the game has taken over, ready to become a room's journal.</summary>
+internal sealed class SaveImage
+{
+    private readonly SaveFile _file;
+    private readonly Truth _truth;
+
+    private SaveImage(SaveFile file, Truth truth) => (_file, _truth) = (file, truth);
+
+    /// <summary>A player's saves, in the order of their slots.</summary>
+    /// <exception cref="JournalStoreException">The shared tables cannot be read.</exception>
+    public static IEnumerable<SaveFile> SlotsOf(PeerId player, SharedData? shared) =>
+        Saves.Read(
+            shared?.Export(player, includePrivate: true).GetValueOrDefault(Saves.TableName)?.Cast<SavePart>() ?? []
+        );
+
+    /// <summary>Opens a save as a journal is opened, with the same schema checks and migrations.</summary>
+    /// <param name="file">From a slot, an authenticated file or an operator.</param>
+    /// <param name="definition">Of a game that no world uses.</param>
+    /// <exception cref="InvalidDataException">It is damaged, or of another game. The message is for the player.</exception>
+    /// <exception cref="SchemaRefusedException">This version of the game cannot take over its rows.</exception>
+    public static SaveImage Open(SaveFile file, WorldDefinition definition)
+    {
+        if (file.Game != definition.Name || file.Image.IsEmpty)
+            throw new InvalidDataException($"This save is not of the game {definition.Name}.");
+        try
+        {
+            using var store = new MemoryJournalStore(static () => false, static write => write());
+            var index = 0;
+            foreach (var part in SnapshotJob.Split(file.Image))
+                store.WriteSnapshotPart(1, index++, part.Span);
+            store.CompleteSnapshot(1, 1, 1);
+            return new SaveImage(file, WorldRecovery.Open(definition, store, new Silence()).Truth);
+        }
+        catch (JournalStoreException e)
+        {
+            throw new InvalidDataException("This save is damaged, or from a newer version of the server.", e);
+        }
+    }
+
+    /// <summary>Writes the rows into a new room's empty journal. The order then starts its scheduled calls.</summary>
+    /// <exception cref="JournalStoreException">The journal cannot be written.</exception>
+    public RoomOrder WriteTo(IJournalStore journal, PeerId device, long nowMs)
+    {
+        var (db, scheduled) = (_truth.Db, _truth.Definition.Scheduled);
+        var images = Array.FindAll(db.DurableImages(), image => image.Definition != scheduled);
+        SnapshotJob.OfRows(db.Definition, images, _truth.Kept, _truth.Transaction, nowMs).WriteAll(journal);
+        var calls = db.Table(scheduled)
+            .Rows.Select(call => new SavedCall
+            {
+                At = call.At,
+                Number = call.Id,
+                Reducer = call.Reducer,
+                Arguments = call.Arguments,
+            });
+        return new RoomOrder
+        {
+            Load = new SaveLoad { Save = _file with { Image = default }, Calls = [.. calls] }.ToArray(),
+            DeviceHigh = device.High,
+            DeviceLow = device.Low,
+        };
+    }
+
+    private sealed class Silence : ITruthOutput
+    {
+        public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
+
+        public void ReducerFailed(string reducer, Exception exception) { }
+    }
+}

@@ -1,0 +1,54 @@
+using System.CommandLine;
+using Egregore.Server;
+
+namespace Egregore.Cli.Commands;
+
+/// <summary>The options with which a command reaches a running server: its address, and an API key.</summary>
+internal sealed class RunningServer
+{
+    private const string KeyVariable = "EGREGORE_API_KEY";
+
+    private readonly Option<string?> _url = new("--url")
+    {
+        Description = "The server's address [default: the option Url]",
+    };
+    private readonly Option<string?> _keyFile = new("--api-key-file")
+    {
+        Description = $"A file with the API key [default: {KeyVariable}, or else operator.key in the data folder]",
+    };
+
+    public RunningServer(Command command)
+    {
+        command.Add(_url);
+        command.Add(_keyFile);
+    }
+
+    /// <summary>Returns a client for paths relative to the server's address.</summary>
+    /// <param name="result">The command line.</param>
+    /// <param name="role">The role that the key needs, for the error if there is no key.</param>
+    /// <exception cref="EgregoreEnvironmentException">The address is invalid, or there is no key.</exception>
+    public HttpClient Connect(ParseResult result, string role)
+    {
+        var settings = new CommandSettings();
+        var server = result.GetValue(_url) ?? settings.Url;
+        if (
+            !Uri.TryCreate(server.TrimEnd('/') + "/", UriKind.Absolute, out var url)
+            || url.Scheme is not ("http" or "https")
+        )
+        {
+            throw new EgregoreEnvironmentException($"'{server}' is not an address such as http://127.0.0.1:5170");
+        }
+        // This machine's key must not go to a server that the command line names.
+        var own = Path.Combine(settings.DataFolder, OperatorKey.FileName);
+        var key =
+            result.GetValue(_keyFile) is { } file ? SecretFile.Read(file)
+            : Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } given ? given.Trim()
+            : (result.GetValue(_url) is null || url.IsLoopback) && File.Exists(own) ? SecretFile.Read(own)
+            : throw new EgregoreEnvironmentException(
+                $"this needs an API key with the role {role}: set {KeyVariable}, or use --api-key-file"
+            );
+        var http = new HttpClient { BaseAddress = url };
+        http.DefaultRequestHeaders.Authorization = new("Bearer", key);
+        return http;
+    }
+}

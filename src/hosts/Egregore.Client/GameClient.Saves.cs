@@ -1,0 +1,49 @@
+namespace Egregore.Client;
+
+// Save slots and files.
+public sealed partial class GameClient
+{
+    /// <summary>Fetches a player's used save slots, in order. The player need not be in a world.</summary>
+    /// <param name="server">The server's URL, including any path prefix.</param>
+    /// <param name="player">Says who the player is, as for joining.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    /// <exception cref="HttpRequestException">The server is unreachable or refuses; the message says why.</exception>
+    public static Task<IReadOnlyList<SavedRoom>> ListSavesAsync(
+        Uri server,
+        GameClientOptions player,
+        CancellationToken cancellationToken = default
+    ) => AskAsync(server, player, (login, key) => login.SavesAsync(key, cancellationToken), cancellationToken);
+
+    /// <summary>Fetches a slot as a sealed file, for <see cref="GameClientOptions.LoadFile"/>.</summary>
+    /// <param name="server">The server's URL, including any path prefix.</param>
+    /// <param name="player">Says who the player is, as for joining.</param>
+    /// <param name="slot">From 0.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    /// <exception cref="HttpRequestException">The slot is empty, the game allows no files, or the server is away.</exception>
+    public static Task<byte[]> DownloadSaveAsync(
+        Uri server,
+        GameClientOptions player,
+        int slot,
+        CancellationToken cancellationToken = default
+    ) => AskAsync(server, player, (login, key) => login.SaveFileAsync(key, slot, cancellationToken), cancellationToken);
+
+    private static async Task<T> AskAsync<T>(
+        Uri server,
+        GameClientOptions player,
+        Func<TruthLogin, Wire.EcdsaP256, Task<T>> ask,
+        CancellationToken cancel
+    )
+    {
+        using var key = PlayerKey.Load(player.KeyFile);
+        return await AskAsync(
+            server,
+            async login =>
+            {
+                if (player.Token is not null)
+                    await login.PlayerKeyAsync(key, player.Token, cancel);
+                return await ask(login, key);
+            },
+            cancel
+        );
+    }
+}

@@ -1,0 +1,92 @@
+using Egregore.Authority.Matchmaking;
+using Egregore.Server.Api;
+using Egregore.Server.Hosting;
+using Egregore.Server.Identity;
+using Egregore.Server.Nodes;
+using Egregore.Server.Security;
+
+namespace Egregore.Server.Rooms;
+
+/// <summary>Searches for a match.</summary>
+/// <param name="Ticket">A new ticket from <c>/api/session/ticket</c>.</param>
+/// <param name="Search">
+/// A random id of at most 64 characters. The same id continues a search, and another one replaces it.
+/// </param>
+/// <param name="Options">The room options as a FlatBuffer, base64; null for the defaults.</param>
+/// <param name="Party">Null for a single player.</param>
+internal sealed record SearchRequest(string? Ticket, string? Search, byte[]? Options = null, MatchParty? Party = null);
+
+/// <summary>The state of a search.</summary>
+/// <param name="Room">The match in which a seat is reserved; null: ask again within 10 s.</param>
+internal sealed record SearchReply(string? Room);
+
+/// <summary>Matchmaking, by long polling. A player is matched only while its request is open.</summary>
+internal static class MatchApi
+{
+    /// <summary>Below the timeouts of common proxies.</summary>
+    private static readonly TimeSpan PollFor = TimeSpan.FromSeconds(15);
+
+    public static void Map(RouteGroupBuilder api) =>
+        api.MapPost("/matches", SearchAsync)
+            .WithTags("rooms")
+            .WithSummary("Searches for a match, for up to 15 s; closing the request cancels the search")
+            .WithMetadata(new RateLimited(RateOf.Way), new OfMainWorld())
+            .Produces<SearchReply>()
+            .ProducesProblem(StatusCodes.Status400BadRequest)
+            .ProducesProblem(StatusCodes.Status401Unauthorized)
+            .ProducesProblem(StatusCodes.Status404NotFound)
+            .ProducesProblem(StatusCodes.Status409Conflict)
+            .ProducesProblem(StatusCodes.Status429TooManyRequests)
+            .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
+
+    private static async Task<IResult> SearchAsync(
+        SearchRequest body,
+        HttpContext context,
+        PlayerLogins logins,
+        Matchmaker matchmaker,
+        MainWorld main,
+        TimeProvider time,
+        IHostApplicationLifetime lifetime
+    )
+    {
+        var (player, device, refusal) = await logins.RedeemAsync(body.Ticket);
+        if (refusal is not null)
+            return refusal;
+        var done = new TaskCompletionSource<MatchResult>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var wait = new MatchWait(done.SetResult);
+        var address = RateLimits.AddressOf(context);
+        matchmaker.Search(
+            new(player, address, body.Search ?? "", body.Options ?? [], body.Party),
+            device,
+            main.World!,
+            wait
+        );
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(
+            context.RequestAborted,
+            lifetime.ApplicationStopping
+        );
+        // Waiting players must not use up the connections that others need to log in.
+        var place = context.Features.Get<HttpConnections.Place>();
+        place?.Leave();
+        Task polled = done.Task.WaitAsync(PollFor, time, ended.Token);
+        await polled.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        wait.End(time.GetUtcNow().ToUnixTimeMilliseconds());
+        place?.Enter(address);
+        if (!done.Task.IsCompleted)
+            return TypedResults.Ok(new SearchReply(null));
+        var result = await done.Task;
+        var status = result.Code switch
+        {
+            "sign-in-required" or "removed" => StatusCodes.Status403Forbidden,
+            "bad-arguments" or "rejected" => StatusCodes.Status400BadRequest,
+            "no-match" or "room-not-found" => StatusCodes.Status404NotFound,
+            "replaced" => StatusCodes.Status409Conflict,
+            "rate-limited" => StatusCodes.Status429TooManyRequests,
+            "game-error" => StatusCodes.Status500InternalServerError,
+            _ => StatusCodes.Status503ServiceUnavailable,
+        };
+        return result.Room is null
+            ? RoomApi.Problem(status, result.Code, result.Text)
+            : TypedResults.Ok(new SearchReply(result.Room));
+    }
+}

@@ -1,0 +1,106 @@
+using System.Data.Common;
+using Egregore.Authority;
+using Egregore.Authority.Matchmaking;
+using Egregore.Authority.Sessions;
+using Egregore.Server.Nodes;
+using Egregore.Wire;
+
+namespace Egregore.Server.Rooms;
+
+/// <summary>Creates rooms and gives them orders, on this server or on any node. Thread-safe.</summary>
+internal sealed class RoomOrders(
+    GameRooms rooms,
+    HostedWorlds worlds,
+    TimeProvider time,
+    INodes? nodes = null,
+    SharedRooms? shared = null
+) : IMatchHost, IDisposable
+{
+    /// <summary>A round can form thousands of matches, and each opens a journal.</summary>
+    private const int PlacementsAtOnceMax = 8;
+
+    private readonly SemaphoreSlim _placements = new(PlacementsAtOnceMax);
+
+    /// <summary>Creates a room whose name the server has drawn.</summary>
+    public async Task<RoomRefusal> CreateAsync(string name, string address, CancellationToken cancel) =>
+        shared is null ? rooms.Create(name, address, out _) : await shared.CreateAsync(name, address, cancel);
+
+    /// <summary>Starts a room that exists, and gives it an order. A failure on the way becomes a refusal.</summary>
+    public async Task<RoomAnswer> SendAsync(string room, RoomOrder order)
+    {
+        try
+        {
+            if (nodes is null && !await Task.Run(() => rooms.TryWake(room)))
+                return Failure("the room cannot be opened; the server's log says why");
+            var reply = await (nodes?.TellAsync(room, order.ToArray()) ?? worlds.TellAsync(room, order.ToArray()));
+            return RoomAnswer.TryRead(reply, out var answer) == VerifyError.None
+                ? answer!
+                : Failure("the room's node runs another version");
+        }
+        // The room may be moving, or its node may be gone.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return Failure(e is DbException ? "the database does not answer" : "the room does not answer");
+        }
+    }
+
+    public void Dispose() => _placements.Dispose();
+
+    void IMatchHost.After(int delayMs, Action action) => _ = AfterAsync(delayMs, action);
+
+    void IMatchHost.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) => _ = ListAsync(done);
+
+    void IMatchHost.Place(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done) =>
+        _ = PlaceAsync(room, address, order, done);
+
+    private static RoomAnswer Failure(string why) => new() { Code = (int)RefusalCode.Overloaded, Text = why };
+
+    private async Task AfterAsync(int delayMs, Action action)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(delayMs), time).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        if (!worlds.IsStopping)
+            action();
+    }
+
+    private async Task ListAsync(Action<IReadOnlyList<MatchVacancy>> done)
+    {
+        IReadOnlyList<MatchVacancy> vacancies = [];
+        try
+        {
+            vacancies = nodes is null
+                ? [.. rooms.Matches().Select(match => match.Seats.Vacancy).OfType<MatchVacancy>()]
+                : await nodes.VacanciesAsync();
+        }
+        catch (EgregoreEnvironmentException)
+        {
+            // The lobby is moving to another node. New matches can still be formed.
+        }
+
+        done(vacancies);
+    }
+
+    private async Task PlaceAsync(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done)
+    {
+        var name = room ?? GameRooms.NewMatchName();
+        RoomAnswer answer;
+        await _placements.WaitAsync();
+        try
+        {
+            var refusal = room is null ? await CreateAsync(name, address, CancellationToken.None) : RoomRefusal.None;
+            answer =
+                refusal == RoomRefusal.None
+                    ? await SendAsync(name, order)
+                    : Failure(RoomApi.Refuse(refusal).ProblemDetails.Detail!);
+        }
+        catch (EgregoreEnvironmentException)
+        {
+            answer = Failure("the cluster does not answer");
+        }
+        finally
+        {
+            _placements.Release();
+        }
+
+        done(name, answer);
+    }
+}

@@ -1,0 +1,69 @@
+using System.ComponentModel;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore;
+
+// The game's rules for matchmaking.
+public abstract partial class Game
+{
+    internal const string MatchName = "$match";
+    internal const int MatchOptionsBytesMax = 1_024;
+
+    private Func<ReducerContext, object, MatchRules>? _onMatch;
+
+    /// <summary>
+    /// Runs as a reducer in the main world when a player begins to search for a match; <c>ctx.Sender</c> is the player.
+    /// It can read shared tables, and a rejection reaches the player. By default, a player gets the fullest match that
+    /// has a free seat, or else a new one at once.
+    /// </summary>
+    /// <remarks>
+    /// To read the room options that the player wants, write <c>MatchRules OnMatch(ReducerContext ctx, Rules
+    /// rules)</c> without <c>override</c>, with the record that <c>OnCreate</c> takes.
+    /// </remarks>
+    protected virtual MatchRules OnMatch(ReducerContext ctx) =>
+        new()
+        {
+            PlayersMin = 1,
+            FillSeconds = 0,
+            Backfill = true,
+            AllowInvites = true,
+        };
+
+    /// <summary>
+    /// Runs as a reducer in a match when a player has not taken its reserved seat within the server's
+    /// <c>Matchmaking:JoinSeconds</c>. The seat is free again.
+    /// </summary>
+    protected virtual void OnNoShow(ReducerContext ctx, PeerId player) { }
+
+    /// <summary>For generated code: registers the <c>OnMatch</c> that takes options.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    protected void RegisterMatch<TOptions>(Func<ReducerContext, TOptions, MatchRules> onMatch)
+        where TOptions : class, IFlatTable<TOptions> => _onMatch = (ctx, options) => onMatch(ctx, (TOptions)options);
+
+    /// <summary>As <see cref="EncodeOptions"/>, for a game that cannot be defined yet, since it has no room.</summary>
+    internal byte[] EncodeMatchOptions(object? options)
+    {
+        if (options is not null)
+            Register(new WorldBuilder(Options));
+        return EncodeOptions(options);
+    }
+
+    private void DefineMatches(WorldBuilder world)
+    {
+        Matches.Register(world, OnNoShow);
+        world.Lifecycle<MatchWish>(MatchName, (ctx, wish) =>
+        {
+            var create = ctx.Db.Definition.FindReducer(CreateName)!;
+            var bytes = wish.Options.IsEmpty && OptionsRecord is not null ? Truth.NoArguments : wish.Options.Span;
+            var options = create.ReadArguments(bytes) ?? throw ctx.Reject($"These are not the room options of {Name}.");
+            if (create.Validate(options) is { } problem)
+                throw ctx.Reject(problem);
+            // Clients encode equal options in different ways.
+            var encoded = OptionsRecord?.Encode(options) ?? [];
+            if (encoded.Length > MatchOptionsBytesMax)
+                throw ctx.Reject($"The options of a match take at most {MatchOptionsBytesMax} bytes.");
+            return (_onMatch is null ? OnMatch(ctx) : _onMatch(ctx, options)).ToTerms(encoded, PlayersMax).ToArray();
+        });
+    }
+}

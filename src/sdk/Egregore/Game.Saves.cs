@@ -1,0 +1,29 @@
+namespace Egregore;
+
+// Saved rooms.
+public abstract partial class Game
+{
+    /// <summary>
+    /// How many slots each player has for <see cref="Saves.Save"/>, 0 to 100. Not in a game with zones. Default 0.
+    /// </summary>
+    public virtual int SaveSlots => 0;
+
+    /// <summary>
+    /// The largest room that fits into a slot, 16,384 to 16,777,216 bytes. The server keeps all slots in memory.
+    /// Default 262,144.
+    /// </summary>
+    public virtual int SaveBytesMax => 256 << 10;
+
+    /// <summary>
+    /// Whether players may download their slots as files, and start rooms from such files. A file is encrypted and
+    /// authenticated with the server's key, so players can pass it on, but not read or change it. Default false.
+    /// </summary>
+    public virtual bool AllowsSaveFiles => false;
+
+    /// <summary>
+    /// Runs as a reducer in place of <c>OnCreate</c> when a room starts from a save, before anybody joins. The saved
+    /// rows are there, and scheduled calls have the time left that they had. <c>ctx.Sender</c> is the player who loads
+    /// it, or no player for an operator. A rejection refuses the load.
+    /// </summary>
+    protected virtual void OnLoad(ReducerContext ctx, SavedRoom save) { }
+}

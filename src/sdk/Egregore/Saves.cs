@@ -1,0 +1,188 @@
+using Egregore.Wire;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore;
+
+/// <summary>A saved room.</summary>
+/// <param name="Id">A random number. It is the same each time that this save is loaded, also from a file.</param>
+/// <param name="Owner">The player in whose slot it was saved; no player if an operator has saved it.</param>
+/// <param name="Slot">That slot, from 0.</param>
+/// <param name="Title">What the game has passed to <see cref="Saves.Save"/>.</param>
+/// <param name="SavedAtMs">The world time of saving, in milliseconds since the Unix epoch.</param>
+public sealed record SavedRoom(long Id, PeerId Owner, int Slot, string Title, long SavedAtMs)
+{
+    internal static SavedRoom Of(SaveFile file) =>
+        new(file.Id, new PeerId(file.OwnerHigh, file.OwnerLow), file.Slot, file.Title, file.SavedAt);
+}
+
+/// <summary>Lets reducers save their room to a player's slot. These calls do nothing in a prediction.</summary>
+public static class Saves
+{
+    internal const string TableName = "kept_saves";
+    internal const string LoadName = "$load";
+
+    private const string SaveName = "$save";
+    private const int TitleMax = 100;
+    private const int PartBytes = 15_000;
+
+    /// <summary>
+    /// Saves the room's durable tables and scheduled calls, as they are at this line, and replaces what the slot held.
+    /// It is part of the reducer's transaction, and takes time in proportion to the room's size.
+    /// </summary>
+    /// <param name="ctx">The reducer's context.</param>
+    /// <param name="slot">From 0 to below the game's <c>SaveSlots</c>.</param>
+    /// <param name="title">For the list of saves; at most 100 characters.</param>
+    /// <param name="owner">Whose slot it is. Default: the sender's.</param>
+    /// <exception cref="ReducerRejectedException">The slot, the title or the room's size is out of bounds.</exception>
+    /// <exception cref="InvalidOperationException">The game has no slots, or there is no owner.</exception>
+    public static void Save(this ReducerContext ctx, int slot, string title = "", PeerId? owner = null)
+    {
+        if (ctx.IsPrediction)
+            return;
+        var player = OwnerOf(ctx, owner);
+        var file = new SaveFile
+        {
+            OwnerHigh = player.High,
+            OwnerLow = player.Low,
+            Slot = slot,
+            Title = title,
+        };
+        ctx.Db.Definition.FindReducer(SaveName)!.Run(ctx, file);
+    }
+
+    /// <summary>Empties a slot. Returns false if it was empty, and in a prediction.</summary>
+    /// <param name="ctx">The reducer's context.</param>
+    /// <param name="slot">From 0.</param>
+    /// <param name="owner">Whose slot it is. Default: the sender's.</param>
+    /// <exception cref="InvalidOperationException">The game has no slots, or there is no owner.</exception>
+    public static bool DeleteSave(this ReducerContext ctx, int slot, PeerId? owner = null) =>
+        !ctx.IsPrediction && DeleteParts(ctx, OwnerOf(ctx, owner), slot, from: 0);
+
+    internal static void Register(WorldBuilder world, Game game, Action<ReducerContext, SavedRoom> onLoad)
+    {
+        var moved = world.SystemTable(ReducerContext.MovedCallsName, static (ScheduledCall call) => call.Id);
+        world.Lifecycle<SaveLoad>(LoadName, (ctx, load) =>
+        {
+            ctx.Db.AllowChanges(2 * load.Calls.Length);
+            foreach (var call in load.Calls)
+            {
+                var row = new ScheduledCall
+                {
+                    Reducer = "",
+                    Id = call.Number,
+                    At = call.At - load.Save.SavedAt + ctx.WorldTimeMs,
+                };
+                ctx.Table(moved).Put(row);
+                ctx.Table(ctx.Db.Definition.Scheduled)
+                    .Put(row with { Reducer = call.Reducer, Arguments = call.Arguments });
+            }
+
+            Rooms.MarkCreated(ctx);
+            onLoad(ctx, SavedRoom.Of(load.Save));
+            return null;
+        });
+        if (game.SaveSlots == 0)
+            return;
+        world
+            .Table<SavePart, string>(TableName, part => part.Id)
+            .Index("player", part => new PeerId(part.High, part.Low))
+            .Hidden()
+            .Scoped(Scope.Account);
+        world.Lifecycle<SaveFile>(SaveName, (ctx, file) => Store(ctx, game, file));
+    }
+
+    /// <summary>Encodes a room. Who is in it, its lock, its bans and its pending effects are left out.</summary>
+    internal static byte[] Write(SaveFile file, Database room, ulong transaction, long worldTimeMs)
+    {
+        var scheduled = room.Definition.Scheduled;
+        ScheduledCall[] calls = [.. room.Table(scheduled).Rows.Where(call => !call.Reducer.StartsWith('$'))];
+        TableImage[] images =
+        [
+            new TableImage<ScheduledCall, ScheduledId>(scheduled, calls),
+            .. room.DurableImages().Where(rows => IsSaved(rows.Definition)),
+        ];
+        var job = SnapshotJob.OfRows(room.Definition, images, new KeptTables(), transaction, worldTimeMs);
+        var image = new PartWriter();
+        while (job.Next(out var part))
+            image.Raw(part.Span);
+        return (file with { Game = room.Definition.Name, SavedAt = worldTimeMs, Image = image.Written }).ToArray();
+    }
+
+    /// <summary>Puts the saves of one player together, in the order of their slots.</summary>
+    internal static IEnumerable<SaveFile> Read(IEnumerable<SavePart> parts) =>
+        parts
+            .GroupBy(part => part.Slot)
+            .OrderBy(slot => slot.Key)
+            .Select(slot =>
+            {
+                var bytes = new PartWriter();
+                foreach (var part in slot.OrderBy(part => part.Index))
+                    bytes.Raw(part.Bytes.Span);
+                return SaveFile.TryRead(bytes.Written.Span, out var file) == VerifyError.None ? file : null;
+            })
+            .OfType<SaveFile>();
+
+    private static bool IsSaved(TableDefinition table) =>
+        table.Name is "$keys" or StoredNames.TableName or StoredPositions.TableName
+        || (!table.IsSystem && !IsOfEngine(table.GetType().GenericTypeArguments[0]));
+
+    private static bool IsOfEngine(Type row) =>
+        row.Assembly == typeof(Game).Assembly || row.Assembly == typeof(Database).Assembly;
+
+    private static PeerId OwnerOf(ReducerContext ctx, PeerId? owner) =>
+        ctx.Db.Definition.FindReducer(SaveName) is null
+            ? throw new InvalidOperationException("The game has no save slots: override SaveSlots.")
+        : (owner ?? ctx.Sender) is { IsNone: false } player ? player
+        : throw new InvalidOperationException("This reducer has no sender, so pass the owner of the save slot.");
+
+    private static byte[]? Store(ReducerContext ctx, Game game, SaveFile file)
+    {
+        if (file.Slot < 0 || file.Slot >= game.SaveSlots)
+            throw ctx.Reject($"There is no save slot {file.Slot}; the slots are 0 to {game.SaveSlots - 1}.");
+        if (file.Title.Length > TitleMax)
+            throw ctx.Reject($"A save's title has at most {TitleMax} characters.");
+        var bytes = Write(
+            file with
+            {
+                Id = (long)(ctx.Random.NextUInt64() >> 11),
+            },
+            ctx.Db,
+            ctx.Transaction,
+            ctx.WorldTimeMs
+        );
+        if (bytes.Length > game.SaveBytesMax)
+            throw ctx.Reject($"The room takes {bytes.Length} bytes; the game's SaveBytesMax is {game.SaveBytesMax}.");
+        var player = new PeerId(file.OwnerHigh, file.OwnerLow);
+        var index = 0;
+        foreach (var part in bytes.Chunk(PartBytes))
+        {
+            ctx.Db.Table<SavePart, string>()
+                .Put(
+                    new SavePart
+                    {
+                        Id = IdOf(player, file.Slot, index),
+                        High = player.High,
+                        Low = player.Low,
+                        Slot = file.Slot,
+                        Index = index++,
+                        Bytes = part,
+                    }
+                );
+        }
+
+        DeleteParts(ctx, player, file.Slot, from: index);
+        return null;
+    }
+
+    private static bool DeleteParts(ReducerContext ctx, PeerId player, int slot, int from)
+    {
+        var index = from;
+        while (ctx.Db.Table<SavePart, string>().Delete(IdOf(player, slot, index)))
+            index++;
+        return index > from;
+    }
+
+    private static string IdOf(PeerId player, int slot, int index) =>
+        FormattableString.Invariant($"{player}:{slot}:{index}");
+}

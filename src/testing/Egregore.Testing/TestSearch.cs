@@ -1,0 +1,95 @@
+using Egregore.Authority.Matchmaking;
+using Egregore.Wire;
+
+namespace Egregore.Testing;
+
+/// <summary>A player who searches for a match. As a page does, it searches on after a restart, and joins by itself.</summary>
+public sealed class TestSearch
+{
+    private const int RetryMs = 1_000;
+
+    private readonly TestWorld _world;
+    private readonly string _name;
+    private readonly EcdsaP256 _key;
+    private readonly MatchRequest _request;
+    private VirtualServer? _server;
+    private MatchWait? _wait;
+    private TestPlayer? _player;
+    private MatchResult? _failure;
+
+    internal TestSearch(TestWorld world, string name, EcdsaP256 key, object? options, MatchParty? party)
+    {
+        (_world, _name, _key) = (world, name, key);
+        _request = new(
+            PeerId.FromPublicKey(world.PlayerKeyOf(key)),
+            world.NextAddress(),
+            $"{world.Random.NextUInt64()}",
+            world.NewGame().EncodeMatchOptions(options),
+            party
+        );
+        Ask();
+    }
+
+    /// <summary>The player's id, as <c>ctx.Sender</c> has it.</summary>
+    public PeerId Id => _request.Player;
+
+    /// <summary>The match in which the player has got a seat; null until then.</summary>
+    public string? Room { get; private set; }
+
+    /// <summary>Why the search has failed; null if it has not.</summary>
+    public string? Error => _failure?.Text;
+
+    /// <summary>Whether the search has found a match, has failed or was cancelled.</summary>
+    public bool IsDone => Room is not null || _failure is not null;
+
+    /// <summary>Set it to make the player a no-show: it gets a seat, but does not join.</summary>
+    public bool IsNoShow { get; set; }
+
+    /// <summary>Advances time until the player has joined its match.</summary>
+    /// <exception cref="ReducerRejectedException">The game's <c>OnMatch</c> or <c>OnCreate</c> has rejected it.</exception>
+    /// <exception cref="InvalidOperationException">The search has failed otherwise. The message says why.</exception>
+    /// <exception cref="TimeoutException">There is no match after 60 s.</exception>
+    public TestPlayer Wait()
+    {
+        _world.AdvanceUntil(() => IsDone);
+        return _failure switch
+        {
+            null => _player?.WaitUntilJoined() ?? throw new InvalidOperationException($"{_name} is a no-show."),
+            { Code: "rejected" } => throw new ReducerRejectedException(_failure.Text),
+            _ => throw new InvalidOperationException(
+                _failure.Text,
+                _failure.Code == "game-error" ? _world.Logger.LastException : null
+            ),
+        };
+    }
+
+    /// <summary>Stops searching. It has no effect once the search is done.</summary>
+    public void Cancel()
+    {
+        if (IsDone)
+            return;
+        _wait?.End(_world.NowMs);
+        _failure = MatchResult.Failed("cancelled", "The search was cancelled.");
+    }
+
+    private void Ask()
+    {
+        if (IsDone)
+            return;
+        _world.Clock.After(RetryMs, Ask);
+        if (_server == _world.Server)
+            return;
+        _server = _world.Server;
+        _server?.Matchmaker.Search(_request, _key.Peer, _server.World(""), _wait = new MatchWait(OnResult));
+    }
+
+    private void OnResult(MatchResult result)
+    {
+        if (result.Code == MatchResult.Unreachable)
+            _server = null;
+        else if ((Room = result.Room) is null)
+            _failure = result;
+        else if (!IsNoShow)
+            _player = _world.Add(_name, Room, null, _key);
+    }
+}

@@ -1,0 +1,39 @@
+using Egregore.Authority;
+using Egregore.Authority.Matchmaking;
+using Egregore.Authority.Sessions;
+
+namespace Egregore.Testing;
+
+// The rooms and the timer of matchmaking.
+internal sealed partial class VirtualServer : IMatchHost
+{
+    public Matchmaker Matchmaker => field ??= new Matchmaker(_test.Options.Server.Matchmaking, _test.Clock, this);
+
+    public void After(int delayMs, Action action) => _test.Clock.After(delayMs, () =>
+        {
+            if (_test.Server == this)
+                action();
+        });
+
+    public void ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) =>
+        After(0, () => done([.. _seats.Values.Select(seats => seats.Vacancy).OfType<MatchVacancy>()]));
+
+    public void Place(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done) => After(0, () =>
+        {
+            var name = room ?? NewName(RoomSetup.MatchPrefix);
+            // A new journal cannot be opened on a full disk.
+            if (_test.IsDiskFull)
+            {
+                done(
+                    name,
+                    new RoomAnswer { Code = (int)Wire.RefusalCode.StorageUnavailable, Text = "the disk is full" }
+                );
+            }
+            else
+            {
+                World(name).Obey(order, answer => After(0, () => done(name, answer)));
+            }
+        });
+
+    public string NewName(string prefix) => $"{prefix}{_test.Random.NextUInt64() >> 24:x10}";
+}

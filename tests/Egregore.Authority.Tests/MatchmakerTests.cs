@@ -1,0 +1,192 @@
+using Egregore.Authority.Matchmaking;
+using Egregore.Authority.Sessions;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>The queue alone, with many players and without rooms.</summary>
+public sealed class MatchmakerTests : IMatchHost
+{
+    private readonly VirtualClock _clock = new();
+    private readonly List<MatchMember[]> _matches = [];
+    private readonly List<MatchResult> _results = [];
+    private readonly Dictionary<ulong, (int Party, double Skill, long SinceMs)> _players = [];
+    private Matchmaker _queue;
+    private int _parties;
+
+    public MatchmakerTests() => _queue = new Matchmaker(new MatchmakingOptions(), _clock, this);
+
+    [Theory]
+    [InlineData(1, 2, 2)]
+    [InlineData(2, 6, 2)]
+    [InlineData(3, 10, 2)]
+    [InlineData(4, 12, 4)]
+    [InlineData(5, 7, 1)]
+    public void Every_match_keeps_the_rules_and_few_players_are_left(int seed, int players, int teams)
+    {
+        var random = new Random(seed);
+        var rules = new MatchRules
+        {
+            Players = players,
+            Teams = teams,
+            SkillWindow = 1,
+            SkillWindowPerSecond = 2,
+        };
+        for (var round = 0; round < 60; round++)
+        {
+            for (var i = 0; i < 10 && round < 30; i++)
+                Add(rules, size: random.Next(3) > 0 ? 1 : random.Next(players / teams) + 1, random.NextDouble() * 50);
+            var before = _matches.Count;
+            _queue.Round([]);
+            foreach (var match in _matches.Skip(before))
+            {
+                Assert.Equal(
+                    Enumerable.Repeat(players / teams, teams),
+                    match.CountBy(one => one.Team).Select(team => team.Value)
+                );
+                foreach (var party in match.GroupBy(member => _players[member.Low].Party))
+                {
+                    Assert.Single(party.DistinctBy(member => member.Team));
+                    Assert.Equal(_players.Values.Count(player => player.Party == party.Key), party.Count());
+                }
+
+                var window = 1 + (2 * (_clock.NowMs - match.Max(member => _players[member.Low].SinceMs)) / 1_000.0);
+                Assert.InRange(match.Max(member => member.Skill) - match.Min(member => member.Skill), 0, window + 1e-9);
+            }
+
+            _clock.Run(_clock.NowUs + 1_000_000);
+        }
+
+        var placed = _matches.SelectMany(match => match).Select(member => member.Low).ToArray();
+        Assert.Distinct(placed);
+        Assert.InRange(_players.Count - placed.Length, 0, 2 * players);
+    }
+
+    [Theory]
+    // A single player between two pairs; three teams that fit only one way; a pair that must not take the three.
+    [InlineData(4, 2, new[] { 2, 1, 2 })]
+    [InlineData(6, 2, new[] { 1, 1, 2, 2 })]
+    [InlineData(6, 1, new[] { 2, 3, 2, 2 })]
+    public void Parties_that_fit_are_matched(int players, int teams, int[] sizes)
+    {
+        for (var i = 0; i < sizes.Length; i++)
+            Add(new MatchRules { Players = players, Teams = teams }, sizes[i], skill: i);
+        _queue.Round([]);
+        Assert.Equal(players, Assert.Single(_matches).Length);
+    }
+
+    [Fact]
+    public void Many_parties_that_do_not_fit_keep_nobody_from_a_match()
+    {
+        var rules = new MatchRules { Players = 6, Teams = 2 };
+        Add(rules, size: 1, skill: 0);
+        for (var i = 1; i < 500; i++)
+            Add(rules, size: 2, skill: i);
+        Add(rules, size: 1, skill: 500);
+        _queue.Round([]);
+        Assert.Single(_matches);
+    }
+
+    [Fact]
+    public void A_short_match_has_even_teams()
+    {
+        var rules = new MatchRules
+        {
+            Players = 6,
+            PlayersMin = 4,
+            Teams = 2,
+            FillSeconds = 0,
+        };
+        Add(rules, size: 3, skill: 0);
+        Add(rules, size: 1, skill: 0);
+        _queue.Round([]);
+        Assert.Empty(_matches);
+        Add(rules, size: 1, skill: 0);
+        _queue.Round([]);
+        Assert.Equal(5, Assert.Single(_matches).Length);
+    }
+
+    [Fact]
+    public void One_address_cannot_fill_the_queue_and_ended_searches_make_room()
+    {
+        _queue = new Matchmaker(new MatchmakingOptions { SearchesMax = 3, SearchesPerAddressMax = 2 }, _clock, this);
+        var rules = new MatchRules { Players = 8, TimeoutSeconds = 1 };
+        foreach (var address in (string[])["a", "a", "a", "b", "c"])
+            Add(rules, size: 1, skill: 0, address);
+        Assert.Equal(["rate-limited", "server-full"], _results.Select(result => result.Code));
+
+        for (var i = 0; i < 2; i++)
+        {
+            _clock.Run(_clock.NowUs + 11_000_000);
+            _queue.Round([]);
+        }
+
+        _results.Clear();
+        Add(rules, size: 2, skill: 0, "a");
+        Assert.Empty(_results);
+    }
+
+    [Fact]
+    public void A_client_that_asks_again_keeps_its_place_and_gets_a_result_that_it_has_missed()
+    {
+        var terms = new MatchRules
+        {
+            Players = 2,
+            SkillWindow = 0,
+            SkillWindowPerSecond = 1,
+            Skill = 6,
+        }.ToTerms([], 2);
+        var request = new MatchRequest(new PeerId(9, 9), "a", "same", [], null);
+        var wait = new MatchWait(_results.Add);
+        _queue.Add(request, terms, wait);
+        Add(
+            new MatchRules
+            {
+                Players = 2,
+                SkillWindow = 0,
+                SkillWindowPerSecond = 1,
+            },
+            size: 1,
+            skill: 0
+        );
+        wait.End(_clock.NowMs);
+        _clock.Run(_clock.NowUs + 7_000_000);
+        _queue.Round([]);
+        Assert.Empty(_matches);
+
+        _queue.Add(request, terms, wait = new MatchWait(_results.Add));
+        _queue.Round([]);
+        wait.End(_clock.NowMs);
+        _clock.Run(_clock.NowUs + 1_000_000);
+        _queue.Add(request, terms, new MatchWait(_results.Add));
+        Assert.Equal(["m-1", "m-1"], _results.Select(result => result.Room));
+    }
+
+    void IMatchHost.After(int delayMs, Action action) { }
+
+    void IMatchHost.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) { }
+
+    void IMatchHost.Place(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done)
+    {
+        Assert.Equal(VerifyError.None, MatchPlacement.TryRead(order.Placement.Span, out var placement));
+        _matches.Add([.. placement!.Members]);
+        room = $"m-{_matches.Count}";
+        _clock.After(1, () => done(room, new RoomAnswer()));
+    }
+
+    private void Add(MatchRules rules, int size, double skill, string? address = null)
+    {
+        var party = new MatchParty($"party-{++_parties:0000}", size);
+        for (var i = 0; i < size; i++)
+        {
+            var id = (ulong)_players.Count + 100;
+            _players.Add(id, (_parties, skill, _clock.NowMs));
+            _queue.Add(
+                new MatchRequest(new PeerId(1, id), address ?? $"{id}", "1", [], size > 1 ? party : null),
+                (rules with { Skill = skill }).ToTerms([], roomPlayersMax: 100),
+                new MatchWait(_results.Add)
+            );
+        }
+    }
+}

@@ -1,0 +1,194 @@
+using Egregore.Games;
+using Egregore.Testing;
+using Egregore.World;
+
+namespace Egregore.Authority.Tests;
+
+public sealed partial class SaveTests
+{
+    private readonly TestWorld<Cellar> _world = new();
+    private readonly TestPlayer _ada;
+
+    public SaveTests() => _ada = _world.Join("Ada", "a");
+
+    [Fact]
+    public void A_new_room_has_the_rows_of_the_moment_of_saving_and_still_hides_them()
+    {
+        var bob = _world.Join("Bob", "a");
+        bob.Call(Cellar.Calls.Hold("ace"));
+        _ada.Call(Cellar.Calls.Fill(50, 1_000));
+        _ada.Call(Cellar.Calls.Save(1, "Day 3"));
+        _ada.Call(Cellar.Calls.Drain());
+        _world.Restart();
+        Assert.Equal((1, "Day 3", _ada.Id), _ada.Saves.Select(save => (save.Slot, save.Title, save.Owner)).Single());
+        Assert.Empty(bob.Saves);
+
+        var ada = _ada.Load(1);
+        _world.Restart();
+        Assert.Equal(51, ada.Call(Cellar.Calls.Fill(1, 0)));
+        Assert.Equal(["created", "loaded by its owner"], NotesOf(ada));
+        Assert.Equal(new Cellar.Hand(bob.Id, "ace"), Assert.Single(_world.Rows<Cellar.Hand>(ada.Room)));
+        Assert.Empty(ada.Rows<Cellar.Hand>());
+        Assert.Empty(_world.Rows<Cellar.Barrel>("a"));
+    }
+
+    [Fact]
+    public void Scheduled_calls_keep_their_time_left_and_their_ids_over_two_loads()
+    {
+        _ada.Call(Cellar.Calls.Light(1, seconds: 10));
+        _ada.Call(Cellar.Calls.Light(2, seconds: 10));
+        var ada = _ada;
+        for (var i = 0; i < 2; i++)
+        {
+            _world.Advance(seconds: 3);
+            ada.Call(Cellar.Calls.Save(0, ""));
+            _world.Advance(seconds: 20);
+            ada = ada.Load(0);
+        }
+
+        Assert.True(ada.Call(Cellar.Calls.Cut(2)));
+        Assert.False(ada.Call(Cellar.Calls.Cut(2)));
+        _world.Advance(seconds: 2.5);
+        Assert.DoesNotContain("bang 1", NotesOf(ada));
+        _world.Advance(seconds: 2);
+        Assert.Equal(["bang 1"], NotesOf(ada).Skip(3));
+    }
+
+    [Fact]
+    public void A_room_that_was_closed_while_saving_opens_again()
+    {
+        _ada.Call(Cellar.Calls.Save(0, "quit"));
+        var ada = _ada.Load(0);
+        _world.Join("Bob", ada.Room).Call(Cellar.Calls.Hold("two"));
+    }
+
+    [Fact]
+    public void A_game_can_let_a_save_be_loaded_only_once()
+    {
+        _ada.Call(Cellar.Calls.Save(0, "once"));
+        var ada = _ada.Load(0);
+        Assert.Equal("That save is used.", Assert.Throws<ReducerRejectedException>(() => ada.Load(0)).Message);
+    }
+
+    [Fact]
+    public void A_failed_save_leaves_the_slot_as_it_was_and_a_smaller_one_replaces_it()
+    {
+        _ada.Call(Cellar.Calls.Fill(50, 1_000));
+        _ada.Call(Cellar.Calls.Save(0, "first"));
+        Assert.Equal("No.", Refusal(0, "regret"));
+        Assert.Contains("the slots are 0 to 1", Refusal(2, ""));
+        Assert.Contains("at most 100 characters", Refusal(0, new string('x', 101)));
+        _ada.Call(Cellar.Calls.Fill(60, 1_000));
+        Assert.Contains("SaveBytesMax is 100000", Refusal(0, ""));
+        Assert.Equal("first", Assert.Single(_ada.Saves).Title);
+
+        _ada.Call(Cellar.Calls.Drain());
+        _ada.Call(Cellar.Calls.Save(0, "second"));
+        Assert.Single(_world.Rows<SavePart>());
+        var ada = _ada.Load(0);
+        Assert.Empty(ada.Rows<Cellar.Barrel>());
+        Assert.True(ada.Call(Cellar.Calls.Forget(0)));
+        Assert.Equal("Save slot 0 is empty.", Assert.Throws<InvalidOperationException>(() => ada.Load(0)).Message);
+
+        string Refusal(int slot, string title) =>
+            Assert.Throws<ReducerRejectedException>(() => _ada.Call(Cellar.Calls.Save(slot, title))).Message;
+    }
+
+    [Fact]
+    public void The_journals_of_a_saved_and_of_a_loaded_room_replay()
+    {
+        _ada.Call(Cellar.Calls.Light(1, seconds: 1));
+        _ada.Call(Cellar.Calls.Save(0, ""));
+        _ada.Call(Cellar.Calls.Save(0, ""));
+        var ada = _ada.Load(0);
+        _world.Advance(seconds: 2);
+        foreach (var room in (string[])["a", ada.Room])
+            Assert.True(JournalReplay.Run(WorldDefinition.Of(new Cellar()), _world.Journal(room)).IsEqual);
+    }
+
+    [Fact]
+    public void A_newer_version_migrates_an_old_save_or_refuses_it()
+    {
+        Func<Game> version = () => new Old();
+        var world = new TestWorld(() => version());
+        var ada = world.Join("Ada", "a");
+        ada.Call(Old.Calls.Save());
+        var save = Sessions.SaveImage.SlotsOf(ada.Id, world.Server!.Shared).Single();
+        Assert.Throws<SchemaRefusedException>(() => Sessions.SaveImage.Open(save, WorldDefinition.Of(new Broken())));
+        Assert.Throws<InvalidDataException>(() => Sessions.SaveImage.Open(save, WorldDefinition.Of(new Cellar())));
+
+        ada.Leave();
+        version = () => new New();
+        world.Restart();
+        ada = ada.Load(0);
+        Assert.Equal(new New.Purse(1, Coins: 7, Gems: 3), Assert.Single(ada.Rows<New.Purse>()));
+    }
+
+    [Fact]
+    public void An_effect_that_is_pending_while_saving_does_not_run_again()
+    {
+        var world = new TestWorld<Herald>();
+        var ada = world.Join("Ada", "a");
+        ada.Call(Herald.Calls.Win());
+        ada.Load(0);
+        world.Advance(seconds: 70);
+        Assert.Single(world.Http.Requests);
+    }
+
+    private static IEnumerable<string> NotesOf(TestPlayer player) =>
+        player.Rows<Cellar.Note>().Select(note => note.Text);
+
+    internal sealed partial class Herald : Game
+    {
+        [Table]
+        public partial record Winner([Key] PeerId Player);
+
+        public override int SaveSlots => 1;
+
+        [Effect]
+        private async Task Announce(EffectContext ctx) => await ctx.Http.GetAsync(new Uri($"https://{Name}.test/"));
+
+        [Reducer]
+        private void Win(ReducerContext ctx)
+        {
+            Winners.Put(new(ctx.Sender));
+            ctx.Start(Calls.Announce());
+            ctx.Save(0);
+        }
+    }
+
+    internal sealed partial class Old : Game
+    {
+        [Table]
+        public partial record Purse([Key] int Id, int Gold);
+
+        public override string Name => "bank";
+
+        public override int SaveSlots => 1;
+
+        [Reducer]
+        private void Save(ReducerContext ctx)
+        {
+            Purses.Put(new(1, 7));
+            ctx.Save(0);
+        }
+    }
+
+    internal sealed partial class New : Game
+    {
+        [Table]
+        public partial record Purse([Key] int Id, [RenamedFrom("Gold")] int Coins, int Gems = 3);
+
+        public override string Name => "bank";
+
+        public override int SaveSlots => 1;
+    }
+
+    internal sealed partial class Broken : Game
+    {
+        [Table]
+        public partial record Purse([Key] int Id, string Gold);
+
+        public override string Name => "bank";
+    }
+}

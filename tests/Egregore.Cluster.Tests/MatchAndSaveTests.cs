@@ -1,0 +1,72 @@
+using Egregore.Bench.Nodes;
+using Egregore.Client;
+using Egregore.Games;
+
+namespace Egregore.Cluster.Tests;
+
+/// <summary>Players ask different nodes, and their rooms run on any of them.</summary>
+[Trait("Suite", "Full")]
+public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgres>
+{
+    private static readonly GameClientOptions Any = new() { Match = true, Direct = false };
+
+    [Fact]
+    public async Task Matches_form_and_saves_load_across_nodes_also_after_the_queues_node_dies()
+    {
+        var game = typeof(Cellar).Assembly.Location;
+        var nodes = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => Node.StartAsync(postgres.Database, game)));
+        var owner = new GameClientOptions { KeyFile = Path.GetTempFileName(), Direct = false };
+        File.Delete(owner.KeyFile);
+        try
+        {
+            // The second player comes before the lobby has heard of the room, and the third after that.
+            await using var ada = await JoinAsync(nodes[0], Any with { KeyFile = owner.KeyFile });
+            await using var bob = await JoinAsync(nodes[1], Any);
+            await UpdateUntilAsync(Task.Delay(4_000), ada, bob);
+            await using var cay = await JoinAsync(nodes[2], Any);
+            Assert.Equal((ada.Room, ada.Room), (bob.Room, cay.Room));
+            await UpdateUntilAsync(
+                Task.WhenAll(ada.CallAsync(Cellar.Calls.Fill(40, 1_000)), ada.CallAsync(Cellar.Calls.Save(0, ""))),
+                ada
+            );
+            var file = await GameClient.DownloadSaveAsync(nodes[1].Address, owner, slot: 0);
+
+            var doubles = Any with { RoomOptions = new Cellar.Rules(TeamSize: 2) };
+            var party = doubles with { Party = new MatchParty("our-secret", Size: 2) };
+            using var http = new HttpClient { BaseAddress = nodes[0].Address };
+            var main = await new TruthLogin(http).FindAsync("/ws", CancellationToken.None);
+            var others = Array.FindAll(nodes, node => node.Address.Port != main.Port);
+            Task<GameClient>[] joins =
+            [
+                JoinAsync(others[0], party),
+                JoinAsync(others[1], party),
+                JoinAsync(others[0], doubles),
+            ];
+            await Task.Delay(1_000);
+            nodes.Except(others).Single().Kill();
+            var four = await Task.WhenAll([.. joins, JoinAsync(others[1], doubles)])
+                .WaitAsync(TimeSpan.FromSeconds(90));
+            Assert.Single(four.DistinctBy(client => client.Room));
+            Array.ForEach(four, client => client.Dispose());
+
+            await using var fromSlot = await JoinAsync(others[0], owner with { LoadSlot = 0 });
+            await using var fromFile = await JoinAsync(others[1], new() { LoadFile = file, Direct = false });
+            Assert.All([fromSlot, fromFile], client => Assert.Equal(40, client.Table<Cellar.Barrel, int>().Count));
+        }
+        finally
+        {
+            Array.ForEach(nodes, node => node.Dispose());
+            File.Delete(owner.KeyFile);
+        }
+    }
+
+    private static Task<GameClient> JoinAsync(Node node, GameClientOptions options) =>
+        GameClient.JoinAsync(node.Address, new Cellar(), options);
+
+    private static async Task UpdateUntilAsync(Task task, params GameClient[] clients)
+    {
+        for (task = task.WaitAsync(TimeSpan.FromSeconds(30)); !task.IsCompleted; await Task.Delay(5))
+            Array.ForEach(clients, client => client.Update());
+        await task;
+    }
+}

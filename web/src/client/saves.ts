@@ -1,0 +1,31 @@
+import { startError } from '../edge/away';
+import { request, sessionTicket } from '../edge/session';
+
+/** A file may take long to move. */
+const FILE_MS_MAX = 120_000;
+
+export interface SavedRoom {
+  slot: number;
+  id: number;
+  title: string;
+  savedAtMs: number;
+}
+
+export const fetchSaves = () => ask<SavedRoom[]>('');
+
+export const fetchSaveFile = (slot: number) => ask<Blob>(`/${slot}`, { isFile: true });
+
+/** Starts a private room from a slot or a file. */
+export const loadSave = (save: number | Blob) =>
+  typeof save === 'number'
+    ? ask<{ room: string }>(`/load?slot=${save}`, { method: 'POST' })
+    : ask<{ room: string }>('/load', { method: 'POST', body: save });
+
+async function ask<T>(path: string, init: Parameters<typeof request>[1] = {}): Promise<T> {
+  try {
+    const headers = { 'egregore-ticket': await sessionTicket() };
+    return await request<T>(`/api/saves${path}`, { ...init, headers, signal: AbortSignal.timeout(FILE_MS_MAX) });
+  } catch (error) {
+    throw startError(error);
+  }
+}
