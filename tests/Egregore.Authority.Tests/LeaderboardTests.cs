@@ -36,6 +36,14 @@ public sealed class LeaderboardTests
     }
 
     [Fact]
+    public void A_spectator_can_watch()
+    {
+        var ada = _world.Join("Ada", "a");
+        ada.Call(League.Calls.Win(ada.Id, 1));
+        Assert.Equal("1Ada1", Show(_world.Spectate("Sam", "a").Leaderboard("records.wins").Top));
+    }
+
+    [Fact]
     public void Each_season_has_its_own_leaderboard()
     {
         var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob", "b"));

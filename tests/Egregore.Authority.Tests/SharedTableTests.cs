@@ -54,6 +54,25 @@ public sealed partial class SharedTableTests
     }
 
     [Fact]
+    public void OnDrop_waits_until_the_shared_rows_can_be_stored()
+    {
+        _world = new TestWorld<Wide>();
+        var (ada, usual) = (_world.Join("Ada", "a"), _world.Disk);
+        _world.Disk = (name, write) =>
+        {
+            if (name == VirtualServer.SharedJournal)
+                throw new JournalStoreException("full", damaged: false, full: true, new IOException());
+            write();
+        };
+        ada.IsOffline = true;
+        _world.Advance(seconds: 2);
+        Assert.Empty(_world.Rows<Wide.Bank>());
+        _world.Disk = usual;
+        _world.Advance(seconds: 2);
+        Assert.Equal([new Wide.Bank(ada.Id, 1)], _world.Rows<Wide.Bank>());
+    }
+
+    [Fact]
     public void A_player_in_two_rooms_cannot_spend_the_same_coins_twice()
     {
         _world = new TestWorld<Market>();
@@ -325,6 +344,8 @@ public sealed partial class SharedTableTests
         public partial record Bank([Key] PeerId Player, [Ranked] int Coins);
 
         public override int ZoneCells => 32;
+
+        protected override void OnDrop(ReducerContext ctx) => Earn(ctx);
 
         protected override IMotion Motion =>
             new TopDown

@@ -127,8 +127,12 @@ internal sealed partial class WorldAuthority
         // First, so that the game's transaction is undone with it if the journal fails.
         Presence.MarkDropped(_truth, player, isDropped, nowMs);
         var call = new ReducerCall(isDropped ? Presence.DropName : Presence.ReturnName, default);
-        if (_truth.Run(call, player, nowMs) is { Code: RefusalCode.Rejected } outcome)
+        var outcome = _truth.Run(call, player, nowMs);
+        if (outcome.Code == RefusalCode.Rejected)
             OnRejected(isDropped ? "OnDrop" : "OnReturn", outcome.Text);
+        // It has to change shared rows, and the next sweep tries again.
+        if (outcome.Code == RefusalCode.StorageUnavailable)
+            Presence.MarkDropped(_truth, player, !isDropped, nowMs);
     }
 
     /// <summary>The same for all: after a restart, a handoff that a client did not follow, or a failed write.</summary>

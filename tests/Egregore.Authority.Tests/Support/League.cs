@@ -29,6 +29,8 @@ internal sealed partial class League : Game
     [Table]
     public partial record Note([Key] int Id, string Text);
 
+    public override int SpectatorsMax => 1;
+
     protected override void OnLeave(ReducerContext ctx) =>
         Records.Put(RecordOf(ctx.Sender) with { Visits = RecordOf(ctx.Sender).Visits + 1 });
 

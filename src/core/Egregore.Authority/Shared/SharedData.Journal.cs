@@ -17,6 +17,7 @@ internal sealed partial class SharedData
 
     private KeptTables _kept = new();
     private long _bytesSinceSnapshot;
+    private long _turnEnded;
     private volatile SnapshotJob? _snapshot;
 
     // Why nothing can be written now. While it is set, worlds do not wait for the database; only the poll does.
@@ -58,10 +59,13 @@ internal sealed partial class SharedData
         }
     }
 
-    private int WaitMs() =>
-        _snapshot is not null ? SnapshotPauseMs
-        : _store is IClusterJournal && !_hasEnded ? _options.Shared.PollMs
-        : Timeout.Infinite;
+    private int WaitMs()
+    {
+        if (_snapshot is null && (_store is not IClusterJournal || _hasEnded))
+            return Timeout.Infinite;
+        var pauseMs = _snapshot is null ? _options.Shared.PollMs : SnapshotPauseMs;
+        return (int)Math.Max(0, Math.Ceiling(pauseMs - _time.GetElapsedTime(_turnEnded).TotalMilliseconds));
+    }
 
     private void Turn()
     {
@@ -83,6 +87,8 @@ internal sealed partial class SharedData
                 _snapshot = null;
             }
         }
+
+        _turnEnded = _time.GetTimestamp();
     }
 
     private void CountForSnapshot(int bytes)

@@ -158,10 +158,11 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions opti
     /// <summary>An open transaction that holds advisory locks. They end with it, and with its node.</summary>
     private sealed class Reservation(PgSharedJournal journal, NpgsqlConnection connection) : IDisposable
     {
+        private NpgsqlTransaction? _transaction;
+
         public void Take(bool pausesWriters, TimeSpan patience)
         {
-            // Closing the connection rolls it back.
-            connection.BeginTransaction();
+            _transaction = connection.BeginTransaction();
             using var open = Command(connection, "SELECT pg_try_advisory_xact_lock($1)", OpenLock);
             for (var started = Stopwatch.GetTimestamp(); open.ExecuteScalar() is false; Thread.Sleep(RetryMs))
             {
@@ -183,6 +184,8 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions opti
         public void Dispose()
         {
             journal._isPausing = false;
+            // A pooled connection would roll back only when it is used next.
+            _transaction?.Dispose();
             connection.Dispose();
         }
     }
