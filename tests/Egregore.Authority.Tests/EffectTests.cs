@@ -106,6 +106,20 @@ public sealed partial class EffectTests
     }
 
     [Fact]
+    public void An_empty_room_credits_an_account_exactly_once_over_kills()
+    {
+        var world = new TestWorld<Bank>();
+        for (var ms = 0; ms < 110; ms++)
+        {
+            world.Call(Bank.Calls.Pay(), room: "desk");
+            world.Advance(ms / 1_000.0);
+            world.Restart(downSeconds: 0.1);
+            world.Advance(seconds: 0.5);
+            Assert.Equal(ms + 1, Assert.Single(world.Rows<Bank.Wallet>()).Coins);
+        }
+    }
+
+    [Fact]
     public void A_result_waits_for_a_full_disk_without_another_request()
     {
         _world.Http.Respond = _ =>
@@ -280,6 +294,19 @@ public sealed partial class EffectTests
     }
 
     public sealed partial class EmptyShop : Game;
+
+    public sealed partial class Bank : Game
+    {
+        private static readonly PeerId Ada = new(1, 2);
+
+        [Table(Scope = Scope.Account)]
+        public partial record Wallet([Key] PeerId Player, int Coins);
+
+        [Effect(OnSuccess = nameof(Paid))]
+        private async Task Pay(EffectContext ctx) => await ctx.Http.PostAsync(Url, null);
+
+        private void Paid(ReducerContext ctx) => Wallets.Put(new(Ada, (Wallets.Find(Ada)?.Coins ?? 0) + 1));
+    }
 
     public sealed partial class Shop : Game
     {

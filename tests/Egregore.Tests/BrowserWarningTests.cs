@@ -23,6 +23,10 @@ public sealed class BrowserWarningTests
     [InlineData("EGGAME203", "const string Password = |\"a\"; " + Predicted + " => _ = Password;")]
     [InlineData("EGGAME203", "[Query] string Q() => |\"https://hooks.slack.com/services/T0/B0/x\";")]
     [InlineData("EGGAME204", "[ServerOnly] static readonly int[] |Answers = [1];")]
+    [InlineData(
+        "EGGAME205",
+        "[Table] public partial record Coin([Key] int Id); [Effect] async Task E(EffectContext c) => |Coins.Delete(1);"
+    )]
     public async Task The_warning_stands_at_the_cause(string id, string members)
     {
         var code = InGame(members);

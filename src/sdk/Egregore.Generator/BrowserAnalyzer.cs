@@ -9,8 +9,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Egregore.Generator;
 
 /// <summary>
-/// Warns where a secret, an internal reducer or server-only code would reach a browser (docs/guides/server-side.md). It
-/// follows the rules by which the server strips a game's assembly.
+/// Warns where a secret, an internal reducer or server-only code would reach a browser, by the rules with which the
+/// server strips a game's assembly, and where an effect uses a table (docs/guides/server-side.md).
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class BrowserAnalyzer : DiagnosticAnalyzer
@@ -42,6 +42,13 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             + "move it into a static class with [ServerOnly]"
     );
 
+    private static readonly DiagnosticDescriptor TableInEffect = Describe(
+        "EGGAME205",
+        "An effect uses a table",
+        "{0} runs outside any transaction, so it cannot use {1}: pass it what it needs as arguments, and write rows in "
+            + "its OnSuccess method"
+    );
+
     private static readonly Regex SecretName = new(
         "(secret|password|(api|secret|private)_?key|webhook(_?url)?|(access|auth|api|bot)_?token)$",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
@@ -54,7 +61,7 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
 
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics =>
-        [ServerOnlyUsed, InternalReducer, Secret, Initializer];
+        [ServerOnlyUsed, InternalReducer, Secret, Initializer, TableInEffect];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -175,6 +182,14 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             }
         }
 
+        foreach (var body in all.Where(body => GameReader.Find(body.Owner, "Effect") is not null))
+        {
+            foreach (var (used, location) in body.Uses.Where(use => IsTable(use.Member)))
+            {
+                Warn(TableInEffect, location, body.Owner.Name, used.Name);
+            }
+        }
+
         bool IsSecret(ISymbol node) => IsServerOnly(node) || SymbolEqualityComparer.Default.Equals(node, entry);
 
         void Warn(DiagnosticDescriptor rule, Location location, params object[] arguments) =>
@@ -225,6 +240,11 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
         && GameReader.IsGameOrModule(method.ContainingType)
         && method.Parameters.FirstOrDefault()?.Type.Name == "ReducerContext"
         && !HasFlag(method, "Predicted");
+
+    private static bool IsTable(ISymbol symbol) =>
+        GameReader.IsGameOrModule(symbol.ContainingType)
+        && ((symbol as IPropertySymbol)?.Type ?? (symbol as IMethodSymbol)?.ReturnType)
+            is { Name: "Table" or "OrderedMap", ContainingNamespace.Name: "Egregore" };
 
     private static bool IsCalledByClients(ISymbol symbol) =>
         HasFlag(symbol, "Predicted") || GameReader.Find(symbol, "Query") is not null;

@@ -41,6 +41,7 @@ public partial class TestWorld
     private readonly List<TestPlayer> _players = [];
     private readonly Dictionary<(PeerId Peer, string Room), VirtualClient> _clients = [];
     private byte[]? _reputations;
+    private string[] _interrupted = [];
     private int _addresses;
 
     /// <summary>Starts the server.</summary>
@@ -216,14 +217,19 @@ public partial class TestWorld
             server.Kill();
         else
             server.Stop();
+        _interrupted = server.WorldsWithEffects;
     }
 
     /// <summary>Starts the server from its journals.</summary>
     /// <exception cref="InvalidOperationException">It runs already.</exception>
-    public void StartServer() =>
+    public void StartServer()
+    {
         Server = Server is null
             ? new VirtualServer(this, _reputations)
             : throw new InvalidOperationException("The server runs already.");
+        foreach (var room in _interrupted)
+            Server.World(room);
+    }
 
     /// <summary>Adds a player without waiting for it.</summary>
     /// <remarks>A modified client runs its own <paramref name="game"/>.</remarks>

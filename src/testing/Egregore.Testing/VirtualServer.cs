@@ -87,6 +87,9 @@ internal sealed partial class VirtualServer : IZoneTransport
 
     public string Node => "";
 
+    /// <summary>The worlds that a real server would start again by itself, to finish their effects.</summary>
+    public string[] WorldsWithEffects => [.. _worlds.Where(one => one.Value.HasPendingEffects).Select(one => one.Key)];
+
     /// <summary>Opens a world if it does not run yet.</summary>
     /// <param name="name">Of a room or a zone; empty for the main world.</param>
     /// <exception cref="ArgumentException">The game has no rooms.</exception>
