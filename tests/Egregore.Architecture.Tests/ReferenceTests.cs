@@ -11,6 +11,7 @@ public sealed class ReferenceTests
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
     {
         ["Egregore.Generator"] = [],
+        ["Egregore.Weaver"] = [],
         ["Egregore.Wire"] = ["Egregore.Generator"],
         ["Egregore.Crdt"] = [],
         ["Egregore.Wasm"] = [],
@@ -180,6 +181,7 @@ public sealed class ReferenceTests
             "Egregore.Physics",
             "Egregore.Voxels",
         ],
+        ["Egregore.Bench.Budget"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
         ["Egregore.Bench.Fight"] =
         [
             "Egregore.Generator",
@@ -199,6 +201,7 @@ public sealed class ReferenceTests
         ],
         ["Egregore.Bench"] =
         [
+            "Egregore.Bench.Budget",
             "Egregore.Bench.Fight",
             "Egregore.Bench.Tab",
             "Egregore",

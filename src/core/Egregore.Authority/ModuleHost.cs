@@ -12,6 +12,7 @@ namespace Egregore.Authority;
 internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProvider services) : IWorldHost
 {
     private WorldModule _part = null!;
+    private bool _hasBudget;
 
     public string ModuleName => name;
 
@@ -36,6 +37,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
         {
             try
             {
+                using var scope = BeginScope();
                 return _part.IsIdle;
             }
             catch (Exception e) when (e is not OutOfMemoryException)
@@ -52,7 +54,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
         var host = new ModuleHost(module.Name, world, services);
         if (module.CreateWorld(host) is not { } part)
             return null;
-        host._part = part;
+        (host._part, host._hasBudget) = (part, StepMeter.IsWoven(part.GetType()));
         return host;
     }
 
@@ -66,13 +68,18 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
     public void Stop() => Guard(nameof(Stop), 0, static (part, _) => part.Stop());
 
     /// <summary>The caller handles exceptions, together with those of serialization.</summary>
-    public object? Report(long nowMs) => _part.Report(nowMs);
+    public object? Report(long nowMs)
+    {
+        using var scope = BeginScope();
+        return _part.Report(nowMs);
+    }
 
     /// <returns>False if the module threw.</returns>
     public bool TryReceive(PeerId player, ReadOnlySpan<byte> message, long nowMs)
     {
         try
         {
+            using var scope = BeginScope();
             _part.Receive(player, message, nowMs);
             return true;
         }
@@ -120,10 +127,14 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
 
     public void Wake() => world.Wake();
 
+    /// <summary>The engine's own modules bound their work themselves, and may call much of a game's code.</summary>
+    private StepScope BeginScope() => _hasBudget ? Truth.Db.Meter.Begin() : default;
+
     private void Guard<T>(string member, T argument, Action<WorldModule, T> call)
     {
         try
         {
+            using var scope = BeginScope();
             call(_part, argument);
         }
         catch (Exception e) when (e is not OutOfMemoryException)

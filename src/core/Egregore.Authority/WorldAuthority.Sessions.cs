@@ -66,7 +66,8 @@ internal sealed partial class WorldAuthority
         // A player who arrives from another zone has its name stored only there.
         if (!hello.IsSpectator && (hello.Session == 0 || (Zone is not null && old is null)))
             StoredNames.Keep(_truth, greeting.Peer, name, now);
-        var storedMs = hello.IsSpectator ? 0 : _crowd?.Prepare(greeting.Peer, old) ?? 0;
+        if ((hello.IsSpectator ? 0 : PrepareMotion(connection, greeting.Peer, old)) is not { } storedMs)
+            return;
         ReducerCall? join = hello.IsSpectator ? Presence.Spectate(greeting.Peer, name) : null;
         var opening = _truth.Open(greeting.Peer, hello.Session, hello.LastTransaction, join, now);
         if (opening.Code != RefusalCode.None)
@@ -126,6 +127,21 @@ internal sealed partial class WorldAuthority
         Welcome(session, opening.Resumed);
         _crowd?.Join(session, Zone?.Ghosts.Release(session.Peer));
         _unflushed.Add(session);
+    }
+
+    /// <summary>Returns when the player's position was stored; null if the game's motion failed to spawn it.</summary>
+    private long? PrepareMotion(Connection connection, PeerId player, Session? old)
+    {
+        try
+        {
+            return _crowd?.Prepare(player, old) ?? 0;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            OnRuleFailed("the motion's Start", e, NowMs);
+            Refuse(connection, RefusalCode.Internal, "the game failed to spawn the player", CloseStatus.Policy);
+            return null;
+        }
     }
 
     /// <summary>Whether a player is to come in here; else the client is told where, once it has arrived.</summary>

@@ -225,6 +225,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             LogDamage(_log, damage.ToString(), world.Truth.Transaction, world.SetAside ?? "");
         foreach (var step in world.Schema.Preview())
             LogSchema(_log, Name, step);
+        world.Truth.Db.Meter.Clock = _time;
         return world.Truth;
     }
 

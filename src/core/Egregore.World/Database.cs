@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Egregore.Wire;
@@ -53,6 +54,7 @@ public sealed partial class Database
     public Database(WorldDefinition definition)
     {
         Definition = definition;
+        Meter = new StepMeter(definition.Budget);
         _tables = new Table[definition.AllTables.Length];
         for (var i = 0; i < _tables.Length; i++)
         {
@@ -66,6 +68,10 @@ public sealed partial class Database
 
     /// <summary>The game's registered tables and reducers.</summary>
     public WorldDefinition Definition { get; }
+
+    /// <summary>Keeps the game's code that runs on these tables within its budget. For hosts.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public StepMeter Meter { get; }
 
     internal ReadOnlySpan<Table> Tables => _tables;
 

@@ -44,6 +44,7 @@ internal sealed class QueryDefinition<TArgs, TResult>(string name, Func<TArgs, T
         var outer = ReducerContext.Enter(db.Reading);
         try
         {
+            using var scope = db.Meter.Begin();
             return body(args!).ToArray();
         }
         finally

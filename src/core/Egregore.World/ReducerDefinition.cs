@@ -114,6 +114,7 @@ public abstract class ReducerDefinition
         context.Running = this;
         try
         {
+            using var scope = context.Db.Meter.Begin();
             return Invoke(context, arguments);
         }
         finally

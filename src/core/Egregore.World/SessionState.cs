@@ -37,6 +37,9 @@ internal sealed class SessionState(ulong id, PeerId peer, Feeds.SessionFeed feed
     /// <summary>When its player came from another zone, in milliseconds of world time; null: not here.</summary>
     public long? CameMs { get; set; }
 
+    /// <summary>Limits the steps of its calls to one budget a second.</summary>
+    public StepThrottle Throttle { get; } = new();
+
     public int AnswerCount => _answers.Count - _first;
 
     /// <summary>Answers kept, oldest first.</summary>

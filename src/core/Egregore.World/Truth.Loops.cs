@@ -13,6 +13,7 @@ public sealed partial class Truth
     private const int LoopReportEveryMs = 5_000;
 
     private readonly Loop[] _loops;
+    private readonly StepThrottle _scheduledThrottle = new();
     private int _scheduledLeft;
 
     /// <summary>
@@ -47,7 +48,8 @@ public sealed partial class Truth
         }
         while (!IsJournalBehind)
         {
-            var call = _scheduledLeft > 0 && FirstCall() is { } first && first.At <= untilMs ? first : null;
+            var mayCall = _scheduledLeft > 0 && !_scheduledThrottle.IsClosed(untilMs);
+            var call = mayCall && FirstCall() is { } first && first.At <= untilMs ? first : null;
             if (FirstLoop() is { } loop && loop.DueMs <= (call?.At ?? untilMs))
             {
                 RunLoop(loop);
@@ -96,6 +98,8 @@ public sealed partial class Truth
                 IsQuiet = isQuiet,
             }
         );
+        // A loop that exceeds its budget skips runs, so that it cannot occupy the thread.
+        loop.DueMs += _penaltyMs / loop.Reducer.EveryMs * loop.Reducer.EveryMs;
         if (outcome.Code == RefusalCode.None || isQuiet)
         {
             return;

@@ -239,6 +239,7 @@ public sealed partial class Truth
             {
                 return;
             }
+            _scheduledThrottle.Charge(WorldTimeMs, _penaltyMs);
             if (outcome.Code == RefusalCode.Rejected)
             {
                 _output.ReducerRejected(call.Reducer, outcome.Text);

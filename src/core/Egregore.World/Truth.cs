@@ -33,6 +33,9 @@ public sealed partial class Truth
     private JournalGroup _spare = new();
     private JournalGroup? _writing;
 
+    /// <summary>What the last transaction costs a throttle; 0 unless it exceeded its budget.</summary>
+    private long _penaltyMs;
+
     /// <summary>
     /// A new, empty world. <see cref="WorldRecovery.Open"/> makes one from a journal, and writes the new world's first
     /// snapshot.
@@ -181,6 +184,11 @@ public sealed partial class Truth
             Answer(session, new Answer(view.Request, 0, code, text, true));
             return;
         }
+        if (state.Throttle.IsClosed(WorldTimeMs))
+        {
+            Decline(session, view.Request, RefusalCode.RateLimited, "your calls take too many steps; wait a moment");
+            return;
+        }
         var previous = state.Request;
         var call = new Call(RecordKind.Action, reducer!, arguments!)
         {
@@ -190,6 +198,7 @@ public sealed partial class Truth
             ArgumentBytes = view.Arguments,
         };
         var outcome = Execute(call);
+        state.Throttle.Charge(WorldTimeMs, Math.Max(_penaltyMs, Db.Meter.LastSteps * 1_000 / Db.Meter.Budget.StepsMax));
         if (
             outcome.Code != RefusalCode.None
             && _beyond is { } zone
@@ -301,6 +310,7 @@ public sealed partial class Truth
         _random.BeginCall();
         Db.Begin(_limits);
         _beyond = null;
+        _penaltyMs = 0;
         int unjournaledBytes;
         ReadOnlyMemory<byte> value;
         try
@@ -392,7 +402,12 @@ public sealed partial class Truth
             {
                 _output.ReducerFailed(call.Reducer?.Name ?? "", exception);
             }
-            return Refused(RefusalCode.Internal, "the reducer failed");
+            if (exception is not StepBudgetException)
+            {
+                return Refused(RefusalCode.Internal, "the reducer failed");
+            }
+            _penaltyMs = Db.Meter.LastPenaltyMs;
+            return Refused(RefusalCode.Internal, "the reducer exceeded its step budget");
         }
         finally
         {

@@ -199,6 +199,8 @@ public sealed class WorldBuilder
     /// <summary>The interpolation delay of smoothed fields.</summary>
     internal int SmoothDelayMs { get; set; }
 
+    internal StepBudget Budget { get; set; } = new();
+
     internal static void CheckName(string name, string what)
     {
         var good = name.Length is > 0 and <= 48;
@@ -241,6 +243,7 @@ public sealed class WorldBuilder
             Events = [.. _events],
             ZoneCells = _zoneCells,
             SmoothDelayMs = SmoothDelayMs,
+            Budget = Budget,
             RemovedTables = _removedTables,
         };
     }

@@ -77,6 +77,8 @@ public sealed class WorldDefinition
     /// <summary>The interpolation delay of smoothed fields.</summary>
     internal int SmoothDelayMs { get; init; }
 
+    internal StepBudget Budget { get; init; } = new();
+
     internal ImmutableArray<TableDefinition> AllTables { get; }
 
     /// <summary>The tables that the journal knows.</summary>
@@ -118,6 +120,7 @@ public sealed class WorldDefinition
             Events = Events,
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,
+            Budget = Budget,
             RemovedTables = RemovedTables,
             Moved = Moved,
         };
@@ -140,6 +143,7 @@ public sealed class WorldDefinition
             Events = Events,
             ZoneCells = ZoneCells,
             SmoothDelayMs = SmoothDelayMs,
+            Budget = Budget,
             RemovedTables = RemovedTables,
             Moved = moved,
         };

@@ -90,6 +90,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
             (long)NowMs
         );
         _host.ClientCore = ClientCore;
+        ClientCore.Cache.Db.Meter.Clock = time;
         ClientCore.Modules.MessageReceived += (module, message) => ModuleMessageReceived?.Invoke(module, message);
         ClientCore.Modules.Failed += OnModuleFailed;
         ClientCore.Modules.Start(game);

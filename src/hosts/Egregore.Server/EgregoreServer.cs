@@ -145,7 +145,7 @@ public sealed class EgregoreServer : IAsyncDisposable
 
     /// <summary>Completes when the server was asked to stop, and has stopped.</summary>
     /// <exception cref="EgregoreEnvironmentException">
-    /// A world is stuck, for example in an endless reducer. Its thread cannot be stopped, so the process has to exit.
+    /// A world is stuck, for example in a library call. Its thread cannot be stopped, so the process has to exit.
     /// </exception>
     public async Task WaitForShutdownAsync(CancellationToken cancellationToken = default)
     {

@@ -54,6 +54,7 @@ internal sealed class GameTab
             nowMs
         );
         _host.ClientCore = _core;
+        _core.Cache.Db.Meter.Clock = TimeProvider.System;
         _own = _core.Player;
         Links = new LinkMetrics(_core);
         _players = new PlayerFeed(_core, Links, _records);

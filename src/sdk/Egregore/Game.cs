@@ -51,6 +51,11 @@ public abstract partial class Game
     public virtual int SmoothDelayMs => 150;
 
     /// <summary>
+    /// The limits of one reducer call: steps, depth of recursion, memory and time. They stop endless code.
+    /// </summary>
+    public virtual StepBudget Budget => new();
+
+    /// <summary>
     /// Whether players link to each other although they do not move. A page's <c>broadcast</c> and <c>shared</c> need
     /// that. Default false: a game without motion makes links only for a <see cref="Module.NeedsMesh">module</see>.
     /// </summary>
@@ -164,6 +169,7 @@ public abstract partial class Game
         });
         world.Zones(ZoneCells);
         world.SmoothDelayMs = SmoothDelayMs;
+        world.Budget = Budget.Validated();
         foreach (var module in ActiveModules)
             module.Define(world);
         LeaderboardViews.Register(world);
@@ -190,7 +196,7 @@ public abstract partial class Game
             Presence.Forget(ctx);
         });
         world.Motion(_motion ??= Motion);
-        (_motion as IValidatedMotion)?.Validate();
+        (_motion as IValidatedMotion)?.Prepare(world.Budget);
     }
 
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>

@@ -53,8 +53,19 @@ public interface IMotion : IMotionRules, IMotionStore
 /// <summary>A motion with settings that its constructor cannot check, because they are not initialized yet.</summary>
 internal interface IValidatedMotion
 {
+    /// <summary>Checks the settings, and takes the budget within which the game's overrides run.</summary>
     /// <exception cref="InvalidOperationException">A setting is invalid.</exception>
-    void Validate();
+    void Prepare(StepBudget budget);
+}
+
+internal static class MotionScope
+{
+    /// <summary>
+    /// <see cref="Motion{TState, TInput}"/> opens its own, short scopes. Other motions get a whole budget, because a
+    /// step in a voxel world may have to generate terrain.
+    /// </summary>
+    public static StepScope BeginStep(this IMotion motion, Database world) =>
+        motion is IValidatedMotion ? default : world.Meter.Begin();
 }
 
 /// <summary>An integer field of a motion's state or input.</summary>

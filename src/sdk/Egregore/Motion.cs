@@ -23,7 +23,11 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     private static readonly int StateBytes = Unsafe.SizeOf<TState>();
 
     private readonly SmoothField[] _smoothFields;
+    private readonly StepThrottle _throttle = new();
     private int _fingerprint = -1;
+
+    /// <summary>Null for the engine's own motions.</summary>
+    private StepMeter? _meter;
 
     /// <exception cref="ArgumentException">The state or the input has padding, or a field of another type.</exception>
     protected Motion() => _smoothFields = SmoothField.Of(typeof(TState), StateFields);
@@ -110,13 +114,17 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     /// <inheritdoc/>
     void IMotion.Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, in StepContext step, Span<byte> next)
     {
+        using var scope = BeginScope(step.Meter);
         MemoryMarshal.Write(next, Step(Read(state), MemoryMarshal.Read<TInput>(input), step));
         input[..InputSizeBytes].CopyTo(next[StateBytes..]);
     }
 
     /// <inheritdoc/>
-    void IMotion.Release(ReadOnlySpan<byte> state, Span<byte> input) =>
+    void IMotion.Release(ReadOnlySpan<byte> state, Span<byte> input)
+    {
+        using var scope = BeginScope();
         MemoryMarshal.Write(input, Release(Read(state)));
+    }
 
     /// <inheritdoc/>
     void IMotion.Interpolate(ReadOnlySpan<byte> previous, double fraction, Span<byte> state)
@@ -126,8 +134,9 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     }
 
     /// <inheritdoc/>
-    void IValidatedMotion.Validate()
+    void IValidatedMotion.Prepare(StepBudget budget)
     {
+        _meter = GetType().Assembly == typeof(Game).Assembly ? null : new StepMeter(budget);
         if (ReachPerTick is not > 0 && this is not Still)
         {
             throw new InvalidOperationException(
@@ -138,7 +147,7 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     }
 
     /// <inheritdoc/>
-    Position IMotionRules.Position(ReadOnlySpan<byte> state) => Position(Read(state));
+    Position IMotionRules.Position(ReadOnlySpan<byte> state) => PositionOf(Read(state));
 
     /// <inheritdoc/>
     int IMotionRules.Reach(ReadOnlySpan<byte> state) => RawReach(Read(state));
@@ -172,7 +181,7 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
         }
 
         var reach = (int)Math.Min((long)RawReach(from) * ticks, int.MaxValue);
-        return Position(from).IsWithinRaw(reach, Position(to))
+        return PositionOf(from).IsWithinRaw(reach, PositionOf(to))
             ? Verdict.Accept
             : Verdict.Reject("too far for the time");
     }
@@ -187,14 +196,28 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
 
     private static TState Read(ReadOnlySpan<byte> state) => MemoryMarshal.Read<TState>(state);
 
-    private int RawReach(in TState state) =>
-        (int)Math.Min(Math.Ceiling(Reach(state) * Egregore.Position.RawPerUnit), int.MaxValue);
+    /// <summary>Only a world's meter has a clock, so only steps in a world are throttled.</summary>
+    private StepScope BeginScope(StepMeter? ofWorld = null) =>
+        _meter is null ? default : (ofWorld ?? _meter).BeginShort(_throttle);
+
+    private Position PositionOf(in TState state)
+    {
+        using var scope = BeginScope();
+        return Position(state);
+    }
+
+    private int RawReach(in TState state)
+    {
+        using var scope = BeginScope();
+        return (int)Math.Min(Math.Ceiling(Reach(state) * Egregore.Position.RawPerUnit), int.MaxValue);
+    }
 
     /// <summary>A step without a world, on a stranger's bytes. An exception proves nothing, and stops nobody.</summary>
     private bool TryStep(TState state, TInput input, Span<bool> wasRead, out TState next)
     {
         try
         {
+            using var scope = BeginScope();
             next = Step(state, input, new StepContext(wasRead));
             return true;
         }
@@ -208,6 +231,7 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     /// <summary>FNV-1a of all states of a walk whose inputs are drawn from that same hash.</summary>
     private ushort HashTrialWalk()
     {
+        using var scope = _meter is null ? default : _meter.Begin();
         var hash = 2166136261;
         var state = Start(default);
         Span<byte> input = stackalloc byte[InputSizeBytes];

@@ -38,6 +38,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     private readonly WorldAuthority _world;
     private readonly IMotion _rules;
     private readonly VisibilityRule? _visibility;
+    private readonly StepThrottle _visibilityThrottle = new();
     private readonly MotionClock _clock;
     private readonly IStateCompression _states;
     private readonly AuthorityOptions _options;
@@ -209,6 +210,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
     /// <returns>The time of the stored state; 0 if there is none.</returns>
     public long Prepare(PeerId player, Session? old)
     {
+        using var scope = _world.Truth.Db.Meter.Begin();
         var storedMs = old?.Motion is null ? _rules.Restore(player, _world.Truth.Db, _state) : 0;
         _world.Truth.States.Set(player, old?.Motion is { } motion ? motion.State : _state);
         return storedMs;
@@ -493,6 +495,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         var outer = ReducerContext.Enter(_world.Truth.Db.Reading);
         try
         {
+            using var scope = _world.Truth.Db.Meter.BeginShort(_visibilityThrottle);
             return _visibility(
                 viewer.Peer,
                 viewer.Camera ?? _rules.Position(viewer.LastState),

@@ -564,6 +564,7 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         var timeMs = _clock.TimeOf(tick);
         try
         {
+            using var scope = _rules.BeginStep(_truth.Db);
             if (input.IsEmpty)
                 _rules.Release(state, _released);
             var step = new StepContext(_truth.Db, session.Peer, timeMs, timeMs - _truth.LagMs);

@@ -14,6 +14,7 @@ internal sealed class RoomState
 
     private readonly Game _game;
     private readonly Truth _truth;
+    private readonly StepThrottle _listingThrottle = new();
     private readonly Table<KeptRoom, int> _rows;
     private readonly bool _needsCreation;
 
@@ -75,6 +76,7 @@ internal sealed class RoomState
         var outer = ReducerContext.Enter(_truth.Db.Reading);
         try
         {
+            using var scope = _truth.Db.Meter.BeginShort(_listingThrottle);
             var bytes = describe() is { } listing ? _game.ListingRecord!.Encode(listing) : null;
             return bytes?.Length > ListingBytesMax
                 ? throw new InvalidOperationException(

@@ -97,6 +97,7 @@ internal sealed class Interpolation(IMotion motion, MotionTrack track, Database 
             var timeMs = new MotionClock(motion.TickRateHz).TimeOf(MotionClock.Expand(_newest, _ownTick) + _ticksAhead);
             try
             {
+                using var scope = motion.BeginStep(world);
                 var input = _before.AsSpan(^motion.InputSizeBytes..);
                 motion.Step(_before, input, new StepContext(world, player, timeMs), _ahead);
             }

@@ -142,7 +142,7 @@ public sealed class OwnMotion
 
     /// <summary>Computes a tick from a state of this player, with the input that produced that state.</summary>
     internal void Extrapolate(ReadOnlySpan<byte> state, long tick, Span<byte> next) =>
-        _motion.Step(state, state[^_motion.InputSizeBytes..], ContextAt(tick), next);
+        Step(state, state[^_motion.InputSizeBytes..], tick, next);
 
     /// <summary>Continues from the server's state after a tick. Returns whether the prediction has changed.</summary>
     internal bool Reconcile(long tick, ReadOnlySpan<byte> state)
@@ -208,10 +208,22 @@ public sealed class OwnMotion
     private void Step(long tick)
     {
         (_before, _now) = (_now, _before);
-        _motion.Step(_before, InputAt(tick), ContextAt(tick), _now);
+        Step(_before, InputAt(tick), tick, _now);
     }
 
-    private StepContext ContextAt(long tick) => new(_client.Cache.Db, _client.Self, _clock.TimeOf(tick));
+    private void Step(ReadOnlySpan<byte> state, ReadOnlySpan<byte> input, long tick, Span<byte> next)
+    {
+        try
+        {
+            using var scope = _motion.BeginStep(_client.Cache.Db);
+            _motion.Step(state, input, new StepContext(_client.Cache.Db, _client.Self, _clock.TimeOf(tick)), next);
+        }
+        // The server skips this step too, and logs the exception.
+        catch (StepBudgetException)
+        {
+            state.CopyTo(next);
+        }
+    }
 
     private void Skip(long last)
     {

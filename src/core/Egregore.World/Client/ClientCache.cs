@@ -566,7 +566,7 @@ public sealed class ClientCache
     private void Predict(PendingAction action)
     {
         action.Changes.Clear();
-        if (!action.Reducer.IsPredicted || action.Arguments is null)
+        if (!action.Reducer.IsPredicted || action.Arguments is null || action.HasExceededBudget)
         {
             return;
         }
@@ -598,6 +598,8 @@ public sealed class ClientCache
 #pragma warning restore CA1031
         {
             Db.Rollback();
+            // Predictions run again after each delta.
+            action.HasExceededBudget = exception is StepBudgetException;
             if (exception is not ReducerRejectedException && !action.HasFailed)
             {
                 action.HasFailed = true;
@@ -669,6 +671,8 @@ public sealed class ClientCache
 
         /// <summary>Whether an exception of its prediction was reported.</summary>
         public bool HasFailed { get; set; }
+
+        public bool HasExceededBudget { get; set; }
 
         /// <summary>What the prediction wrote.</summary>
         public List<RowChange> Changes { get; } = [];

@@ -20,6 +20,7 @@ internal sealed partial class TableFeed<TRow, TKey>
 
     /// <summary>By ordinal: the tables that the rule has ever read. Empty without a rule.</summary>
     private readonly bool[] _ruleReads;
+    private readonly StepThrottle _ruleThrottle = new();
     private bool _judgeAgain;
 
     private bool HasRule => _table.Typed.Visible is not null;
@@ -285,6 +286,7 @@ internal sealed partial class TableFeed<TRow, TKey>
         db.RuleReads = _ruleReads;
         try
         {
+            using var scope = db.Meter.BeginShort(_ruleThrottle);
             return rule(viewer, row, db);
         }
         // A bug of the game must neither stop the world nor reveal a row.

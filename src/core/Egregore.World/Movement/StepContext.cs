@@ -30,6 +30,8 @@ public readonly ref struct StepContext
     /// <summary>A step without a world, in which all tables are empty. Any read sets the flag.</summary>
     internal StepContext(Span<bool> wasRead) => _wasRead = wasRead;
 
+    internal World.StepMeter? Meter => _world?.Meter;
+
     /// <summary>The player who moves.</summary>
     public PeerId Player => Read(_player);
 

@@ -10,6 +10,7 @@ public sealed class GamesArea : IBenchArea
         HiddenCost.RunAsync,
         MatchRound.RunAsync,
         RankCost.RunAsync,
+        BudgetCost.RunAsync,
     ];
 
     /// <inheritdoc/>

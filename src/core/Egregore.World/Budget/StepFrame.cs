@@ -1,0 +1,152 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+
+namespace Egregore.World;
+
+/// <summary>What one scope has used of its budget. Each thread reuses a stack of these.</summary>
+/// <remarks>
+/// The clock and the allocated bytes are first read at the first check, so a short call reads neither.
+/// </remarks>
+[StackTraceHidden]
+internal sealed class StepFrame(StepFrame? outer)
+{
+    private const int FirstCheckSteps = 64;
+    private const int CheckSteps = 256;
+
+    // What all finally blocks together may take after an overrun.
+    private const int CleanUpSteps = 10_000;
+    private const long NotRead = long.MinValue;
+
+    private StepFrame? _inner;
+    private TimeProvider? _clock;
+    private long _stepsMax;
+    private long _counted;
+    private int _granted;
+    private long _startBytes;
+    private long _startTimestamp;
+    private int _outerFuel;
+    private int _outerDepth;
+
+    public StepFrame? Outer => outer;
+
+    /// <summary>Null: nothing has a limit.</summary>
+    public StepBudget? Budget { get; private set; }
+
+    /// <summary>The first exception for an exceeded limit.</summary>
+    public StepBudgetException? Overrun { get; private set; }
+
+    /// <summary>Whether the cleanup after an overrun has exceeded a limit too.</summary>
+    public bool IsAborted { get; private set; }
+
+    public long Steps => _counted + _granted - StepCounter.Fuel;
+
+    /// <summary>The real time since the first check; 0 without a clock.</summary>
+    public double ElapsedMs =>
+        _startTimestamp == NotRead ? 0 : _clock!.GetElapsedTime(_startTimestamp).TotalMilliseconds;
+
+    /// <summary>Opens a scope inside this one.</summary>
+    public StepFrame Push(StepBudget? budget, int stepsMax, TimeProvider? clock)
+    {
+        var frame = _inner ??= new StepFrame(this);
+        (frame.Budget, frame._stepsMax, frame._clock) = (budget, stepsMax, clock);
+        (frame._outerFuel, frame._outerDepth) = (StepCounter.Fuel, StepCounter.Depth);
+        (frame._counted, frame._startBytes, frame._startTimestamp) = (0, NotRead, NotRead);
+        StepCounter.Fuel = frame._granted = Math.Min(FirstCheckSteps, stepsMax);
+        if (Budget is null)
+        {
+            StepCounter.Depth = 0;
+        }
+        return StepCounter.Frame = frame;
+    }
+
+    /// <summary>Closes this scope. Its steps count in the outer one too.</summary>
+    public void Pop()
+    {
+        var steps = Budget is null || outer!.Budget is null ? 0 : Steps;
+        StepCounter.Fuel = (int)Math.Max(int.MinValue / 2, _outerFuel - steps);
+        StepCounter.Depth = _outerDepth;
+        StepCounter.Frame = outer!;
+        (Overrun, IsAborted) = (null, false);
+    }
+
+    public void Check(string site)
+    {
+        if (Budget is not { } budget)
+        {
+            StepCounter.Fuel = int.MaxValue;
+            return;
+        }
+        var steps = Steps;
+        if (steps > _stepsMax || IsAborted)
+        {
+            Exceed(site, $"took more than {_stepsMax:N0} steps", nameof(budget.StepsMax));
+        }
+        _counted = steps;
+        StepCounter.Fuel = _granted = (int)Math.Min(CheckSteps, _stepsMax - steps);
+        CheckBytes(0, site);
+        if (_startTimestamp == NotRead)
+        {
+            _startTimestamp = _clock?.GetTimestamp() ?? NotRead;
+        }
+        else if (ElapsedMs > budget.TimeMsMax && Overrun is null && !Debugger.IsAttached)
+        {
+            Exceed(site, $"ran for more than {budget.TimeMsMax:N0} ms", nameof(budget.TimeMsMax));
+        }
+    }
+
+    /// <summary>Checks what has been allocated, together with what is about to be.</summary>
+    public void CheckBytes(double moreBytes, string site)
+    {
+        if (Budget is not { } budget)
+        {
+            return;
+        }
+        var bytes = GC.GetAllocatedBytesForCurrentThread();
+        _startBytes = _startBytes == NotRead ? bytes : _startBytes;
+        if (bytes - _startBytes + moreBytes > budget.BytesMax)
+        {
+            Exceed(site, $"allocates more than {budget.BytesMax:N0} bytes", nameof(budget.BytesMax));
+        }
+    }
+
+    public void CheckDepth(string site)
+    {
+        if (Budget is not { } budget)
+        {
+            StepCounter.Depth = 0;
+            return;
+        }
+        if (StepCounter.Depth > budget.DepthMax)
+        {
+            Exceed(site, $"is more than {budget.DepthMax:N0} calls deep", nameof(budget.DepthMax));
+        }
+        CheckStack(site);
+    }
+
+    public void CheckStack(string site)
+    {
+        if (Budget is not null && !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        {
+            // Cleanup would need more of the stack.
+            IsAborted = true;
+            Fail(site, "has filled its thread's stack. Replace the recursion with a loop");
+        }
+    }
+
+    [DoesNotReturn]
+    public void Fail(string site, string what)
+    {
+        var exception = new StepBudgetException($"{site} {what}.");
+        IsAborted |= Overrun is not null;
+        Overrun ??= exception;
+        _counted = Steps;
+        (_stepsMax, _startBytes) = (_counted + CleanUpSteps, NotRead);
+        (StepCounter.Fuel, _granted, StepCounter.Depth) = (0, 0, 0);
+        throw exception;
+    }
+
+    [DoesNotReturn]
+    private void Exceed(string site, string what, string limit) =>
+        Fail(site, $"{what}. If it needs that much, raise {limit} in the game's Budget");
+}

@@ -1,0 +1,98 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.ExceptionServices;
+
+namespace Egregore.World;
+
+/// <summary>Opens the scopes in which a game's code runs within its <see cref="StepBudget"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class StepMeter
+{
+    private const int ShortDivisor = 100;
+
+    internal StepMeter(StepBudget budget) => Budget = budget;
+
+    /// <summary>The host's clock, for <see cref="StepBudget.TimeMsMax"/>. Null: there is no time limit.</summary>
+    public TimeProvider? Clock { get; set; }
+
+    /// <summary>The steps of the scope that ended last.</summary>
+    public long LastSteps { get; private set; }
+
+    internal StepBudget Budget { get; set; }
+
+    /// <summary>What that scope costs a <see cref="StepThrottle"/>; 0 unless it exceeded the budget.</summary>
+    internal long LastPenaltyMs { get; private set; }
+
+    private long NowMs => Clock is null ? 0 : (long)Clock.GetElapsedTime(0).TotalMilliseconds;
+
+    /// <summary>Begins a call with the whole budget. Dispose the scope on the same thread.</summary>
+    public StepScope Begin() => new(this, StepCounter.Frame.Push(Budget, Budget.StepsMax, Clock), null);
+
+    /// <summary>Whether the build has added the step budget to a type's assembly.</summary>
+    internal static bool IsWoven(Type type) => type.Assembly.GetType("<StepBudget>") is not null;
+
+    /// <summary>Begins code that runs for each row, player or tick, with a hundredth of the steps.</summary>
+    /// <param name="throttle">Belongs to that code.</param>
+    /// <exception cref="StepBudgetException">It has exceeded the budget so often that it has to pause.</exception>
+    internal StepScope BeginShort(StepThrottle throttle) =>
+        throttle.Cause is { } cause && Clock is not null && throttle.IsClosed(NowMs)
+            ? throw new StepBudgetException($"It was skipped after repeated failures: {cause.Message}")
+            : new(this, StepCounter.Frame.Push(Budget, Budget.StepsMax / ShortDivisor, Clock), throttle);
+
+    [StackTraceHidden]
+    internal void End(StepFrame frame, StepThrottle? throttle)
+    {
+        var overrun = frame.Overrun;
+        LastSteps = frame.Steps;
+        LastPenaltyMs = overrun is null ? 0 : (long)Math.Ceiling(frame.ElapsedMs * StepThrottle.TimeFactor);
+        frame.Pop();
+        if (overrun is null)
+        {
+            return;
+        }
+        if (throttle is not null)
+        {
+            throttle.Cause = overrun;
+            throttle.Charge(NowMs, LastPenaltyMs);
+        }
+        // A library may have swallowed or wrapped it, and a finally block may have thrown something else.
+        ExceptionDispatchInfo.Throw(overrun);
+    }
+}
+
+/// <summary>One run of game code. The default value stands for code that needs no budget.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public readonly ref struct StepScope
+{
+    private readonly StepMeter? _meter;
+    private readonly StepFrame _frame;
+    private readonly StepThrottle? _throttle;
+
+    internal StepScope(StepMeter meter, StepFrame frame, StepThrottle? throttle) =>
+        (_meter, _frame, _throttle) = (meter, frame, throttle);
+
+    /// <summary>Ends the scope.</summary>
+    /// <exception cref="StepBudgetException">The code has exceeded its budget.</exception>
+    [StackTraceHidden]
+    public void Dispose() => _meter?.End(_frame, _throttle);
+}
+
+/// <summary>
+/// A leaky bucket of milliseconds. A budget limits one call; this limits how often such calls can be repeated.
+/// </summary>
+internal sealed class StepThrottle
+{
+    /// <summary>An overrun costs this many times its duration, so overruns take at most a tenth of a thread.</summary>
+    public const int TimeFactor = 10;
+
+    private const int BurstMs = 2_000;
+
+    private long _emptyAtMs;
+
+    /// <summary>The last overrun of code that runs in short scopes.</summary>
+    public StepBudgetException? Cause { get; set; }
+
+    public bool IsClosed(long nowMs) => _emptyAtMs - nowMs > BurstMs;
+
+    public void Charge(long nowMs, long costMs) => _emptyAtMs = Math.Max(_emptyAtMs, nowMs) + costMs;
+}

@@ -1,0 +1,103 @@
+using Mono.Cecil;
+
+namespace Egregore.Weaver;
+
+/// <summary>Knows which calls into libraries can do much work in one step.</summary>
+internal static class LibraryCalls
+{
+    /// <summary>The names that .NET gives a parameter that is a number of items to allocate.</summary>
+    private static readonly HashSet<string> SizeParameters =
+    [
+        "capacity",
+        "initialCapacity",
+        "minimumLength",
+        "newSize",
+        "repeatCount",
+        "totalWidth",
+    ];
+
+    /// <summary>Methods in which <c>count</c>, <c>length</c> or <c>value</c> is such a number.</summary>
+    private static readonly HashSet<string> SizedMethods =
+    [
+        "Array.CreateInstance",
+        "BitArray..ctor",
+        "BitArray.set_Length",
+        "Builder.set_Capacity",
+        "Builder.set_Count",
+        "CollectionsMarshal.SetCount",
+        "GC.AllocateArray",
+        "GC.AllocateUninitializedArray",
+        "List`1.set_Capacity",
+        "MemoryStream.SetLength",
+        "MemoryStream.set_Capacity",
+        "Stream.SetLength",
+        "String..ctor",
+        "String.Create",
+        "StringBuilder.set_Capacity",
+        "StringBuilder.set_Length",
+    ];
+
+    private static readonly HashSet<string> Copying = ["AddRange", "Clone", "InsertRange", "UnionWith", "Write"];
+
+    /// <summary>The index of the parameter that says how many items the call allocates; -1 if it has none.</summary>
+    public static int SizeParameter(MethodReference method)
+    {
+        if (
+            !method.Parameters.Any(IsInteger)
+            || !NamespaceOf(method.DeclaringType).StartsWith("System", StringComparison.Ordinal)
+            || method.Resolve() is not { } resolved
+        )
+        {
+            return -1;
+        }
+        var isSized = SizedMethods.Contains($"{resolved.DeclaringType.Name}.{resolved.Name}");
+        return resolved
+            .Parameters.FirstOrDefault(parameter =>
+                IsInteger(parameter)
+                && (
+                    SizeParameters.Contains(parameter.Name)
+                    || (isSized && parameter.Name is "count" or "length" or "value")
+                )
+            )
+            ?.Index
+            ?? -1;
+    }
+
+    /// <summary>Whether the call can allocate as much as its arguments hold, as <c>text + text</c> does.</summary>
+    public static bool Copies(MethodReference method)
+    {
+        if (Copying.Contains(method.Name))
+        {
+            return true;
+        }
+        var isConstructor = method.Name == ".ctor";
+        var result = isConstructor ? method.DeclaringType : method.ReturnType;
+        var takesOnlyNumbers = method.Parameters.All(parameter => parameter.ParameterType.IsPrimitive);
+        if (
+            method.Name.StartsWith("get_", StringComparison.Ordinal)
+            || (takesOnlyNumbers && (isConstructor || result.Name == "StringBuilder"))
+        )
+        {
+            return false;
+        }
+        var isLazy = result.Name.Contains("Enumera", StringComparison.Ordinal);
+        return result.IsArray
+            || result.FullName is "System.String" or "System.Text.StringBuilder" or "System.Numerics.BigInteger"
+            || (NamespaceOf(result).StartsWith("System.Collections", StringComparison.Ordinal) && !isLazy);
+    }
+
+    /// <summary>Whether the call makes a sequence of any length out of nothing.</summary>
+    public static bool Generates(MethodReference method) =>
+        method.Name is "Range" or "Repeat" or "Sequence" or "InfiniteSequence"
+        && method.DeclaringType.FullName == "System.Linq.Enumerable";
+
+    /// <summary>The first type argument of a method or its class, which is usually the type of its items.</summary>
+    public static TypeReference? ItemType(MethodReference method) =>
+        (method as IGenericInstance ?? method.DeclaringType as IGenericInstance)?.GenericArguments[0];
+
+    private static bool IsInteger(ParameterDefinition parameter) =>
+        parameter.ParameterType.MetadataType is MetadataType.Int32 or MetadataType.Int64;
+
+    private static string NamespaceOf(TypeReference type) =>
+        type.DeclaringType is { } outer ? NamespaceOf(outer) : type.Namespace;
+}

@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Bench.Games;
+
+/// <summary>
+/// The time of a reducer call with the step budget woven in, over that of the same source without. It covers the
+/// transaction and its journal record, without sockets and disk.
+/// </summary>
+internal static class BudgetCost
+{
+    // Many short turns, so that both builds meet the same noise.
+    private const int TurnsPerRun = 40;
+    private const double TurnMs = 5;
+
+    public static async Task<Measure[]> RunAsync(BenchContext context) =>
+        [
+            await WorstAsync(
+                    context,
+                    "games.budget_cost",
+                    [Dungeon.Calls.Score(), Dungeon.Calls.Deal(), Dungeon.Calls.Chase(), Dungeon.Calls.Search()]
+                )
+                .ConfigureAwait(false),
+            await WorstAsync(context, "games.budget_bare_cost", [Dungeon.Calls.Add(20_000), Dungeon.Calls.Recurse(18)])
+                .ConfigureAwait(false),
+        ];
+
+    private static async Task<Measure> WorstAsync(BenchContext context, string name, ReducerCall[] calls)
+    {
+        List<(string Reducer, Figure Cost)> costs = [];
+        foreach (var call in calls)
+        {
+            var (woven, plain) = (Open(new Budget.Dungeon()), Open(new Dungeon()));
+            List<double> runs = [];
+            await Sampling
+                .InTurnsAsync(context.Repeats, warmUps: 2, () =>
+                {
+                    var turns = Enumerable.Range(0, TurnsPerRun).Select(_ => Play(woven, call) / Play(plain, call));
+                    runs.Add(Sampling.Middle([.. turns]));
+                    return Task.FromResult(runs[^1]);
+                })
+                .ConfigureAwait(false);
+            costs.Add((call.Reducer, Figure.Of(runs.TakeLast(context.Repeats))));
+            context.Log($"{call.Reducer}: {Play(plain, call):0.00} us a call, {woven.Db.Meter.LastSteps} steps");
+        }
+
+        return Measure.Alone(
+            name,
+            "of no budget",
+            costs.MaxBy(one => one.Cost.Middle).Cost,
+            "the worst of " + string.Join(", ", costs.Select(one => $"{one.Cost.Middle:0.00} for {one.Reducer}"))
+        );
+    }
+
+    private static Truth Open(Game game)
+    {
+        var truth = new Truth(WorldDefinition.Of(game), new TruthOptions(), new Output());
+        truth.Db.Meter.Clock = TimeProvider.System;
+        truth.Run(Dungeon.Calls.Fill(), default, 1);
+        return truth;
+    }
+
+    /// <returns>Microseconds for each call.</returns>
+    private static double Play(Truth truth, ReducerCall call)
+    {
+        var (calls, started) = (0, Stopwatch.GetTimestamp());
+        do
+        {
+            for (var i = 0; i < 16; i++, calls++)
+                truth.Run(call, default, 1);
+            truth.Persisted(truth.TakeGroup()!);
+            truth.Flush();
+        } while (Stopwatch.GetElapsedTime(started).TotalMilliseconds < TurnMs);
+        return Stopwatch.GetElapsedTime(started).TotalMicroseconds / calls;
+    }
+
+    private sealed class Output : ITruthOutput
+    {
+        public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
+
+        public void ReducerFailed(string reducer, Exception exception) =>
+            throw new InvalidOperationException($"{reducer} failed.", exception);
+    }
+}
