@@ -27,6 +27,10 @@
       href: guides/client.md
     - name: Test a game
       href: guides/testing.md
+    - name: Change a game that has data
+      href: guides/migrations.md
+    - name: The step budget
+      href: guides/step-budget.md
     - name: Troubleshooting
       href: troubleshooting.md
 - name: Add features

@@ -77,5 +77,7 @@ public sealed class TurnedAwayTests(BrowserFixture browser) : IClassFixture<Brow
     private sealed class NextVersion : VoxelArenaGame
     {
         public override int Version => base.Version + 1;
+
+        protected override void Register(World.WorldBuilder world) => base.Register(world);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.Loader;
 using Egregore.Generator;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -64,6 +65,13 @@ internal static class GameCompilation
         var result = built.Emit(library);
         Assert.True(result.Success, string.Join('\n', result.Diagnostics));
         return library.ToArray();
+    }
+
+    /// <summary>Compiles a game whose class is named <c>G</c>, and creates it.</summary>
+    public static Game Load(string code)
+    {
+        using var library = new MemoryStream(Emit(Of(code)));
+        return (Game)new AssemblyLoadContext("game").LoadFromStream(library).CreateInstance("G")!;
     }
 
     /// <summary>What the generator says of a game.</summary>

@@ -212,6 +212,15 @@ public sealed class GameErrorTests
     }
 
     [Theory]
+    [InlineData("returns one of the [Table] records", "[Migration] int |M(int id) => id;")]
+    [InlineData("write [Table(Version = 3)] on A", "[Migration(From = 2)] A |M(int id) => new(id);")]
+    [InlineData("the first version of a table is 1", "[Migration(From = 0)] A |M(int id) => new(id);")]
+    [InlineData("M already converts version 1", "[Migration] A M() => new(1); [Migration] A |N() => new(2);")]
+    [InlineData("the first one is 1", "[Table(Version = 0)] public partial record |B([Key] int Id);")]
+    public void A_migration_that_cannot_run_is_refused(string says, string code) =>
+        Check("EGGAME018", says, InGame($"[Table(Version = 2)] public partial record A([Key] int Id); {code}"));
+
+    [Theory]
     [InlineData("EGGAME004", "int Id, int X")]
     [InlineData("EGGAME005", "[Key] int Id, decimal X")]
     [InlineData("EGGAME012", "[Key] int Id, int X, int x")]

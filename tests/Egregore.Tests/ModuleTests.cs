@@ -76,7 +76,7 @@ public sealed partial class ModuleTests : IDisposable
         run.Wait(1);
         Assert.Equal(1, new GameRun(first, store).Db.Find("offers")!.Count);
 
-        var changed = Compile(Shop.Replace("int Price", "long Price", StringComparison.Ordinal));
+        var changed = Compile(Shop.Replace("int Price", "float Price", StringComparison.Ordinal));
         var refusal = Assert.Throws<SchemaRefusedException>(() => new GameRun(changed, store));
         Assert.Contains("Price", refusal.Message, StringComparison.OrdinalIgnoreCase);
         var digest = SchemaDigest.Of(WorldDefinition.Of(changed));

@@ -1,4 +1,3 @@
-using System.Runtime.Loader;
 using System.Security.Cryptography;
 using System.Text;
 using Egregore.Storage.Sqlite;
@@ -64,6 +63,8 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("Sword, Crown -> Dagger, Sword = 1, Crown", "give Dagger another number")]
     [InlineData("Sword, Crown -> Sword", "Keep 'Crown = 2'")]
     [InlineData("Crown } -> Hat }", "[RenamedFrom(\"Crown\")] before Hat")]
+    [InlineData("int Gold -> uint Gold", "was int and is uint now")]
+    [InlineData("int Gold -> float Gold", "was int and is float now")]
     [InlineData("enum Kind -> enum Kind : byte", "'enum Kind : int'")]
     [InlineData("Wet = 1, Hot = 2 -> Wet = 2, Hot = 1", "Write 'Wet = 1'")]
     [InlineData("[Flags] public -> public", "put [Flags] back")]
@@ -77,11 +78,10 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("int Gold, -> int Level, int Gold,", "field Gold moved from position 1 to 2")]
     [InlineData("int Gold, -> ", "write [Gone(1)] on the record")]
     [InlineData("int Gold -> int Level", "[RenamedFrom(\"Gold\")] before Level")]
-    [InlineData("int Gold -> long Gold", "was int and is long now. Change it back, or write [Gone(1)]")]
+    [InlineData("int Gold -> short Gold", "was int and is short now. Change it back, or write [Gone(1)]")]
     [InlineData("[Key] int Id -> int Id && int Gems -> [Key] int Gems", "the key was Id (id 0) and is Gems (id 2)")]
     [InlineData("int Gems -> int Gems = 3", "the default of Gems was 0 and is 3")]
     [InlineData("= Kind.Sword -> = Kind.Crown", "the default of Kind was Sword and is Crown")]
-    [InlineData("int Gems -> int? Gems", "Gems is nullable now")]
     [InlineData("int? Luck -> int Luck", "Luck is no longer nullable")]
     [InlineData("Spot? At -> Spot At", "At is no longer nullable")]
     [InlineData("record Purse -> record Wallet", "has 2 rows, and the game no longer has it")]
@@ -132,7 +132,7 @@ public sealed class SchemaChangeTests : IDisposable
     {
         Play(snapshot: true);
         var next = Compile(
-            "int Gold -> long Gold && void Grow -> void Ripen && (Private = true) ->  && code.High -> code.Low"
+            "int Gold -> short Gold && void Grow -> void Ripen && (Private = true) ->  && code.High -> code.Low"
         );
         var lines = Assert.Throws<SchemaRefusedException>(() => Open(next)).Message.Split('\n')[1..^1];
         Assert.Equal(["grow", "items", "purses", "secrets"], lines.Select(line => line.Trim().Split(':')[0]).Order());
@@ -147,6 +147,7 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("All = 3 -> Cold = 4, All = 7")]
     [InlineData("Sword, -> [RenamedFrom(\"Sword\")] Blade, && Kind.Sword -> Kind.Blade")]
     [InlineData("Spot -> Point")]
+    [InlineData("int Gold -> long Gold && int Gems -> int? Gems && int X -> double X && int height -> long height")]
     [InlineData("int Y -> [RenamedFrom(\"Y\")] int Z")]
     [InlineData("int Gold -> [RenamedFrom(\"Silver\", \"Gold\")] int Coins")]
     [InlineData("[Table] public partial record Purse -> [Table(Name = \"Purses\")] public partial record Wallet")]
@@ -320,7 +321,6 @@ public sealed class SchemaChangeTests : IDisposable
             Assert.Contains(edit[0], code, StringComparison.Ordinal);
             code = code.Replace(edit[0], edit[1], StringComparison.Ordinal);
         }
-        using var library = new MemoryStream(GameCompilation.Emit(GameCompilation.Of(code)));
-        return (Game)new AssemblyLoadContext("game").LoadFromStream(library).CreateInstance("G")!;
+        return GameCompilation.Load(code);
     }
 }

@@ -64,6 +64,12 @@ public static class JournalReplay
                 "This journal is of another version of the game:\n  " + string.Join("\n  ", loading.Plan.Preview())
             );
         }
+        if (loading.NeedsMigration)
+        {
+            throw new SchemaRefusedException(
+                "This journal has not been migrated yet. Replay it with the version of the game that wrote it."
+            );
+        }
         return new ReplayReport(
             loading.Snapshot,
             loading.Transactions,
@@ -94,6 +100,9 @@ public static class JournalReplay
             _limits = new TransactionLimits(options.RowChangesMax, options.RowSizeBytesMax);
             Db = new Database(start.Definition);
             Db.CopyFrom(start);
+            // These calls have succeeded once. Allocations vary with the JIT, and steps with the state of caches.
+            var budget = Db.Meter.Budget;
+            Db.Meter.Budget = budget with { StepsMax = 2 * budget.StepsMax, BytesMax = 4 * budget.BytesMax };
             _context = new ReducerContext(Db);
             _hasSharedTables = start.Definition.Tables.Any(table => table.IsShared);
             _states = new PeerStates(start.Definition.Motion);

@@ -75,6 +75,13 @@ public abstract class TableDefinition
     /// <summary>For a table with automatic keys: the table with its counter, which is as durable as it is.</summary>
     internal TableDefinition<KeyCounter, uint>? Counters { get; set; }
 
+    /// <summary>Rises when stored rows need one of the <see cref="Migrations"/>.</summary>
+    internal int Version { get; private protected set; } = 1;
+
+    internal string[] EarlierNames { get; private protected set; } = [];
+
+    internal List<Journal.MigrationHook> Migrations { get; } = [];
+
     internal int Ordinal { get; }
 
     internal bool Frozen { get; set; }
@@ -238,6 +245,46 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         Open();
         IsDeclaredPublic = true;
         return this;
+    }
+
+    /// <summary>Takes over the stored rows of the table that had one of these names.</summary>
+    public TableDefinition<TRow, TKey> RenamedFrom(params string[] names)
+    {
+        Open();
+        EarlierNames = names;
+        return this;
+    }
+
+    /// <summary>Sets the version of its rows, which is 1 by default.</summary>
+    public TableDefinition<TRow, TKey> AtVersion(int version)
+    {
+        Open();
+        Version = version;
+        return this;
+    }
+
+    /// <summary>Registers the conversion of the stored rows of an earlier version.</summary>
+    /// <typeparam name="TFields">Receives the stored fields that have the names of its own.</typeparam>
+    /// <param name="from">The earlier version.</param>
+    /// <param name="method">The name of the game's method, for messages.</param>
+    /// <param name="convert">A pure function that returns the new row, or null to delete it.</param>
+    /// <param name="optional">The numbers of the fields that stored rows need not have.</param>
+    public TableDefinition<TRow, TKey> Migration<TFields>(
+        int from,
+        string method,
+        Func<TFields, TRow?> convert,
+        params int[] optional
+    )
+        where TFields : class, IFlatTable<TFields>
+    {
+        Open();
+        Migrations.Add(new(from, method, TFields.Schema, optional, Run));
+        return this;
+
+        object? Run(byte[] bytes) =>
+            TFields.TryRead(bytes, out var fields) is var error and not VerifyError.None
+                ? throw new InvalidDataException($"The stored fields do not fit its parameters ({error}).")
+                : convert(fields!);
     }
 
     /// <summary>Makes <see cref="Table{TRow, TKey}.Insert"/> assign a key to rows whose key is 0.</summary>

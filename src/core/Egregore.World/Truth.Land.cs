@@ -194,20 +194,23 @@ public sealed partial class Truth
         }
     }
 
-    private void Keep(ZoneId quadrant, ReadOnlyMemory<byte> handoff)
+    private void Keep(ZoneId quadrant, ReadOnlyMemory<byte> handoff) =>
+        KeepPieces(Pieces, quadrant.ToString(), handoff);
+
+    internal static void KeepPieces(Table<LandPiece, long> pieces, string quadrant, ReadOnlyMemory<byte> handoff)
     {
-        var index = Pieces.Rows.LastOrDefault()?.Index ?? 0;
+        var index = pieces.Rows.LastOrDefault()?.Index ?? 0;
         // Land without rows has a piece as well.
         do
         {
             var bytes = handoff[..Math.Min(handoff.Length, PieceBytes)];
             handoff = handoff[bytes.Length..];
-            Pieces.ApplyRow(
+            pieces.ApplyRow(
                 ++index,
                 new LandPiece
                 {
                     Index = index,
-                    Quarter = quadrant.ToString(),
+                    Quarter = quadrant,
                     Bytes = bytes.ToArray(),
                 }
             );

@@ -86,7 +86,7 @@ public static class WorldRecovery
             {
                 // The next version is compared with this one, also after a harmless change.
                 truth.AppendEmptyGroup(store);
-                WriteSnapshot(truth, store);
+                WriteSnapshot(truth, store, keepsReserve: !loading.NeedsMigration);
             }
             catch (JournalStoreException exception) when (exception.Full && loading.Plan.IsEmpty)
             {
@@ -96,10 +96,12 @@ public static class WorldRecovery
         return new RecoveredWorld(truth, loading.Plan, loading.Damage, aside, loading.Snapshot, loading.Transactions);
     }
 
-    private static void WriteSnapshot(Truth truth, IJournalStore store)
+    private static void WriteSnapshot(Truth truth, IJournalStore store, bool keepsReserve = true)
     {
         truth.RequestSnapshot();
-        truth.TakeSnapshot()!.WriteAll(store);
+        var snapshot = truth.TakeSnapshot()!;
+        snapshot.KeepsReserve = keepsReserve;
+        snapshot.WriteAll(store);
     }
 
     /// <summary>Reads a store: the snapshot, then groups until the end or to damage.</summary>
@@ -118,6 +120,7 @@ public static class WorldRecovery
 
         // The first header that could be read. If the rest of its snapshot is damaged, it still describes later groups.
         private SnapshotHeader? _schemas;
+        private WorldMigration? _migration;
 
         public SnapshotTarget Target { get; private set; } = new(definition, [], false, options.ResultsPerSessionMax);
 
@@ -125,6 +128,9 @@ public static class WorldRecovery
 
         /// <summary>Of the snapshot that was loaded; null for an empty store.</summary>
         public SnapshotHeader? Header { get; private set; }
+
+        /// <summary>Whether stored rows have to be converted, which <see cref="Run"/> does in memory.</summary>
+        public bool NeedsMigration => _migration?.IsNeeded == true;
 
         public JournalDamage? Damage { get; private set; }
 
@@ -161,13 +167,17 @@ public static class WorldRecovery
             {
                 // A replay runs reducers, which must not see rows of another version.
                 Compare(loaded: null);
-                if (Plan.IsRefused)
+                if (Plan.IsRefused || NeedsMigration)
                 {
                     return;
                 }
             }
             ApplyGroups();
             AppendPending();
+            if (!FromOldest)
+            {
+                _migration?.Apply(Target, options);
+            }
             Compare(FromOldest ? null : Target);
         }
 
@@ -175,7 +185,9 @@ public static class WorldRecovery
         {
             var steps = _schemas is null
                 ? []
-                : new SchemaComparison(_schemas, definition, recovery.DropRemovedTables, loaded).Run().Steps;
+                : new SchemaComparison(_schemas, _migration!, definition, recovery.DropRemovedTables, loaded)
+                    .Run()
+                    .Steps;
             // Where the schemas explain a misfit, their advice is the better one.
             var unexplained = Target.Misfits.Where(misfit =>
                 !steps.Any(step => step.Kind == SchemaStepKind.Refuse && step.Table == misfit.Table)
@@ -248,11 +260,13 @@ public static class WorldRecovery
                         {
                             header = found;
                             _schemas ??= found;
+                            _migration ??= new WorldMigration(found, definition);
                             return new SnapshotTarget(
                                 definition,
                                 found.Tables,
                                 recovery.DropRemovedTables,
-                                options.ResultsPerSessionMax
+                                options.ResultsPerSessionMax,
+                                _migration
                             );
                         },
                         out target

@@ -68,6 +68,7 @@ public static class EgregoreCli
             new RestoreCommand(),
             SaveCommands.Save(),
             SaveCommands.Load(),
+            new MigrateCommand(),
             new ReplayCommand(),
             new SchemaCommand(),
             new TypesCommand(),

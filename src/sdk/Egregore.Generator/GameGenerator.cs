@@ -32,6 +32,7 @@ public sealed class GameGenerator : IIncrementalGenerator
         [GameErrorKind.Smooth] = Describe("EGGAME015", "A field that cannot be interpolated"),
         [GameErrorKind.Owner] = Describe("EGGAME016", "A field that cannot name a row's owner"),
         [GameErrorKind.Visibility] = Describe("EGGAME017", "A method that cannot decide who sees a row"),
+        [GameErrorKind.Migration] = Describe("EGGAME018", "A method that cannot convert stored rows"),
         [GameErrorKind.Room] = Describe("EGGAME040", "A method that cannot create or describe a room"),
         [GameErrorKind.Effect] = Describe("EGGAME030", "A method that cannot be an effect"),
         [GameErrorKind.EffectCallback] = Describe("EGGAME031", "A method that cannot take an effect's outcome"),

@@ -34,14 +34,37 @@ public sealed class TableAttribute : Attribute
     /// visibility method. Without it, the server refuses to start when a table with rows becomes public.
     /// </summary>
     public bool WasPrivate { get; init; }
+
+    /// <summary>
+    /// The version of the rows, from 1. Raise it when stored rows need a <see cref="MigrationAttribute">migration
+    /// method</see>. The record's fields can then change freely. Default 1.
+    /// </summary>
+    public int Version { get; init; } = 1;
 }
 
 /// <summary>
-/// Declares the earlier names of a field, a reducer's parameter, a struct's field or an enum member. Its position (or
-/// value) and its type must stay the same. Without it, the server refuses to start after a rename, because it cannot
-/// tell a rename from a replacement. Keep it while any room or backup has the old name.
+/// Makes a method of a game or module convert the stored rows of a table's earlier version, as in
+/// <c>static Purse? ToCents(PeerId player, int gold)</c>. Its parameters receive the stored fields of the same names.
+/// It returns the table's current record, or null to delete the row.
 /// </summary>
-[AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Field)]
+/// <remarks>
+/// Each stored row is converted exactly once, when its world opens. The method also runs in checks that change nothing,
+/// so it must be a pure function, and it cannot use tables. If it throws, the world stays as it is, and does not open.
+/// Keep the method while any room or backup has that version.
+/// </remarks>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class MigrationAttribute : Attribute
+{
+    /// <summary>The <see cref="TableAttribute.Version">version</see> of the rows that it takes. Default 1.</summary>
+    public int From { get; init; } = 1;
+}
+
+/// <summary>
+/// Declares the earlier names of a table, a field, a reducer's parameter, a struct's field or an enum member. A
+/// member's position (or value) must stay the same. Without it, the server refuses to start after a rename, because it
+/// cannot tell a rename from a replacement. Keep it while any room or backup has the old name.
+/// </summary>
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Parameter | AttributeTargets.Field)]
 public sealed class RenamedFromAttribute(params string[] names) : Attribute
 {
     /// <summary>The earlier names, as they were written in C#.</summary>

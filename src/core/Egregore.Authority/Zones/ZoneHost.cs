@@ -447,11 +447,13 @@ internal sealed partial class ZoneHost
         }
 
         _truth.Hear(message.Ownerships.Select(ZoneMessenger.Read), nowMs);
-        HearNeighbour(from, message, nowMs);
+        // During a rolling upgrade, one of the two zones may have migrated its rows.
+        var fits = _mail.Fits(message);
+        HearNeighbour(from, fits ? message : message with { News = null }, nowMs);
         if (message.Land is { } land)
-            _land.Take(land, done, nowMs);
+            _land.Take(land, fits, done, nowMs);
         else if (message.Handoff is { } handoff)
-            Take(handoff, from, done, nowMs);
+            Take(handoff, fits, from, done, nowMs);
         else
             done.Send(Reply() with { Merges = Merges(message.RoomPercent) });
     }
@@ -466,14 +468,15 @@ internal sealed partial class ZoneHost
         && (Load.Shedder.FitsInto(roomPercent) || (_truth.SessionCount == 0 && Load.Shedder.LoadPercent < roomPercent))
         && _land.TryReturn();
 
-    private void Take(ZoneHandoff handoff, ZoneId from, PendingReply done, long nowMs)
+    private void Take(ZoneHandoff handoff, bool fits, ZoneId from, PendingReply done, long nowMs)
     {
         var peer = new PeerId(handoff.Peer.High, handoff.Peer.Low);
         // A handoff that was taken before is never refused: its player would be in both zones.
         var outcome =
-            _sessions.Count < _sessionsMax || _truth.WhereIs(peer)?.Number >= handoff.Number
+            (fits && _sessions.Count < _sessionsMax) || _truth.WhereIs(peer)?.Number >= handoff.Number
                 ? _truth.Arrive(handoff.Bytes, handoff.Number, nowMs)
-                : new CallOutcome(RefusalCode.Overloaded, "that part of the world is full", 0);
+            : fits ? new CallOutcome(RefusalCode.Overloaded, "that part of the world is full", 0)
+            : new CallOutcome(RefusalCode.Rejected, "another version of the game runs there", 0);
         var isTaken = outcome.Code == RefusalCode.None;
         var transaction = isTaken ? outcome.Transaction : _truth.TurnAway(peer, handoff.Number, from, nowMs);
         // A ticket names a device. Without one, the client logs in as it does on joining.

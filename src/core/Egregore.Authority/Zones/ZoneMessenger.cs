@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Egregore.Wire;
 using Egregore.World;
+using Egregore.World.Journal;
 using Egregore.World.Zones;
 
 namespace Egregore.Authority.Zones;
@@ -17,6 +18,8 @@ internal sealed class ZoneMessenger(Truth truth, IZoneTransport transport, Actio
     public const int RetryMs = 500;
 
     private readonly ConcurrentQueue<Action<long>> _waiting = new();
+    private readonly SchemaDigest _schemas = SchemaDigest.ForZone(truth.Definition);
+    private readonly ImmutableArray<ulong> _tables = SchemaDigest.OfZone(truth.Definition, hasCalls: false);
 
     public ImmutableArray<ZoneOwnership> Ownerships => [.. truth.Ownerships.Select(Write)];
 
@@ -25,6 +28,12 @@ internal sealed class ZoneMessenger(Truth truth, IZoneTransport transport, Actio
 
     public static Ownership Read(ZoneOwnership ownership) =>
         new(new ZoneId(ownership.X, ownership.Z, ownership.Depth), ownership.Number);
+
+    /// <summary>Whether the rows in a message mean the same here as in its sender.</summary>
+    public bool Fits(ZoneMessage message) =>
+        message.Schemas.IsEmpty
+        || message.Schemas.AsSpan().SequenceEqual(_tables.AsSpan())
+        || _schemas.FindMismatch(message.Schemas) is null;
 
     /// <summary>Runs something in the loop's next turn. Any thread.</summary>
     public void Later(Action<long> action)
@@ -44,7 +53,19 @@ internal sealed class ZoneMessenger(Truth truth, IZoneTransport transport, Actio
     public void Post(ZoneId zone, ZoneMessage message, Action<ZoneReply, long> done, Action<string, long> missed)
     {
         var here = truth.Map.Here;
-        var own = message with { FromX = here.X, FromZ = here.Z, FromDepth = here.Depth, Ownerships = Ownerships };
+        var own = message with
+        {
+            FromX = here.X,
+            FromZ = here.Z,
+            FromDepth = here.Depth,
+            Ownerships = Ownerships,
+            Schemas = message switch
+            {
+                { Land: not null } => SchemaDigest.OfZone(truth.Definition, hasCalls: true),
+                { Handoff: not null } or { News: not null } => _tables,
+                _ => [],
+            },
+        };
         transport.Send(zone, own.ToArray(), (bytes, failure) => Later(nowMs => End(bytes, failure, nowMs)));
 
         void End(byte[]? bytes, string? failure, long nowMs)

@@ -46,10 +46,10 @@ internal sealed partial class ZoneRegions(
     public bool TryReturn() => truth.Map.IsZone(truth.Map.Here) && !truth.Map.SplitOff.Any() && TryGive(truth.Map.Here);
 
     /// <summary>Takes land; the reply waits until the journal has it.</summary>
-    public void Take(ZoneRegionHandoff handoff, PendingReply done, long nowMs)
+    public void Take(ZoneRegionHandoff handoff, bool fits, PendingReply done, long nowMs)
     {
         var (ownership, version) = (ZoneMessenger.Read(handoff.Ownership), truth.Map.Version);
-        if (!truth.AcceptRegion(new RegionHandoff(ownership, handoff.Rows), nowMs))
+        if (!fits || !truth.AcceptRegion(new RegionHandoff(ownership, handoff.Rows), nowMs))
         {
             done.Send(new ZoneReply { Refusal = "its journal or its version of the game does not fit" });
             return;

@@ -13,22 +13,52 @@ internal sealed class LayoutComparison
     private readonly HashSet<(string Was, string Now)> _compared = [];
     private readonly string _table;
 
-    private LayoutComparison(string table) => _table = table;
+    /// <summary>Whether a <see cref="RowConverter"/> can read the one layout and write the other.</summary>
+    private readonly Func<bool> _canConvert;
+
+    /// <summary>The field whose types are being compared.</summary>
+    private string _member = "";
+
+    private LayoutComparison(string table, TypeLayout old, TypeLayout now) =>
+        (_table, _canConvert) = (table, () => RowShape.Of(old) is not null && RowShape.Of(now) is not null);
+
+    /// <summary>Whether these steps can be applied, by encoding each row anew.</summary>
+    public static bool Widens(List<SchemaStep> steps) =>
+        steps.Exists(step => step.Kind == SchemaStepKind.WidenField)
+        && !steps.Exists(step => step.Kind == SchemaStepKind.Refuse);
+
+    /// <summary>Why a migration's parameter cannot take the values of a stored field; null: it can.</summary>
+    public static string? ProblemOfReading(TypeLayout old, MemberLayout was, TypeLayout now, MemberLayout parameter)
+    {
+        var comparison = new LayoutComparison("", old, now);
+        // A number can take an enum whose members have changed.
+        var item = was.Type.Trim('[', ']');
+        var type =
+            old.Types.GetValueOrDefault(item) is { IsEnum: true } stored
+            && !now.Types.ContainsKey(parameter.Type.Trim('[', ']'))
+                ? was.Type.Replace(item, stored.Note, StringComparison.Ordinal)
+                : was.Type;
+        if (
+            !comparison.CompareTypes(old, type, now, parameter.Type, new SchemaWording(IsCSharp: true))
+            || (IsNullable(old, was) && !IsNullable(now, parameter))
+        )
+        {
+            return "cannot hold all stored values";
+        }
+        return comparison._steps.Find(step => step.Kind == SchemaStepKind.Refuse) is { } refusal
+            ? $"has a type that changed; declare a copy of the old one for it ({refusal.Text})"
+            : null;
+    }
+
+    private static bool IsNullable(TypeLayout owner, MemberLayout field) =>
+        field.Default == "null" || (owner.Types.GetValueOrDefault(field.Type)?.Kind == "struct" && !field.IsNeverNull);
 
     public static List<SchemaStep> Run(string table, TableSchema stored, TableSchema current, bool isCall)
     {
-        var comparison = new LayoutComparison(table);
-        var now = TypeLayout.Of(current);
+        var (old, now) = (TypeLayout.Of(stored), TypeLayout.Of(current));
+        var comparison = new LayoutComparison(table, old, now);
         comparison.CompareHashes(stored, current, now);
-        comparison.CompareTables(
-            TypeLayout.Of(stored),
-            now,
-            SchemaWording.Of(current.Name) with
-            {
-                IsCall = isCall,
-            },
-            ""
-        );
+        comparison.CompareTables(old, now, SchemaWording.Of(current.Name) with { IsCall = isCall }, "");
         return comparison._steps;
     }
 
@@ -125,7 +155,7 @@ internal sealed class LayoutComparison
             Refuse(
                 $"the key was {words.Name(oldKey.Name)} (id {oldKey.Number}) and is {words.Name(key.Name)} (id "
                     + $"{key.Number}) now, so rows could overwrite each other. Put [Key] back. To find rows by another "
-                    + "field, give it an [Index]; for another key, add a new table and move the rows in a reducer"
+                    + "field, give it an [Index]; for another key, convert the rows"
             );
         }
     }
@@ -141,12 +171,17 @@ internal sealed class LayoutComparison
     {
         var replace = $"or {words.Retire(now, was)} and add a new field at the end";
         var wasOptional = was.Default == "null";
+        _member = name;
         if (!CompareTypes(old, was.Type, now, field.Type, words))
         {
             Refuse(
                 $"field {name} (id {was.Number}) was {words.Type(was.Type)} and is {words.Type(field.Type)} now. "
                     + $"Change it back, {replace}"
             );
+        }
+        else if (!IsNullable(old, was) && IsNullable(now, field) && _canConvert())
+        {
+            Add(SchemaStepKind.WidenField, $"{name} is nullable now");
         }
         else if (wasOptional != (field.Default == "null"))
         {
@@ -188,7 +223,8 @@ internal sealed class LayoutComparison
         }
         if (!oldOwner.Types.TryGetValue(was, out var old) || !nowOwner.Types.TryGetValue(type, out var now))
         {
-            return SchemaWording.WithoutNamespace(was) == SchemaWording.WithoutNamespace(type);
+            return SchemaWording.WithoutNamespace(was) == SchemaWording.WithoutNamespace(type)
+                || TryWiden(was, type, words);
         }
         if (old.Kind != now.Kind && !(old.IsEnum && now.IsEnum))
         {
@@ -210,6 +246,25 @@ internal sealed class LayoutComparison
             default:
                 CompareMembers(old, now, words);
                 break;
+        }
+        return true;
+    }
+
+    private bool TryWiden(string was, string type, SchemaWording words)
+    {
+        if (!FieldShape.Widens(was, type) || !_canConvert())
+        {
+            return false;
+        }
+        var step = new SchemaStep(
+            SchemaStepKind.WidenField,
+            _table,
+            $"{_member} from {words.Type(was)} to {words.Type(type)}"
+        );
+        // Several fields of one struct may widen alike.
+        if (!_steps.Contains(step))
+        {
+            _steps.Add(step);
         }
         return true;
     }
@@ -244,7 +299,7 @@ internal sealed class LayoutComparison
     private void CompareMembers(TypeLayout old, TypeLayout now, SchemaWording words)
     {
         var name = words.Type(now.Name);
-        if (old.Note != now.Note)
+        if (old.Note != now.Note && !TryWiden(old.Note, now.Note, words))
         {
             Refuse(
                 $"enum {name} was stored as {words.Type(old.Note)} and is {words.Type(now.Note)} now: write "
@@ -295,7 +350,7 @@ internal sealed class LayoutComparison
         was.Default == field.Default || ValueOfDefault(old, was) == ValueOfDefault(now, field);
 
     /// <summary>One spelling for each value: <c>16</c>, <c>0x10</c> and <c>16.0</c> are the same default.</summary>
-    private static string ValueOfDefault(TypeLayout owner, MemberLayout field)
+    public static string ValueOfDefault(TypeLayout owner, MemberLayout field)
     {
         var culture = CultureInfo.InvariantCulture;
         var text = field.Default.TrimStart('+');

@@ -5,11 +5,13 @@ namespace Egregore.World.Journal;
 /// reducer has scheduled calls; <see cref="NeedsRows"/> tells whether the header alone was enough.
 /// </summary>
 /// <param name="stored">The header of the snapshot.</param>
+/// <param name="migration">Pairs its tables with the game's; it has been applied to a loaded world.</param>
 /// <param name="definition">This version of the game.</param>
 /// <param name="dropRemovedTables">Whether the host asked to delete the rows of removed tables.</param>
 /// <param name="loaded">The world after its last transaction; null: assume that it is empty.</param>
 internal sealed class SchemaComparison(
     SnapshotHeader stored,
+    WorldMigration migration,
     WorldDefinition definition,
     bool dropRemovedTables,
     SnapshotTarget? loaded
@@ -28,16 +30,16 @@ internal sealed class SchemaComparison(
     {
         foreach (var table in definition.DurableTables)
         {
-            if (stored.Tables.FirstOrDefault(candidate => candidate.Id == table.Id) is { } old)
+            if (migration.Tables.Find(candidate => candidate.Table == table) is { } pair)
             {
-                CompareTable(old, table);
+                CompareTable(pair);
             }
             else
             {
                 Add(SchemaStepKind.AddTable, table.Name, "begins empty");
             }
         }
-        foreach (var old in stored.Tables.Where(old => !definition.DurableTables.Any(table => table.Id == old.Id)))
+        foreach (var old in stored.Tables.Where(old => migration.Of(old.Id) is null))
         {
             RemoveTable(old);
         }
@@ -58,20 +60,26 @@ internal sealed class SchemaComparison(
         return new SchemaPlan([.. _steps]);
     }
 
-    private void CompareTable(StoredTable old, TableDefinition table)
+    private void CompareTable(TableMigration pair)
     {
+        var (old, table) = (pair.Stored, pair.Table);
+        NeedsRows |= pair.IsNeeded;
+        if (pair.IsRenamed)
+        {
+            Add(SchemaStepKind.RenameTable, table.Name, $"takes over {Count(Rows(table.Id), "row")} of {old.Name}");
+        }
         var isCSharp = SchemaWording.Of(table.Schema.Name).IsCSharp;
         if (old.IsKept)
         {
             Add(SchemaStepKind.AddTable, table.Name, "is back; its rows were kept aside");
         }
-        if (old.KeyType != table.KeyType)
+        if (old.KeyType != table.KeyType && !pair.Converts)
         {
             Add(
                 SchemaStepKind.Refuse,
                 table.Name,
-                $"its key was {old.KeyType} and is {table.KeyType} now. Change it back, or add a new table and move "
-                    + "the rows in a reducer"
+                $"its key was {old.KeyType} and is {table.KeyType} now. Change it back, or convert the rows "
+                    + (isCSharp ? "in a [Migration] method" : "to a new table in a reducer")
             );
         }
         // How a struct converts to its key is code, which only the stored rows can check.
@@ -80,7 +88,11 @@ internal sealed class SchemaComparison(
             layout.Members.Find(field => field.IsKey) is { } key
             && layout.Types.GetValueOrDefault(key.Type)?.Kind == "struct"
             && SchemaWording.WithoutNamespace(key.Type) != table.KeyType;
-        _steps.AddRange(LayoutComparison.Run(table.Name, old.Schema, table.Schema, isCall: false));
+        _steps.AddRange(pair.Steps);
+        if (pair.Summary is { } summary)
+        {
+            _steps.Add(summary);
+        }
         if (StoredTable.PrivacyOf(table) < old.Privacy && !table.IsDeclaredPublic && Rows(table.Id) is > 0 and var rows)
         {
             Add(
@@ -136,7 +148,7 @@ internal sealed class SchemaComparison(
             $"the table has {Count(Rows(old.Id), "row")}, and the game no longer has it. "
                 + (
                     SchemaWording.Of(old.Schema.Name).IsCSharp
-                        ? $"If its record was renamed, write [Table(Name = \"{property}\")] on the record. To remove "
+                        ? $"If its record was renamed, write [RenamedFrom(\"{property}\")] on the record. To remove "
                             + $"the table, write [RemovedTable(\"{property}\")] on the game's class"
                         : $"Register it under this name, or call world.RemovedTable(\"{old.Name}\") to remove it"
                 )
@@ -155,7 +167,7 @@ internal sealed class SchemaComparison(
             var changes = definition.FindReducer(old.Name)?.Arguments is { } arguments
                 ? LayoutComparison
                     .Run(old.Name, old.Schema, arguments, isCall: true)
-                    .FindAll(step => step.Kind == SchemaStepKind.Refuse)
+                    .FindAll(step => step.Kind is SchemaStepKind.Refuse or SchemaStepKind.WidenField)
                 : null;
             if (changes is { Count: 0 } || Calls().Count(call => call.Reducer == old.Name) is not (> 0 and var calls))
             {
@@ -167,7 +179,17 @@ internal sealed class SchemaComparison(
                 var declaration = words.IsCSharp ? ": " + words.Reducer(old.Name, TypeLayout.Of(old.Schema)) : "";
                 RefuseCalls(old.Name, calls, Missing + declaration);
             }
-            changes?.ForEach(change => RefuseCalls(old.Name, calls, change.Text));
+            foreach (var change in changes ?? [])
+            {
+                if (change.Kind == SchemaStepKind.Refuse)
+                {
+                    RefuseCalls(old.Name, calls, change.Text);
+                }
+                else
+                {
+                    Add(change.Kind, old.Name, $"{change.Text}, in {Count(calls, "scheduled call")}");
+                }
+            }
         }
     }
 
@@ -210,7 +232,7 @@ internal sealed class SchemaComparison(
         return loaded?.Db.Find(definition.Scheduled.Id)!.Objects.Cast<ScheduledCall>().Select(EffectCalls.Unwrap) ?? [];
     }
 
-    private static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+    private static string Count(int count, string noun) => SchemaWording.Count(count, noun);
 
     private void Add(SchemaStepKind kind, string table, string text) => _steps.Add(new SchemaStep(kind, table, text));
 }

@@ -16,7 +16,7 @@ namespace Egregore.World.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SchemaDigest
 {
-    /// <summary>Entries of a digest, at 8 bytes each. Those of reducers come first.</summary>
+    /// <summary>Entries of a digest, at 8 bytes each. Tables' versions and reducers come first.</summary>
     private const int EntriesMax = 4_096;
 
     private readonly HashSet<ulong> _accepted = [];
@@ -24,8 +24,11 @@ public sealed class SchemaDigest
 
     /// <summary>Prepares the server's side of the comparison.</summary>
     public SchemaDigest(WorldDefinition world)
+        : this(MembersOf(world)) { }
+
+    private SchemaDigest(IEnumerable<(string Owner, MemberLayout Member)> members)
     {
-        foreach (var (owner, member) in MembersOf(world))
+        foreach (var (owner, member) in members)
         {
             _owners[(uint)(Entry(owner, member, member.Name) >> 32)] = owner;
             _accepted.UnionWith(member.RenamedFrom.Append(member.Name).Select(name => Entry(owner, member, name)));
@@ -33,8 +36,14 @@ public sealed class SchemaDigest
     }
 
     /// <summary>The digest that a client sends in <see cref="Hello.Schemas"/>.</summary>
-    public static ImmutableArray<ulong> Of(WorldDefinition world) =>
-        [.. MembersOf(world).Select(one => Entry(one.Owner, one.Member, one.Member.Name)).Distinct().Take(EntriesMax)];
+    public static ImmutableArray<ulong> Of(WorldDefinition world) => EntriesOf(MembersOf(world));
+
+    /// <summary>Prepares a zone to compare itself with neighbours, which may run another version of the game.</summary>
+    internal static SchemaDigest ForZone(WorldDefinition world) => new(StoredMembersOf(world, hasCalls: true));
+
+    /// <summary>The digest that a zone sends with rows, and for a region also with scheduled calls.</summary>
+    internal static ImmutableArray<ulong> OfZone(WorldDefinition world, bool hasCalls) =>
+        EntriesOf(StoredMembersOf(world, hasCalls));
 
     /// <summary>What the client declares differently, such as <c>reducer offer</c>; null: nothing.</summary>
     public string? FindMismatch(ImmutableArray<ulong> digest) =>
@@ -42,6 +51,23 @@ public sealed class SchemaDigest
             .Where(entry => !_accepted.Contains(entry))
             .Select(entry => _owners.GetValueOrDefault((uint)(entry >> 32)))
             .FirstOrDefault(owner => owner is not null);
+
+    private static ImmutableArray<ulong> EntriesOf(IEnumerable<(string Owner, MemberLayout Member)> members) =>
+        [.. members.Select(one => Entry(one.Owner, one.Member, one.Member.Name)).Distinct().Take(EntriesMax)];
+
+    /// <summary>Without names: each zone has checked them against its journal.</summary>
+    private static IEnumerable<(string Owner, MemberLayout Member)> StoredMembersOf(
+        WorldDefinition world,
+        bool hasCalls
+    ) =>
+        MembersOf(
+                world.Tables,
+                world
+                    .Reducers.Where(reducer => hasCalls && reducer.Arguments is not null)
+                    .Select(reducer => ($"reducer {reducer.Name}", reducer.Arguments!)),
+                []
+            )
+            .Select(one => (one.Owner, one.Member with { Name = "", RenamedFrom = [] }));
 
     private static IEnumerable<(string Owner, MemberLayout Member)> MembersOf(WorldDefinition world)
     {
@@ -51,11 +77,22 @@ public sealed class SchemaDigest
         var results = world
             .Reducers.Where(reducer => reducer is { IsInternal: false, Result: not null })
             .Select(reducer => ($"return value of {reducer.Name}", reducer.Result!));
-        var tables = world
-            .Tables.Where(table => !table.IsHidden)
-            .Select(table => ($"table {table.Name}", table.Schema));
         var events = world.Events.Select(declared => ($"event {declared.Name}", declared.Schema));
-        foreach (var (name, schema) in reducers.Concat(results).Concat(tables).Concat(events))
+        return MembersOf(world.Tables.Where(table => !table.IsHidden), reducers.Concat(results), events);
+    }
+
+    private static IEnumerable<(string Owner, MemberLayout Member)> MembersOf(
+        IEnumerable<TableDefinition> tables,
+        IEnumerable<(string, TableSchema)> calls,
+        IEnumerable<(string, TableSchema)> events
+    )
+    {
+        foreach (var table in tables)
+        {
+            yield return ($"table {table.Name}", new MemberLayout(Int128.MinValue, "", $"{table.Version}", "", "", []));
+        }
+        var rows = tables.Select(table => ($"table {table.Name}", table.Schema));
+        foreach (var (name, schema) in calls.Concat(rows).Concat(events))
         {
             var root = TypeLayout.Of(schema);
             foreach (var type in root.Types.Values.Where(type => type.Name != root.Name).Prepend(root))

@@ -31,11 +31,24 @@ public enum SchemaStepKind
 
     /// <summary>Cannot be applied; the text says why, and what to do instead.</summary>
     Refuse,
+
+    /// <summary>The same table under another name, as the game declares.</summary>
+    RenameTable,
+
+    /// <summary>A field whose new type holds all values of the old one; its rows are encoded anew.</summary>
+    WidenField,
+
+    /// <summary>Rows of a table's earlier version, which a method of the game converts.</summary>
+    ConvertRows,
 }
 
 /// <summary>One step, with a text for a person.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SchemaStep(SchemaStepKind Kind, string Table, string Text);
+public sealed record SchemaStep(SchemaStepKind Kind, string Table, string Text)
+{
+    /// <summary>One converted row, before and after; otherwise empty. It is players' data, so do not log it.</summary>
+    public string Example { get; init; } = "";
+}
 
 /// <summary>
 /// What lies between the rows kept and this version of the game: shown before it is applied, and never a wipe.
@@ -64,6 +77,7 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
                         .Where(step => step.Kind == SchemaStepKind.Refuse)
                         .Select(step => $"  {step.Table}: {step.Text}\n")
                 )
+                + "Any other change of a table needs a higher [Table(Version = ...)] and a [Migration] method. "
                 + "If the stored data is not needed, move it away to begin anew."
         );
 
@@ -81,7 +95,8 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
             {
                 continue;
             }
-            var comparison = new SchemaComparison(header!, definition, dropRemovedTables, loaded: null);
+            var migration = new WorldMigration(header!, definition);
+            var comparison = new SchemaComparison(header!, migration, definition, dropRemovedTables, loaded: null);
             var plan = comparison.Run();
             if (!comparison.NeedsRows)
             {
@@ -105,8 +120,11 @@ public sealed record SchemaPlan(ImmutableArray<SchemaStep> Steps)
 /// <param name="Privacy">0: public or not recorded, 1: players see some rows, 2: they see none.</param>
 internal sealed record StoredTable(string Name, uint Id, string KeyType, TableSchema Schema, bool IsKept, int Privacy)
 {
+    /// <summary>The version of its rows.</summary>
+    public int Version { get; init; } = 1;
+
     public static StoredTable Of(TableDefinition table) =>
-        new(table.Name, table.Id, table.KeyType, table.Schema, IsKept: false, PrivacyOf(table));
+        new(table.Name, table.Id, table.KeyType, table.Schema, false, PrivacyOf(table)) { Version = table.Version };
 
     public static int PrivacyOf(TableDefinition table) =>
         table.IsHidden ? 2

@@ -14,6 +14,8 @@ internal readonly record struct SchemaWording(bool IsCSharp, bool IsCall = false
                 .Select(word => char.ToUpperInvariant(word[0]) + word[1..])
         );
 
+    public static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+
     public static string WithoutNamespace(string type) =>
         type[0] == '[' ? $"[{WithoutNamespace(type[1..^1])}]" : type[(type.LastIndexOf('.') + 1)..];
 
@@ -52,7 +54,15 @@ internal readonly record struct SchemaWording(bool IsCSharp, bool IsCall = false
     public string Reducer(string name, TypeLayout arguments)
     {
         var gone = string.Join(", ", arguments.Members.Where(field => field.IsGone).Select(field => field.Number));
-        var parameters = "";
+        var parameters = Parameters(arguments);
+        return $"[Reducer(Internal = true){(gone.Length > 0 ? $", Gone({gone})" : "")}] private void {Pascal(name)}("
+            + $"ReducerContext ctx{(parameters.Length > 0 ? ", " : "")}{parameters}) {{ }}";
+    }
+
+    /// <summary>The fields as a method's parameters.</summary>
+    public string Parameters(TypeLayout arguments)
+    {
+        var parameters = new List<string>();
         foreach (var field in arguments.Members.Where(field => !field.IsGone))
         {
             var type = arguments.Types.GetValueOrDefault(field.Type);
@@ -61,9 +71,8 @@ internal readonly record struct SchemaWording(bool IsCSharp, bool IsCall = false
                 isNullable || field.Default.Length == 0 ? ""
                 : type is { IsEnum: true } ? $" = {field.Type}.{field.Default}"
                 : $" = {field.Default}{(field.Type == "float" ? "f" : "")}";
-            parameters += $", {Type(field.Type)}{(isNullable ? "?" : "")} {Name(field.Name)}{value}";
+            parameters.Add($"{Type(field.Type)}{(isNullable ? "?" : "")} {Name(field.Name)}{value}");
         }
-        return $"[Reducer(Internal = true){(gone.Length > 0 ? $", Gone({gone})" : "")}] private void {Pascal(name)}("
-            + $"ReducerContext ctx{parameters}) {{ }}";
+        return string.Join(", ", parameters);
     }
 }

@@ -58,6 +58,9 @@ public sealed class SnapshotJob
     /// <summary>The group it ends with was undone: it must not be completed.</summary>
     public bool IsAbandoned { get; private set; }
 
+    /// <summary>False after a migration: later groups would not fit the rows of an earlier snapshot.</summary>
+    internal bool KeepsReserve { get; set; } = true;
+
     /// <summary>
     /// Makes the next part, about 256 KiB; false when there is none. The bytes are valid until the next call.
     /// </summary>
@@ -133,13 +136,14 @@ public sealed class SnapshotJob
         var keepFrom = Number;
         foreach (var other in store.Snapshots())
         {
-            if (other < Number)
+            if (other < Number && KeepsReserve)
             {
                 keepFrom = other;
                 break;
             }
         }
-        store.CompleteSnapshot(Number, keepFrom, keepFrom);
+        // The empty group before a migration tells other nodes that follow this journal about it.
+        store.CompleteSnapshot(Number, KeepsReserve ? keepFrom : Number - 1, keepFrom);
         return false;
     }
 

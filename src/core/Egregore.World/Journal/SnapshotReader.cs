@@ -88,6 +88,11 @@ internal sealed record SnapshotHeader(
             WriteLayout(part, reducer.Arguments);
         }
         part.UInt32((uint)definition.ZoneCells);
+        // Without a migration, a snapshot stays readable for an Egregore that knows none.
+        if (Array.Exists(tables, table => table.Version != 1))
+        {
+            Array.ForEach(tables, table => part.UInt32((uint)table.Version));
+        }
     }
 
     private static void WriteFields(PartWriter part, TableSchema schema)
@@ -154,6 +159,13 @@ internal static class SnapshotReader
                 };
             }
             header = header with { Reducers = ReadReducers(ref reader), ZoneCells = (int)reader.UInt32() };
+        }
+        if (reader.Left == sizeof(uint) * tables.Count)
+        {
+            for (var i = 0; i < tables.Count; i++)
+            {
+                tables[i] = tables[i] with { Version = (int)reader.UInt32() };
+            }
         }
         if (!reader.Failed && !reader.IsEnd)
         {

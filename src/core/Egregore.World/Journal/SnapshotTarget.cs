@@ -12,14 +12,19 @@ internal sealed class SnapshotTarget
         WorldDefinition definition,
         IReadOnlyList<StoredTable> stored,
         bool dropRemovedTables,
-        int resultsPerSessionMax
+        int resultsPerSessionMax,
+        WorldMigration? migration = null
     )
     {
         Db = new Database(definition);
         ResultsPerSessionMax = resultsPerSessionMax;
+        foreach (var table in migration?.Tables.Where(table => table.IsNeeded) ?? [])
+        {
+            Held.Add(table.Stored);
+        }
         foreach (var table in stored)
         {
-            if (Db.FindDurable(table.Id) is not null)
+            if (Db.FindDurable(table.Id) is not null || Held.Find(table.Id) is not null)
             {
                 continue;
             }
@@ -37,6 +42,9 @@ internal sealed class SnapshotTarget
     public Database Db { get; }
 
     public KeptTables Kept { get; } = new();
+
+    /// <summary>Rows that wait for a migration, which converts only their last state.</summary>
+    public KeptTables Held { get; } = new();
 
     public int ResultsPerSessionMax { get; }
 
@@ -63,7 +71,11 @@ internal sealed class SnapshotTarget
     /// <summary>Applies one change, or adds to <see cref="Misfits"/>.</summary>
     public void Apply(uint tableId, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row, bool delete)
     {
-        if (Db.FindDurable(tableId) is { } table)
+        if (Held.Find(tableId) is { } held)
+        {
+            held.Apply(key, row, delete);
+        }
+        else if (Db.FindDurable(tableId) is { } table)
         {
             if (!(delete ? table.TryDeleteBytes(key) : table.TryRestore(key, row)))
             {
@@ -87,7 +99,7 @@ internal sealed class SnapshotTarget
         }
     }
 
-    private void Refuse(string table, string text)
+    public void Refuse(string table, string text)
     {
         if (!Misfits.Exists(misfit => misfit.Table == table))
         {

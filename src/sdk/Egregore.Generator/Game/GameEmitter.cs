@@ -46,6 +46,10 @@ internal static partial class GameEmitter
             code.Line();
             EmitResult(code, tables[query.Result], query.ResultType);
         }
+        foreach (var migration in game.Migrations.Where(migration => tables.ContainsKey(migration.Arguments)))
+        {
+            EmitArguments(code, tables[migration.Arguments], migration.Parameters);
+        }
         code.Close();
         var records = game
             .Tables.Select(table => (table.Record, table.CSharp))
@@ -177,6 +181,7 @@ internal static partial class GameEmitter
                     + $"{CodeWriter.Quote(table.Name)}, static row => row.{table.Key}){indexes}"
                     + $"{(table.Cell.Length > 0 ? $".Cell(static row => row.{table.Cell})" : "")}"
                     + (table.HasAutoKey ? $".AutoKey(static (row, n) => row with {{ {table.Key} = {autoKey} }})" : "")
+                    + MigrationsOf(table, game, tables)
                     + (table.IsDurable ? "" : ".NotDurable()")
                     + Sharing(table)
                     + (table.Smoothing.Length > 0 ? $".Smooth({table.Smoothing})" : "")
@@ -229,6 +234,23 @@ internal static partial class GameEmitter
             );
         }
         code.Close();
+    }
+
+    /// <summary>The calls on a table's definition that say how to take over its stored rows.</summary>
+    private static string MigrationsOf(TableModel table, GameModel game, Dictionary<string, TableDeclaration> tables)
+    {
+        var names = string.Join(", ", table.EarlierNames.Select(CodeWriter.Quote));
+        var calls = names.Length > 0 ? $".RenamedFrom({names})" : "";
+        calls += table.Version > 1 ? $".AtVersion({table.Version})" : "";
+        foreach (var migration in game.Migrations.Where(migration => migration.Record == table.Record))
+        {
+            var arguments = tables[migration.Arguments].LiveFields.Select(field => $"args.{field.Property}");
+            var optional = migration.Parameters.Select((parameter, id) => parameter.HasDefault ? $", {id}" : "");
+            calls +=
+                $".Migration<Calls.{migration.Arguments}>({migration.From}, {CodeWriter.Quote(migration.Method)}, "
+                + $"args => @{migration.Method}({string.Join(", ", arguments)}){string.Concat(optional)})";
+        }
+        return calls;
     }
 
     private static void EmitCall(CodeWriter code, ReducerModel reducer, TableDeclaration table)

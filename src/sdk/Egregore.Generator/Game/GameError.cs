@@ -59,6 +59,9 @@ internal enum GameErrorKind
     /// <summary>EGGAME017: a method that cannot decide who sees a row.</summary>
     Visibility = 17,
 
+    /// <summary>EGGAME018: a method that cannot convert stored rows.</summary>
+    Migration = 18,
+
     /// <summary>EGGAME030: a method that cannot be an effect.</summary>
     Effect = 30,
 

@@ -36,6 +36,9 @@ internal sealed record GameModel(
     /// <summary>Its effects; none is in the schema if that has an error.</summary>
     public ValueList<EffectModel> Effects { get; init; } = new([]);
 
+    /// <summary>Its methods that convert stored rows.</summary>
+    public ValueList<MigrationModel> Migrations { get; init; } = new([]);
+
     /// <summary>The names in the world of tables that the game declares as removed.</summary>
     public ValueList<string> RemovedTables { get; init; } = new([]);
 }
@@ -95,6 +98,12 @@ internal sealed record TableModel(
 
     /// <summary>Its ranked fields.</summary>
     public ValueList<RankingModel> Rankings { get; init; } = new([]);
+
+    /// <summary>The version of its rows.</summary>
+    public int Version { get; init; } = 1;
+
+    /// <summary>Its earlier names in the world.</summary>
+    public ValueList<string> EarlierNames { get; init; } = new([]);
 
     /// <summary>Whether its key is automatic.</summary>
     public bool HasAutoKey { get; init; }

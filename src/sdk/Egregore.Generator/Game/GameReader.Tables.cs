@@ -79,6 +79,8 @@ internal sealed partial class GameReader
                 IsDurable = Argument(attribute, "Durable") is not false,
                 Scope = scope,
                 Rankings = new ValueList<RankingModel>([.. rankings]),
+                Version = VersionOf(record, attribute),
+                EarlierNames = EarlierNamesOf(record),
                 HasAutoKey = key is not null && IsAuto(key),
                 Smoothing = SmoothingOf(fields),
             }

@@ -19,6 +19,7 @@ internal sealed partial class GameReader
         "Visibility",
         "RoomListing",
         "Effect",
+        "Migration",
     ];
 
     /// <summary>What the build adds to each game.</summary>
@@ -158,6 +159,7 @@ internal sealed partial class GameReader
             }
         }
         ReadVisibilityMethods();
+        ReadMigrations();
         var room = ReadRoom();
         var schema = new GameSchemaText();
         schema.Line($"// The rows of {_game.Name}, and what its reducers and queries take.", Place.Of(_game));
@@ -185,6 +187,7 @@ internal sealed partial class GameReader
             IsModule = isModule,
             Room = room,
             Records = new ValueList<RecordModel>(_records),
+            Migrations = new ValueList<MigrationModel>(_migrations),
             Events = new ValueList<EventModel>(_events),
             Effects = new ValueList<EffectModel>(_effects),
             RemovedTables = new ValueList<string>(Names(_game, "RemovedTable").Select(GameNames.Snake)),

@@ -1,0 +1,149 @@
+using System.Buffers.Binary;
+using System.Globalization;
+
+namespace Egregore.World.Journal;
+
+/// <summary>
+/// How a number, an enum or a struct is encoded, as a stored layout describes it. Values are <see cref="Int128"/>,
+/// <see cref="double"/>, or an array of a struct's values, so one shape can write what a narrower one has read.
+/// </summary>
+internal sealed class FieldShape
+{
+    private static readonly Dictionary<string, FieldShape> Scalars = new(StringComparer.Ordinal)
+    {
+        ["bool"] = new(1, Encoding.Bool),
+        ["byte"] = new(1, Encoding.Signed),
+        ["ubyte"] = new(1, Encoding.Unsigned),
+        ["short"] = new(2, Encoding.Signed),
+        ["ushort"] = new(2, Encoding.Unsigned),
+        ["int"] = new(4, Encoding.Signed),
+        ["uint"] = new(4, Encoding.Unsigned),
+        ["long"] = new(8, Encoding.Signed),
+        ["ulong"] = new(8, Encoding.Unsigned),
+        ["float"] = new(4, Encoding.Real),
+        ["double"] = new(8, Encoding.Real),
+    };
+
+    private readonly Encoding _encoding;
+    private readonly (int Offset, FieldShape Shape)[] _fields = [];
+
+    private FieldShape(int size, Encoding encoding) => (Size, Alignment, _encoding) = (size, size, encoding);
+
+    private FieldShape(FieldShape[] fields)
+    {
+        (_encoding, _fields) = (Encoding.Struct, new (int, FieldShape)[fields.Length]);
+        for (var i = 0; i < fields.Length; i++)
+        {
+            _fields[i] = (Align(Size, fields[i].Alignment), fields[i]);
+            Size = _fields[i].Offset + fields[i].Size;
+            Alignment = Math.Max(Alignment, fields[i].Alignment);
+        }
+        Size = Align(Size, Alignment);
+    }
+
+    private enum Encoding
+    {
+        Bool,
+        Signed,
+        Unsigned,
+        Real,
+        Struct,
+    }
+
+    public int Size { get; }
+
+    public int Alignment { get; }
+
+    public bool IsStruct => _encoding == Encoding.Struct;
+
+    /// <summary>Null for strings, vectors, and types that the layout does not describe.</summary>
+    public static FieldShape? Of(string type, TypeLayout owner)
+    {
+        if (owner.Types.GetValueOrDefault(type) is not { } declared)
+        {
+            return Scalars.GetValueOrDefault(type);
+        }
+        if (declared.Kind != "struct")
+        {
+            return declared.IsEnum ? Scalars[declared.Note] : null;
+        }
+        var fields = declared.Members.Select(field => Of(field.Type, owner)).OfType<FieldShape>().ToArray();
+        return fields.Length == declared.Members.Count ? new FieldShape(fields) : null;
+    }
+
+    /// <summary>Whether the second type of number holds every value of the first one exactly.</summary>
+    public static bool Widens(string from, string to) =>
+        Scalars.TryGetValue(from, out var narrow)
+        && Scalars.TryGetValue(to, out var wide)
+        && narrow.Size < wide.Size
+        && (narrow._encoding, wide._encoding)
+            is
+                (Encoding.Unsigned, not Encoding.Bool)
+                or
+                (Encoding.Signed, Encoding.Signed or Encoding.Real)
+                or
+                (Encoding.Real, Encoding.Real);
+
+    /// <summary>A number from <see cref="LayoutComparison.ValueOfDefault"/>.</summary>
+    public object Parse(string text)
+    {
+        var culture = CultureInfo.InvariantCulture;
+        if (_encoding != Encoding.Real)
+        {
+            return Int128.Parse(text, culture);
+        }
+        var real = double.Parse(text.Replace("inf", "Infinity", StringComparison.Ordinal), culture);
+        return Size == sizeof(float) ? (double)(float)real : real;
+    }
+
+    public object Read(ReadOnlySpan<byte> bytes)
+    {
+        switch (_encoding)
+        {
+            case Encoding.Struct:
+                var values = new object[_fields.Length];
+                for (var i = 0; i < values.Length; i++)
+                {
+                    values[i] = _fields[i].Shape.Read(bytes[_fields[i].Offset..]);
+                }
+                return values;
+            case Encoding.Real:
+                return Size == sizeof(float)
+                    ? (double)BinaryPrimitives.ReadSingleLittleEndian(bytes)
+                    : BinaryPrimitives.ReadDoubleLittleEndian(bytes);
+            default:
+                Span<byte> wide = stackalloc byte[16];
+                wide.Fill((byte)(_encoding == Encoding.Signed && bytes[Size - 1] >= 0x80 ? 0xFF : 0));
+                bytes[..Size].CopyTo(wide);
+                return BinaryPrimitives.ReadInt128LittleEndian(wide);
+        }
+    }
+
+    public void Write(object value, Span<byte> bytes)
+    {
+        switch (_encoding)
+        {
+            case Encoding.Struct:
+                for (var i = 0; i < _fields.Length; i++)
+                {
+                    _fields[i].Shape.Write(((object[])value)[i], bytes[_fields[i].Offset..]);
+                }
+                break;
+            case Encoding.Real when Size == sizeof(float):
+                BinaryPrimitives.WriteSingleLittleEndian(bytes, (float)Real(value));
+                break;
+            case Encoding.Real:
+                BinaryPrimitives.WriteDoubleLittleEndian(bytes, Real(value));
+                break;
+            default:
+                Span<byte> wide = stackalloc byte[16];
+                BinaryPrimitives.WriteInt128LittleEndian(wide, (Int128)value);
+                wide[..Size].CopyTo(bytes);
+                break;
+        }
+
+        static double Real(object value) => value is Int128 whole ? (double)whole : (double)value;
+    }
+
+    private static int Align(int offset, int alignment) => (offset + alignment - 1) / alignment * alignment;
+}

@@ -1,0 +1,182 @@
+using Egregore.Wire;
+
+namespace Egregore.World.Journal;
+
+/// <summary>A game's <c>[Migration]</c> method.</summary>
+/// <param name="From">The version of the table whose rows it takes.</param>
+/// <param name="Method">Its name.</param>
+/// <param name="Parameters">The schema of its parameters.</param>
+/// <param name="Optional">The numbers of the parameters that have a default.</param>
+/// <param name="Run">Takes the encoded parameters, and returns the new row or null.</param>
+internal sealed record MigrationHook(
+    int From,
+    string Method,
+    TableSchema Parameters,
+    int[] Optional,
+    Func<byte[], object?> Run
+);
+
+/// <summary>Stored data cannot be converted; the message says why, and what to do.</summary>
+#pragma warning disable CA1032, CA1064 // It never leaves the recovery, which turns it into a step of the plan.
+internal sealed class MigrationException(string table, string message) : Exception(message)
+#pragma warning restore CA1032, CA1064
+{
+    public string Table => table;
+}
+
+/// <summary>Takes the stored rows of one table to the table that this version of the game has in its place.</summary>
+internal sealed class TableMigration
+{
+    private readonly MigrationHook? _hook;
+    private readonly RowConverter? _converter;
+
+    /// <summary>Why no row can be converted. It matters only if there is one.</summary>
+    private readonly string? _problem;
+
+    public TableMigration(StoredTable stored, TableDefinition table)
+    {
+        (Stored, Table) = (stored, table);
+        if (stored.Version == table.Version)
+        {
+            Steps = LayoutComparison.Run(table.Name, stored.Schema, table.Schema, isCall: false);
+            _converter = LayoutComparison.Widens(Steps) ? RowConverter.ByPosition(stored.Schema, table.Schema) : null;
+            return;
+        }
+        _hook = table.Migrations.Find(hook => hook.From == stored.Version);
+        var layout = TypeLayout.Of(stored.Schema);
+        if (stored.Version > table.Version)
+        {
+            // Also without rows: a node that runs the newer game may share the journal.
+            _problem =
+                $"its rows are of version {stored.Version}, and the game has version {table.Version}. Run the newer "
+                + "game, or restore a backup";
+            Steps = [new SchemaStep(SchemaStepKind.Refuse, table.Name, _problem)];
+        }
+        else if (RowShape.Of(layout) is not { } shape)
+        {
+            _problem = "the journal is from an older Egregore. Undo the change, start the server once, and redo it";
+        }
+        else if (_hook is null)
+        {
+            _problem =
+                $"its rows are of version {stored.Version}, and no method converts them. Write [Migration(From = "
+                + $"{stored.Version})] private static {table.Schema.Name}? FromVersion{stored.Version}("
+                + $"{new SchemaWording(true, true).Parameters(layout)}) => new(...);";
+        }
+        else
+        {
+            var parameters = TypeLayout.Of(_hook.Parameters);
+            var sources = parameters.Members.ConvertAll(parameter =>
+                layout.Named(parameter.Name)
+                ?? layout.Members.Find(field => !field.IsGone && parameter.WasNamed(field.Name))
+            );
+            _problem = ProblemOfHook(layout, parameters, sources);
+            _converter = new RowConverter(shape, RowShape.Of(parameters)!, id => (int)(sources[id]?.Number ?? -1));
+        }
+    }
+
+    public StoredTable Stored { get; }
+
+    public TableDefinition Table { get; }
+
+    /// <summary>The changes of its fields; none if a method converts the rows.</summary>
+    public List<SchemaStep> Steps { get; } = [];
+
+    public bool IsRenamed => Stored.Id != Table.Id;
+
+    /// <summary>Whether rows are encoded anew, and get their keys anew.</summary>
+    public bool Converts => _converter is not null || _problem is not null;
+
+    /// <summary>Whether its rows cannot be loaded as they are.</summary>
+    public bool IsNeeded => IsRenamed || Converts;
+
+    public int Converted { get; private set; }
+
+    public int Deleted { get; private set; }
+
+    /// <summary>The first row that the game's method has converted, before and after.</summary>
+    public string Example { get; private set; } = "";
+
+    /// <summary>What the game's method has done; null if there is none, or it had no rows.</summary>
+    public SchemaStep? Summary =>
+        Converted + Deleted == 0 || _hook is null
+            ? null
+            : new SchemaStep(
+                SchemaStepKind.ConvertRows,
+                Table.Name,
+                $"{_hook.Method} converts {SchemaWording.Count(Converted, "row")} from version {Stored.Version} to "
+                    + $"{Table.Version}, and deletes {Deleted}"
+            )
+            {
+                Example = Example,
+            };
+
+    /// <summary>Returns a stored row as a row of the table, or null if the game's method deletes it.</summary>
+    /// <exception cref="MigrationException">It cannot be converted.</exception>
+    public object? Convert(ReadOnlySpan<byte> bytes, Table table, int rowSizeBytesMax)
+    {
+        if (_problem is not null)
+        {
+            throw new MigrationException(Table.Name, _problem);
+        }
+        var row = _hook is not null
+            ? RunHook(bytes, table.Database)
+            : table.ReadRow(_converter is null ? bytes : _converter.Convert(bytes))
+                ?? throw new MigrationException(Table.Name, "a stored row does not fit the types of its fields");
+        if (row is not null && Converts && table.RowSizeMax(row) is var size && size > rowSizeBytesMax)
+        {
+            throw Failure(bytes, $"would take {size} bytes; the limit is {rowSizeBytesMax}");
+        }
+        (Converted, Deleted) = row is null ? (Converted, Deleted + 1) : (Converted + 1, Deleted);
+        return row;
+    }
+
+    public MigrationException Failure(ReadOnlySpan<byte> row, string what) =>
+        new(Table.Name, $"{(_converter is null ? "a row" : $"the row {Describe(_converter.From, row)}")} {what}");
+
+    private static string Describe(RowShape shape, ReadOnlySpan<byte> row) => shape.Describe(shape.Read(row));
+
+    private object? RunHook(ReadOnlySpan<byte> bytes, Database db)
+    {
+        try
+        {
+            object? row;
+            using (db.Meter.Begin())
+            {
+                row = _hook!.Run(_converter!.Convert(bytes));
+            }
+            if (row is not null && Example.Length == 0)
+            {
+                var table = db.Find(Table.Id)!;
+                var encoded = new byte[table.RowSizeMax(row)];
+                table.WriteRow(row, encoded);
+                var shape = RowShape.Of(TypeLayout.Of(Table.Schema))!;
+                Example = $"{Describe(_converter.From, bytes)} becomes {Describe(shape, encoded)}";
+            }
+            return row;
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            throw Failure(bytes, $"makes {_hook!.Method} throw {exception.GetType().Name}: {exception.Message}");
+        }
+    }
+
+    private string? ProblemOfHook(TypeLayout layout, TypeLayout parameters, List<MemberLayout?> sources)
+    {
+        var words = new SchemaWording(true, true);
+        for (var id = 0; id < sources.Count; id++)
+        {
+            var parameter = parameters.Members[id];
+            var problem =
+                sources[id] is { } field ? LayoutComparison.ProblemOfReading(layout, field, parameters, parameter)
+                : _hook!.Optional.Contains(id) ? null
+                : "names no stored field. If only some worlds have the field, give the parameter a default";
+            if (problem is not null)
+            {
+                return $"the parameter {words.Name(parameter.Name)} of {_hook!.Method} {problem}. Version "
+                    + $"{Stored.Version} has the fields ({words.Parameters(layout)})";
+            }
+        }
+        return null;
+    }
+}

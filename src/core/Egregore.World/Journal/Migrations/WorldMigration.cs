@@ -1,0 +1,209 @@
+using Egregore.Wire;
+
+namespace Egregore.World.Journal;
+
+/// <summary>
+/// Converts what a journal holds to this version of the game, in memory: renamed tables, wider fields, and the rows of
+/// a table's earlier version. Recovery then writes one snapshot, whose completion is the only commit.
+/// </summary>
+internal sealed class WorldMigration
+{
+    private const int ParcelBytesMax = 60 * 1024;
+
+    private readonly SnapshotHeader _stored;
+    private readonly WorldDefinition _definition;
+    private readonly Dictionary<string, RowConverter> _calls = new(StringComparer.Ordinal);
+    private bool _hasConvertedCalls;
+
+    public WorldMigration(SnapshotHeader stored, WorldDefinition definition)
+    {
+        (_stored, _definition) = (stored, definition);
+        var unclaimed = stored.Tables.ToList();
+        // Renames come first, so that a new table can take the name that another one gives up.
+        foreach (var table in definition.DurableTables.Where(table => stored.Tables.All(old => old.Id != table.Id)))
+        {
+            Claim(table, old => table.EarlierNames.Contains(old.Name));
+        }
+        foreach (var table in definition.DurableTables)
+        {
+            Claim(table, old => old.Id == table.Id);
+        }
+        foreach (var old in stored.Reducers ?? [])
+        {
+            if (
+                definition.FindReducer(old.Name)?.Arguments is { } arguments
+                && old.Schema.Hash != arguments.Hash
+                && LayoutComparison.Widens(LayoutComparison.Run(old.Name, old.Schema, arguments, isCall: true))
+            )
+            {
+                _calls[old.Name] = RowConverter.ByPosition(old.Schema, arguments);
+            }
+        }
+
+        void Claim(TableDefinition table, Predicate<StoredTable> isIt)
+        {
+            if (unclaimed.Find(isIt) is { } old && unclaimed.Remove(old))
+            {
+                Tables.Add(new TableMigration(old, table));
+            }
+        }
+    }
+
+    /// <summary>The stored tables that the game still has.</summary>
+    public List<TableMigration> Tables { get; } = [];
+
+    /// <summary>Whether the journal's records cannot be read as they are.</summary>
+    public bool IsNeeded => _hasConvertedCalls || Tables.Exists(table => table.IsNeeded);
+
+    public TableMigration? Of(uint storedId) => Tables.Find(table => table.Stored.Id == storedId);
+
+    /// <summary>Moves the rows that were held back into their tables, or adds to the target's misfits.</summary>
+    public void Apply(SnapshotTarget target, TruthOptions options)
+    {
+        var db = target.Db;
+        foreach (var table in Tables.Where(table => table.IsNeeded))
+        {
+            Try(() => Fill(table, target.Held.Find(table.Stored.Id)!, db.Find(table.Table.Id)!, options));
+        }
+        MoveKeyCounters(db);
+        var calls = db.Table(_definition.Scheduled);
+        foreach (
+            var call in _calls.Count == 0
+                ? []
+                : calls.Rows.Where(call => _calls.ContainsKey(EffectCalls.Unwrap(call).Reducer)).ToArray()
+        )
+        {
+            ((Table)calls).Put(Convert(call));
+        }
+        if (_definition.Moved is not null && (IsNeeded || _calls.Count > 0))
+        {
+            Try(() => ConvertHandoffs(db, options));
+        }
+
+        void Try(Action convert)
+        {
+            try
+            {
+                convert();
+            }
+            catch (MigrationException exception)
+            {
+                target.Refuse(exception.Table, exception.Message);
+            }
+        }
+    }
+
+    private static void Fill(TableMigration migration, KeptTable held, Table table, TruthOptions options)
+    {
+        foreach (var (key, bytes) in held.Rows)
+        {
+            var count = table.Count;
+            if (!migration.Converts)
+            {
+                if (!table.TryRestore(System.Convert.FromHexString(key), bytes))
+                {
+                    throw migration.Failure(bytes, "does not fit its key or the types of its fields");
+                }
+            }
+            else if (migration.Convert(bytes, table, options.RowSizeBytesMax) is { } row)
+            {
+                table.Put(row);
+                if (table.Count == count)
+                {
+                    throw migration.Failure(bytes, "would get the key of another row, and overwrite it");
+                }
+            }
+        }
+    }
+
+    private void MoveKeyCounters(Database db)
+    {
+        foreach (var table in Tables.Where(table => table is { IsRenamed: true, Table.Counters: not null }))
+        {
+            var counters = db.Table(table.Table.Counters!);
+            if (counters.Find(table.Stored.Id) is { } counter)
+            {
+                counters.ApplyRow(table.Stored.Id, null);
+                counters.ApplyRow(table.Table.Id, counter with { Owner = table.Table.Id });
+            }
+        }
+    }
+
+    private ScheduledCall Convert(ScheduledCall call)
+    {
+        var made = EffectCalls.Unwrap(call);
+        if (!_calls.TryGetValue(made.Reducer, out var converter))
+        {
+            return call;
+        }
+        _hasConvertedCalls = true;
+        var arguments = converter.Convert(made.Arguments.Span);
+        return call with
+        {
+            Arguments = EffectCalls.Read(call) is { } effect
+                ? (effect with { Arguments = arguments }).ToArray()
+                : arguments,
+        };
+    }
+
+    /// <summary>Converts the rows of players and regions that have left this zone, and may not have arrived.</summary>
+    private void ConvertHandoffs(Database db, TruthOptions options)
+    {
+        var players = db.Table(_definition.Moved!);
+        foreach (var player in players.Rows.Where(player => player.Parcel.Length > 0).ToArray())
+        {
+            var reader = new PartReader(player.Parcel.Span);
+            reader.UInt32();
+            SessionState.Read(ref reader, options.ResultsPerSessionMax);
+            var parcel = new PartWriter();
+            parcel.Raw(player.Parcel.Span[..^reader.Left]);
+            ConvertRows(player.Parcel.Span[^reader.Left..], parcel, db, options);
+            if (parcel.Length > ParcelBytesMax)
+            {
+                throw new MigrationException(
+                    "zones",
+                    "the rows of a player between two zones would be too large. Run the old version until it arrives"
+                );
+            }
+            ((Table)players).Put(player with { Parcel = parcel.Written });
+        }
+        var pieces = db.Table<LandPiece, long>();
+        foreach (var region in pieces.Rows.ToArray().GroupBy(piece => piece.Quarter))
+        {
+            var (stored, converted) = (new PartWriter(), new PartWriter());
+            foreach (var piece in region)
+            {
+                stored.Raw(piece.Bytes.Span);
+                pieces.Drop(piece);
+            }
+            ConvertRows(stored.Written.Span, converted, db, options);
+            Truth.KeepPieces(pieces, region.Key, converted.Written);
+        }
+    }
+
+    private void ConvertRows(ReadOnlySpan<byte> rows, PartWriter into, Database db, TruthOptions options)
+    {
+        var changes = new ChangeReader(rows);
+        while (changes.MoveNext())
+        {
+            var id = changes.Table;
+            if (Of(id) is not { } migration)
+            {
+                // Other rows are those of tables that are not durable, which a restart empties.
+                if (_stored.Tables.FirstOrDefault(table => table.Id == id) is { } removed)
+                {
+                    throw new MigrationException(
+                        removed.Name,
+                        "its rows are between two zones. Run the old version until they have arrived"
+                    );
+                }
+                continue;
+            }
+            var table = db.Find(migration.Table.Id)!;
+            if (migration.Convert(changes.Row, table, options.RowSizeBytesMax) is { } row)
+            {
+                Zones.BorderWatch.Write(into, [(table, row is ScheduledCall call ? Convert(call) : row)]);
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using Egregore.Authority.Shared;
+using Egregore.Storage.Sqlite;
+using Egregore.World;
+using Egregore.World.Journal;
+
+namespace Egregore.Server.Hosting;
+
+/// <summary>Does for all journals of a data folder at once what the server does for each one as it opens it.</summary>
+internal sealed class OfflineMigration : IDisposable
+{
+    private const string JournalName = "world.db";
+
+    /// <summary>The main world's journal, whose lock keeps a server from starting. Null in a dry run.</summary>
+    private readonly SqliteJournalStore? _main;
+
+    /// <summary>Finds out what would happen, and changes nothing.</summary>
+    /// <exception cref="JournalStoreException">A journal cannot be read, or a server is running.</exception>
+    public OfflineMigration(Game game, ulong seed, string folder, bool isDryRun)
+    {
+        var main = Path.Combine(folder, JournalName);
+        if (!File.Exists(main))
+            throw new JournalStoreException($"no journal at {main}; name the folder given to serve --data");
+        _main = isDryRun ? null : new SqliteJournalStore(main);
+        var shared = SharedData.Define((Game)Activator.CreateInstance(game.GetType())!, seed);
+        var definition = WorldDefinition.Of(game, new WorldOptions { Seed = seed });
+        Add(null, "the shared tables", SharedHost.JournalIn(folder), shared);
+        Add("", "the main world", main, definition);
+        var rooms = Path.Combine(folder, "rooms");
+        foreach (var room in Directory.Exists(rooms) ? Directory.GetDirectories(rooms).Order().ToArray() : [])
+        {
+            var name = Path.GetFileName(room);
+            Add(name, $"the room or zone {name}", Path.Combine(room, JournalName), definition);
+        }
+    }
+
+    public List<StoredWorld> Worlds { get; } = [];
+
+    /// <summary>Migrates each world whose plan has steps. None of the plans may be refused.</summary>
+    /// <param name="warn">Takes a sentence for each journal that was damaged.</param>
+    public void Apply(Action<string> warn)
+    {
+        // After a crash, a room's last transactions may be only in the shared journal, which comes first.
+        IReadOnlyList<PendingRecords> pending = [];
+        foreach (var world in Worlds.Where(world => world.Name is null || !world.Plan.IsEmpty))
+        {
+            using var own = world.Name is "" ? null : new SqliteJournalStore(world.Journal);
+            var recovery = new RecoveryOptions { Pending = [.. pending.Where(one => one.World == world.Name)] };
+            var opened = WorldRecovery.Open(world.Definition, own ?? _main!, new SharedData.NoOutput(), null, recovery);
+            if (world.Name is null)
+                pending = [.. opened.Truth.Db.Table<PendingRecords, ulong>().Rows];
+            if (opened.Damage is { } damage)
+                warn($"{world.Title} had a damaged journal ({damage}), which is now {opened.SetAside}");
+        }
+    }
+
+    public void Dispose() => _main?.Dispose();
+
+    private void Add(string? name, string title, string journal, WorldDefinition definition)
+    {
+        if (!File.Exists(journal))
+            return;
+        using var store = new SqliteJournalStore(journal, new SqliteJournalOptions { ReadOnly = true });
+        Worlds.Add(new StoredWorld(name, title, journal, definition, SchemaPlan.Preview(definition, store)));
+    }
+
+    /// <param name="Name">Of a room or zone; empty for the main world, and null for the shared tables.</param>
+    /// <param name="Title">Its name for a person.</param>
+    /// <param name="Journal">The path of its journal.</param>
+    /// <param name="Definition">The tables that this journal stores.</param>
+    /// <param name="Plan">What opening it would do.</param>
+    internal sealed record StoredWorld(
+        string? Name,
+        string Title,
+        string Journal,
+        WorldDefinition Definition,
+        SchemaPlan Plan
+    );
+}

@@ -1,0 +1,80 @@
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Tests;
+
+/// <summary>A new version of a game takes over account-scoped and game-scoped tables.</summary>
+public sealed partial class SharedMigrationTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Shared_rows_are_converted_once_with_the_room_that_has_changed_them(bool isKilledBeforeTheRoomStores)
+    {
+        var isNew = false;
+        var world = new TestWorld(() => isNew ? new Second() : new First());
+        var ada = world.Join("Ada", "a");
+        ada.BeginCall(First.Calls.Win());
+        world.AdvanceUntil(() => world.Rows<First.Purse>().Count > 0);
+        if (!isKilledBeforeTheRoomStores)
+            world.Advance(seconds: 1);
+        var room = world.World("a").Truth;
+        Assert.Equal(isKilledBeforeTheRoomStores, room.DurableTransaction < room.Transaction);
+        world.StopServer(kill: true);
+        ada.Leave();
+
+        isNew = true;
+        world.StartServer();
+        world.Call(Second.Calls.Forge(), "a");
+        world.Restart();
+
+        Assert.Equal([new(ada.Id, 700)], world.Rows<Second.Purse>());
+        Assert.Equal([new(2)], world.Rows<Second.Relic>());
+        Assert.Equal([new(1, 700)], world.Rows<Second.Pot>("a"));
+        Assert.Equal(1, world.Call(Second.Calls.Rank(ada.Id), "a"));
+    }
+
+    public sealed partial class First : Game
+    {
+        [Table(Scope = Scope.Account)]
+        public partial record Purse([Key] PeerId Player, [Ranked] int Gold);
+
+        [Table(Scope = Scope.Game)]
+        public partial record Item([Key(Auto = true)] int Id);
+
+        [Table]
+        public partial record Pot([Key] int Id, int Gold);
+
+        [Reducer]
+        private void Win(ReducerContext ctx)
+        {
+            Purses.Put(new(ctx.Sender, 7));
+            Pots.Put(new(1, 7));
+            Items.Delete(Items.Insert(new(0)).Id);
+        }
+    }
+
+    public sealed partial class Second : Game
+    {
+        [Table(Scope = Scope.Account, Version = 2)]
+        public partial record Purse([Key] PeerId Player, [Ranked] long Cents);
+
+        [Table(Scope = Scope.Game), RenamedFrom("Items")]
+        public partial record Relic([Key(Auto = true)] long Id);
+
+        [Table(Version = 2)]
+        public partial record Pot([Key] int Id, long Cents);
+
+        [Migration]
+        private static Purse ConvertPurse(PeerId player, int gold) => new(player, gold * 100L);
+
+        [Migration]
+        private static Pot ConvertPot(int id, int gold) => new(id, gold * 100L);
+
+        [Reducer]
+        private void Forge(ReducerContext ctx) => Relics.Insert(new(0));
+
+        [Reducer]
+        private int? Rank(ReducerContext ctx, PeerId player) => PursesByCents.RankOf(player);
+    }
+}

@@ -1,0 +1,112 @@
+using System.Diagnostics;
+using Egregore.Server;
+using Egregore.Storage.Sqlite;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary><c>egregore migrate</c> with CoinRush, on worlds whose coins had smaller coordinates.</summary>
+[Trait("Suite", "Full")]
+public sealed partial class MigrateCommandTests : ITruthOutput, IDisposable
+{
+    private const int CoinsPerCall = 4_000;
+
+    private readonly string _data = Directory.CreateTempSubdirectory("egregore-migrate-").FullName;
+
+    public void Dispose() => Directory.Delete(_data, recursive: true);
+
+    [Fact]
+    public async Task A_dry_run_says_what_would_happen_and_a_killed_migration_is_finished_by_the_next()
+    {
+        string[] worlds = [Write("", calls: 1), Write("rooms/a", calls: 40), Write("rooms/b", calls: 1)];
+        var before = worlds.Select(File.ReadAllBytes).ToArray();
+
+        var said = await RunAsync(0, "--dry-run");
+        Assert.Contains(
+            "the room or zone a:\n  WidenField: coins: X from sbyte to int",
+            said,
+            StringComparison.Ordinal
+        );
+        Assert.EndsWith("3 of 3 journals would be migrated. Nothing was changed.\n", said, StringComparison.Ordinal);
+        Assert.Equal(before, worlds.Select(File.ReadAllBytes));
+        using (new SqliteJournalStore(worlds[0]))
+        {
+            Assert.Contains(
+                "in use by another process",
+                await RunAsync(ExitCodes.Environment),
+                StringComparison.Ordinal
+            );
+        }
+
+        // kill -9 while the second world's snapshot is being written.
+        using (var process = Start())
+        {
+            var log = new FileInfo(worlds[1] + "-wal");
+            for (; !process.HasExited && (!log.Exists || log.Length < 500_000); log.Refresh())
+                Thread.Sleep(1);
+            process.Kill();
+            await process.WaitForExitAsync();
+        }
+
+        // On a busy machine, the kill may come too late.
+        Assert.Matches("[012] of 3 journals were migrated", await RunAsync(0));
+        Assert.StartsWith("0 of 3 journals would be", await RunAsync(0, "--dry-run"), StringComparison.Ordinal);
+        using var store = new SqliteJournalStore(worlds[1]);
+        var coins = WorldRecovery.Open(WorldDefinition.Of(new CoinRush()), store, this).Truth.Db.Rows<CoinRush.Coin>();
+        Assert.Equal(Enumerable.Range(0, 40 * CoinsPerCall).Select(id => new CoinRush.Coin(id, -1, (short)id)), coins);
+    }
+
+    void ITruthOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
+
+    void ITruthOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail(exception.ToString());
+
+    private string Write(string folder, int calls)
+    {
+        var path = Path.Combine(_data, folder, "world.db");
+        using var store = new SqliteJournalStore(path);
+        var truth = WorldRecovery.Open(WorldDefinition.Of(new SmallCoins()), store, this).Truth;
+        for (var call = 0; call < calls; call++)
+            truth.Run(SmallCoins.Calls.Scatter(), default, 1);
+        var group = truth.TakeGroup()!;
+        store.Append(group.Number, group.Bytes.Span);
+        return path;
+    }
+
+    private Process Start(params string[] flags) =>
+        Process.Start(
+            new ProcessStartInfo(
+                "dotnet",
+                [ServerProcess.Cli, ServerProcess.Game("CoinRush"), "migrate", "--data", _data, .. flags]
+            )
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            }
+        )!;
+
+    private async Task<string> RunAsync(int exitCode, params string[] flags)
+    {
+        using var process = Start(flags);
+        var output = await Task.WhenAll(
+            process.StandardOutput.ReadToEndAsync(),
+            process.StandardError.ReadToEndAsync()
+        );
+        await process.WaitForExitAsync();
+        Assert.True(exitCode == process.ExitCode, string.Concat(output));
+        return string.Concat(output).ReplaceLineEndings("\n");
+    }
+
+    private sealed partial class SmallCoins : Game
+    {
+        [Table]
+        public partial record Coin([Key] int Id, sbyte X, short Y);
+
+        [Reducer]
+        private void Scatter(ReducerContext ctx)
+        {
+            for (var i = 0; i < CoinsPerCall; i++)
+                Coins.Put(new(Coins.Count, -1, (short)Coins.Count));
+        }
+    }
+}
