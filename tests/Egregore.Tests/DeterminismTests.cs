@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Egregore.Tests;
 
-/// <summary>The build warns about rules that a replay could not repeat.</summary>
+/// <summary>The build refuses rules that a replay could not repeat.</summary>
 public sealed class DeterminismTests
 {
     [Theory]
@@ -42,12 +42,50 @@ public sealed class DeterminismTests
     )]
     [InlineData("EGGAME102", "", "protected override void OnJoin(ReducerContext ctx) => |Guid.NewGuid();")]
     [InlineData("EGGAME102", "", "protected override void OnLeave(ReducerContext ctx) => |Guid.NewGuid();")]
-    public async Task The_warning_stands_at_the_use(string id, string body, string members = "")
+    [InlineData("EGGAME101", "_ = _start;", "readonly long _start; public G() => _start = |DateTime.Now.Ticks;")]
+    [InlineData("EGGAME101", "_ = -new C();", "class C { public static long operator -(C c) => |DateTime.Now.Ticks; }")]
+    [InlineData("EGGAME101", "", "static class H { static long M(ReducerContext ctx) => |DateTime.Now.Ticks; }")]
+    [InlineData(
+        "EGGAME101",
+        "",
+        "[Table] public partial record A([Key] int Id) { [Index] public int Day => |DateTime.Now.Day; }"
+    )]
+    [InlineData(
+        "EGGAME102",
+        "new List<int>().Sort(new C());",
+        "class C : IComparer<int> { public int Compare(int a, int b) => |Random.Shared.Next(); }"
+    )]
+    [InlineData(
+        "EGGAME102",
+        "",
+        "[Table(Version = 2)] public partial record A([Key] int Id); [Migration] A M() => new(|Random.Shared.Next());"
+    )]
+    [InlineData("EGGAME102", "_ = |(1, 2).GetHashCode();")]
+    [InlineData("EGGAME102", "_ = |new object().GetHashCode();")]
+    [InlineData("EGGAME103", "|Console.WriteLine();")]
+    [InlineData("EGGAME103", "|M();", "[System.Runtime.InteropServices.DllImport(\"c\")] static extern void M();")]
+    [InlineData("EGGAME104", "|M();", "async void M() { }")]
+    [InlineData("EGGAME104", "|System.Threading.SpinWait.SpinUntil(() => true);")]
+    [InlineData("EGGAME105", "var seen = |_seen; seen.Add(1);", "readonly List<int> _seen = [];")]
+    [InlineData("EGGAME105", "foreach (var row in |_board) row[0]++;", "readonly int[][] _board = [];")]
+    [InlineData("EGGAME105", "Array.Sort(|Order);", "static readonly int[] Order = [];")]
+    [InlineData("EGGAME105", "|Order.AsSpan().Fill(1);", "static readonly int[] Order = [];")]
+    [InlineData(
+        "EGGAME105",
+        "A(1, |_seen);",
+        "readonly List<int> _seen = []; void A(int n, List<int> l) => B(l); static void B(IList<int> l) => l.Clear();"
+    )]
+    [InlineData(
+        "EGGAME105",
+        "|_ids.Next();",
+        "readonly Ids _ids = new(); class Ids { int _last; public int Next() => Bump(); int Bump() => ++_last; }"
+    )]
+    public async Task The_error_stands_at_the_use(string id, string body, string members = "")
     {
         var code = InGame(body, members);
         var warning = Assert.Single(await AnalyzeAsync(code.Replace("|", "", StringComparison.Ordinal)));
         Assert.Equal(
-            (id, DiagnosticSeverity.Warning, code.IndexOf('|', StringComparison.Ordinal)),
+            (id, DiagnosticSeverity.Error, code.IndexOf('|', StringComparison.Ordinal)),
             (warning.Id, warning.Severity, warning.Location.SourceSpan.Start)
         );
     }
@@ -59,12 +97,54 @@ public sealed class DeterminismTests
     public async Task Modules_are_checked_like_games(string id, string members) =>
         Assert.Equal(id, Assert.Single(await AnalyzeAsync($"public partial class M : Module {{ {members} }}")).Id);
 
+    [Theory]
+    [InlineData("_ = DateTime.UtcNow;", "use ctx.WorldTimeMs")]
+    [InlineData("_ = Guid.NewGuid();", "use ctx.Random")]
+    [InlineData("Console.WriteLine();", "use an [Effect] for I/O and ctx.Log")]
+    [InlineData("_ = System.Threading.Tasks.Task.Delay(1);", "use ctx.Schedule")]
+    [InlineData("_count++;", "keep the value in a table")]
+    public async Task An_error_in_a_helper_names_the_reducer_and_what_to_use(string statement, string advice)
+    {
+        var error = Assert.Single(await AnalyzeAsync(InGame("Help();", $"int _count; void Help() {{ {statement} }}")));
+        var message = error.GetMessage(System.Globalization.CultureInfo.InvariantCulture);
+        Assert.StartsWith("Go ", message, StringComparison.Ordinal);
+        Assert.Contains(advice, message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("EGGAME101", "s + DateTime.Now.Second")]
+    [InlineData("EGGAME105", "s + _steps++")]
+    public async Task The_step_of_a_motion_is_checked(string id, string next)
+    {
+        var code = $$"""
+            class M : Motion<int, byte>
+            {
+                int _steps;
+                protected override double ReachPerTick => 1;
+                protected override int Start(PeerId peer) => 0;
+                protected override Position Position(in int state) => default;
+                protected override int Step(int s, byte input) => {{next}};
+            }
+            """;
+        Assert.Equal(id, Assert.Single(await AnalyzeAsync(code)).Id);
+    }
+
     [Fact]
-    public async Task Tables_constants_locals_and_code_outside_the_rules_get_no_warning()
+    public async Task A_pragma_allows_a_cache() =>
+        Assert.Empty(await AnalyzeAsync(InGame("\n#pragma warning disable EGGAME105\n_cache = 1;", "int _cache;")));
+
+    [Fact]
+    public async Task Tables_constants_locals_and_code_outside_the_rules_are_allowed()
     {
         const string Body = """
             var seen = new List<int> { Prices[0], Names[1].Length, Max, new Random(7).Next(), (int)Options.Seed };
             seen.Add(Fixed.Add(1).Length + nameof(_cache).Length);
+            var prices = Prices;
+            prices = [.. prices];
+            prices[0] = new Ids().Next() + _ids.Peek() + 7.GetHashCode();
+            var origin = Origin;
+            origin.X = Bump(Origin) + Bump(seen);
+            _ = new HashSet<Ids> { new() };
             Coins.Put(new Coin(seen.Count, ctx.WorldTimeMs) with { At = new DateTime(2020, 1, 1).Ticks });
             """;
         const string Members = """
@@ -73,6 +153,17 @@ public sealed class DeterminismTests
             static readonly int[] Prices = [1];
             static readonly ImmutableArray<int> Fixed = [1];
             readonly Dictionary<int, string> Names = new() { [1] = "a" };
+            static readonly (int X, int Y) Origin = (1, 2);
+            readonly Ids _ids = new();
+            static int Bump((int X, int Y) copy) => ++copy.X;
+            static int Bump(List<int> list) => ++list[0];
+            class Ids
+            {
+                int _last;
+                public int Next() => ++_last;
+                public int Peek() => _last;
+                public override int GetHashCode() => HashCode.Combine(_last);
+            }
             long _cache;
             [Query] long Now() => _cache = DateTime.UtcNow.Ticks;
             """;
@@ -86,7 +177,11 @@ public sealed class DeterminismTests
     {
         var source = GameCompilation
             .Of(code)
-            .AddReferences(MetadataReference.CreateFromFile(typeof(HttpClient).Assembly.Location));
+            .AddReferences(
+                new[] { typeof(HttpClient), typeof(Console) }.Select(type =>
+                    MetadataReference.CreateFromFile(type.Assembly.Location)
+                )
+            );
         GameCompilation.Driver().RunGeneratorsAndUpdateCompilation(source, out var compilation, out _);
         Assert.DoesNotContain(compilation.GetDiagnostics(), said => said.Severity == DiagnosticSeverity.Error);
         return await compilation.WithAnalyzers([new DeterminismAnalyzer()]).GetAnalyzerDiagnosticsAsync();

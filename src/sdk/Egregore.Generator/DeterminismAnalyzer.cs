@@ -8,13 +8,15 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Egregore.Generator;
 
 /// <summary>
-/// Warns where a game's rules use a clock, randomness, I/O, threads or state outside the tables (docs/guides/game.md).
-/// The rules are the methods of a game or module that take a <c>ReducerContext</c>, its visibility methods, and all
-/// code of the same project that they reach.
+/// Refuses a clock, randomness, I/O, threads and state outside the tables in a game's rules (docs/guides/game.md). The
+/// rules are the methods that take a <c>ReducerContext</c>, visibility and migration methods, a row's computed indexes,
+/// a motion's step, and all code of the same project that they reach.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
 {
+    private static readonly string[] RuleAttributes = ["Visibility", "RoomListing", "Migration", "Index", "Cell"];
+
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics => Nondeterminism.All;
 
@@ -25,20 +27,33 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(start =>
         {
-            if (start.Compilation.GetTypeByMetadataName("Egregore.Game") is null)
+            var game = start.Compilation.GetTypeByMetadataName("Egregore.Game");
+            if (
+                game is null
+                || SymbolEqualityComparer.Default.Equals(game.ContainingAssembly, start.Compilation.Assembly)
+            )
             {
                 return;
             }
             var bodies = new ConcurrentQueue<Body>();
-            start.RegisterOperationBlockAction(block => bodies.Enqueue(Read(block)));
-            start.RegisterCompilationEndAction(end => Report(end, bodies));
+            var mutations = new Mutations(start.Compilation);
+            start.RegisterOperationBlockAction(block =>
+                Read(Definition(block.OwningSymbol), block.OperationBlocks, block.Compilation, bodies, mutations)
+            );
+            start.RegisterCompilationEndAction(end => Report(end, bodies, mutations));
         });
     }
 
-    private static Body Read(OperationBlockAnalysisContext block)
+    private static void Read(
+        ISymbol owner,
+        ImmutableArray<IOperation> code,
+        Compilation compilation,
+        ConcurrentQueue<Body> bodies,
+        Mutations mutations
+    )
     {
-        var body = new Body(Definition(block.OwningSymbol));
-        var pending = new Stack<IOperation>(block.OperationBlocks);
+        var body = new Body(owner);
+        var pending = new Stack<IOperation>(code);
         while (pending.Count > 0)
         {
             var operation = pending.Pop();
@@ -46,7 +61,17 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             {
                 continue;
             }
-            if (Nondeterminism.Find(operation, block.Compilation) is var (rule, name))
+            // What a constructor assigns to a member counts as that member's initializer.
+            if (
+                owner is IMethodSymbol { MethodKind: MethodKind.Constructor or MethodKind.StaticConstructor }
+                && operation is ISimpleAssignmentOperation { Target: IMemberReferenceOperation target } assignment
+                && Nondeterminism.IsLongLived(target, compilation)
+            )
+            {
+                Read(Definition(target.Member), [assignment.Value], compilation, bodies, mutations);
+            }
+            mutations.Read(operation, owner);
+            if (Nondeterminism.Find(operation, compilation) is var (rule, name))
             {
                 body.Findings.Add((rule, name, operation.Syntax.GetLocation()));
             }
@@ -56,7 +81,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                 pending.Push(child);
             }
         }
-        return body;
+        bodies.Enqueue(body);
     }
 
     /// <summary>The members whose code an operation runs. A field's code is its initializer.</summary>
@@ -68,6 +93,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             [
                 constructor,
                 .. constructor.ContainingType.GetMembers().Where(member => !member.IsStatic && IsStored(member)),
+                .. CalledByLibraries(constructor.ContainingType),
             ],
             IPropertyReferenceOperation { Property: var property } =>
             [
@@ -78,13 +104,37 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             IMemberReferenceOperation reference => [reference.Member],
             IConversionOperation conversion => [conversion.OperatorMethod],
             IBinaryOperation binary => [binary.OperatorMethod],
+            IUnaryOperation unary => [unary.OperatorMethod],
+            ICompoundAssignmentOperation compound => [compound.OperatorMethod],
+            IIncrementOrDecrementOperation step => [step.OperatorMethod],
+            IForEachLoopOperation loop => [.. Named(loop.Collection, "GetEnumerator")],
+            IDeconstructionAssignmentOperation parts => [.. Named(parts.Value, "Deconstruct")],
             _ => [],
         };
 
     private static bool IsStored(ISymbol member) => member is IFieldSymbol or IPropertySymbol;
 
-    private static void Report(CompilationAnalysisContext context, IEnumerable<Body> all)
+    /// <summary>The members that a language construct finds by their name.</summary>
+    private static ImmutableArray<ISymbol> Named(IOperation value, string name) =>
+        ((value as IConversionOperation)?.Operand ?? value).Type?.GetMembers(name) ?? [];
+
+    /// <summary>
+    /// The methods of a class of this project that libraries call, such as <c>Compare</c> and <c>Dispose</c>. A hash
+    /// code does not change the order of a <c>Dictionary</c>.
+    /// </summary>
+    private static IEnumerable<ISymbol?> CalledByLibraries(INamedTypeSymbol type) =>
+        type.DeclaringSyntaxReferences.IsEmpty
+            ? []
+            : type
+                .AllInterfaces.Where(contract => contract.DeclaringSyntaxReferences.IsEmpty)
+                .SelectMany(contract => contract.GetMembers())
+                .Select(type.FindImplementationForInterfaceMember)
+                .Concat(type.GetMembers().Where(member => member.IsOverride))
+                .Where(member => member?.Name != nameof(GetHashCode));
+
+    private static void Report(CompilationAnalysisContext context, IEnumerable<Body> all, Mutations mutations)
     {
+        var changed = mutations.Find();
         var bodies = all.ToLookup(body => body.Owner, SymbolEqualityComparer.Default);
         var owners = bodies.Select(group => group.Key!).ToArray();
         var overrides = owners
@@ -102,12 +152,13 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             {
                 continue;
             }
-            foreach (var (rule, name, location) in bodies[member].SelectMany(body => body.Findings))
+            var changes = changed[member].Select(at => (Nondeterminism.State, at.Member.Name, at.Syntax.GetLocation()));
+            foreach (var (rule, name, location) in bodies[member].SelectMany(body => body.Findings).Concat(changes))
             {
-                // One warning for a chain such as Stopwatch.StartNew().Elapsed.
+                // One error for a chain such as Stopwatch.StartNew().Elapsed.
                 if (reported.Add((rule.Id, location.SourceTree, location.SourceSpan.Start)))
                 {
-                    context.ReportDiagnostic(Diagnostic.Create(rule, location, root.Name, name));
+                    context.ReportDiagnostic(Diagnostic.Create(rule, location, NameOf(root), name));
                 }
             }
             foreach (var used in bodies[member].SelectMany(body => body.Uses).Concat(overrides[member]))
@@ -140,12 +191,13 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
 
     private static bool IsRule(ISymbol member) =>
         member is IMethodSymbol method
-        && GameReader.IsGameOrModule(method.ContainingType)
         && (
             method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.ReducerContext")
-            || GameReader.Find(method, "Visibility") is not null
-            || GameReader.Find(method, "RoomListing") is not null
+            || RuleAttributes.Any(name => GameReader.Find(method.AssociatedSymbol ?? method, name) is not null)
+            || (method is { Name: "Step", IsOverride: true } && Nondeterminism.IsMotion(method.ContainingType))
         );
+
+    private static string NameOf(ISymbol rule) => ((rule as IMethodSymbol)?.AssociatedSymbol ?? rule).Name;
 
     private static ISymbol Definition(ISymbol symbol) =>
         ((symbol as IMethodSymbol)?.PartialDefinitionPart ?? symbol).OriginalDefinition;

@@ -10,7 +10,7 @@ internal static class Nondeterminism
     private static readonly DiagnosticDescriptor Clock = Describe(
         "EGGAME101",
         "A reducer reads a clock",
-        "{0} reads a clock ({1}), so a replay would give other rows: use ctx.WorldTimeMs"
+        "{0} reads a clock ({1}), so a replay would give other rows: use ctx.WorldTimeMs, or step.TimeMs in a motion"
     );
 
     private static readonly DiagnosticDescriptor Randomness = Describe(
@@ -22,21 +22,22 @@ internal static class Nondeterminism
     private static readonly DiagnosticDescriptor InputOutput = Describe(
         "EGGAME103",
         "A reducer does I/O",
-        "{0} does I/O or reads its environment ({1}), which stalls the world and cannot be undone or replayed: pass "
-            + "the data as an argument, or store it in a table"
+        "{0} does I/O or reads its environment ({1}), which stalls the world and cannot be undone or replayed: use "
+            + "an [Effect] for I/O and ctx.Log for output, or pass the data as an argument"
     );
 
     private static readonly DiagnosticDescriptor Threads = Describe(
         "EGGAME104",
         "A reducer uses tasks or threads",
-        "{0} uses {1}, but a reducer is one transaction on one thread: use ctx.Schedule for later work"
+        "{0} uses {1}, but a reducer is one transaction on one thread: use ctx.Schedule for later work, and "
+            + "an [Effect] for work that waits"
     );
 
-    private static readonly DiagnosticDescriptor State = Describe(
+    public static readonly DiagnosticDescriptor State = Describe(
         "EGGAME105",
         "A reducer uses state outside the tables",
         "{0} uses the mutable member {1}, which is not stored, not rolled back and not replayed: keep the value in a "
-            + "table, or make it readonly and never change it"
+            + "table, or make it readonly and never change it. For a cache, write #pragma warning disable EGGAME105"
     );
 
     public static readonly ImmutableArray<DiagnosticDescriptor> All = [Clock, Randomness, InputOutput, Threads, State];
@@ -47,6 +48,9 @@ internal static class Nondeterminism
         ["System.DateTime.Now"] = Clock,
         ["System.DateTime.UtcNow"] = Clock,
         ["System.DateTime.Today"] = Clock,
+        ["System.DateTime.ToLocalTime"] = Clock,
+        ["System.DateTimeOffset.LocalDateTime"] = Clock,
+        ["System.DateTimeOffset.ToLocalTime"] = Clock,
         ["System.DateTimeOffset.Now"] = Clock,
         ["System.DateTimeOffset.UtcNow"] = Clock,
         ["System.Diagnostics.Stopwatch"] = Clock,
@@ -59,58 +63,39 @@ internal static class Nondeterminism
         ["System.HashCode"] = Randomness,
         ["System.IO.Path.GetRandomFileName"] = Randomness,
         ["System.Random.Shared"] = Randomness,
+        ["System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode"] = Randomness,
         ["System.Security.Cryptography.RandomNumberGenerator"] = Randomness,
-        ["System.Console.In"] = InputOutput,
-        ["System.Console.Read"] = InputOutput,
-        ["System.Console.ReadKey"] = InputOutput,
-        ["System.Console.ReadLine"] = InputOutput,
+        ["System.Console"] = InputOutput,
         ["System.Data.Common"] = InputOutput,
         ["System.Diagnostics.Process"] = InputOutput,
         ["System.Environment"] = InputOutput,
+        ["System.GC"] = InputOutput,
+        ["System.GC.KeepAlive"] = null,
+        ["System.GC.SuppressFinalize"] = null,
+        ["System.Globalization.CultureInfo.CurrentCulture"] = InputOutput,
+        ["System.IO.Compression.ZipFile"] = InputOutput,
         ["System.IO.Directory"] = InputOutput,
         ["System.IO.DirectoryInfo"] = InputOutput,
         ["System.IO.DriveInfo"] = InputOutput,
         ["System.IO.File"] = InputOutput,
         ["System.IO.FileInfo"] = InputOutput,
         ["System.IO.FileStream"] = InputOutput,
+        ["System.IO.MemoryMappedFiles"] = InputOutput,
+        ["System.IO.Path.Exists"] = InputOutput,
+        ["System.IO.Path.GetTempFileName"] = InputOutput,
         ["System.IO.Pipes"] = InputOutput,
+        ["System.IO.RandomAccess"] = InputOutput,
+        ["System.OperatingSystem"] = InputOutput,
         ["System.Net"] = InputOutput,
         ["System.Net.IPAddress"] = null,
         ["System.Net.WebUtility"] = null,
         ["System.Linq.ParallelEnumerable"] = Threads,
-        ["System.Threading.PeriodicTimer"] = Threads,
-        ["System.Threading.Tasks"] = Threads,
-        ["System.Threading.Thread"] = Threads,
-        ["System.Threading.ThreadPool"] = Threads,
-        ["System.Threading.Timer"] = Threads,
+        ["System.Threading"] = Threads,
+        ["System.Threading.Interlocked"] = null,
+        ["System.Threading.Lock"] = null,
+        ["System.Threading.Volatile"] = null,
         ["System.Timers"] = Threads,
     };
-
-    /// <summary>How the names of methods begin that change a collection or a <c>StringBuilder</c>.</summary>
-    private static readonly string[] Mutators =
-    [
-        "Add",
-        "Append",
-        "Clear",
-        "Dequeue",
-        "Enqueue",
-        "ExceptWith",
-        "GetOrAdd",
-        "Insert",
-        "IntersectWith",
-        "Pop",
-        "Push",
-        "Remove",
-        "Reverse",
-        "Sort",
-        "TryAdd",
-        "TryDequeue",
-        "TryPop",
-        "TryRemove",
-        "TryTake",
-        "TryUpdate",
-        "UnionWith",
-    ];
 
     /// <summary>The rule that an operation breaks, and the name of what it uses; null: none.</summary>
     public static (DiagnosticDescriptor Rule, string Name)? Find(IOperation operation, Compilation compilation)
@@ -126,7 +111,14 @@ internal static class Nondeterminism
         {
             return (rule, operation is IObjectCreationOperation ? type.Name : $"{type.Name}.{member.Name}");
         }
-        if (IsLongLived(operation, compilation) && (IsAssignable(member!) || IsChanged(operation)))
+        if (
+            operation is IInvocationOperation { TargetMethod.Name: nameof(GetHashCode) } hash
+            && IsSeeded(hash.Instance)
+        )
+        {
+            return (Randomness, $"{hash.Instance!.Type!.Name}.GetHashCode");
+        }
+        if (IsLongLived(operation, compilation) && IsAssignable(member!))
         {
             return (State, member!.Name);
         }
@@ -143,9 +135,24 @@ internal static class Nondeterminism
             _ => false,
         };
 
+    public static bool IsMotion(INamedTypeSymbol type) =>
+        type.AllInterfaces.Any(contract => contract.ToDisplayString() == "Egregore.IMotion");
+
+    /// <summary>Whether its hash code can depend on the process, as for strings, classes and tuples.</summary>
+    private static bool IsSeeded(IOperation? value) =>
+        value?.Type is { } type && (type.IsReferenceType || type.IsTupleType);
+
     private static DiagnosticDescriptor? RuleOf(ISymbol member)
     {
         var type = member.ContainingType.ToDisplayString();
+        if (member is IMethodSymbol { IsAsync: true, DeclaringSyntaxReferences.IsEmpty: false })
+        {
+            return Threads;
+        }
+        if (member is IMethodSymbol { IsExtern: true, DeclaringSyntaxReferences.IsEmpty: false })
+        {
+            return InputOutput;
+        }
         if (member is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor)
         {
             var first = constructor.Parameters.FirstOrDefault()?.Type.SpecialType;
@@ -159,10 +166,6 @@ internal static class Nondeterminism
                 return InputOutput;
             }
         }
-        if (member is { Name: nameof(GetHashCode), ContainingType.SpecialType: SpecialType.System_String })
-        {
-            return Randomness;
-        }
         var name = $"{member.ContainingNamespace.ToDisplayString()}.{member.ContainingType.Name}.{member.Name}";
         for (; name.LastIndexOf('.') is >= 0 and var dot; name = name.Substring(0, dot))
         {
@@ -175,38 +178,14 @@ internal static class Nondeterminism
     }
 
     /// <summary>Whether it is a field or auto-property of this project that outlives a transaction.</summary>
-    private static bool IsLongLived(IOperation operation, Compilation compilation) =>
+    public static bool IsLongLived(IOperation operation, Compilation compilation) =>
         operation is IMemberReferenceOperation { Member: { ContainingType: { } type } member }
         && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
-        && (member.IsStatic || GameReader.IsGameOrModule(type))
+        && (member.IsStatic || GameReader.IsGameOrModule(type) || IsMotion(type))
         && (member is IFieldSymbol || (member is IPropertySymbol property && GameReader.IsAutomatic(property)));
 
     private static bool IsAssignable(ISymbol member) =>
         member is IFieldSymbol { IsReadOnly: false, IsConst: false } or IPropertySymbol { SetMethod.IsInitOnly: false };
-
-    /// <summary>Whether the object that an expression gives, or a part of it, is changed.</summary>
-    private static bool IsChanged(IOperation operation) =>
-        operation.Parent switch
-        {
-            IMemberReferenceOperation part when part.Instance == operation => IsWritten(part) || IsChanged(part),
-            IArrayElementReferenceOperation element when element.ArrayReference == operation => IsWritten(element)
-                || IsChanged(element),
-            IInvocationOperation call when call.Instance == operation => IsMutator(call.TargetMethod),
-            _ => false,
-        };
-
-    private static bool IsMutator(IMethodSymbol method)
-    {
-        var type = method.ContainingType.ToDisplayString();
-        var isMutable =
-            type == "System.Text.StringBuilder"
-            || (
-                type.StartsWith("System.Collections.", StringComparison.Ordinal)
-                && !type.StartsWith("System.Collections.Immutable.", StringComparison.Ordinal)
-            );
-        return type == "System.Random"
-            || (isMutable && Mutators.Any(start => method.Name.StartsWith(start, StringComparison.Ordinal)));
-    }
 
     private static DiagnosticDescriptor Describe(string id, string title, string message) =>
         new(
@@ -214,7 +193,7 @@ internal static class Nondeterminism
             title,
             message,
             "Egregore",
-            DiagnosticSeverity.Warning,
+            DiagnosticSeverity.Error,
             isEnabledByDefault: true,
             customTags: WellKnownDiagnosticTags.CompilationEnd
         );
