@@ -20,7 +20,12 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
 
     public SharedJournalTests(Postgres postgres)
     {
-        _options = new ClusterOptions { Database = postgres.Database, NodeUrl = "http://node" };
+        _options = new ClusterOptions
+        {
+            Database = postgres.Database,
+            NodeUrl = "http://node",
+            SharedOpenSeconds = 20,
+        };
         _data = ClusterDatabase.OpenAsync(_options, seed: null, CancellationToken.None).GetAwaiter().GetResult().Data;
         using var clear = _data.CreateCommand(
             "TRUNCATE journal_group, snapshot, snapshot_part; UPDATE shared_head SET number = 0"
@@ -65,7 +70,10 @@ public sealed partial class SharedJournalTests : IClassFixture<Postgres>, IDispo
     [Fact]
     public async Task A_node_goes_on_beside_a_version_that_adds_a_table_and_stops_before_it_could_drop_a_field()
     {
-        var (node, ended) = (Node(new First()), new TaskCompletionSource());
+        var (node, ended) = (
+            Node(new First()),
+            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+        );
         node.Ended += ended.SetResult;
         var room = OpenRoom(node, new First(), "room");
         room.Count();

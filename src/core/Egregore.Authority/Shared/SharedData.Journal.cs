@@ -180,8 +180,10 @@ internal sealed partial class SharedData
     {
         try
         {
-            using var reservation = ((IClusterJournal)_store).Reserve(pausesWriters: false);
-            if (SchemaPlan.Preview(_definition, _store).IsRefused)
+            SchemaPlan plan;
+            using (((IClusterJournal)_store).Reserve(pausesWriters: false))
+                plan = SchemaPlan.Preview(_definition, _store);
+            if (plan.IsRefused)
                 End("a newer version of the game has taken them over");
             _mustCheckSchema = false;
         }

@@ -34,14 +34,14 @@ internal sealed class PgSharedJournal(NpgsqlDataSource data, ClusterOptions opti
         """;
 
     // The parts of an older snapshot that is still being written go, so that one must not be completed afterwards.
-    // The last group always stays, so that a node which has missed deleted ones finds the gap.
+    // The last groups always stay: for a node that lags, and so that one which has missed deleted ones finds the gap.
     private const string CompleteSql = """
         WITH done AS (
           INSERT INTO snapshot SELECT $1, $2 WHERE NOT EXISTS (SELECT FROM snapshot WHERE world = $1 AND number >= $2)
           ON CONFLICT DO NOTHING RETURNING 1),
         snapshots AS (DELETE FROM snapshot USING done WHERE world = $1 AND number < $4),
         parts AS (DELETE FROM snapshot_part USING done WHERE world = $1 AND snapshot < $4)
-        DELETE FROM journal_group USING done WHERE world = $1 AND number < least($3, $2 - 1)
+        DELETE FROM journal_group USING done WHERE world = $1 AND number < least($3, $2 - 10000)
         """;
 
     private readonly PgJournalStore _reader = PgJournalStore.OpenToRead(
