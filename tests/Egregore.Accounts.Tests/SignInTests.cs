@@ -248,7 +248,7 @@ public abstract class SignInTests(ClubServer club)
         async Task<string> RunAsync(string line)
         {
             await using var output = new StringWriter();
-            string[] arguments = [.. line.Split(' '), "--url", $"{club.Server.Address}", "--data", club.DataFolder];
+            string[] arguments = [.. line.Split(' '), "--url", $"{club.Server.Address}", "--api-key-file", keyFile];
             var parsed = new AccountsServer().Commands.Single().Parse(arguments);
             await parsed.InvokeAsync(
                 new InvocationConfiguration { Output = output, EnableDefaultExceptionHandler = false }

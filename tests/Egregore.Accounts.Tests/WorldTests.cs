@@ -115,7 +115,10 @@ public sealed partial class WorldTests
 
     public sealed partial class Careless : Game
     {
+        [Table]
+        public partial record Score([Key] int Id);
+
         [Reducer(Role = "admin")]
-        private void Reset(ReducerContext ctx) { }
+        private void Reset(ReducerContext ctx) => Scores.Delete(0);
     }
 }

@@ -9,12 +9,10 @@ namespace Egregore.Cli;
 /// </summary>
 internal static class OperatorKey
 {
-    public const string FileName = "operator.key";
-
     /// <exception cref="EgregoreEnvironmentException">The file cannot be read or written.</exception>
     public static ApiKey Load(string folder)
     {
-        var path = Path.Combine(folder, FileName);
+        var path = Path.Combine(folder, RunningServer.OperatorKeyFile);
         try
         {
             if (new FileInfo(path) is not { Exists: true, Length: > 0 })

@@ -3,33 +3,20 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Egregore.Accounts.Server.Api;
 using Egregore.Server;
+using Egregore.Server.Access;
 
 namespace Egregore.Accounts.Server;
 
 /// <summary><c>egregore accounts</c>: shows and changes an account on a running server.</summary>
 internal sealed class AccountsCommand : Command
 {
-    private const string KeyVariable = "EGREGORE_API_KEY";
-
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     private readonly Argument<string> _player = new("player") { Description = "The player's id, as /account shows it" };
-    private readonly Option<string> _url = new("--url")
-    {
-        Description = "The server's address [default: the configured one]",
-        Recursive = true,
-    };
-    private readonly Option<string> _data = new("--data")
-    {
-        Description = $"The server's data folder, whose operator.key is used unless {KeyVariable} is set",
-        Recursive = true,
-    };
 
     public AccountsCommand()
         : base("accounts", "Show an account, grant roles, or ban a player, on a running server")
     {
-        Add(_url);
-        Add(_data);
         var role = new Argument<string>("role") { Description = "Such as moderator" };
         var days = new Option<double>("--days") { Description = "How long the ban lasts", Required = true };
         var reason = new Option<string>("--reason") { Description = "What the player reads", Required = true };
@@ -50,14 +37,6 @@ internal sealed class AccountsCommand : Command
         string RolePath(ParseResult result) => "/roles/" + Uri.EscapeDataString(result.GetValue(role)!);
     }
 
-    private static string KeyIn(string folder)
-    {
-        var path = Path.Combine(folder, "operator.key");
-        return Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } key ? key
-            : File.Exists(path) ? File.ReadAllText(path).Trim()
-            : throw new EgregoreEnvironmentException($"there is no {path}: use --data, or set {KeyVariable}");
-    }
-
     private Command AddVerb(
         string name,
         string description,
@@ -67,46 +46,43 @@ internal sealed class AccountsCommand : Command
     )
     {
         var verb = new Command(name, description) { _player };
-        verb.SetAction((result, cancel) => SendAsync(result, method, path(result), body?.Invoke(result), cancel));
+        var server = new RunningServer(verb);
+        verb.SetAction(
+            async (result, cancel) =>
+            {
+                using var http = server.Connect(result, method == HttpMethod.Get ? "auditor" : "host");
+                var url = $"api/accounts/{Uri.EscapeDataString(result.GetValue(_player)!)}{path(result)}";
+                using var request = new HttpRequestMessage(method, url) { Content = body?.Invoke(result) };
+                var account = JsonSerializer.Serialize(await SendAsync(http, request, cancel), Indented);
+                await result.InvocationConfiguration.Output.WriteLineAsync(account);
+                return ExitCodes.Success;
+            }
+        );
         Add(verb);
         return verb;
     }
 
-    private async Task<int> SendAsync(
-        ParseResult result,
-        HttpMethod method,
-        string path,
-        HttpContent? body,
+    private static async Task<JsonElement> SendAsync(
+        HttpClient http,
+        HttpRequestMessage request,
         CancellationToken cancel
     )
     {
-        var settings = new CommandSettings();
-        var url = (result.GetValue(_url) ?? settings.Url).TrimEnd('/');
         try
         {
-            var player = Uri.EscapeDataString(result.GetValue(_player)!);
-            using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(20) };
-            using var request = new HttpRequestMessage(method, new Uri($"{url}/api/accounts/{player}{path}"));
-            request.Content = body;
-            request.Headers.Authorization = new("Bearer", KeyIn(result.GetValue(_data) ?? settings.DataFolder));
             using var response = await http.SendAsync(request, cancel);
             var answer = await response.Content.ReadFromJsonAsync<JsonElement>(cancel);
-            if (!response.IsSuccessStatusCode)
-            {
-                throw new EgregoreEnvironmentException(
-                    answer.TryGetProperty("detail", out var why) ? $"{why}" : $"the game at {url} has no accounts"
+            return response.IsSuccessStatusCode
+                ? answer
+                : throw new EgregoreEnvironmentException(
+                    answer.TryGetProperty("detail", out var why) ? $"{why}" : $"{http.BaseAddress} has no accounts"
                 );
-            }
-
-            await result.InvocationConfiguration.Output.WriteLineAsync(JsonSerializer.Serialize(answer, Indented));
-            return ExitCodes.Success;
         }
         catch (Exception e)
-            when (e is HttpRequestException or JsonException or FormatException or NotSupportedException or IOException
-                || e is UnauthorizedAccessException or TaskCanceledException { InnerException: TimeoutException }
+            when (e is HttpRequestException or JsonException or TaskCanceledException && !cancel.IsCancellationRequested
             )
         {
-            throw new EgregoreEnvironmentException($"the server at {url} cannot be asked: {e.Message}", e);
+            throw new EgregoreEnvironmentException($"the server at {http.BaseAddress} cannot be asked: {e.Message}", e);
         }
     }
 }

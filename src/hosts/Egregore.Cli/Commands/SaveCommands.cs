@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Egregore.Server;
+using Egregore.Server.Access;
 
 namespace Egregore.Cli.Commands;
 

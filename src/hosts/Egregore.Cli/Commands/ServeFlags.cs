@@ -1,5 +1,6 @@
 using Egregore.Authority.Interest;
 using Egregore.Server;
+using Egregore.Server.Access;
 
 namespace Egregore.Cli.Commands;
 

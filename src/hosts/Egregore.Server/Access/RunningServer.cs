@@ -1,11 +1,13 @@
 using System.CommandLine;
-using Egregore.Server;
 
-namespace Egregore.Cli.Commands;
+namespace Egregore.Server.Access;
 
 /// <summary>The options with which a command reaches a running server: its address, and an API key.</summary>
 internal sealed class RunningServer
 {
+    /// <summary>In the data folder: the API key of a server that was given none.</summary>
+    public const string OperatorKeyFile = "operator.key";
+
     private const string KeyVariable = "EGREGORE_API_KEY";
 
     private readonly Option<string?> _url = new("--url")
@@ -39,7 +41,7 @@ internal sealed class RunningServer
             throw new EgregoreEnvironmentException($"'{server}' is not an address such as http://127.0.0.1:5170");
         }
         // This machine's key must not go to a server that the command line names.
-        var own = Path.Combine(settings.DataFolder, OperatorKey.FileName);
+        var own = Path.Combine(settings.DataFolder, OperatorKeyFile);
         var key =
             result.GetValue(_keyFile) is { } file ? SecretFile.Read(file)
             : Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } given ? given.Trim()

@@ -1,4 +1,4 @@
-namespace Egregore.Cli;
+namespace Egregore.Server.Access;
 
 /// <summary>A secret in a file of its own, which the list of processes does not show.</summary>
 internal static class SecretFile
