@@ -25,6 +25,8 @@
       href: guides/action-games.md
     - name: Write a client
       href: guides/client.md
+    - name: Use React and Vite
+      href: guides/react.md
     - name: Test a game
       href: guides/testing.md
     - name: Change a game that has data

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.Loader;
-using System.Text.RegularExpressions;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -168,13 +167,14 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
     }
 
     [Fact]
-    public async Task A_page_joins_through_the_Vite_proxy_of_the_npm_readme()
+    public async Task A_page_joins_through_the_Vite_plugin()
     {
         using var server = await ServerProcess.StartAsync(game.Library);
-        var readme = await File.ReadAllTextAsync(Path.Combine(ServerProcess.Root(), "web/npm/README.md"));
-        var settings = Regex.Match(readme, "For Vite:\\s*```js(.*?)```", RegexOptions.Singleline).Groups[1].Value;
         using var vite = await game.Maker.StartViteAsync(
-            settings.Replace("http://127.0.0.1:5170", server.Address, Ordinal)
+            $$"""
+            import egregore from 'egregore/vite';
+            export default { plugins: [egregore({ server: '{{server.Address}}' })] };
+            """
         );
         await using var max = await browser.VisitAsync(game.Maker.Address);
         await max.UntilAsync("document.body.innerText === 'Max'");

@@ -1,0 +1,55 @@
+import { useEvent, useRow, useStatus, useWorld, useWorldValue } from 'egregore/react';
+import { useEffect, useState } from 'react';
+import { Dialog } from './Dialog';
+import { Gathering } from './Gathering';
+import { Goal } from './Goal';
+import { Round } from './Round';
+import './room.css';
+
+/** Shows the player why a reducer call has failed. */
+export type Attempt = (call: Promise<unknown>) => void;
+
+export function Room({ onLeave, onSit }: { onLeave: () => void; onSit: (room: string) => void }) {
+  const world = useWorld();
+  const status = useStatus();
+  const round = useRow('rounds', 0);
+  const spectators = useWorldValue((world) => world.spectators.map(({ name }) => name));
+  const [problem, setProblem] = useState('');
+  const [showsRules, setShowsRules] = useState(false);
+  const attempt: Attempt = (call) => call.catch((error: Error) => setProblem(error.message));
+  useEvent('onNotice', setProblem);
+  useEffect(() => {
+    const timer = setTimeout(setProblem, 4_000, '');
+    return () => clearTimeout(timer);
+  }, [problem]);
+
+  // The address is the invitation, and a reload returns to the table.
+  useEffect(() => history.replaceState(null, '', `?room=${world.room}${world.isSpectator ? '&watch' : ''}`), [world]);
+
+  return (
+    <main className="room">
+      <nav>
+        <button onClick={onLeave}>Leave</button>
+        <span className="hint" title={spectators.join(', ')}>
+          {spectators.length > 0 && `${spectators.length} watching`}
+        </span>
+        <button onClick={() => setShowsRules(true)}>Rules</button>
+      </nav>
+      {round && !round.isOver ? (
+        <Round round={round} attempt={attempt} />
+      ) : (
+        <Gathering attempt={attempt} onSit={() => onSit(world.room!)} />
+      )}
+      <p className="toast" role="status">
+        {status.text || problem}
+      </p>
+      {showsRules && (
+        <Dialog title="Rules" onClose={() => setShowsRules(false)}>
+          <Goal />
+          <p>An 8 lets you choose the next suit. If you cannot play, draw a card, which ends your turn.</p>
+          <button onClick={() => setShowsRules(false)}>Got it</button>
+        </Dialog>
+      )}
+    </main>
+  );
+}
