@@ -62,6 +62,7 @@ internal sealed class SharedLink : ISharedTables
         // If it fails, the reducer reads what this node has, and cannot write.
         if (!_mayLag)
             _shared.TryCatchUp();
+        StepCounter.Frame.RestartClock();
         _shared.Db.Begin(SharedData.Limits);
         _shared.Db.Reads = _truth.Db.Reads;
         return _shared.Db;

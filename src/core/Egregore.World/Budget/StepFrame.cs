@@ -45,6 +45,13 @@ internal sealed class StepFrame(StepFrame? outer)
     public double ElapsedMs =>
         _startTimestamp == NotRead ? 0 : _clock!.GetElapsedTime(_startTimestamp).TotalMilliseconds;
 
+    /// <summary>The engine has waited for something, which must not count against the game's code.</summary>
+    public void RestartClock()
+    {
+        _startTimestamp = NotRead;
+        outer?.RestartClock();
+    }
+
     /// <summary>Opens a scope inside this one.</summary>
     public StepFrame Push(StepBudget? budget, int stepsMax, TimeProvider? clock)
     {
