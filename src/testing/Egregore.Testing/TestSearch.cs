@@ -69,7 +69,7 @@ public sealed class TestSearch
         if (IsDone)
             return;
         _wait?.End(_world.NowMs);
-        _failure = MatchResult.Failed("cancelled", "The search was cancelled.");
+        _failure = MatchResult.Cancelled;
     }
 
     private void Ask()

@@ -20,6 +20,8 @@ internal sealed record MatchResult(string? Room, string Code = "", string Text =
     /// <summary>The same request may succeed later.</summary>
     public const string Unreachable = "unreachable";
 
+    public static MatchResult Cancelled { get; } = Failed("cancelled", "The search was cancelled.");
+
     public static MatchResult Failed(string code, string text) => new(null, code, text);
 }
 

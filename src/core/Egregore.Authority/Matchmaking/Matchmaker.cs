@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Egregore.Authority.Sessions;
+using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 
 namespace Egregore.Authority.Matchmaking;
@@ -197,7 +198,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         {
             // Members who have cancelled must not keep the others from changing their plan.
             foreach (var gone in known.Members.FindAll(member => member.Wait.EndedMs != 0))
-                Remove(gone, null);
+                Remove(gone, MatchResult.Cancelled);
         }
 
         if (!_parties.TryGetValue(wanted.Code, out known))
@@ -229,7 +230,7 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         {
             var (party, endedMs) = (search.Party, search.Wait.EndedMs);
             if (endedMs != 0 && nowMs - endedMs > KeepMs)
-                Remove(search, null);
+                Remove(search, MatchResult.Cancelled);
             else if (search.Result is null && !party.IsBeingPlaced && nowMs - search.SinceMs >= party.Terms.TimeoutMs)
                 Finish(search, TimedOut(party));
         }
@@ -337,15 +338,19 @@ internal sealed class Matchmaker(MatchmakingOptions options, TimeProvider time, 
         }
     }
 
-    private void Finish(MatchSearch search, MatchResult? result)
+    private void Finish(MatchSearch search, MatchResult result)
     {
         if (search.Party.Members.Remove(search) && search.Party.Members.Count == 0 && search.Request.Party is { } party)
             _parties.Remove(party.Code);
-        if ((search.Result ??= result) is { } known)
-            search.Wait.Answer(known, NowMs);
+        if (search.Result is not null)
+            return;
+        search.Result = result;
+        var outcome = KeyValuePair.Create<string, object?>("outcome", result.Room is null ? result.Code : "matched");
+        ServerMeter.SearchSeconds.Record((NowMs - search.SinceMs) / 1_000.0, outcome);
+        search.Wait.Answer(result, NowMs);
     }
 
-    private void Remove(MatchSearch search, MatchResult? result)
+    private void Remove(MatchSearch search, MatchResult result)
     {
         Finish(search, result);
         _searches.Remove(search.Request.Player);

@@ -56,6 +56,11 @@ internal static class ServerMeter
         "{attempt}",
         "Attempts of effects, by outcome: succeeded, retried or failed"
     );
+    public static readonly Histogram<double> SearchSeconds = Meter.CreateHistogram<double>(
+        "egregore.matchmaking.duration",
+        "s",
+        "How long searches for a match took, by outcome: matched, cancelled, or an error code"
+    );
     public static readonly Counter<long> ZoneSteps = Meter.CreateCounter<long>(
         "egregore.zones.steps",
         "{step}",

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Egregore.Authority;
 using Egregore.Authority.Matchmaking;
 using Egregore.Authority.Sessions;
@@ -8,16 +7,19 @@ using Egregore.Wire;
 namespace Egregore.Server.Rooms;
 
 /// <summary>Creates rooms and gives them orders, on this server or on any node. Thread-safe.</summary>
-internal sealed class RoomOrders(
+internal sealed partial class RoomOrders(
     GameRooms rooms,
     HostedWorlds worlds,
     TimeProvider time,
+    ILogger<RoomOrders> log,
     INodes? nodes = null,
     SharedRooms? shared = null
 ) : IMatchHost, IDisposable
 {
     /// <summary>A round can form thousands of matches, and each opens a journal.</summary>
     private const int PlacementsAtOnceMax = 8;
+
+    private static readonly TimeSpan LobbyPatience = TimeSpan.FromSeconds(2);
 
     private readonly SemaphoreSlim _placements = new(PlacementsAtOnceMax);
 
@@ -40,20 +42,29 @@ internal sealed class RoomOrders(
         // The room may be moving, or its node may be gone.
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return Failure(e is DbException ? "the database does not answer" : "the room does not answer");
+            LogUnanswered(log, room, e.Message);
+            return Failure("the room does not answer");
         }
     }
 
     public void Dispose() => _placements.Dispose();
 
-    void IMatchHost.After(int delayMs, Action action) => _ = AfterAsync(delayMs, action);
+    void IMatchHost.After(int delayMs, Action action) => Watch(AfterAsync(delayMs, action));
 
-    void IMatchHost.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) => _ = ListAsync(done);
+    void IMatchHost.ListVacancies(Action<IReadOnlyList<MatchVacancy>> done) => Watch(ListAsync(done));
 
     void IMatchHost.Place(string? room, string address, RoomOrder order, Action<string, RoomAnswer> done) =>
-        _ = PlaceAsync(room, address, order, done);
+        Watch(PlaceAsync(room, address, order, done));
 
     private static RoomAnswer Failure(string why) => new() { Code = (int)RefusalCode.Overloaded, Text = why };
+
+    private void Watch(Task work) =>
+        _ = work.ContinueWith(
+            failed => LogFault(log, failed.Exception!),
+            CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted,
+            TaskScheduler.Default
+        );
 
     private async Task AfterAsync(int delayMs, Action action)
     {
@@ -69,9 +80,9 @@ internal sealed class RoomOrders(
         {
             vacancies = nodes is null
                 ? [.. rooms.Matches().Select(match => match.Seats.Vacancy).OfType<MatchVacancy>()]
-                : await nodes.VacanciesAsync();
+                : await nodes.VacanciesAsync().WaitAsync(LobbyPatience, time);
         }
-        catch (EgregoreEnvironmentException)
+        catch (Exception e) when (e is EgregoreEnvironmentException or TimeoutException)
         {
             // The lobby is moving to another node. New matches can still be formed.
         }
@@ -103,4 +114,10 @@ internal sealed class RoomOrders(
 
         done(name, answer);
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "room {Room} does not answer: {Why}")]
+    private static partial void LogUnanswered(ILogger log, string room, string why);
+
+    [LoggerMessage(Level = LogLevel.Critical, Message = "matchmaking has failed")]
+    private static partial void LogFault(ILogger log, Exception exception);
 }
