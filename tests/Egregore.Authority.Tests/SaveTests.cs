@@ -177,7 +177,7 @@ public sealed partial class SaveTests
     internal sealed partial class New : Game
     {
         [Table]
-        public partial record Purse([Key] int Id, [RenamedFrom("Gold")] int Coins, int Gems = 3);
+        public partial record Purse([Key] int Id, [RenamedFrom("Gold")] long Coins, int Gems = 3);
 
         public override string Name => "bank";
 

@@ -70,6 +70,7 @@ public sealed class CellarTests(BrowserFixture browser) : IClassFixture<BrowserF
 
         await using var maker = await browser.VisitAsync($"{server.Address}/inspect?room={room}{server.KeyFragment}");
         var page = maker.Page;
+        await page.SetViewportSizeAsync(1280, 720);
         await page.GetByLabel("Reducer", new() { Exact = true }).SelectOptionAsync("hold");
         await page.GetByLabel("card").FillAsync("two of hearts");
         await page.Keyboard.PressAsync("Enter");

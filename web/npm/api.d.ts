@@ -71,8 +71,8 @@ export interface JoinOptions extends LoadOptions {
   /** Joins as a spectator, without a seat or a position. The game must set `SpectatorsMax`. */
   spectate?: boolean;
   /**
-   * Uses matchmaking, with `options` as the criteria. `join` resolves when there is a match, and rejects with `no-match`
-   * after the game's timeout.
+   * Uses matchmaking, with `options` as the criteria. `join` resolves when there is a match, and rejects with
+   * `no-match` after the game's timeout.
    */
   match?: boolean;
   /**

@@ -10,7 +10,8 @@ namespace Egregore.Authority;
 internal sealed partial class WorldAuthority
 {
     /// <summary>
-    /// Runs one of the engine's reducers for a player who need not be here, unless its account may not play. Any thread.
+    /// Runs one of the engine's reducers for a player who need not be here, unless its account may not play.
+    /// Any thread.
     /// </summary>
     /// <param name="device">Its player becomes <c>ctx.Sender</c>. None: the server calls.</param>
     /// <param name="call">The reducer and its arguments.</param>

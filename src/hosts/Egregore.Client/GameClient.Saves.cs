@@ -19,7 +19,9 @@ public sealed partial class GameClient
     /// <param name="player">Says who the player is, as for joining.</param>
     /// <param name="slot">From 0.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    /// <exception cref="HttpRequestException">The slot is empty, the game allows no files, or the server is away.</exception>
+    /// <exception cref="HttpRequestException">
+    /// The slot is empty, the game allows no files, or the server is away.
+    /// </exception>
     public static Task<byte[]> DownloadSaveAsync(
         Uri server,
         GameClientOptions player,

@@ -150,7 +150,9 @@ public sealed class TruthLogin(HttpClient http)
         ).Room;
     }
 
-    /// <summary>Searches until there is a match, and returns its room. It waits out an outage of half a minute.</summary>
+    /// <summary>
+    /// Searches until there is a match, and returns its room. It waits out an outage of half a minute.
+    /// </summary>
     /// <exception cref="HttpRequestException">The search has failed or timed out; the message says why.</exception>
     internal async Task<string> MatchAsync(EcdsaP256 key, byte[] options, MatchParty? party, CancellationToken cancel)
     {

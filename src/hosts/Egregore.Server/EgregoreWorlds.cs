@@ -75,8 +75,12 @@ public sealed partial class EgregoreWorlds
     public Task<byte[]> SaveRoomAsync(string room, CancellationToken cancellationToken = default) =>
         _saves.SaveAsync(room, cancellationToken);
 
-    /// <summary>Starts a private room from a save, and returns its code when the game's <c>OnLoad</c> is durable.</summary>
-    /// <param name="file">A plain file, which is trusted, or a sealed one. Never pass on what a player has sent.</param>
+    /// <summary>
+    /// Starts a private room from a save, and returns its code when the game's <c>OnLoad</c> is durable.
+    /// </summary>
+    /// <param name="file">
+    /// A plain file, which is trusted, or a sealed one. Never pass on what a player has sent.
+    /// </param>
     /// <param name="cancellationToken">Cancels the wait for a cluster.</param>
     /// <exception cref="InvalidDataException">It is damaged, or this game or version cannot read it.</exception>
     /// <exception cref="ReducerRejectedException"><c>OnLoad</c> has rejected it.</exception>

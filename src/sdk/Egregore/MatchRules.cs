@@ -6,7 +6,9 @@ namespace Egregore;
 /// </summary>
 public sealed record MatchRules
 {
-    /// <summary>The players of a full match, a multiple of <see cref="Teams"/>. Default: the game's PlayersMax.</summary>
+    /// <summary>
+    /// The players of a full match, a multiple of <see cref="Teams"/>. Default: the game's PlayersMax.
+    /// </summary>
     public int? Players { get; init; }
 
     /// <summary>

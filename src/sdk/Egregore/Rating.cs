@@ -21,8 +21,12 @@ public readonly record struct Rating(double Mu, double Sigma)
 
     /// <summary>Returns the players' ratings after a match without teams, in the same order.</summary>
     /// <param name="players">Their ratings before the match.</param>
-    /// <param name="ranks">Each player's rank: lower is better, and equal is a tie. Default: the players' order.</param>
-    /// <exception cref="ArgumentException">There is not one rank for each player, or a rating is not finite.</exception>
+    /// <param name="ranks">
+    /// Each player's rank: lower is better, and equal is a tie. Default: the players' order.
+    /// </param>
+    /// <exception cref="ArgumentException">
+    /// There is not one rank for each player, or a rating is not finite.
+    /// </exception>
     public static Rating[] Update(IReadOnlyList<Rating> players, IReadOnlyList<int>? ranks = null) =>
         [.. UpdateTeams([.. players.Select(player => new[] { player })], ranks).Select(team => team[0])];
 

@@ -12,12 +12,14 @@ public sealed partial class TestPlayer
     public IReadOnlyList<SavedRoom> Saves => [.. Slots().Select(SavedRoom.Of)];
 
     /// <summary>
-    /// Starts a private room from one of the player's slots, leaves its present room, and joins the new one. Returns the
-    /// same player with its new client. Others join by its <see cref="Room"/>.
+    /// Starts a private room from one of the player's slots, leaves its present room, and joins the new one. Returns
+    /// the same player with its new client. Others join by its <see cref="Room"/>.
     /// </summary>
     /// <exception cref="ReducerRejectedException">The game's <c>OnLoad</c> has rejected it.</exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot read the save.</exception>
-    /// <exception cref="InvalidOperationException">The slot is empty, <c>OnLoad</c> threw, or the server is down.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The slot is empty, <c>OnLoad</c> threw, or the server is down.
+    /// </exception>
     public TestPlayer Load(int slot)
     {
         var save = Slots().FirstOrDefault(one => one.Slot == slot)

@@ -3,7 +3,9 @@ using Egregore.Wire;
 
 namespace Egregore.Testing;
 
-/// <summary>A player who searches for a match. As a page does, it searches on after a restart, and joins by itself.</summary>
+/// <summary>
+/// A player who searches for a match. As a page does, it searches on after a restart, and joins by itself.
+/// </summary>
 public sealed class TestSearch
 {
     private const int RetryMs = 1_000;
@@ -46,7 +48,9 @@ public sealed class TestSearch
     public bool IsNoShow { get; set; }
 
     /// <summary>Advances time until the player has joined its match.</summary>
-    /// <exception cref="ReducerRejectedException">The game's <c>OnMatch</c> or <c>OnCreate</c> has rejected it.</exception>
+    /// <exception cref="ReducerRejectedException">
+    /// The game's <c>OnMatch</c> or <c>OnCreate</c> has rejected it.
+    /// </exception>
     /// <exception cref="InvalidOperationException">The search has failed otherwise. The message says why.</exception>
     /// <exception cref="TimeoutException">There is no match after 60 s.</exception>
     public TestPlayer Wait()

@@ -7,10 +7,14 @@ internal interface IMatchHost
 {
     void After(int delayMs, Action action);
 
-    /// <summary>Lists the matches that take waiting players. The list may be a second old; after a failure, empty.</summary>
+    /// <summary>
+    /// Lists the matches that take waiting players. The list may be a second old; after a failure, empty.
+    /// </summary>
     void ListVacancies(Action<IReadOnlyList<MatchVacancy>> done);
 
-    /// <summary>Gives a match an order. If the match cannot be reached, the answer is a refusal that says why.</summary>
+    /// <summary>
+    /// Gives a match an order. If the match cannot be reached, the answer is a refusal that says why.
+    /// </summary>
     /// <param name="room">Null: creates a match.</param>
     /// <param name="address">The address whose share of rooms a new one counts for.</param>
     /// <param name="order">The seats to reserve.</param>

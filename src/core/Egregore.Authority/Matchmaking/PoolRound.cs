@@ -17,7 +17,9 @@ internal sealed record Proposal(string? Room, Candidate[] Parties);
 /// </remarks>
 internal sealed class PoolRound
 {
-    /// <summary>How many neighbours with too narrow a window a party looks past. Their windows widen by themselves.</summary>
+    /// <summary>
+    /// How many neighbours with too narrow a window a party looks past. Their windows widen by themselves.
+    /// </summary>
     private const int SkipsMax = 32;
 
     private readonly MatchTerms _terms;
@@ -33,7 +35,9 @@ internal sealed class PoolRound
         _lineup = new Lineup(terms.Teams, terms.PlayersMax / terms.Teams);
     }
 
-    /// <summary>Which party is taken next. If the nearest ones leave a gap that nobody fits, another order may not.</summary>
+    /// <summary>
+    /// Which party is taken next. If the nearest ones leave a gap that nobody fits, another order may not.
+    /// </summary>
     private enum Preference
     {
         Nearest,

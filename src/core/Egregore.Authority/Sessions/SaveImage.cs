@@ -24,7 +24,9 @@ internal sealed class SaveImage
     /// <summary>Opens a save as a journal is opened, with the same schema checks and migrations.</summary>
     /// <param name="file">From a slot, an authenticated file or an operator.</param>
     /// <param name="definition">Of a game that no world uses.</param>
-    /// <exception cref="InvalidDataException">It is damaged, or of another game. The message is for the player.</exception>
+    /// <exception cref="InvalidDataException">
+    /// It is damaged, or of another game. The message is for the player.
+    /// </exception>
     /// <exception cref="SchemaRefusedException">This version of the game cannot take over its rows.</exception>
     public static SaveImage Open(SaveFile file, WorldDefinition definition)
     {

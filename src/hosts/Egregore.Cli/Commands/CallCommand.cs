@@ -91,8 +91,8 @@ internal sealed class CallCommand : Command
             if (attempt == AttemptsMax)
             {
                 throw new EgregoreEnvironmentException(
-                    $"{http.BaseAddress} has not confirmed the call: {problem.TrimEnd('.')}. To repeat it without running it "
-                        + $"twice, add --idempotency-key {key}"
+                    $"{http.BaseAddress} has not confirmed the call: {problem.TrimEnd('.')}. To repeat it "
+                        + $"without running it twice, add --idempotency-key {key}"
                 );
             }
 

@@ -6,7 +6,9 @@ using Egregore.Server.Access;
 
 namespace Egregore.Cli.Commands;
 
-/// <summary><c>egregore save</c> and <c>egregore load</c>: copy a room of a running server to a file, and back.</summary>
+/// <summary>
+/// <c>egregore save</c> and <c>egregore load</c>: copy a room of a running server to a file, and back.
+/// </summary>
 internal static class SaveCommands
 {
     public static Command Save()

@@ -7,7 +7,9 @@ using Egregore.World.Journal;
 
 namespace Egregore.Server.Rooms;
 
-/// <summary>Saves rooms for operators, and starts rooms from saves, on this server or on any node. Thread-safe.</summary>
+/// <summary>
+/// Saves rooms for operators, and starts rooms from saves, on this server or on any node. Thread-safe.
+/// </summary>
 internal sealed partial class RoomSaves(
     GameRooms rooms,
     RoomWaker waker,
@@ -53,7 +55,9 @@ internal sealed partial class RoomSaves(
     /// <param name="loader">The player's device; none for an operator.</param>
     /// <param name="address">The address whose share of rooms it counts for.</param>
     /// <param name="cancel">Cancels the wait for the cluster.</param>
-    /// <exception cref="InvalidDataException">The save is damaged, or this version of the game cannot read it.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The save is damaged, or this version of the game cannot read it.
+    /// </exception>
     /// <exception cref="ReducerRejectedException">The game's <c>OnLoad</c> has rejected it.</exception>
     /// <exception cref="InvalidOperationException">No room could be opened, or <c>OnLoad</c> has failed.</exception>
     public async Task<string> LoadAsync(SaveFile save, PeerId loader, string address, CancellationToken cancel)

@@ -85,7 +85,8 @@ internal sealed partial class GameReader
             GameErrorKind.Room,
             method,
             "declare it once and without [Reducer], as 'protected override MatchRules OnMatch(ReducerContext ctx)', "
-                + "or with the record that OnCreate takes as 'private MatchRules OnMatch(ReducerContext ctx, Rules rules)'"
+                + "or with the record that OnCreate takes as "
+                + "'private MatchRules OnMatch(ReducerContext ctx, Rules rules)'"
         );
         return null;
     }
