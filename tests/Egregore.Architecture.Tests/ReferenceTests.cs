@@ -145,6 +145,7 @@ public sealed class ReferenceTests
         // The samples reference packages instead.
         ["CoinRush"] = [],
         ["CoinRush.Desktop"] = ["CoinRush"],
+        ["Eights"] = [],
         ["FourInARow"] = [],
         ["Orchard"] = [],
         ["Skirmish"] = [],
