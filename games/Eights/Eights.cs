@@ -178,7 +178,7 @@ public sealed partial class Eights : Game
         }
         if (Seats.Find(seat.Number)!.CardCount > 0)
             BeginTurn(ctx, Seats.Rows.FirstOrDefault(next => next.Number > seat.Number) ?? Seats.Rows.First());
-        else if (!ctx.IsPrediction)
+        else
             Win(ctx, seat);
     }
 
@@ -192,6 +192,8 @@ public sealed partial class Eights : Game
     private void Win(ReducerContext ctx, Seat seat)
     {
         Rounds.Put(Running! with { IsOver = true });
+        if (ctx.IsPrediction)
+            return;
         ctx.UnlockRoom();
         if (IsBot(seat))
             return;

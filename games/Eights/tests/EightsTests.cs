@@ -167,6 +167,20 @@ public sealed class EightsTests
         Assert.Equal([5, 5], Hands.Select(hand => hand.Cards.Length));
     }
 
+    [Fact]
+    public void The_last_card_ends_the_round_on_its_players_page_before_the_server_answers()
+    {
+        var players = Deal(new Rules(HandSize: 1));
+        ImmutableArray<Card> Playable() => players[Round.Turn].Query<ImmutableArray<Card>>("Playable", Round.Turn);
+        while (Hands[Round.Turn].Cards.Length > 1 || Playable().IsEmpty)
+            Move(players);
+
+        players[Round.Turn].BeginCall(Calls.Play(Playable()[0], default));
+
+        Assert.False(Round.IsOver);
+        Assert.True(players[Round.Turn].Sees<Round>(0)!.IsOver);
+    }
+
     /// <summary>Begins a round of two players; their seats are 0 and 1.</summary>
     private TestPlayer[] Deal(Rules? rules = null)
     {
