@@ -82,6 +82,11 @@ public sealed class PackagedGame : IAsyncLifetime, IDisposable
                 StringComparison.Ordinal
             )
         );
+        // A clock in a reducer is an error by default. As a warning, it lets the other tests have their game.
+        await File.WriteAllTextAsync(
+            Path.Combine(Maker.Game, ".editorconfig"),
+            "[*.cs]\ndotnet_diagnostic.EGGAME101.severity = warning\n"
+        );
         using var build = Maker.Start("build");
         await build.EndsAsync();
         Output = build.Output;
