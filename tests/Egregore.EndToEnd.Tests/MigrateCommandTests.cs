@@ -11,6 +11,7 @@ namespace Egregore.EndToEnd.Tests;
 public sealed partial class MigrateCommandTests : ITruthOutput, IDisposable
 {
     private const int CoinsPerCall = 4_000;
+    private const int KilledBySigxfsz = 128 + 25;
 
     private readonly string _data = Directory.CreateTempSubdirectory("egregore-migrate-").FullName;
 
@@ -39,18 +40,14 @@ public sealed partial class MigrateCommandTests : ITruthOutput, IDisposable
             );
         }
 
-        // kill -9 while the second world's snapshot is being written.
-        using (var process = Start())
+        // The kernel kills the process in the middle of the second world's snapshot, at the limit for a file's size.
+        using (var process = Start(fileBytesMax: "500000"))
         {
-            var log = new FileInfo(worlds[1] + "-wal");
-            for (; !process.HasExited && (!log.Exists || log.Length < 500_000); log.Refresh())
-                Thread.Sleep(1);
-            process.Kill();
             await process.WaitForExitAsync();
+            Assert.Equal(KilledBySigxfsz, process.ExitCode);
         }
 
-        // On a busy machine, the kill may come too late.
-        Assert.Matches("[012] of 3 journals were migrated", await RunAsync(0));
+        Assert.Contains("2 of 3 journals were migrated", await RunAsync(0), StringComparison.Ordinal);
         Assert.StartsWith("0 of 3 journals would be", await RunAsync(0, "--dry-run"), StringComparison.Ordinal);
         using var store = new SqliteJournalStore(worlds[1]);
         var coins = WorldRecovery.Open(WorldDefinition.Of(new CoinRush()), store, this).Truth.Db.Rows<CoinRush.Coin>();
@@ -73,21 +70,22 @@ public sealed partial class MigrateCommandTests : ITruthOutput, IDisposable
         return path;
     }
 
-    private Process Start(params string[] flags) =>
-        Process.Start(
-            new ProcessStartInfo(
-                "dotnet",
-                [ServerProcess.Cli, ServerProcess.Game("CoinRush"), "migrate", "--data", _data, .. flags]
-            )
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            }
-        )!;
+    private Process Start(string fileBytesMax, params string[] flags)
+    {
+        string[] command = [ServerProcess.Cli, ServerProcess.Game("CoinRush"), "migrate", "--data", _data, .. flags];
+        var info = new ProcessStartInfo("prlimit", [$"--fsize={fileBytesMax}", "--core=0", "dotnet", .. command])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        // Otherwise the runtime maps its code through a large file.
+        info.Environment["DOTNET_EnableWriteXorExecute"] = "0";
+        return Process.Start(info)!;
+    }
 
     private async Task<string> RunAsync(int exitCode, params string[] flags)
     {
-        using var process = Start(flags);
+        using var process = Start(fileBytesMax: "unlimited", flags);
         var output = await Task.WhenAll(
             process.StandardOutput.ReadToEndAsync(),
             process.StandardError.ReadToEndAsync()
