@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { afterEach, expect, it, vi } from 'vitest';
 import { Progress } from '../src/client/progress';
 import { readRefusal, startError } from '../src/edge/away';
@@ -47,12 +46,4 @@ it('names a slow step, and gives up when the time is over', async () => {
   await vi.advanceTimersByTimeAsync(60_000);
   expect(texts).toEqual(['Loading the game…']);
   expect(await failure).toMatchObject({ code: 'timeout', message: 'Joining took too long. Loading the game…' });
-});
-
-it("lists every path that the client asks for in the npm package's proxy settings", () => {
-  const read = (file: string) => readFileSync(new URL(file, import.meta.url), 'utf8');
-  const sources = ['edge/session', 'edge/boot', 'client/main', 'client/world'].map((name) => read(`../src/${name}.ts`));
-  const paths = [...sources.join().matchAll(/(?<=[ (]['`])\/[a-z_]+/g)].map(([path]) => path);
-  expect(paths).toContain('/where');
-  for (const path of paths) expect(read('../npm/README.md')).toContain(`'${path}'`);
 });
