@@ -112,9 +112,12 @@ public static class EgregoreCli
         var hosts = ServerModules.Of(null);
         if (hosts.SelectMany(module => module.Commands).Any(command => command.Name == args[0]))
             return hosts;
-        var library = Array.Find(args, IsLibrary) ?? Environment.GetEnvironmentVariable(GameLibrary.Variable);
+        var library = LibraryOf(args);
         return File.Exists(library) ? ServerModules.Of(GameLibrary.Load(library)) : hosts;
     }
+
+    private static string? LibraryOf(string[] args) =>
+        Array.Find(args, IsLibrary) ?? Environment.GetEnvironmentVariable(GameLibrary.Variable);
 
     private static string? FindMissingPackage(Command root, string[] args)
     {
@@ -127,9 +130,13 @@ public static class EgregoreCli
                 .Except(command.Options.Select(option => option.Name)),
             _ => [],
         };
-        return unknown.FirstOrDefault(Packages.ContainsKey) is { } name && Packages[name] is var package
-            ? $"{name} needs the package {package}. In the game's folder, run: dotnet add package {package}"
-            : null;
+        if (unknown.FirstOrDefault(Packages.ContainsKey) is not { } name)
+            return null;
+        var package = Packages[name];
+        var error = $"{name} needs the package {package}. In the game's folder, run: dotnet add package {package}";
+        return LibraryOf(args) is null
+            ? $"{error}\nIf the game has that package, name the game first: egregore MyGame.dll {args[0]} …"
+            : error;
     }
 
     private static int ReportUsage(IEnumerable<string> errors, Command root, string[] args)

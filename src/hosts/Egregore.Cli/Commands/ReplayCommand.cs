@@ -137,6 +137,8 @@ internal sealed class ReplayCommand : Command
         }
         if (report.Damage is { } damage)
             Console.WriteLine($"  damaged: {damage}");
+        if (Path.Combine(Path.GetDirectoryName(path) ?? "", "rooms") is var rooms && Directory.Exists(rooms))
+            Console.WriteLine($"  This is only the main world. To replay a room, name its folder in {rooms}.");
         Console.WriteLine($"  state   {report.StateHash}");
         Console.WriteLine($"  journal {report.JournalHash}");
         Console.WriteLine(report.IsEqual ? "equal" : $"DIFFERENT ({report.MismatchCount} transactions)");
