@@ -73,7 +73,7 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
         await WinAsync(first, total: 2);
         Assert.Equal(server.Address + "/", first.Page.Url);
 
-        // Whoever steals the code on its way to the page lacks that page's secret.
+        // An attacker who steals the code on its way to the page lacks that page's secret.
         await using var second = await browser.VisitAsync($"{server.Address}/account");
         var answer = second.Page.WaitForResponseAsync("**/api/account/callback/**", new() { Timeout = 60_000 });
         await OidcProvider.SignInAsync(second.Page, "text=Sign in with Test", "bob");

@@ -34,7 +34,7 @@ public sealed record GameClientOptions
     /// <remarks>Joining then lasts until there is a match, or the game's timeout is over. Cancel it to stop.</remarks>
     public bool Match { get; init; }
 
-    /// <summary>With <see cref="Match"/>: the friends with whom to search. Default null: none.</summary>
+    /// <summary>With <see cref="Match"/>: the party that searches together. Default null: none.</summary>
     public MatchParty? Party { get; init; }
 
     /// <summary>A save slot of the player, from which to start a private room. Default null: none.</summary>

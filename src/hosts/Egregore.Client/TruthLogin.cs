@@ -115,7 +115,7 @@ public sealed class TruthLogin(HttpClient http)
         return ticket.Ticket;
     }
 
-    /// <summary>In a game with accounts: asks whom this device plays, after signing it in with the token.</summary>
+    /// <summary>In a game with accounts: signs this device in with the token, and asks for its player.</summary>
     /// <returns>The key for its signatures; see <see cref="PlayerKeys"/>.</returns>
     /// <exception cref="HttpRequestException">See <see cref="TicketAsync"/>.</exception>
     internal async Task<byte[]> PlayerKeyAsync(EcdsaP256 key, string? token, CancellationToken cancel)

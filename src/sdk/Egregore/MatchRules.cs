@@ -102,7 +102,7 @@ public sealed record MatchRules
 /// <param name="Size">How many they are. The search begins when all have asked.</param>
 public sealed record MatchParty(string Code, int Size);
 
-/// <summary>A player whom matchmaking has placed in this room.</summary>
+/// <summary>A player that matchmaking has placed in this room.</summary>
 /// <param name="Player">Its id.</param>
 /// <param name="Team">From 0.</param>
 /// <param name="HasJoined">False while its seat is only reserved. It stays true when the player leaves.</param>

@@ -2,7 +2,7 @@ using Egregore.World;
 
 namespace Egregore;
 
-/// <summary>Tells reducers whom matchmaking has placed in their room. A prediction finds nobody.</summary>
+/// <summary>Gives reducers the matched players of their room. A prediction finds nobody.</summary>
 public static class Matches
 {
     internal const string ReserveName = "$reserve";
