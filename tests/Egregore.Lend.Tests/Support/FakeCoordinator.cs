@@ -294,7 +294,7 @@ internal sealed class FakeCoordinator : IAsyncDisposable
                 {
                     await _received.Writer.WriteAsync((Kind.None, []));
                     await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, CancellationToken.None);
-                    return;
+                    break;
                 }
 
                 Assert.Equal(
@@ -322,6 +322,10 @@ internal sealed class FakeCoordinator : IAsyncDisposable
         {
             // The helper is gone, or the test cut it.
         }
+
+        // A helper can hang up before the refusal has been flushed. Ending the response now would fail that send.
+        await _sending.WaitAsync();
+        _sending.Release();
     }
 
     private sealed record ChallengeBody(string PublicKey);
