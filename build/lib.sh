@@ -28,9 +28,9 @@ need_debian() {
   command -v chromium >/dev/null || missing+=(chromium)
   command -v flatc >/dev/null || missing+=(flatbuffers-compiler)
   command -v bwrap >/dev/null || missing+=(bubblewrap)
-  # The database of a cluster.
-  compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
   if [ "${1:-}" = --full ]; then
+    # The database of a cluster.
+    compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
     # Peers that the WebRTC library is tested against.
     command -v turnserver >/dev/null || missing+=(coturn)
     command -v firefox-esr >/dev/null || missing+=(firefox-esr)

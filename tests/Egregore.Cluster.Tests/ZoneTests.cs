@@ -8,6 +8,7 @@ namespace Egregore.Cluster.Tests;
 public sealed class ZoneTests(Postgres postgres, ITestOutputHelper output) : IClassFixture<Postgres>
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Players_walk_from_one_node_to_another_also_when_one_is_killed()
     {
         await using var trial = await Trial.StartAsync(postgres, output, [null], playersPerWorld: 6, pauseMs: 100);

@@ -120,6 +120,7 @@ public sealed class MapLawTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Every_schedule_of_five_steps_of_three_replicas_converges()
     {
         // Twelve steps: a write and a removal at each, and each pull from one to another; one key.

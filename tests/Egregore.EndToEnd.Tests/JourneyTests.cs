@@ -76,6 +76,7 @@ public sealed class JourneyTests(BrowserFixture browser)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_speed_hack_is_removed_and_the_honest_player_stays()
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("CoinRush"));
@@ -98,6 +99,7 @@ public sealed class JourneyTests(BrowserFixture browser)
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task In_the_studio_players_share_and_rate_an_item_without_the_server()
     {
         using var server = await ServerProcess.StartAsync();

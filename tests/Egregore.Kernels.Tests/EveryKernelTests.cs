@@ -91,6 +91,7 @@ public sealed class EveryKernelTests
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Suite", "Full")]
     public async Task Hostile_inputs_are_refused_by_kernel_and_binding_alike_and_never_trap(string name)
     {
         var kernel = KernelCase.Of(name);

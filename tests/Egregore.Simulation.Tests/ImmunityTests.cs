@@ -22,11 +22,17 @@ public sealed class ImmunityTests
         Colluders = 0,
     };
 
+    [Fact]
+    public void Cheats_are_caught_and_the_honest_left_alone() => RunEachKind(tickRateHz: 20);
+
     [Theory]
+    [Trait("Suite", "Full")]
     [InlineData(10)]
-    [InlineData(20)]
     [InlineData(60)]
-    public void Cheats_are_caught_and_the_honest_left_alone_at_every_tick_rate(int tickRateHz)
+    public void Cheats_are_caught_and_the_honest_left_alone_at_every_tick_rate(int tickRateHz) =>
+        RunEachKind(tickRateHz);
+
+    private static void RunEachKind(int tickRateHz)
     {
         var report = Run(EachKind with { TickRateHz = tickRateHz });
         AssertCaughtOrHarmless(report);

@@ -18,6 +18,7 @@ public sealed class ScenarioTests
     [InlineData(10)]
     [InlineData(20)]
     [InlineData(60)]
+    [Trait("Suite", "Full")]
     public void Gossip_reaches_everyone_at_every_tick_rate(int tickRateHz)
     {
         var report = Run(Small with { Seed = (ulong)tickRateHz, TickRateHz = tickRateHz });
@@ -78,6 +79,7 @@ public sealed class ScenarioTests
     [InlineData(1, 10)]
     [InlineData(2, 20)]
     [InlineData(3, 60)]
+    [Trait("Suite", "Full")]
     public void Halves_that_were_apart_for_thirty_seconds_agree_within_five(ulong seed, int tickRateHz)
     {
         var report = Run(Small with { Seed = seed, Scenario = Scenario.Partition, TickRateHz = tickRateHz });

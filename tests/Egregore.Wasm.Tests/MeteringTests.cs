@@ -39,6 +39,7 @@ public sealed class MeteringTests
         """;
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_metered_program_pays_what_it_executed_and_does_the_same_in_both_engines()
     {
         using var node = new NodeProcess();

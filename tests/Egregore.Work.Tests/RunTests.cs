@@ -41,6 +41,7 @@ public sealed class RunTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void A_task_from_submit_to_settlement_allocates_next_to_nothing()
     {
         var sink = new Pipe();

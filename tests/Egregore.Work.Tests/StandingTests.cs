@@ -154,6 +154,7 @@ public sealed class StandingTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Whatever_the_bytes_are_nothing_worse_happens_than_a_no()
     {
         var bytes = Worked().Coordinator.ExportStanding(1, WallUs);

@@ -53,6 +53,7 @@ public sealed class SeekTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Who_makes_keys_near_a_thing_does_not_hide_it()
     {
         var greeting = new Letter { Word = Word.Summary(new Summary { Breadth = 255 }) }.ToArray();
@@ -64,6 +65,7 @@ public sealed class SeekTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void A_machine_with_much_room_keeps_all_for_the_others_after_a_while_and_is_asked_first()
     {
         var big = _town.Add("Big", Small with { KeptMax = 16_000 });
@@ -97,6 +99,7 @@ public sealed class SeekTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Wrong_answers_cost_time_and_nothing_else()
     {
         var forged = _late

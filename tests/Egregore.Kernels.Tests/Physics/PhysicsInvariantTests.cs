@@ -17,6 +17,7 @@ public sealed class PhysicsInvariantTests
     [InlineData(0, 20)]
     [InlineData(20, 20)]
     [InlineData(40, 20)]
+    [Trait("Suite", "Full")]
     public void Right_answers_hold_from_the_first_fall_to_rest(int first, int count)
     {
         for (var seed = first; seed < first + count; seed++)

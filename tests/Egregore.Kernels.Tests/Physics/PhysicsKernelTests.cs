@@ -12,6 +12,7 @@ namespace Egregore.Kernels.Tests.Physics;
 public sealed class PhysicsKernelTests
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_task_gives_the_same_bytes_and_the_same_fuel_here_and_in_V8()
     {
         var blasted = PhysicsScene.Pile(200);
@@ -200,6 +201,7 @@ public sealed class PhysicsKernelTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Hostile_tasks_are_refused_and_by_the_same_rules_here_and_there()
     {
         var good = PhysicsScene.Random(7).Task();
@@ -274,6 +276,7 @@ public sealed class PhysicsKernelTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void A_task_too_large_has_no_room()
     {
         using var engine = WasmtimeEngine.Create();

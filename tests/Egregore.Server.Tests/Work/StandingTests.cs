@@ -17,6 +17,7 @@ public sealed class StandingTests
     private const string Secret = "a-secret-of-the-tests-000001";
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_liar_is_still_banned_after_a_restart_until_its_hour_is_over_and_a_helper_keeps_what_it_earned()
     {
         using var folder = new TestFolder();

@@ -13,6 +13,7 @@ public sealed class SuiteTests(ITestOutputHelper output)
 
     [SuiteTheory]
     [MemberData(nameof(Files))]
+    [Trait("Suite", "Full")]
     public void Every_command_of_a_file_passes_metered(string file)
     {
         using var runner = new SuiteRunner(SuiteArchive.Read(file));

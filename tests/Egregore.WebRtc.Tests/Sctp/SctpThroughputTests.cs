@@ -181,6 +181,7 @@ public sealed class SctpThroughputTests(ITestOutputHelper output)
     [InlineData(1_250_000, 50_000, 60_000)]
     [InlineData(125_000, 10_000, 30_000)]
     [InlineData(125_000_000, 1_000, 250_000)]
+    [Trait("Suite", "Full")]
     public void A_link_is_filled_without_overflowing_its_queue_much(long bandwidth, long delay, long queue)
     {
         var conditions = new LinkConditions
