@@ -20,6 +20,7 @@ public sealed partial class StepBudgetTests
     [Theory]
     [InlineData("loop", Steps, "loop")]
     [InlineData("goto", Steps, "goto")]
+    [InlineData("short-loops", Steps, null)]
     [InlineData("recursion", Deep, "recursion")]
     [InlineData("mutual", Deep, "mutual")]
     [InlineData("lambda", Deep, "lambda")]

@@ -88,7 +88,12 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
         if (iterations is not null)
         {
             entry.AddRange([Create(OpCodes.Ldc_I4, 0), Create(OpCodes.Stloc, iterations)]);
-            Array.ForEach(returns, exit => Before(exit, Create(OpCodes.Ldloc, iterations), counter.Call("Count")));
+            // Short loops in methods that call each other multiply, so the rest is checked too.
+            foreach (var exit in returns)
+            {
+                var site = SiteOfLoop(loops[0].to, loops[0].branch);
+                Before(exit, Create(OpCodes.Ldloc, iterations), site, counter.Call("Spend"));
+            }
         }
         if (depth is not null)
         {

@@ -106,6 +106,9 @@ public sealed partial class Runaway : Game
             case "goto":
                 again:
                 goto again; // goto
+            case "short-loops":
+                Cubes(30);
+                break;
             case "recursion":
                 Depth(huge);
                 break;
@@ -200,6 +203,25 @@ public sealed partial class Runaway : Game
         }
 
         static int Local(int n) => Local(n + 1) + 1; // local
+    }
+
+    /// <summary>No loop of these methods is long enough to report while it runs.</summary>
+    private static void Cubes(int count)
+    {
+        for (var i = 0; i < count; i++)
+            Squares(count);
+    }
+
+    private static void Squares(int count)
+    {
+        for (var i = 0; i < count; i++)
+            Sums(count);
+    }
+
+    private static void Sums(int count)
+    {
+        for (var i = 0; i < count; i++)
+            Sum(count, 1);
     }
 
     private static int Sum(int count, int step)

@@ -57,10 +57,6 @@ public static class StepCounter
         }
     }
 
-    /// <summary>Counts the last iterations of a method's loops, as it returns.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static void Count(int steps) => _s_fuel -= steps;
-
     /// <summary>Begins a method that may recurse. Returns the depth to pass to <see cref="Leave"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Enter(string site)
