@@ -34,9 +34,10 @@ public sealed class Table<TRow, TKey> : Table
         _cells = definition.CellOf is null
             ? null
             : new TableIndex<TRow, TKey, Cell>("", definition.CellOf, KeyCodec.For<Cell>());
-        _byOwner = definition.OwnerOf is null
-            ? null
-            : new TableIndex<TRow, TKey, PeerId>("", definition.OwnerOf, KeyCodec.For<PeerId>());
+        _byOwner =
+            definition.OwnerOf is null || ReferenceEquals(definition.OwnerOf, _key)
+                ? null
+                : new TableIndex<TRow, TKey, PeerId>("", definition.OwnerOf, KeyCodec.For<PeerId>());
     }
 
     /// <inheritdoc/>
@@ -68,9 +69,6 @@ public sealed class Table<TRow, TKey> : Table
     internal TableIndex<TRow, TKey>[] Indexes => _indexes;
 
     internal TableIndex<TRow, TKey, Cell>? Cells => _cells;
-
-    /// <summary>Null unless the table declares an owner.</summary>
-    internal TableIndex<TRow, TKey, PeerId>? ByOwner => _byOwner;
 
     /// <summary>
     /// When not null: the row that each key had when it was first written, for a cache's net changes.
@@ -336,12 +334,12 @@ public sealed class Table<TRow, TKey> : Table
     internal override int CountOfPlayer(PeerId owner) =>
         RowsOfPlayer(owner) is var rows && rows is OrderedMap<TKey, TRow> indexed ? indexed.Count : rows.Count();
 
-    internal override IEnumerable<object> RowsOfPlayer(PeerId owner)
+    internal override IEnumerable<object> RowsOfPlayer(PeerId owner) =>
+        Owner is null || owner.IsNone ? [] : RowsOwnedBy(owner);
+
+    /// <summary>Requires a declared owner, a key that is a player, or an index of players.</summary>
+    internal IEnumerable<TRow> RowsOwnedBy(PeerId owner)
     {
-        if (Owner is null || owner.IsNone)
-        {
-            return [];
-        }
         if (_byOwner is null && owner is TKey key)
         {
             return _rows.Find(key) is { } row ? [row] : [];

@@ -215,6 +215,11 @@ public sealed class TableDefinition<TRow, TKey> : TableDefinition
         return this;
     }
 
+    /// <summary>As <see cref="OwnedBy"/>, for a table whose key is the owner. It needs no index of owners.</summary>
+    /// <exception cref="InvalidOperationException">The key is not a <see cref="PeerId"/>.</exception>
+    public TableDefinition<TRow, TKey> OwnedByKey() =>
+        OwnedBy(Key as Func<TRow, PeerId> ?? throw new InvalidOperationException($"The key of {Name} is no PeerId."));
+
     /// <summary>
     /// Row-level visibility: a viewer who does not own a row receives it only while <paramref name="rule"/> holds. A
     /// row that becomes visible is sent as an upsert, one that becomes invisible as a delete.

@@ -29,6 +29,21 @@ internal sealed class AllFilter<TRow, TKey>(Table<TRow, TKey> table) : RowFilter
     public override int GetHashCode() => 0;
 }
 
+internal sealed class OwnerFilter<TRow, TKey>(Table<TRow, TKey> table, PeerId owner) : RowFilter<TRow>
+    where TRow : class, IFlatTable<TRow>
+    where TKey : notnull, IComparable<TKey>
+{
+    private PeerId Owner { get; } = owner;
+
+    public override bool Matches(TRow row) => table.Typed.OwnerOf!(row) == Owner;
+
+    public override IEnumerable<TRow> Rows() => table.RowsOwnedBy(Owner);
+
+    public override bool Equals(object? obj) => obj is OwnerFilter<TRow, TKey> other && other.Owner == Owner;
+
+    public override int GetHashCode() => Owner.GetHashCode();
+}
+
 /// <summary>A filter by equality, whatever the indexed type.</summary>
 internal interface IIndexFilter<TRow>
 {

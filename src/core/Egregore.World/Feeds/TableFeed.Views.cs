@@ -215,7 +215,7 @@ internal sealed partial class TableFeed<TRow, TKey>
     private OrderedMap<TKey, TRow> OwnRows(FlushContext context, PrivateView view)
     {
         var rows = new OrderedMap<TKey, TRow>();
-        var own = new IndexFilter<TRow, TKey, PeerId>(_table.ByOwner!, -1, view.Session.Viewer);
+        var own = new OwnerFilter<TRow, TKey>(_table, view.Session.Viewer);
         foreach (var row in Durable(context, own.Rows(), own))
         {
             if (view.Wants(row))

@@ -176,6 +176,10 @@ internal static partial class GameEmitter
                 )
             );
             var autoKey = table.KeyType == "int" ? "(int)((n - 1) % int.MaxValue) + 1" : "n";
+            var owner =
+                table.Owner.Length == 0 ? ""
+                : table.Owner == $"row.@{table.Key}" ? ".OwnedByKey()"
+                : $".OwnedBy(static row => {table.Owner})";
             code.Line(
                 $"_tableOf{table.Property} = world.Table<{table.CSharp}, {table.KeyType}>("
                     + $"{CodeWriter.Quote(table.Name)}, static row => row.{table.Key}){indexes}"
@@ -185,7 +189,7 @@ internal static partial class GameEmitter
                     + (table.IsDurable ? "" : ".NotDurable()")
                     + Sharing(table)
                     + (table.Smoothing.Length > 0 ? $".Smooth({table.Smoothing})" : "")
-                    + (table.Owner.Length > 0 ? $".OwnedBy(static row => {table.Owner})" : "")
+                    + owner
                     + (table.Visibility.Length > 0 ? $".VisibleTo((v, r, _) => @{table.Visibility}(v, r))" : "")
                     + $"{(table.IsPrivate ? ".Hidden()" : "")}{(table.WasPrivate ? ".WasPrivate()" : "")};"
             );
