@@ -105,7 +105,7 @@ public sealed class GameErrorTests
     [InlineData("EGGAME005", "Named", "Named |X")]
     [InlineData("EGGAME005", "Hiding", "Hiding |X")]
     [InlineData("EGGAME005", "(int, int)", "(int, int) |X")]
-    [InlineData("EGGAME006", "X cannot have this default", "string |X = \"x\"")]
+    [InlineData("EGGAME006", "remove the ? or the default", "bool? |X = true")]
     [InlineData("EGGAME006", "X cannot have this default", "string |X = null!")]
     [InlineData("EGGAME006", "X cannot have this default", "int? |X = 5")]
     [InlineData("EGGAME009", "both Twice", "A.Twice X, B.Twice |Y")]

@@ -81,6 +81,7 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("int Gold -> short Gold", "was int and is short now. Change it back, or write [Gone(1)]")]
     [InlineData("[Key] int Id -> int Id && int Gems -> [Key] int Gems", "the key was Id (id 0) and is Gems (id 2)")]
     [InlineData("int Gems -> int Gems = 3", "the default of Gems was 0 and is 3")]
+    [InlineData("string Text -> string Text = \"x\"", "the default of Text was \"\" and is \"x\"")]
     [InlineData("= Kind.Sword -> = Kind.Crown", "the default of Kind was Sword and is Crown")]
     [InlineData("int? Luck -> int Luck", "Luck is no longer nullable")]
     [InlineData("Spot? At -> Spot At", "At is no longer nullable")]

@@ -24,6 +24,12 @@ it('gives omitted options their defaults, and refuses wrong ones', () => {
   expect(() => read({ title: 5 })).toThrow(expect.objectContaining({ code: 'bad-arguments' }));
 });
 
+it('reads the default of a string only where it is missing', () => {
+  const format = new RowFormat([{ name: 'map', id: 0, type: 'string', default: '"a\\u007cb"' }]);
+  expect(format.read(format.write([], true))).toEqual({ map: 'a|b' });
+  expect(format.read(format.write(['']))).toEqual({ map: '' });
+});
+
 it('reports the list when it changes and after a failure, until it is stopped', async () => {
   vi.useFakeTimers();
   vi.stubGlobal('document', { hidden: false });

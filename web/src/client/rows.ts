@@ -146,6 +146,7 @@ function addFixed(builder: Builder, value: FixedValue, given: unknown, what: str
 function defaultOf({ type, default: given }: Field, empty: unknown): unknown {
   if (given === undefined) return empty;
   if (given === 'null') return null;
+  if (type === 'string') return JSON.parse(given);
   if (typeof type === 'object' && 'enum' in type) return given;
   if (typeof empty === 'boolean') return given === 'true';
   if (typeof empty === 'bigint') return BigInt(given);

@@ -210,6 +210,7 @@ internal sealed class LayoutComparison
 
         static string Default(MemberLayout field) =>
             field.Default.Length > 0 ? field.Default
+            : field.Type == "string" ? "\"\""
             : field.Type == "bool" ? "false"
             : "0";
     }

@@ -143,6 +143,8 @@ internal static class ViewEmitter
         field.Type.Kind switch
         {
             TypeKind.Scalar or TypeKind.Enum when field.IsOptional => $"_table.Has({field.Id}) ? {Get(field)} : null",
+            TypeKind.Text when field.HasDefaultString =>
+                $"_table.Has({field.Id}) ? _table.GetString({field.Id}) : {field.DefaultCSharp}",
             TypeKind.Text => $"_table.GetString({field.Id})",
             TypeKind.Vector => VectorValue(field),
             _ => Get(field),

@@ -110,7 +110,12 @@ internal static partial class GameEmitter
             var fields = table.LiveFields;
             for (var i = 0; i < fields.Count; i++)
             {
-                fields[i].IsValue = fields[i].Type.Kind == TypeKind.Struct && !types[table.Name].Members[i].IsNullable;
+                var member = types[table.Name].Members[i];
+                fields[i].IsValue = fields[i].Type.Kind == TypeKind.Struct && !member.IsNullable;
+                if (member.DefaultString.Length > 0)
+                {
+                    fields[i].DefaultText = fields[i].DefaultCSharp = Defaults.OfString(member.DefaultString);
+                }
             }
         }
         return tables;
@@ -336,7 +341,7 @@ internal static partial class GameEmitter
         field switch
         {
             { IsOptional: true } => "null",
-            { Type.Kind: TypeKind.Scalar or TypeKind.Enum } => field.DefaultCSharp,
+            { Type.Kind: TypeKind.Scalar or TypeKind.Enum } or { HasDefaultString: true } => field.DefaultCSharp,
             { Type.Kind: TypeKind.Text } => "\"\"",
             _ => "default",
         };

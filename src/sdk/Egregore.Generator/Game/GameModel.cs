@@ -61,6 +61,9 @@ internal sealed record MemberModel(string Name, bool IsNullable)
 
     /// <summary>Its declared earlier names, separated by commas.</summary>
     public string RenamedFrom { get; init; } = "";
+
+    /// <summary>The default of a string; empty if it has none.</summary>
+    public string DefaultString { get; init; } = "";
 }
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>

@@ -51,7 +51,12 @@ internal sealed class GameTypes(List<GameError> errors)
     {
         var place = Place.Of(parameter);
         (var type, var isNullable) = Unwrap(parameter.Type);
-        member = new MemberModel(parameter.Name, isNullable);
+        member = new MemberModel(parameter.Name, isNullable)
+        {
+            DefaultString = parameter is { HasExplicitDefaultValue: true, ExplicitDefaultValue: string text }
+                ? text
+                : "",
+        };
         if (GameNames.Refusal(parameter.Name) is { } refusal)
         {
             errors.Add(new GameError(GameErrorKind.Name, place, refusal));
@@ -67,8 +72,12 @@ internal sealed class GameTypes(List<GameError> errors)
                 new GameError(
                     GameErrorKind.Default,
                     place,
-                    $"{parameter.Name} cannot have this default: numbers have any, a type with ? has null, and a "
-                        + "string has \"\""
+                    $"{parameter.Name} cannot have this default. "
+                        + (
+                            isNullable
+                                ? "A type with ? can only have null: remove the ? or the default"
+                                : "A string is never null: write \"\""
+                        )
                 )
             );
             return null;
@@ -269,7 +278,8 @@ internal sealed class GameTypes(List<GameError> errors)
         }
         if (!isNumber)
         {
-            return value is "";
+            // A string's default is not in the schema's text, because flatc refuses it for most languages.
+            return value is string;
         }
         var written = value switch
         {

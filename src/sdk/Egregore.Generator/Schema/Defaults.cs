@@ -59,6 +59,15 @@ internal static class Defaults
         }
     }
 
+    /// <summary>A string literal of C# and JSON, without the characters that separate the parts of a layout.</summary>
+    public static string OfString(string text)
+    {
+        var escaped = text.Select(c =>
+            c is < ' ' or > '~' or '"' or '\\' or '|' or ';' or '@' ? $"\\u{(int)c:x4}" : $"{c}"
+        );
+        return $"\"{string.Concat(escaped)}\"";
+    }
+
     public static decimal ParseInteger(string text, SchemaPosition position)
     {
         var negative = text.StartsWith("-", StringComparison.Ordinal);

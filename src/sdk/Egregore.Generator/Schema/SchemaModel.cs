@@ -293,6 +293,9 @@ internal sealed class Field
     /// <summary>Whether every buffer that is written has it.</summary>
     public bool IsAlwaysThere => IsRequired || IsValue;
 
+    /// <summary>Such a string is always written, so only the rows that are older than the field lack it.</summary>
+    public bool HasDefaultString => Type.Kind == TypeKind.Text && DefaultText is not null;
+
     public bool IsRequired => Attributes.ContainsKey("required");
 
     public bool IsDeprecated => Attributes.ContainsKey("deprecated");

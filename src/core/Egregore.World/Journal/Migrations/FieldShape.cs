@@ -56,6 +56,9 @@ internal sealed class FieldShape
 
     public bool IsStruct => _encoding == Encoding.Struct;
 
+    /// <summary>The enum or struct; null for a plain number.</summary>
+    private TypeLayout? Declared { get; init; }
+
     /// <summary>Null for strings, vectors, and types that the layout does not describe.</summary>
     public static FieldShape? Of(string type, TypeLayout owner)
     {
@@ -65,10 +68,12 @@ internal sealed class FieldShape
         }
         if (declared.Kind != "struct")
         {
-            return declared.IsEnum ? Scalars[declared.Note] : null;
+            return declared.IsEnum && Scalars[declared.Note] is var number
+                ? new FieldShape(number.Size, number._encoding) { Declared = declared }
+                : null;
         }
         var fields = declared.Members.Select(field => Of(field.Type, owner)).OfType<FieldShape>().ToArray();
-        return fields.Length == declared.Members.Count ? new FieldShape(fields) : null;
+        return fields.Length == declared.Members.Count ? new FieldShape(fields) { Declared = declared } : null;
     }
 
     /// <summary>Whether the second type of number holds every value of the first one exactly.</summary>
@@ -95,6 +100,20 @@ internal sealed class FieldShape
         var real = double.Parse(text.Replace("inf", "Infinity", StringComparison.Ordinal), culture);
         return Size == sizeof(float) ? (double)(float)real : real;
     }
+
+    /// <summary>A value for a person, as the game's own code would print it.</summary>
+    public string Describe(object value) =>
+        (Declared?.Name.Split('.')[^1], value) switch
+        {
+            (nameof(PeerId), object[] and [Int128 high, Int128 low]) => new PeerId((ulong)high, (ulong)low).ToString(),
+            (nameof(Position), object[] and [Int128 x, Int128 y, Int128 z]) => Position
+                .FromRaw((int)x, (int)y, (int)z)
+                .ToString(),
+            (_, object[] parts) => $"({string.Join(", ", parts.Select((part, i) => _fields[i].Shape.Describe(part)))})",
+            (_, Int128 number) when Declared?.At(number) is { } member => member.Name,
+            (_, Int128 number) when _encoding == Encoding.Bool => number == 0 ? "false" : "true",
+            _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
+        };
 
     public object Read(ReadOnlySpan<byte> bytes)
     {

@@ -37,7 +37,8 @@ internal sealed class RowShape
             var isVector = member.Type[0] == '[';
             // Default values are not stored.
             var absent =
-                isVector || shape is null || member.Default == "null" ? null
+                isVector || member.Default == "null" ? null
+                : shape is null ? Unquote(member.Default)
                 : !shape.IsStruct ? shape.Parse(LayoutComparison.ValueOfDefault(layout, member))
                 : member.IsNeverNull ? shape.Read(new byte[shape.Size])
                 : null;
@@ -74,7 +75,10 @@ internal sealed class RowShape
         Field[] present = [.. _fields.Where(one => values[one.Id] is not null).OrderByDescending(one => one.Alignment)];
         var slots = values.Length;
         // A byte can become a long.
-        var buffer = new byte[64 + (8 * readBytes) + (2 * slots) + present.Sum(one => 16 + (one.Shape?.Size ?? 0))];
+        var fieldBytes = present.Sum(one =>
+            16 + (one.Shape?.Size ?? 0) + (3 * (values[one.Id] as string ?? "").Length)
+        );
+        var buffer = new byte[64 + (8 * readBytes) + (2 * slots) + fieldBytes];
         var writer = new FlatWriter(buffer);
         var table = writer.BeginTable(slots, alignedTo8: present is [{ Alignment: 8 }, ..]);
         var offsets = new List<(Field Field, int At)>();
@@ -101,16 +105,35 @@ internal sealed class RowShape
     /// <summary>A row for a person, as in <c>{ Id = 1, Name = Ada }</c>.</summary>
     public string Describe(object?[] values)
     {
-        var fields = _fields.Select(field => $"{SchemaWording.Pascal(field.Name)} = {Text(values[field.Id])}");
+        var fields = _fields.Select(field => $"{SchemaWording.Pascal(field.Name)} = {Text(field, values[field.Id])}");
         return $"{{ {string.Join(", ", fields)} }}";
 
-        static string Text(object? value) =>
-            value switch
+        static string Text(Field field, object? value)
+        {
+            if (!field.IsVector || value is not object[] items)
             {
-                object[] items => $"[{string.Join(", ", items.Take(8).Select(Text))}{(items.Length > 8 ? ", …" : "")}]",
-                string text => text.Length > 40 ? text[..40] + "…" : text,
-                _ => Convert.ToString(value, CultureInfo.InvariantCulture)!,
-            };
+                return value is null ? "null" : Item(field.Shape, value);
+            }
+            var first = items.Take(8).Select(item => Item(field.Shape, item));
+            return $"[{string.Join(", ", first)}{(items.Length > 8 ? ", …" : "")}]";
+        }
+
+        static string Item(FieldShape? shape, object value) =>
+            value is not string text ? shape!.Describe(value)
+            : text.Length > 40 ? text[..40] + "…"
+            : text;
+    }
+
+    /// <summary>Reads the default of a string, which is in quotes and has only <c>\uXXXX</c> for escapes.</summary>
+    private static string Unquote(string literal)
+    {
+        var parts = literal.Trim('"').Split("\\u");
+        var escaped = parts
+            .Skip(1)
+            .Select(part =>
+                (char)int.Parse(part[..4], NumberStyles.HexNumber, CultureInfo.InvariantCulture) + part[4..]
+            );
+        return parts[0] + string.Concat(escaped);
     }
 
     private static int Follow(ReadOnlySpan<byte> row, int at) => at + BinaryPrimitives.ReadInt32LittleEndian(row[at..]);
