@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text.Json.Serialization;
 
 namespace Egregore;
 
@@ -8,6 +9,8 @@ namespace Egregore;
 /// A peer's globally unique id: the first 16 bytes of the SHA-256 of its raw public key (65 bytes, 0x04 || X || Y),
 /// read big-endian. All devices of an account share one id. The default value means no peer.
 /// </summary>
+/// <remarks>In JSON, it is the string of <see cref="ToString"/>, or null for no peer.</remarks>
+[JsonConverter(typeof(Wire.PeerIdJsonConverter))]
 public readonly partial record struct PeerId : IComparable<PeerId>
 {
     /// <summary>The length of <see cref="ToString"/>.</summary>

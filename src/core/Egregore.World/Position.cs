@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Egregore;
 
@@ -36,12 +37,15 @@ public readonly record struct Position
     }
 
     /// <summary>The x coordinate in 1/256 unit, for the integer arithmetic of a motion's step.</summary>
+    [JsonIgnore]
     public int RawX { get; private init; }
 
     /// <summary>The y coordinate in 1/256 unit, for the integer arithmetic of a motion's step.</summary>
+    [JsonIgnore]
     public int RawY { get; private init; }
 
     /// <summary>The z coordinate in 1/256 unit, for the integer arithmetic of a motion's step.</summary>
+    [JsonIgnore]
     public int RawZ { get; private init; }
 
     /// <summary>

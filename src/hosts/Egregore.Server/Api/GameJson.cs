@@ -15,8 +15,6 @@ internal static class GameJson
         Converters =
         {
             new JsonStringEnumConverter(),
-            new InUnits(),
-            new AsText<PeerId>(peer => peer.IsNone ? null : peer.ToString(), PeerId.TryParse),
             new AsText<PlayerRef>(player => new PeerId(player.High, player.Low).ToString()),
             // JSON's readers have 53 bits for a number.
             new AsText<long>(number => number.ToString(CultureInfo.InvariantCulture), long.TryParse),
@@ -25,20 +23,6 @@ internal static class GameJson
     };
 
     private delegate bool Parser<T>(ReadOnlySpan<char> text, out T value);
-
-    private sealed class InUnits : JsonConverter<Position>
-    {
-        public override Position Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
-        {
-            var point = JsonSerializer.Deserialize<Point>(ref reader, options);
-            return Position.At(point.X, point.Y, point.Z);
-        }
-
-        public override void Write(Utf8JsonWriter writer, Position value, JsonSerializerOptions options) =>
-            JsonSerializer.Serialize(writer, new Point(value.X, value.Y, value.Z), options);
-
-        private readonly record struct Point(double X, double Y, double Z);
-    }
 
     private sealed class AsText<T>(Func<T, string?> write, Parser<T>? parse = null) : JsonConverter<T>
     {

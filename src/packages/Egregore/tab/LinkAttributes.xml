@@ -130,6 +130,12 @@
     <type fullname="System.Runtime.Versioning.SupportedOSPlatformAttribute">
       <attribute internal="RemoveAttributeInstances" />
     </type>
+    <type fullname="System.Text.Json.Serialization.JsonConverterAttribute">
+      <attribute internal="RemoveAttributeInstances" />
+    </type>
+    <type fullname="System.Text.Json.Serialization.JsonIgnoreAttribute">
+      <attribute internal="RemoveAttributeInstances" />
+    </type>
     <type fullname="Egregore.Modules.ServerModuleAttribute">
       <attribute internal="RemoveAttributeInstances" />
     </type>
