@@ -49,6 +49,8 @@ public sealed class CallApiTests
         [
             ("call/nothing", "", "404 unknown-reducer: The game has no reducer of this name. It has: "),
             ("call/keep_name", "", "404 unknown-reducer"),
+            ("call/notify", """{"name":"a"}""", "404 unknown-reducer"),
+            ("call/notified", """{"name":"a"}""", "404 unknown-reducer"),
             ("call/$call", "", "404 unknown-reducer"),
             ("call/add", "", "400 bad-arguments: add(String name, Int64 coins) needs the argument name."),
             (
@@ -75,6 +77,7 @@ public sealed class CallApiTests
         ];
         foreach (var (path, body, answer) in cases)
             Assert.StartsWith(answer, await PostAsync(server, path, body), StringComparison.Ordinal);
+        Assert.DoesNotContain("notif", await PostAsync(server, "call/nothing", ""), StringComparison.Ordinal);
         Assert.Empty(await Worlds(server).RowsAsync<Vault.Purse>());
     }
 

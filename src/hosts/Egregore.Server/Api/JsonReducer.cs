@@ -21,11 +21,11 @@ internal sealed class JsonReducer(ReducerDefinition definition, MethodInfo facto
     private string Signature =>
         $"{Name}({string.Join(", ", _parameters.Select(one => $"{TypeName(one.ParameterType)} {one.Name}"))})";
 
-    /// <summary>The reducers that have a generated call, which leaves out those of the engine.</summary>
+    /// <summary>The reducers that have a generated call, without effects and those of the engine.</summary>
     public static IEnumerable<JsonReducer> Of(WorldDefinition world) =>
         from reducer in world.Reducers
         let calls = reducer.GetType().GenericTypeArguments.FirstOrDefault()?.DeclaringType
-        where calls?.Name == "Calls"
+        where calls?.Name == "Calls" && reducer.Effect is null
         from factory in calls.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
         where IsSameName(factory.Name, reducer.Name)
         select new JsonReducer(reducer, factory);
