@@ -117,7 +117,11 @@ internal sealed class Maker : IDisposable
     public async Task PublishAsync(string folder, params string[] options)
     {
         using (var publish = Start(["publish", "-o", folder, .. options]))
+        {
             await publish.EndsAsync();
+            Assert.DoesNotContain("wasm-tools", publish.Output, StringComparison.Ordinal);
+        }
+
         Directory.Move(Path.Combine(Game, folder), Published);
         Directory.Delete(Game, recursive: true);
         Directory.Delete(Path.Combine(_folder, "packages"), recursive: true);

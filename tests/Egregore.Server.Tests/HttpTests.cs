@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
@@ -238,6 +239,11 @@ public sealed class HttpTests
         Assert.Equal("application/wasm", compressed.Content.Headers.ContentType!.MediaType);
         Assert.Contains("immutable", compressed.Headers.CacheControl!.ToString(), StringComparison.Ordinal);
         Assert.Equal("plain", await server.Http.GetStringAsync("/_egregore/dotnet.native.01234abxyz.wasm"));
+        // The package has only the compressed form.
+        await using (var file = File.Create(Path.Combine(folder.Path, "browser", "Only.wasm.br")))
+        await using (var brotli = new BrotliStream(file, CompressionMode.Compress))
+            brotli.Write("unpacked"u8);
+        Assert.Equal("unpacked", await server.Http.GetStringAsync("/_egregore/Only.wasm"));
         // Dozens of them make up a page's start: they have the headers that mean something for data.
         Assert.Equal("nosniff", Assert.Single(compressed.Headers.GetValues("X-Content-Type-Options")));
         Assert.Equal("same-origin", Assert.Single(compressed.Headers.GetValues("Cross-Origin-Resource-Policy")));

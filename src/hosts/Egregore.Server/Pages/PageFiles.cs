@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text.RegularExpressions;
 using Egregore.Server.Security;
 using Microsoft.AspNetCore.StaticFiles;
@@ -8,12 +9,13 @@ namespace Egregore.Server.Pages;
 
 /// <summary>
 /// Serves the built pages and, under <c>/_egregore/</c>, .NET for the browser client. A file with a <c>.br</c> or
-/// <c>.gz</c> sibling is sent compressed to clients that accept the encoding. Names with a content hash may be cached
-/// for ever; the others are revalidated each time.
+/// <c>.gz</c> sibling is sent compressed to clients that accept the encoding. A file of .NET needs only its
+/// <c>.br</c> form. Names with a content hash may be cached for ever; the others are revalidated each time.
 /// </summary>
 internal sealed partial class PageFiles : IDisposable
 {
     private const string BrowserPrefix = "/_egregore/";
+    private const string BrotliSuffix = ".br";
 
     private static readonly FileExtensionContentTypeProvider ContentTypes = new(
         new Dictionary<string, string>(
@@ -84,7 +86,9 @@ internal sealed partial class PageFiles : IDisposable
             : _gamePages?.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_gamePages, path)
             : _modules.GetFileInfo(path) is { Exists: true, IsDirectory: false } ? (_modules, path)
             : (_pages, path);
-        if (provider is null || provider.GetFileInfo(name) is not { Exists: true, IsDirectory: false } file)
+        if (provider?.GetFileInfo(name) is not { IsDirectory: false } file)
+            return false;
+        if (!file.Exists && (provider != _browser || !provider.GetFileInfo(name + BrotliSuffix).Exists))
             return false;
         await ServeAsync(context, provider, name, file);
         return true;
@@ -142,10 +146,20 @@ internal sealed partial class PageFiles : IDisposable
             break;
         }
 
-        await SendAsync(context, file, type, encoding, IsHashed(provider, name));
+        var decompresses = !file.Exists;
+        if (decompresses)
+            file = provider.GetFileInfo(name + BrotliSuffix);
+        await SendAsync(context, file, type, encoding, IsHashed(provider, name), decompresses);
     }
 
-    private static Task SendAsync(HttpContext context, IFileInfo file, string type, string encoding, bool isHashed)
+    private static Task SendAsync(
+        HttpContext context,
+        IFileInfo file,
+        string type,
+        string encoding,
+        bool isHashed,
+        bool decompresses
+    )
     {
         SecurityHeaders.ReduceTo(context.Response, type);
         context.Response.Headers.CacheControl = isHashed ? "public, max-age=31536000, immutable" : "no-cache";
@@ -157,6 +171,12 @@ internal sealed partial class PageFiles : IDisposable
             static response => Task.FromResult(((HttpResponse)response).Headers.Remove("Last-Modified")),
             context.Response
         );
+        if (decompresses)
+        {
+            var plain = new BrotliStream(file.CreateReadStream(), CompressionMode.Decompress);
+            return TypedResults.Stream(plain, type, entityTag: tag).ExecuteAsync(context);
+        }
+
         return file.PhysicalPath is { } path
             ? TypedResults.PhysicalFile(path, type, entityTag: tag).ExecuteAsync(context)
             : TypedResults.Stream(file.CreateReadStream(), type, entityTag: tag).ExecuteAsync(context);
@@ -167,7 +187,7 @@ internal sealed partial class PageFiles : IDisposable
 
     private static readonly (string Suffix, string Token)[] Forms =
     [
-        (".br", Encodings.Brotli),
+        (BrotliSuffix, Encodings.Brotli),
         (".gz", Encodings.Gzip),
     ];
 
