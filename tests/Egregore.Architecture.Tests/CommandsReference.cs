@@ -13,7 +13,8 @@ internal static class CommandsReference
     private const string Introduction = """
         # Commands
 
-        In a game's project folder, run a command with `dotnet run -- COMMAND`; `dotnet run` alone serves the game. With
+        In a game's project folder, run a command with `dotnet run -- COMMAND`, and in a published folder with
+        `dotnet egregore.dll COMMAND`. Both find the game by themselves, and serve it if there is no command. With
         the tool `Egregore.Cli`, write `egregore COMMAND`, and in a clone of the engine `./egregore COMMAND`. A clone
         also has the commands for the engine's developers, which `./egregore --help` lists. Every command takes
         `--help`.

@@ -79,7 +79,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         await server.SaysAsync(Listens);
 
         // It has no modules, and says which package brings them.
-        using var lend = _maker.StartPublished("egregore.dll", "MyGame.dll", "lend");
+        using var lend = _maker.StartPublished("egregore.dll", "lend");
         await lend.SaysAsync("dotnet add package Egregore.Helpers");
         using var node = _maker.StartPublished("egregore.dll", "serve", "MyGame.dll", "--cluster", "Host=db");
         await node.SaysAsync("dotnet add package Egregore.Cluster");
@@ -98,7 +98,7 @@ public sealed class PackagedServerTests(ITestOutputHelper output) : IAsyncLifeti
         Assert.Contains(_maker.Address, await _http.GetStringAsync("where"), StringComparison.Ordinal);
 
         string[] lend = ["lend", _maker.Address, "--cores", "1", "--busy", "100", "--json"];
-        using var game = _maker.StartPublished(["egregore.dll", "MyGame.dll", .. lend]);
+        using var game = _maker.StartPublished(["egregore.dll", .. lend]);
         var command = Path.Combine(_maker.Folder, "tool/egregore");
         using var tool = new MakerCommand(_maker.Folder, _maker.Folder, lend, command);
         foreach (var helper in new[] { game, tool })

@@ -73,12 +73,16 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
             key = await WriteAsync(maker, service, status: null);
         }
 
-        using var again = maker.StartPublished("egregore.dll", "MyGame.dll");
+        using var again = maker.StartPublished("egregore.dll");
         Assert.Equal(key, await service.NextAsync(200));
         await again.SaysAsync("announce: announced 1");
-        using var call = maker.StartPublished("egregore.dll", "MyGame.dll", "call", "read", "id=1", "--room", "den");
+        using var call = maker.StartPublished("egregore.dll", "call", "read", "id=1", "--room", "den");
         await call.EndsAsync();
         Assert.Equal("\"announced\"", call.Output.Trim());
+
+        using var replay = maker.StartPublished("egregore.dll", "replay");
+        await replay.EndsAsync();
+        Assert.Matches(@"Checked 2 journals, .*, [1-9]\d* transactions: equal", replay.Output);
     }
 
     /// <summary>A page calls the predicted reducer. Returns the idempotency key of its effect.</summary>

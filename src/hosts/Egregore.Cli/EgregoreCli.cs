@@ -21,8 +21,8 @@ public static class EgregoreCli
 
     /// <summary>
     /// Runs a command line, <c>[GAME.dll] COMMAND [OPTIONS]</c>. A game in front is the game of any command, and makes
-    /// <c>serve</c> the default. The <see cref="ServerModule"/>s of the game and of the entry assembly add their
-    /// commands and options.
+    /// <c>serve</c> the default; so does the game of a published folder. The <see cref="ServerModule"/>s of the game
+    /// and of the entry assembly add their commands and options.
     /// </summary>
     /// <param name="args">The program's arguments.</param>
     /// <param name="commands">More commands. Each replaces a built-in command of the same name.</param>
@@ -78,14 +78,17 @@ public static class EgregoreCli
 
     private static bool IsLibrary(string argument) => argument.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
 
-    private static bool IsHelp(string argument) => argument is "--help" or "-h" or "-?";
+    private static bool IsGeneral(string argument) => argument is "--help" or "-h" or "-?" or "--version";
 
     private static string[] ApplyDefaults(string[] args)
     {
-        if (args is not [var game, .. var rest] || !IsLibrary(game))
+        var game = GameLibrary.FindPublished();
+        if (args is [var named, .. var rest] && IsLibrary(named))
+            (game, args) = (named, rest);
+        if (game is null)
             return args is [] ? ["--help"] : args;
         Environment.SetEnvironmentVariable(GameLibrary.Variable, game);
-        return rest is [var first, ..] && (!first.StartsWith('-') || IsHelp(first)) ? rest : ["serve", .. rest];
+        return args is [var first, ..] && (!first.StartsWith('-') || IsGeneral(first)) ? args : ["serve", .. args];
     }
 
     private static Command CreateRoot(string[] args, Command[] commands)

@@ -11,6 +11,12 @@ internal static class GameLibrary
     /// <summary>The environment variable that names a library for commands that are told none.</summary>
     public const string Variable = CommandSettings.GameVariable;
 
+    /// <summary>The end of the help for an argument that names a library.</summary>
+    public const string DefaultHelp = $" [default: the game of the project or published folder, or {Variable}]";
+
+    /// <summary>Beside a published server, this file has the name of its game's library.</summary>
+    private const string PublishedFile = "egregore.game";
+
     private static readonly ConcurrentDictionary<string, Assembly> Loaded = new(StringComparer.Ordinal);
 
     /// <summary>The library that a command was told, or else the environment's.</summary>
@@ -24,6 +30,15 @@ internal static class GameLibrary
                     $"which game? Name its library, such as bin/Release/net10.0/MyGame.dll, or set {Variable} to it"
                 )
         );
+
+    /// <summary>The library that was published with this server, unless the environment names one; else null.</summary>
+    public static string? FindPublished()
+    {
+        var file = Path.Combine(AppContext.BaseDirectory, PublishedFile);
+        return string.IsNullOrEmpty(Environment.GetEnvironmentVariable(Variable)) && File.Exists(file)
+            ? Path.Combine(AppContext.BaseDirectory, File.ReadAllText(file).Trim())
+            : null;
+    }
 
     /// <summary>Loads the library and makes its game.</summary>
     /// <exception cref="EgregoreEnvironmentException">There is none, or it is no game; the message says what to

@@ -42,7 +42,7 @@ internal sealed class BotsCommand : Command
     };
     private readonly Option<string?> _game = new("--game")
     {
-        Description = "Library of the game that the server runs [default: what EGREGORE_GAME names]",
+        Description = "Library of the game that the server runs" + GameLibrary.DefaultHelp,
     };
     private readonly Option<int> _rooms = new("--rooms")
     {

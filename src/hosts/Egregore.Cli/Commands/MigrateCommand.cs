@@ -13,7 +13,7 @@ internal sealed class MigrateCommand : Command
 
     private readonly Option<string?> _game = new("--game")
     {
-        Description = "The library of the game's new version [default: what EGREGORE_GAME names]",
+        Description = "The library of the game's new version" + GameLibrary.DefaultHelp,
     };
     private readonly Option<string?> _data = new("--data")
     {

@@ -15,14 +15,16 @@ namespace Egregore.Cli.Commands;
 /// </summary>
 internal sealed class ReplayCommand : Command
 {
+    private const string JournalName = "world.db";
+
     private readonly Argument<string?> _journal = new("journal")
     {
-        Description = "The journal's file, or a data folder [default: the option DataFolder]",
+        Description = "A data folder with all its rooms, or one journal's file [default: the option DataFolder]",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string?> _game = new("--game")
     {
-        Description = "The library of the game that wrote the journal [default: what EGREGORE_GAME names]",
+        Description = "The library of the game that wrote the journal" + GameLibrary.DefaultHelp,
     };
     private readonly Option<ulong?> _seed = new("--seed")
     {
@@ -32,10 +34,10 @@ internal sealed class ReplayCommand : Command
     {
         Description = "Verify an incident's evidence file from the dashboard instead",
     };
-    private readonly Option<bool> _json = new("--json") { Description = "The report as one JSON line" };
+    private readonly Option<bool> _json = new("--json") { Description = "One JSON line for each journal" };
 
     public ReplayCommand()
-        : base("replay", "Run a journal again and compare the state's hash; changes nothing")
+        : base("replay", "Run the journals of the main world and all rooms again, and compare; changes nothing")
     {
         Add(_journal);
         Add(_game);
@@ -49,24 +51,56 @@ internal sealed class ReplayCommand : Command
     {
         if (result.GetValue(_incident) is { } evidence)
             return Judge(evidence, GameLibrary.Load(GameLibrary.Find(result.GetValue(_game))));
-        var path = Find(result.GetValue(_journal) ?? new CommandSettings(result.GetValue(_game)).DataFolder);
-        try
+        var journals = Find(result.GetValue(_journal) ?? new CommandSettings(result.GetValue(_game)).DataFolder);
+        var (failed, transactions) = (0, 0L);
+        foreach (var path in journals)
         {
-            using var store = new SqliteJournalStore(path, new SqliteJournalOptions { ReadOnly = true });
-            var report = JournalReplay.Run(
-                WorldDefinition.Of(GameLibrary.Load(GameLibrary.Find(result.GetValue(_game))), OptionsOf(path, result)),
-                store
-            );
-            if (result.GetValue(_json))
-                Console.WriteLine(JsonSerializer.Serialize(report, CliJson.Default.ReplayReport));
-            else
-                Print(path, report);
-            return report is { IsEqual: true, Damage: null } ? ExitCodes.Success : ExitCodes.Failed;
+            try
+            {
+                var report = Replay(path, result);
+                transactions += report.Transactions;
+                failed += report is { IsEqual: true, Damage: null } ? 0 : 1;
+            }
+            catch (Exception e) when (e is JournalStoreException or SchemaRefusedException)
+            {
+                if (journals.Length == 1)
+                    throw new EgregoreEnvironmentException($"{path}: {e.Message}", e);
+                // A running server deletes rooms.
+                if (!File.Exists(path))
+                    continue;
+                Console.Error.WriteLine($"error: {path}: {e.Message}");
+                failed++;
+            }
         }
-        catch (Exception e) when (e is JournalStoreException or SchemaRefusedException)
+
+        if (!result.GetValue(_json))
         {
-            throw new EgregoreEnvironmentException($"{path}: {e.Message}", e);
+            var all =
+                journals.Length == 1 ? "1 journal" : $"{journals.Length} journals, of the main world and all rooms";
+            var outcome = failed == 0 ? "equal" : $"{failed} DIFFERENT, damaged or unreadable";
+            Console.WriteLine($"Checked {all}, {transactions} transactions: {outcome}");
         }
+
+        return failed == 0 ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    private ReplayReport Replay(string path, ParseResult result)
+    {
+        using var store = new SqliteJournalStore(path, new SqliteJournalOptions { ReadOnly = true });
+        var game = GameLibrary.Load(GameLibrary.Find(result.GetValue(_game)));
+        var report = JournalReplay.Run(WorldDefinition.Of(game, OptionsOf(path, result)), store);
+        if (result.GetValue(_json))
+        {
+            var line = JsonSerializer.SerializeToNode(report, CliJson.Default.ReplayReport)!;
+            line["journal"] = path;
+            Console.WriteLine(line.ToJsonString());
+        }
+        else
+        {
+            Print(path, report);
+        }
+
+        return report;
     }
 
     /// <summary>The same check as truth's: the rules, and the player's own signature.</summary>
@@ -137,20 +171,23 @@ internal sealed class ReplayCommand : Command
         }
         if (report.Damage is { } damage)
             Console.WriteLine($"  damaged: {damage}");
-        if (Path.Combine(Path.GetDirectoryName(path) ?? "", "rooms") is var rooms && Directory.Exists(rooms))
-            Console.WriteLine($"  This is only the main world. To replay a room, name its folder in {rooms}.");
         Console.WriteLine($"  state   {report.StateHash}");
         Console.WriteLine($"  journal {report.JournalHash}");
-        Console.WriteLine(report.IsEqual ? "equal" : $"DIFFERENT ({report.MismatchCount} transactions)");
+        Console.WriteLine(report.IsEqual ? "  equal" : $"  DIFFERENT ({report.MismatchCount} transactions)");
     }
 
-    private static string Find(string path)
+    /// <summary>One journal, or all of a data folder.</summary>
+    private static string[] Find(string path)
     {
         if (File.Exists(path))
-            return path;
-        var journal = Path.Combine(path, "world.db");
+            return [path];
+        var journal = Path.Combine(path, JournalName);
+        var rooms = Path.Combine(path, "rooms");
+        var others = (Directory.Exists(rooms) ? Directory.GetDirectories(rooms) : [])
+            .Order(StringComparer.Ordinal)
+            .Select(room => Path.Combine(room, JournalName));
         return File.Exists(journal)
-            ? journal
+            ? [journal, .. others.Where(File.Exists)]
             : throw new EgregoreEnvironmentException(
                 $"no journal at {path}; name its file, or the folder given to serve --data"
             );

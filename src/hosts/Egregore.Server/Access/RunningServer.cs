@@ -18,10 +18,15 @@ internal sealed class RunningServer
     {
         Description = $"A file with the API key [default: {KeyVariable}, or else operator.key in the data folder]",
     };
+    private readonly Option<string?> _data = new("--data")
+    {
+        Description = "The server's data folder, for its operator.key [default: the option DataFolder]",
+    };
 
     public RunningServer(Command command)
     {
         command.Add(_url);
+        command.Add(_data);
         command.Add(_keyFile);
     }
 
@@ -41,13 +46,14 @@ internal sealed class RunningServer
             throw new EgregoreEnvironmentException($"'{server}' is not an address such as http://127.0.0.1:5170");
         }
         // This machine's key must not go to a server that the command line names.
-        var own = Path.Combine(settings.DataFolder, OperatorKeyFile);
+        var own = Path.Combine(result.GetValue(_data) ?? settings.DataFolder, OperatorKeyFile);
         var key =
             result.GetValue(_keyFile) is { } file ? SecretFile.Read(file)
             : Environment.GetEnvironmentVariable(KeyVariable) is { Length: > 0 } given ? given.Trim()
             : (result.GetValue(_url) is null || url.IsLoopback) && File.Exists(own) ? SecretFile.Read(own)
             : throw new EgregoreEnvironmentException(
-                $"this needs an API key with the role {role}: set {KeyVariable}, or use --api-key-file"
+                $"this needs an API key with the role {role}: set {KeyVariable}, use --api-key-file, or name the "
+                    + "data folder of a server on this machine with --data"
             );
         var http = new HttpClient { BaseAddress = url };
         http.DefaultRequestHeaders.Authorization = new("Bearer", key);
