@@ -33,6 +33,13 @@ public sealed class OldRoomsTests(Postgres postgres) : IClassFixture<Postgres>
             Assert.Equal(5, (await RunAsync("SELECT world FROM snapshot_part")).Count);
             using var again = new PgJournalStore(data, "old", options);
             Assert.Empty(again.Snapshots());
+
+            // A node that has lost a room must not delete what the next owner writes.
+            using var next = new PgJournalStore(data, "old", options);
+            OldRooms.DeleteIfOwned(data, again);
+            Assert.Contains("old", await RunAsync("SELECT name FROM world"));
+            OldRooms.DeleteIfOwned(data, next);
+            Assert.DoesNotContain("old", await RunAsync("SELECT name FROM world"));
         }
 
         async Task<List<string>> RunAsync(string sql)

@@ -23,7 +23,11 @@ public sealed class RoomTests(BrowserFixture browser) : IClassFixture<BrowserFix
             "bad-arguments: OnCreate takes handSize,",
             await JoinAsync(ada, "create: true, options: { size: 1 }")
         );
-        Assert.EndsWith("A hand has 1 to 10 cards.", await JoinAsync(ada, "create: true, options: { handSize: 11 }"));
+        Assert.StartsWith("room-not-found", await JoinAsync(ada, "room: 'nobody', spectate: true"));
+        Assert.Equal(
+            "rejected: A hand has 1 to 10 cards.",
+            await JoinAsync(ada, "create: true, options: { handSize: 11 }")
+        );
         var room = await JoinAsync(ada, $"name: 'Ada', {Friday}");
         await ada.Page.EvaluateAsync("world.play(true)");
         await sam.UntilAsync("rooms[0]?.isLocked && rooms[0].listing.isPlaying && rooms[0].listing.title === 'Friday'");

@@ -215,13 +215,18 @@ public sealed partial class GameRoomTests
     private static Task<TestClient> EnterAsync(TestServer server, string room) =>
         TestClient.JoinAsync(server, path: "/ws/" + room);
 
-    private static async Task<Refusal> RefusedAsync(TestServer server, string room)
+    private static async Task<Refusal> RefusedAsync(TestServer server, string room, bool isSpectator = false)
     {
         await using var client = new TestClient();
         await client.ConnectAsync(server, path: "/ws/" + room);
         await client.SendAsync(
             Kind.Hello,
-            new Hello { Ticket = await client.TicketAsync(server), Protocol = ProtocolLimits.Version }
+            new Hello
+            {
+                Ticket = await client.TicketAsync(server),
+                Protocol = ProtocolLimits.Version,
+                IsSpectator = isSpectator,
+            }
         );
         return await client.ReceiveUntilClosedAsync();
     }

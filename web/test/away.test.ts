@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { awayText, endText, readRefusal } from '../src/edge/away';
+import { awayText, endMessage, endText, readRefusal } from '../src/edge/away';
 import { fromBase64, toBase64, toBase64Url } from '../src/edge/bytes';
 import { RefusalCode } from '../src/wire/egregore_generated';
 
@@ -11,6 +11,18 @@ it('says why there is no session, and who has to do what', () => {
   expect(endText(readRefusal(RefusalCode.Replaced, ''), 0)[0]).toContain('another tab');
   expect(endText(readRefusal(RefusalCode.VersionMismatch, ''), 2).join()).toMatch(/new version.*2 of your changes/);
   expect(endText(readRefusal(RefusalCode.Rejected, 'Banned until noon.'), 0)[1]).toBe('Banned until noon.');
+});
+
+it('passes on the reason of the game without a prefix', () => {
+  const message = (code: RefusalCode, text: string) => {
+    const refusal = readRefusal(code, text);
+    const [title, explained] = endText(refusal, 0);
+    return `${refusal.errorCode}: ${endMessage(refusal.errorCode, title, explained)}`;
+  };
+  expect(message(RefusalCode.Rejected, 'Bad rules.')).toBe('rejected: Bad rules.');
+  expect(message(RefusalCode.Removed, 'Be nice.')).toBe('removed: Be nice.');
+  expect(message(RefusalCode.RoomNotFound, 'No room.')).toBe('room-not-found: No room.');
+  expect(message(RefusalCode.RoomClosed, '')).toBe('room-closed: The room is closed.');
 });
 
 it('reads both base64 alphabets', () => {

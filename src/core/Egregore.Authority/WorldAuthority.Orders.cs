@@ -67,7 +67,7 @@ internal sealed partial class WorldAuthority
 
     private CallOutcome Save(int bytesMax, long nowMs)
     {
-        if (!_room.IsCreated)
+        if (_isBlank || !_room.IsCreated)
             return new CallOutcome(RefusalCode.Rejected, "nobody has created it yet", 0);
         _truth.Tick(nowMs);
         StorePositions();

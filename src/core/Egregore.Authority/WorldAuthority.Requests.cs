@@ -46,6 +46,9 @@ internal sealed partial class WorldAuthority
             () =>
             {
                 var outcome = run();
+                // A call may be rejected after it has created the room.
+                if (outcome.Code == RefusalCode.None || (_isBlank && Game.HandlesCreate && _room.IsCreated))
+                    _isBlank = false;
                 if (outcome.Code != RefusalCode.None || _truth.Transaction == _truth.DurableTransaction)
                     done(outcome);
                 else

@@ -20,6 +20,8 @@ internal sealed partial class WorldAuthority
     private readonly OrderedDictionary<PeerId, string> _untoldKicks = [];
     private ulong _closedBy;
     private volatile bool _isClosed;
+    private volatile bool _isBlank;
+    private volatile bool _wasRefused;
     private long _wakeAtMs = long.MaxValue;
     private long _visitedMs;
 
@@ -29,6 +31,15 @@ internal sealed partial class WorldAuthority
 
     /// <summary>Whether the game has closed this room, and everybody has left it. Any thread.</summary>
     public bool IsClosed => _isClosed;
+
+    /// <summary>
+    /// Whether this is a room that has not come into being: it has no rows of the game, and no join or call has
+    /// succeeded. Any thread.
+    /// </summary>
+    public bool IsBlank => _isBlank;
+
+    /// <summary>Whether it is blank because <c>OnCreate</c> has refused its first player. Any thread.</summary>
+    public bool WasRefused => _wasRefused && _isBlank;
 
     /// <summary>When the next scheduled call of a room or zone is due, or null. Any thread.</summary>
     public long? WakeAtMs => Volatile.Read(ref _wakeAtMs) is not long.MaxValue and var atMs ? atMs : null;
@@ -47,12 +58,25 @@ internal sealed partial class WorldAuthority
     private void StartRoom(long nowMs)
     {
         _visitedMs = _truth.Db.Table<KeptName, string>().Rows.Select(name => name.Came).DefaultIfEmpty().Max();
+        _isBlank = _seats is not null && (_truth.Transaction == 0 || !_room.IsCreated) && !HasRows();
         if (SpectatorsMax > 0)
             _truth.CameraOf = peer => _sessions.Find(peer)?.Camera;
         // A restart has dropped everybody.
         ReportPresence(nowMs);
         _seats?.Update(nowMs);
         PublishTimes(nowMs);
+    }
+
+    /// <summary>Leaves out accounts, which are stored before <c>OnCreate</c> runs.</summary>
+    private bool HasRows()
+    {
+        foreach (var table in _truth.Db.Tables)
+        {
+            if (table is { Count: > 0, Definition: { IsDurable: true, Name: not StoredAccounts.TableName } })
+                return true;
+        }
+
+        return false;
     }
 
     private void PublishTimes(long nowMs)
@@ -87,8 +111,8 @@ internal sealed partial class WorldAuthority
             return (RefusalCode.Rejected, "This world takes no spectators.");
         if (IsSeated(peer))
             return (RefusalCode.Rejected, "You have a seat here. Join as a player, or leave before you watch.");
-        if (!_room.IsCreated)
-            return (RefusalCode.Rejected, "Nobody has created this room yet.");
+        if (_isBlank || !_room.IsCreated)
+            return (RefusalCode.RoomNotFound, "Nobody has created this room yet.");
         var free = SpectatorsMax - _room.Spectators;
         var own = _sessions.All.Count(other => other.IsSpectator && other.Address == address);
         return _room.IsSpectator(peer) ? null
@@ -106,8 +130,15 @@ internal sealed partial class WorldAuthority
         var options = _seats is null || _isMatch ? default : greeting.Hello.Options;
         var outcome = _room.Create(options, greeting.Peer, nowMs);
         if (outcome.Code != RefusalCode.None)
+        {
+            _wasRefused = outcome.Code is RefusalCode.Rejected or RefusalCode.BadArguments;
             Refuse(connection, outcome.Code, outcome.Text, CloseStatus.Policy);
-        return outcome.Code == RefusalCode.None;
+            return false;
+        }
+
+        if (Game.HandlesCreate)
+            _isBlank = false;
+        return true;
     }
 
     /// <summary>Why a call may not run, although its session is open; null if it may.</summary>

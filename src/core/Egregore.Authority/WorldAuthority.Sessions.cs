@@ -107,6 +107,7 @@ internal sealed partial class WorldAuthority
                 IsSpectator = hello.IsSpectator,
             };
             _sessions.Add(session);
+            _isBlank = false;
             ServerMeter.SessionsOpened.Add(1);
         }
         else

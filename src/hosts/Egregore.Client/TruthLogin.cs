@@ -144,7 +144,7 @@ public sealed class TruthLogin(HttpClient http)
     {
         if (options is { Room: null, Private: false, Create: false })
             return "";
-        var request = new RoomRequest(options.Room, options.Private, options.Create);
+        var request = new RoomRequest(options.Room, options.Private, options.Create, options.Spectate);
         return (
             await PostAsync("api/rooms", request, LoginJson.Default.RoomRequest, LoginJson.Default.RoomReply, cancel)
         ).Room;
@@ -317,7 +317,7 @@ internal sealed record AccountRequest(string Ticket, string PublicKey, string? T
 
 internal sealed record AccountReply(string Key);
 
-internal sealed record RoomRequest(string? Room, bool Private, bool Create);
+internal sealed record RoomRequest(string? Room, bool Private, bool Create, bool Spectate);
 
 internal sealed record SearchRequest(string Ticket, string Search, byte[] Options, MatchParty? Party);
 

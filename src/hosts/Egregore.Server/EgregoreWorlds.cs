@@ -140,7 +140,7 @@ public sealed partial class EgregoreWorlds
             if (writes)
                 room.MarkUsed();
             if (world is not null)
-                return world;
+                return writes || !world.IsBlank ? world : throw ErrorOf(RoomRefusal.Unknown);
         }
 
         throw ErrorOf(refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal);

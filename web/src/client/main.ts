@@ -279,7 +279,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const wanted: RoomRequest =
     options.load !== undefined ? await savedRoom(options.load) : !asked.room && invited ? { room: invited } : asked;
   const search = options.match ? matchSearch(roomOptions, options.party, progress.signal) : null;
-  const room = await findRoom(wanted, search, progress, onStatus !== undefined);
+  const room = await findRoom({ ...wanted, spectate: options.spectate }, search, progress, onStatus !== undefined);
   if (!room && roomOptions.length > 0)
     throw new EgregoreError('bad-arguments', 'The main world takes no options: add create, private or room.');
   progress.signal.throwIfAborted();

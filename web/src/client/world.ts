@@ -1,4 +1,4 @@
-import { awayText, endText, readRefusal } from '../edge/away';
+import { awayText, endMessage, endText, readRefusal } from '../edge/away';
 import { clockNow } from '../edge/clock';
 import { callCode, EgregoreError, messageOf, type ErrorCode } from '../edge/errors';
 import { Loop } from '../edge/loop';
@@ -614,7 +614,7 @@ export class World {
     this.#loop.stop();
     socketClose();
     rtcLinks().closeAll();
-    const error = new EgregoreError(code, `${title}. ${explained}`.trim());
+    const error = new EgregoreError(code, endMessage(code, title, explained));
     const end = { title, text: explained, button };
     const change = { status: 'refused', text: error.message, code, end } as const;
     // In this order: a listener may join again at once.

@@ -62,6 +62,12 @@ export function endText(
   }
 }
 
+/** The message of the error that ends a world. A reason that the game has given stands alone. */
+export function endMessage(code: ErrorCode, title: string, text: string): string {
+  const isReason = ['rejected', 'removed', 'room-closed', 'room-locked', 'room-not-found'].includes(code);
+  return (isReason && text.trim()) || `${title}. ${text}`.trim();
+}
+
 /** Why the page could not start. */
 export function startError(error: unknown): EgregoreError {
   if (error instanceof EgregoreError) return error;

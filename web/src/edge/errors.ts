@@ -32,6 +32,7 @@ const CODES: Readonly<Record<number, ErrorCode>> = {
   [RefusalCode.RoomClosed]: 'room-closed',
   [RefusalCode.SignedOut]: 'signed-out',
   [RefusalCode.SignInRequired]: 'sign-in-required',
+  [RefusalCode.RoomNotFound]: 'room-not-found',
 };
 
 /** The page's code for a `RefusalCode` that ends or prevents a session. */

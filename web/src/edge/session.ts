@@ -114,6 +114,8 @@ export interface RoomRequest {
   private?: boolean;
   /** A new public room, whose name the server draws. */
   create?: boolean;
+  /** A missing room is not made. */
+  spectate?: boolean;
 }
 
 export interface RoomInfo {

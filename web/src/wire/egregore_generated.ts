@@ -101,7 +101,8 @@ export enum RefusalCode {
   RoomLocked = 21,
   RoomClosed = 22,
   SignedOut = 23,
-  SignInRequired = 24
+  SignInRequired = 24,
+  RoomNotFound = 25
 }
 
 export enum SignalType {

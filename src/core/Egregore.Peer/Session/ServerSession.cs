@@ -281,6 +281,7 @@ internal sealed class ServerSession(ClientCore client)
                 or RefusalCode.Rejected
                 or RefusalCode.BadArguments
                 or RefusalCode.RoomLocked
+                or RefusalCode.RoomNotFound
                 or RefusalCode.Internal
         || EndsSession(code);
 

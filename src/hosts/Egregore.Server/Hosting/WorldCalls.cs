@@ -30,10 +30,7 @@ internal sealed class WorldCalls(EgregoreWorlds here, SharedRooms? rooms = null,
         var world = string.IsNullOrEmpty(room) ? HostedWorlds.Main : GameRooms.Normalize(room);
         if (!string.IsNullOrEmpty(room))
         {
-            var refusal =
-                creates || await nodes.HasJournalAsync(world, CancellationToken.None)
-                    ? await rooms!.CheckAsync(world, EgregoreWorlds.Address, CancellationToken.None)
-                    : RoomRefusal.Unknown;
+            var refusal = await rooms!.CheckAsync(world, EgregoreWorlds.Address, CancellationToken.None, creates);
             if (refusal != RoomRefusal.None)
                 throw EgregoreWorlds.ErrorOf(refusal);
         }

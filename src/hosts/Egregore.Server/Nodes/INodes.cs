@@ -73,6 +73,10 @@ internal interface INodes
     /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
     void DeleteRoom(string room);
 
+    /// <summary>Deletes the room of a journal that this node has opened, unless it was opened again since.</summary>
+    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
+    void DeleteOwnJournal(IJournalStore journal);
+
     /// <summary>Opens a world's journal. Nobody else can write to it from now on.</summary>
     /// <exception cref="JournalStoreException">It cannot be opened.</exception>
     IJournalStore OpenJournal(string world);

@@ -14,11 +14,18 @@ internal sealed class SharedRooms(INodes nodes, GameRooms here)
     public Task<bool> AdmitsAsync(string room, PeerId player, CancellationToken cancel) =>
         nodes.AdmitsAsync(room, player, here.PlayersMax, cancel);
 
-    /// <summary>Whether somebody may enter a room of that name. A public one is made where it is missing.</summary>
-    public async Task<RoomRefusal> CheckAsync(string room, string address, CancellationToken cancel) =>
+    /// <summary>
+    /// Whether somebody may enter a room of that name. With <paramref name="creates"/>, a missing public one is made.
+    /// </summary>
+    public async Task<RoomRefusal> CheckAsync(
+        string room,
+        string address,
+        CancellationToken cancel,
+        bool creates = true
+    ) =>
         here.PlayersMax == 0 ? RoomRefusal.NotOffered
         : !GameRooms.IsName(room) ? RoomRefusal.BadName
-        : !GameRooms.IsMadeByServer(room) ? await MakeAsync(room, address, cancel)
+        : creates && !GameRooms.IsMadeByServer(room) ? await MakeAsync(room, address, cancel)
         : await nodes.HasJournalAsync(room, cancel) ? RoomRefusal.None
         : RoomRefusal.Unknown;
 

@@ -164,7 +164,7 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
 
     /// <summary>
     /// Lets it sleep, and then end, when nobody was in it for some time. One that is closed, or that nobody ever used,
-    /// ends at once. Wakes it for its scheduled calls.
+    /// ends when it falls asleep, and one whose creation was refused ends at once. Wakes it for its scheduled calls.
     /// </summary>
     /// <param name="sleepAfterMs">How long until it sleeps.</param>
     /// <param name="endAfterMs">How long until it ends.</param>
@@ -181,6 +181,8 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
             // Dropped players learn in this time that it is closed, and their attempts do not extend it.
             _closedMs ??= World is { IsClosed: true } ? nowMs : null;
             var emptyMs = nowMs - (_closedMs ?? _emptySinceMs);
+            if (World is { WasRefused: true })
+                sleepAfterMs = 0;
             if (_visitors > 0 || Players > 0 || (IsAwake && Seats?.Reserved > 0) || emptyMs < sleepAfterMs)
                 return false;
             if (World is { } world)
@@ -188,7 +190,16 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
                 if (waker.WakeTimeOf(world, nowMs) < nowMs + sleepAfterMs)
                     return false;
                 _wasUsed |= world.Sessions.WasUsed;
+                var journal = _awake!.Journal;
                 Stop();
+                if (world.IsBlank)
+                {
+                    // In a cluster, its grain may wake it again at any moment, with a new journal.
+                    waker.DeleteBlank(journal);
+                    _wasUsed = !waker.IsAlone;
+                    return _isGone = waker.IsAlone;
+                }
+
                 AlarmMs = waker.WakeTimeOf(world, nowMs);
                 // Its journal stays for as long as it has a failed effect.
                 IsClosed = world.IsClosed && AlarmMs is null;
@@ -248,12 +259,14 @@ internal sealed partial class GameRoom(string name, string address, RoomWaker wa
     {
         public WorldAuthority World { get; } = host;
 
+        public IJournalStore Journal { get; } = store;
+
         public SessionTable Sessions => World.Sessions;
 
         public void Dispose()
         {
             World.Dispose();
-            store.Dispose();
+            Journal.Dispose();
         }
     }
 }

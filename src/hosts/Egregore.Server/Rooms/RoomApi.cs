@@ -13,11 +13,13 @@ namespace Egregore.Server.Rooms;
 /// <param name="Private">True: a new room that only its code opens.</param>
 /// <param name="PublicKey">The player's key, base64url. With it, a full room is refused.</param>
 /// <param name="Create">True: a new public room, whose name the server draws.</param>
+/// <param name="Spectate">True: the client will only watch, so a missing room is not made.</param>
 public sealed record RoomRequest(
     string? Room = null,
     bool Private = false,
     string? PublicKey = null,
-    bool Create = false
+    bool Create = false,
+    bool Spectate = false
 );
 
 /// <summary>A room; its WebSocket is <c>/ws/NAME</c>.</summary>
@@ -151,8 +153,8 @@ internal static class RoomApi
         Task<RoomRefusal> FindRoomAsync(string wanted) =>
             LookUpAsync(wanted, context, async () =>
                 shared is null
-                    ? rooms.Find(wanted, address, out room)
-                    : await shared.CheckAsync(wanted, address, cancel)
+                    ? rooms.Find(wanted, address, out room, creates: !request.Spectate)
+                    : await shared.CheckAsync(wanted, address, cancel, creates: !request.Spectate)
             );
     }
 

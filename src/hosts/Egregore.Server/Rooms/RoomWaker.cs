@@ -140,6 +140,9 @@ internal sealed partial class RoomWaker(
     /// <summary>Deletes a closed room from the cluster's database. A single server has only its folder.</summary>
     public void DeleteShared(string room) => nodes?.DeleteRoom(room);
 
+    /// <summary>The same for a room that was never created, unless another node has taken it over since.</summary>
+    public void DeleteBlank(IJournalStore journal) => nodes?.DeleteOwnJournal(journal);
+
     /// <summary>After all rooms have stopped.</summary>
     public void Dispose() => _threads.Dispose();
 

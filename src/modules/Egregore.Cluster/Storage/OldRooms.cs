@@ -36,6 +36,14 @@ internal static class OldRooms
         await command.ExecuteNonQueryAsync(cancel);
     }
 
+    /// <summary>Deletes the room of a journal, unless another owner has taken it over.</summary>
+    public static void DeleteIfOwned(NpgsqlDataSource data, PgJournalStore journal)
+    {
+        const string Owned = "WITH old AS (SELECT name FROM world WHERE name = $1 AND owner = $2 FOR UPDATE), ";
+        using var command = data.CreateCommand(Owned + Delete, journal.World, journal.Owner);
+        command.ExecuteNonQuery();
+    }
+
     /// <summary>Deletes them.</summary>
     /// <param name="data">The database.</param>
     /// <param name="visited">Rooms in which somebody is now. What wakes a room is known already.</param>

@@ -86,6 +86,8 @@ internal sealed class ClusterNodes(
     public void DeleteRoom(string room) =>
         OldRooms.DeleteAsync(data, room, CancellationToken.None).GetAwaiter().GetResult();
 
+    public void DeleteOwnJournal(IJournalStore journal) => OldRooms.DeleteIfOwned(data, (PgJournalStore)journal);
+
     public async Task<NodesReport> LookAsync(CancellationToken cancel)
     {
         var players = await AskAsync(() => Lobby.WorldsAsync(), cancel);

@@ -56,6 +56,7 @@ const REFUSALS: Record<RefusalCode, string> = {
   [RefusalCode.RoomClosed]: 'room closed',
   [RefusalCode.SignedOut]: 'signed out',
   [RefusalCode.SignInRequired]: 'sign-in required',
+  [RefusalCode.RoomNotFound]: 'room not found',
 };
 
 /** What the link needs of a WebSocket. */

@@ -1,0 +1,61 @@
+using System.Net;
+using Egregore.Server.Rooms;
+using Egregore.Server.Tests.Support;
+using Egregore.Wire;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Egregore.Server.Tests;
+
+// A join that is refused creates no room.
+public sealed partial class GameRoomTests
+{
+    [Fact]
+    public async Task A_room_whose_creation_is_rejected_does_not_exist_and_leaves_no_folder()
+    {
+        using var folder = new TestFolder();
+        await using var server = await TestServer.StartAsync(folder: folder.Path, game: new Picky());
+        var worlds = server.Server.Services.GetRequiredService<EgregoreWorlds>();
+        await worlds.CreateRoomAsync("good", new Picky.Rules(IsGood: true));
+
+        Assert.Equal("Bad rules.", (await RefusedAsync(server, "bad")).Text);
+        await Assert.ThrowsAsync<RoomNotFoundException>(() => worlds.ReadAsync(_ => 0, "bad"));
+        // The server may notice the closed socket only after a sweep. All of this is less than a room's time to sleep.
+        for (var i = 0; i < 2 && RoomFolders(folder).Contains("bad"); i++)
+            await PassAsync(server, TimeSpan.Zero);
+        Assert.Equal(["good"], RoomFolders(folder));
+    }
+
+    [Fact]
+    public async Task A_spectator_creates_no_room_and_a_restart_does_not_make_one_of_its_journal()
+    {
+        using var folder = new TestFolder();
+        await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new Picky()))
+        {
+            Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(server, new RoomRequest("nobody", Spectate: true)));
+            Assert.Empty(RoomFolders(folder));
+            // A hostile client does not ask first.
+            Assert.Equal(RefusalCode.RoomNotFound, (await RefusedAsync(server, "nobody", isSpectator: true)).Code);
+        }
+
+        await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new Picky()))
+        {
+            var worlds = server.Server.Services.GetRequiredService<EgregoreWorlds>();
+            await Assert.ThrowsAsync<RoomNotFoundException>(() => worlds.ReadAsync(_ => 0, "nobody"));
+            await SleepAsync(server, "nobody");
+            Assert.Empty(RoomFolders(folder));
+        }
+    }
+
+    public sealed partial class Picky : Game
+    {
+        public partial record Rules(bool IsGood = false);
+
+        [Table]
+        public partial record Setup([Key] int Id);
+
+        public override int SpectatorsMax => 1;
+
+        private void OnCreate(ReducerContext ctx, Rules rules) =>
+            Setups.Put(rules.IsGood ? new Setup(0) : throw ctx.Reject("Bad rules."));
+    }
+}
