@@ -36,11 +36,13 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
 
         await GoOnAsync();
         var (moment, copies) = (DateTimeOffset.UtcNow, new List<string>());
-        foreach (var until in new DateTimeOffset?[] { null, null, moment })
+        foreach (var until in new DateTimeOffset?[] { moment, null, null })
         {
             await GoOnAsync();
             copies.Add(Path.Combine(_folder, $"copy-{copies.Count}"));
-            await PlayUntilAsync(Task.Run(() => Assert.Empty(WorldBackup.Copy(server.DataFolder, copies[^1], until))));
+            var copying = Task.Run(() => Assert.Empty(WorldBackup.Copy(server.DataFolder, copies[^1], until)));
+            // With snapshots this frequent, more transfers would soon move the start of the journals past the moment.
+            await PlayUntilAsync(copying, calls: until is null);
         }
 
         var all = await CheckAsync();
@@ -124,9 +126,9 @@ public sealed class TransferTests(Postgres postgres, ITestOutputHelper output) :
         await PlayUntilAsync(() => _traders.Zip(before).All(one => one.First.Transfers > one.Second + 5));
     }
 
-    private async Task PlayUntilAsync(Task task)
+    private async Task PlayUntilAsync(Task task, bool calls = true)
     {
-        await PlayUntilAsync(() => task.IsCompleted);
+        await PlayUntilAsync(() => task.IsCompleted, calls);
         await task;
     }
 
