@@ -51,7 +51,10 @@ public abstract partial class Game
 
     private void DefineMatches(WorldBuilder world)
     {
-        Matches.Register(world, OnNoShow);
+        Matches.RegisterTables(world);
+        if (OperatingSystem.IsBrowser())
+            return;
+        Matches.RegisterReducers(world, OnNoShow);
         world.Lifecycle<MatchWish>(MatchName, (ctx, wish) =>
         {
             var create = ctx.Db.Definition.FindReducer(CreateName)!;

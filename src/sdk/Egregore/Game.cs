@@ -155,11 +155,14 @@ public abstract partial class Game
         StoredPositions.Register(world, StoredPositionsMax);
         StoredNames.Register(world);
         Rooms.Register(world);
-        KeyedCalls.Register(world);
+        // The trimmer evaluates this condition, and leaves what only the server runs out of a published page.
+        if (!OperatingSystem.IsBrowser())
+            KeyedCalls.Register(world);
         Sanctions.Register(world, OnSanction);
         DefineRoom(world);
         DefineMatches(world);
-        Saves.Register(world, this, OnLoad);
+        if (!OperatingSystem.IsBrowser())
+            Saves.Register(world, this, OnLoad);
         Area.Register(world, ActiveAreas, (ctx, area, isExit) =>
         {
             if (isExit)

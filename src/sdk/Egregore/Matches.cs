@@ -27,11 +27,15 @@ public static class Matches
     /// <summary>The team that matchmaking has chosen for a player, from 0; null if it has not placed it here.</summary>
     public static int? TeamOf(this ReducerContext ctx, PeerId player) => Members(ctx.Db).Find(player)?.Team;
 
-    internal static void Register(WorldBuilder world, Action<ReducerContext, PeerId> onNoShow)
+    internal static void RegisterTables(WorldBuilder world)
     {
         world.SystemTable("$match_terms", static (MatchTerms _) => 0);
         world.SystemTable<MatchMember, PeerId>("$match_members", IdOf);
         world.SystemTable("$match_reservations", static (MatchReservation seat) => new PeerId(seat.High, seat.Low));
+    }
+
+    internal static void RegisterReducers(WorldBuilder world, Action<ReducerContext, PeerId> onNoShow)
+    {
         world.Lifecycle<MatchPlacement>(ReserveName, Reserve);
         world.Lifecycle<MatchMember>(ExpireName, Expire);
         world.Lifecycle<MatchMember>(NoShowName, (ctx, member) =>
