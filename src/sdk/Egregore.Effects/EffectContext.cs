@@ -27,7 +27,8 @@ public sealed class EffectContext
     /// </summary>
     /// <remarks>
     /// A status of 400 or more throws an <see cref="HttpRequestException"/>. Unless the effect catches it, 408, 409,
-    /// 425, 429 and 5xx lead to another attempt, and any other status fails the effect at once.
+    /// 425, 429 and 5xx lead to another attempt, and any other status fails the effect at once. So does a private
+    /// or local address, unless its host and port are those of a URL in <see cref="Config"/>.
     /// </remarks>
     public HttpClient Http => _http.Value;
 

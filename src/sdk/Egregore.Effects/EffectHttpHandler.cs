@@ -12,7 +12,7 @@ internal sealed class EffectHttpHandler(EffectContext context, HttpMessageHandle
 
     /// <summary>Whether an exception of an effect says that another attempt would fail too.</summary>
     public static bool IsFinal(Exception exception) =>
-        exception is EffectFailedException
+        exception is EffectFailedException or HttpRequestException { InnerException: EffectFailedException }
         || (
             exception is HttpRequestException { StatusCode: { } status }
             && (int)status is < 500 and not (408 or 409 or 425 or 429)

@@ -31,13 +31,15 @@ internal sealed class Receiver : IDisposable
 
     /// <summary>Waits for a request, and returns its idempotency key.</summary>
     /// <param name="status">The answer; null for none.</param>
-    public async Task<string> NextAsync(int? status)
+    /// <param name="location">Where the answer redirects to.</param>
+    public async Task<string> NextAsync(int? status, string? location = null)
     {
         var context = await _requests.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(90));
         var key = context.Request.Headers["Idempotency-Key"]!;
         if (status is not null)
         {
             context.Response.StatusCode = status.Value;
+            context.Response.RedirectLocation = location;
             context.Response.Close();
         }
 

@@ -1,5 +1,6 @@
 using Egregore.Authority.Effects;
 using Egregore.Effects;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Egregore.Server.Hosting;
@@ -14,15 +15,19 @@ internal static class EffectServices
     {
         services
             .AddHttpClient(HttpClientName)
-            // All rooms share the handler, so they would share cookies.
-            .UseSocketsHttpHandler((handler, _) => handler.UseCookies = false)
+            .UseSocketsHttpHandler(
+                (handler, provider) =>
+                {
+                    // All rooms share the handler, so they would share cookies.
+                    handler.UseCookies = false;
+                    handler.ConnectCallback = new EffectConnections(ConfigOf(provider)).ConnectAsync;
+                }
+            )
             // They would log URLs, and that of a webhook is a secret.
             .RemoveAllLoggers();
         services.TryAddSingleton(provider =>
         {
-            var section = provider
-                .GetRequiredService<ServerOptions>()
-                .Configuration?.GetSection(GameConfig.SectionName);
+            var section = ConfigOf(provider);
             return new GameServices(
                 provider.GetRequiredService<ILoggerFactory>().CreateLogger("Egregore.Game"),
                 new EffectEnvironment(
@@ -34,4 +39,7 @@ internal static class EffectServices
             );
         });
     }
+
+    private static IConfigurationSection? ConfigOf(IServiceProvider provider) =>
+        provider.GetRequiredService<ServerOptions>().Configuration?.GetSection(GameConfig.SectionName);
 }
