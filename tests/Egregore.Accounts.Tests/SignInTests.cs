@@ -3,7 +3,9 @@ using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
 using Egregore.Accounts.Server;
+using Egregore.Accounts.Server.Storage;
 using Egregore.Accounts.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 using static Egregore.Accounts.Tests.Support.Device;
 
 namespace Egregore.Accounts.Tests;
@@ -88,6 +90,45 @@ public abstract class SignInTests(ClubServer club)
 
         await using var cy = await phone.JoinAsync(room: "red");
         Assert.Equal(2, await CallAsync(cy, Club.Calls.Win()));
+    }
+
+    [Fact]
+    public async Task A_stolen_device_cannot_take_the_account_over_and_its_owner_signs_in_again()
+    {
+        using Device stolen = club.NewDevice(),
+            phone = club.NewDevice();
+        using SoftPasskey passkey = new(),
+            thiefs = new();
+        await stolen.LogInAsync(club.Token("ida"));
+        await passkey.AddAsync(stolen);
+        await passkey.UseAsync(phone);
+        var login = (await club.Accounts.FindAsync(stolen.Id)).Logins[0].Id;
+        // Eleven minutes pass. The nodes of a cluster are not on the test's clock.
+        const string Age = "UPDATE account_device SET added = added - 660000 WHERE player = @p0";
+        await club
+            .Server.Services.GetRequiredService<AccountDatabase>()
+            .WriteAsync(sql => sql.RunAsync(Age, stolen.Id));
+
+        await stolen.LogInAsync();
+        var store = club.Server.Services.GetRequiredService<AccountStore>();
+        var refusal = await Assert.ThrowsAsync<AccountRefusal>(() =>
+            store.SignInAsync(stolen.Id, "", new Proof("down", "thief", "", []))
+        );
+        Assert.Equal("sign-in-required", refusal.Code);
+        Func<Task>[] attacks =
+        [
+            () => thiefs.AddAsync(stolen),
+            () => stolen.AskAsync("revoke", new() { ["id"] = $"{phone.Id}" }),
+            () => stolen.AskAsync("remove-login", new() { ["id"] = login }),
+            () => stolen.AskAsync("delete"),
+        ];
+        foreach (var attack in attacks)
+            Assert.StartsWith("sign-in-required", await RefusalAsync(attack));
+
+        await passkey.UseAsync(phone);
+        await phone.AskAsync("revoke", new() { ["id"] = $"{stolen.Id}" });
+        var account = await club.Accounts.FindAsync(stolen.Id);
+        Assert.Equal((2, $"{phone.Id}"), (account.Logins.Count, Assert.Single(account.Devices).Id));
     }
 
     [Fact]

@@ -52,6 +52,16 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
         await phone.Page.ClickAsync("#account");
         var download = await phone.Page.RunAndWaitForDownloadAsync(() => phone.Page.ClickAsync("#export"));
         Assert.Contains("\"provider\": \"passkey\"", await File.ReadAllTextAsync(await download.PathAsync()));
+        // The server answers so once a sign-in is ten minutes old.
+        await phone.Page.RouteAsync(
+            "**/api/account/delete",
+            route =>
+                route.FulfillAsync(new() { Status = 403, Json = new { code = "sign-in-required", detail = "Old." } }),
+            new() { Times = 1 }
+        );
+        await phone.Page.ClickAsync("#delete");
+        await phone.Page.ClickAsync("#confirm");
+        await phone.Page.ClickAsync("#again >> text=Confirm with a passkey");
         await phone.Page.ClickAsync("#delete");
         await phone.Page.ClickAsync("#confirm");
         await SeesAsync(phone, "#state", "You are playing as a guest.");

@@ -183,7 +183,10 @@ export interface Account {
   readonly pageUrl: string;
   /** What went wrong outside of a method call, for the player: a provider has refused, or the device was revoked. */
   readonly problem: string | null;
-  /** Creates a passkey. A guest gets an account by it, and keeps its id. Call it from a click. */
+  /**
+   * Creates a passkey. A guest gets an account by it, and keeps its id. Call it from a click. Like `revoke`,
+   * `removeLogin` and `delete`, it rejects with `sign-in-required` if this device signed in over ten minutes ago.
+   */
   addPasskey(): Promise<void>;
   /** Makes this device play as the owner of a passkey. The guest's data is not merged. Call it from a click. */
   signInWithPasskey(): Promise<void>;

@@ -33,7 +33,7 @@ public sealed record LoginInfo(string Id, string Provider, string Subject, strin
 /// <summary>A browser or a program that is signed in to an account.</summary>
 /// <param name="Id">The hash of its key: 32 hexadecimal digits.</param>
 /// <param name="Label">Its browser and system, as in <c>Firefox on Android</c>.</param>
-/// <param name="AddedMs">When it signed in, in milliseconds since the Unix epoch.</param>
+/// <param name="AddedMs">When it last signed in, in milliseconds since the Unix epoch.</param>
 /// <param name="SeenMs">When it last logged in, to the hour.</param>
 public sealed record DeviceInfo(string Id, string Label, long AddedMs, long SeenMs);
 

@@ -38,6 +38,13 @@ public sealed record AccountOptions : IValidatableObject
     [Range(0, 36_500)]
     public int DeletedDays { get; init; } = 365;
 
+    /// <summary>
+    /// For how many minutes after its sign-in a device may add or remove a login, revoke a device, or delete the
+    /// account. Later it has to sign in again, so that a stolen device cannot take the account over.
+    /// </summary>
+    [Range(1, 52_560_000)]
+    public int FreshSignInMinutes { get; init; } = 10;
+
     /// <summary>How long a provider may take to answer one request, in seconds.</summary>
     [Range(1, 60)]
     public int ProviderTimeoutSeconds { get; init; } = 5;

@@ -67,7 +67,7 @@ internal sealed class PlayerApi(
         Post("/login", "The player of a device; with a token, signs it in first", LoginAsync)
             .WithMetadata(new RateLimited(RateOf.Way));
         Post("/passkey/add/begin", "The options for creating a passkey", async (device, _, context) =>
-            await passkeys.BeginAddAsync(context, device, (await RequireAsync(device)).Id)
+            await passkeys.BeginAddAsync(context, device, (await store.RequireFreshAsync(device)).ToString())
         );
         Change("/passkey/add", "Adds a passkey", (device, request, context) =>
             passkeys.AddAsync(context, device, LabelOf(context), request.State, $"{request.Credential}")

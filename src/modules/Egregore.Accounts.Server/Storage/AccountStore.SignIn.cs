@@ -53,11 +53,11 @@ internal sealed partial class AccountStore
                 : [];
         });
 
-    /// <exception cref="AccountRefusal">The two are not devices of one account.</exception>
+    /// <exception cref="AccountRefusal">The two are not devices of one account, or the sign-in is old.</exception>
     public Task RevokeAsync(PeerId device, PeerId other) =>
         ChangeAsync(async sql =>
         {
-            var player = await RequirePlayerAsync(sql, device);
+            var player = await RequireFreshAsync(sql, device);
             const string Revoke = "UPDATE account_device SET revoked = @p0 WHERE device = @p1 AND player = @p2";
             if (await sql.RunAsync(Revoke, NowMs, other, player) == 0)
                 throw AccountRefusal.Bad("That is not a device of this account.");
@@ -65,11 +65,11 @@ internal sealed partial class AccountStore
             return [player];
         });
 
-    /// <exception cref="AccountRefusal">It is not a login of the device's account, or it is the last one.</exception>
+    /// <exception cref="AccountRefusal">It is not the account's, it is the last, or the sign-in is old.</exception>
     public Task RemoveLoginAsync(PeerId device, string login) =>
         ChangeAsync(async sql =>
         {
-            var player = await RequirePlayerAsync(sql, device);
+            var player = await RequireFreshAsync(sql, device);
             var logins = (await ReadAsync(sql, player)).Logins;
             if (logins.All(one => one.Id != login))
                 throw AccountRefusal.Bad("That is not a login of this account.");
@@ -82,13 +82,13 @@ internal sealed partial class AccountStore
     /// <summary>
     /// Deletes the account or the guest of a device, but not its ban. Its rows are still to be erased.
     /// </summary>
-    /// <exception cref="AccountRefusal">The device was signed out.</exception>
+    /// <exception cref="AccountRefusal">The device was signed out, or its sign-in is old.</exception>
     public async Task<PeerId> DeleteAsync(PeerId device)
     {
         PeerId player = default;
         await ChangeAsync(async sql =>
         {
-            player = await RequirePlayerAsync(sql, device);
+            player = await RequireFreshAsync(sql, device);
             await RetireLoginsAsync(sql, player, only: "");
             await sql.RunAsync("DELETE FROM account_role WHERE player = @p0", player);
             await sql.RunAsync(
@@ -107,8 +107,22 @@ internal sealed partial class AccountStore
         return player;
     }
 
-    private static async Task<PeerId> RequirePlayerAsync(Sql sql, PeerId device) =>
-        await PlayerOfAsync(sql, device) ?? throw AccountRefusal.SignedOut();
+    /// <summary>The player of a device that is a guest, or has just signed in.</summary>
+    /// <exception cref="AccountRefusal">It is neither.</exception>
+    public Task<PeerId> RequireFreshAsync(PeerId device) => database.ReadAsync(sql => RequireFreshAsync(sql, device));
+
+    private async Task<PeerId> RequireFreshAsync(Sql sql, PeerId device)
+    {
+        var player = await PlayerOfAsync(sql, device) ?? throw AccountRefusal.SignedOut();
+        const string Stale = "SELECT count(*) FROM account_device WHERE device = @p0 AND added < @p1";
+        return await sql.NumberAsync(Stale, device, NowMs - (options.FreshSignInMinutes * 60_000L)) == 0
+            ? player
+            : throw new AccountRefusal(
+                StatusCodes.Status403Forbidden,
+                "sign-in-required",
+                "Sign in again to confirm that this is your account, and then repeat this. Nothing has changed."
+            );
+    }
 
     /// <summary>A token that a device holds must not sign it in again.</summary>
     private static Task<int> ForgetProofsAsync(Sql sql, PeerId device) =>
@@ -155,6 +169,9 @@ internal sealed partial class AccountStore
             && (provider == Proof.Passkey || account.Logins.All(login => login.Provider != provider));
         if (joins)
         {
+            // Otherwise a thief would add a login, and sign in with that. A token here was the account's own before.
+            if (provider != Proof.Token)
+                await RequireFreshAsync(sql, device);
             return account!.Logins.Count < options.LoginsMax
                 ? current!.Value
                 : throw AccountRefusal.Bad($"An account can have {options.LoginsMax} ways to sign in. Remove one.");
@@ -186,7 +203,7 @@ internal sealed partial class AccountStore
         );
         await sql.RunAsync(
             "INSERT INTO account_device VALUES (@p0, @p1, @p2, @p3, @p3, 0) ON CONFLICT (device) DO UPDATE "
-                + "SET seen = excluded.seen",
+                + "SET added = excluded.added, seen = excluded.seen",
             device,
             player,
             label,

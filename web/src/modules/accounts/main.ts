@@ -1,4 +1,4 @@
-import type { Account } from '../../../npm/api';
+import type { Account, EgregoreError } from '../../../npm/api';
 import { text } from '../../dashboard/table';
 import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
@@ -30,14 +30,28 @@ async function run(action: () => Promise<unknown>): Promise<void> {
   const focused = document.activeElement as HTMLElement | null;
   controls.disabled = true;
   showProblem(null);
+  byId('again').hidden = true;
   try {
     await action();
   } catch (error) {
     showProblem(messageOf(error));
+    if ((error as EgregoreError).code === 'sign-in-required') offerSignIn();
     if (!account.id) text('state', 'Reload the page to try again.');
   }
   controls.disabled = false;
   focused?.focus();
+}
+
+function offerSignIn(): void {
+  const has = (provider: string) => account.logins.some((login) => login.provider === provider);
+  byId('again').replaceChildren(
+    ...(has('passkey') ? [button('Confirm with a passkey', () => run(account.signInWithPasskey))] : []),
+    ...account.providers
+      .filter(({ name }) => has(name))
+      .map(({ name, title }) => button(`Confirm with ${title}`, () => run(() => account.signIn(name)))),
+    ...(has('token') ? [element('p', 'To confirm with your website login, open the game there, and come back.')] : []),
+  );
+  byId('again').hidden = false;
 }
 
 function confirmThen(question: string, consequence: string, yes: string, action: () => Promise<void>): void {
