@@ -90,20 +90,7 @@ public sealed class ConductTests(Postgres postgres) : IClassFixture<Postgres>, I
         for (var i = 0; i < 2; i++)
         {
             var folder = Directory.CreateTempSubdirectory("egregore-key-");
-            var options = new ServerOptions
-            {
-                Url = $"http://127.0.0.1:{Postgres.FreePort()}",
-                DataFolder = folder.FullName,
-                Log = false,
-                PagesFolder = "",
-                BrowserFolder = "",
-            };
-            var cluster = new ClusterOptions
-            {
-                Database = postgres.Database,
-                Endpoint = $"127.0.0.1:{Postgres.FreePort()}",
-            };
-            await using (var node = await EgregoreCluster.StartAsync(new Tally(), options, cluster))
+            await using (var node = await Tests.Node.StartHereAsync(new Tally(), postgres.Database, folder.FullName))
             {
                 var trust = node.Services.GetRequiredService<TrustSigner>().Current(NowMs);
                 keys.Add(Convert.ToHexString(trust.PublicKey.Span));

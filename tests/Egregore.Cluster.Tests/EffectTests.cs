@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Egregore.Bench.Nodes;
@@ -42,17 +41,6 @@ public sealed class EffectTests(Postgres postgres) : IClassFixture<Postgres>
     }
 
     /// <summary>What <c>egregore call</c> prints.</summary>
-    private static async Task<string> CallAsync(Node node, params string[] arguments)
-    {
-        var tool = Path.Combine(AppContext.BaseDirectory, "Egregore.Tools.dll");
-        using var call = Process.Start(
-            new ProcessStartInfo("dotnet", [tool, "call", .. arguments, "--room", "den", "--url", node.Url])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                Environment = { ["EGREGORE_API_KEY"] = Secret },
-            }
-        )!;
-        return (await call.StandardOutput.ReadToEndAsync() + await call.StandardError.ReadToEndAsync()).Trim();
-    }
+    private static Task<string> CallAsync(Node node, params string[] arguments) =>
+        Node.RunAsync(["call", .. arguments, "--room", "den", "--url", node.Url], Secret);
 }

@@ -1,6 +1,8 @@
+using System.Net.Http.Json;
 using Egregore.Bench.Nodes;
 using Egregore.Client;
 using Egregore.Games;
+using Egregore.Server.Nodes;
 
 namespace Egregore.Cluster.Tests;
 
@@ -22,7 +24,7 @@ public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgre
             // The second player comes before the lobby has heard of the room, and the third after that.
             await using var ada = await JoinAsync(nodes[0], Any with { KeyFile = owner.KeyFile });
             await using var bob = await JoinAsync(nodes[1], Any);
-            await UpdateUntilAsync(Task.Delay(4_000), ada, bob);
+            await UpdateUntilAsync(LobbyKnowsAsync(nodes[2], ada.Room!, players: 2), ada, bob);
             await using var cay = await JoinAsync(nodes[2], Any);
             Assert.Equal((ada.Room, ada.Room), (bob.Room, cay.Room));
             await UpdateUntilAsync(
@@ -36,13 +38,17 @@ public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgre
             using var http = new HttpClient { BaseAddress = nodes[0].Address };
             var main = await new TruthLogin(http).FindAsync("/ws", CancellationToken.None);
             var others = Array.FindAll(nodes, node => node.Address.Port != main.Port);
-            Task<GameClient>[] joins =
+            List<Task<GameClient>> joins =
             [
+                JoinAsync(others[0], doubles),
                 JoinAsync(others[0], party),
                 JoinAsync(others[1], party),
-                JoinAsync(others[0], doubles),
+                JoinAsync(others[1], party),
             ];
-            await Task.Delay(1_000);
+            // One is too many, and its refusal shows that the other two are in the queue.
+            var extra = await Task.WhenAny(joins).WaitAsync(TimeSpan.FromSeconds(30));
+            Assert.Contains("This party is full", (await Assert.ThrowsAnyAsync<Exception>(() => extra)).Message);
+            joins.Remove(extra);
             nodes.Except(others).Single().Kill();
             var four = await Task.WhenAll([.. joins, JoinAsync(others[1], doubles)])
                 .WaitAsync(TimeSpan.FromSeconds(90));
@@ -62,6 +68,19 @@ public sealed class MatchAndSaveTests(Postgres postgres) : IClassFixture<Postgre
 
     private static Task<GameClient> JoinAsync(Node node, GameClientOptions options) =>
         GameClient.JoinAsync(node.Address, new Cellar(), options);
+
+    private static async Task LobbyKnowsAsync(Node node, string room, int players)
+    {
+        using var http = new HttpClient { BaseAddress = node.Address };
+        http.DefaultRequestHeaders.Authorization = new("Bearer", node.Key);
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
+        while (await poll.WaitForNextTickAsync())
+        {
+            var report = await http.GetFromJsonAsync<NodesReport>("api/nodes");
+            if (report!.Worlds.Any(world => world.Name == room && world.Players == players))
+                return;
+        }
+    }
 
     private static async Task UpdateUntilAsync(Task task, params GameClient[] clients)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Egregore.Bench.Nodes;
+using Egregore.Server;
 
 namespace Egregore.Cluster.Tests;
 
@@ -38,7 +39,10 @@ internal sealed class Node : IDisposable
     public string Url => Address.ToString().TrimEnd('/');
 
     /// <summary>What follows a page's address in the link that the node prints for its operator.</summary>
-    public string KeyFragment => "#key=" + File.ReadAllText(Path.Combine(_folder, "operator.key"));
+    public string KeyFragment => "#key=" + Key;
+
+    /// <summary>The operator's API key.</summary>
+    public string Key => File.ReadAllText(Path.Combine(_folder, "operator.key"));
 
     public string DataFolder => _folder;
 
@@ -64,6 +68,36 @@ internal sealed class Node : IDisposable
         var node = new Node(database, game, more);
         await node.StartAsync();
         return node;
+    }
+
+    /// <summary>Starts a node in the test's own process.</summary>
+    public static Task<EgregoreServer> StartHereAsync(Game game, string database, string folder) =>
+        EgregoreCluster.StartAsync(
+            game,
+            new ServerOptions
+            {
+                Url = $"http://127.0.0.1:{Postgres.FreePort()}",
+                DataFolder = folder,
+                Log = false,
+                PagesFolder = "",
+                BrowserFolder = "",
+            },
+            new ClusterOptions { Database = database, Endpoint = $"127.0.0.1:{Postgres.FreePort()}" }
+        );
+
+    /// <summary>Runs another command of <c>egregore</c>, and returns what it prints.</summary>
+    public static async Task<string> RunAsync(string[] arguments, string apiKey = "")
+    {
+        var tool = Path.Combine(AppContext.BaseDirectory, "Egregore.Tools.dll");
+        using var run = Process.Start(
+            new ProcessStartInfo("dotnet", [tool, .. arguments])
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+                Environment = { ["EGREGORE_API_KEY"] = apiKey },
+            }
+        )!;
+        return (await run.StandardOutput.ReadToEndAsync() + await run.StandardError.ReadToEndAsync()).Trim();
     }
 
     /// <summary>Starts its process, after a kill as well, and waits until it listens.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Egregore.World;
 
 namespace Egregore.Cluster.Tests;
@@ -34,9 +35,12 @@ public sealed partial class Tally : Game
     [Reducer(Internal = true)]
     private int CallsOf(ReducerContext ctx, int player) => Marks.Find(player)?.Calls ?? 0;
 
+    [Reducer(Internal = true)]
+    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
+    private void Report(ReducerContext ctx, int player) => ctx.Start(Calls.Post(player));
+
     [Effect(OnSuccess = nameof(Reported))]
-    private static async Task Report(EffectContext ctx, int player) =>
-        await ctx.Http.PostAsync(ctx.Config["Url"], null);
+    private static async Task Post(EffectContext ctx, int player) => await ctx.Http.PostAsync(ctx.Config["Url"], null);
 
     private void Reported(ReducerContext ctx, int player) => Count(ctx, player, 0);
 }

@@ -93,11 +93,9 @@ public static class EgregoreServices
         services.TryAddSingleton<AuthorityServices>();
         services.TryAddSingleton<EgregoreWorlds>(s =>
             new(
-                s.GetRequiredService<MainWorld>(),
-                s.GetRequiredService<GameRooms>(),
+                s.GetRequiredService<WorldCalls>(),
                 s.GetRequiredService<SharedHost>(),
-                s.GetRequiredService<RoomSaves>(),
-                s.GetRequiredService<TimeProvider>()
+                s.GetRequiredService<RoomSaves>()
             )
         );
         // Before the worlds: hosted services stop in reverse order, so a module outlives the worlds that use it.

@@ -1,4 +1,4 @@
-using Egregore.Authority;
+using System.Data.Common;
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
 using Egregore.Wire;
@@ -12,21 +12,19 @@ namespace Egregore.Server;
 /// </summary>
 /// <remarks>
 /// A room that sleeps is woken. A call creates a named room that does not exist, but a read does not. In a cluster,
-/// only the worlds that run on this node can be reached.
+/// calls and saves reach every node; reads and <see cref="CreateRoomAsync"/> only the worlds that run on this one.
 /// </remarks>
 public sealed partial class EgregoreWorlds
 {
     // Rooms that the application creates share one quota, as those of one client address do.
     internal const string Address = "(server)";
 
-    private readonly MainWorld _main;
-    private readonly GameRooms _rooms;
+    private readonly WorldCalls _calls;
     private readonly SharedHost _shared;
     private readonly RoomSaves _saves;
-    private readonly TimeProvider _time;
 
-    internal EgregoreWorlds(MainWorld main, GameRooms rooms, SharedHost shared, RoomSaves saves, TimeProvider time) =>
-        (_main, _rooms, _shared, _saves, _time) = (main, rooms, shared, saves, time);
+    internal EgregoreWorlds(WorldCalls calls, SharedHost shared, RoomSaves saves) =>
+        (_calls, _shared, _saves) = (calls, shared, saves);
 
     /// <summary>
     /// Runs a reducer as the server, and completes when its transaction is durable. <c>ctx.Sender</c> is no player, and
@@ -39,6 +37,7 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="InvalidOperationException">
     /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it.
     /// </exception>
+    /// <exception cref="TimeoutException">The world or its node gave no answer. The call may have run.</exception>
     public Task CallAsync(ReducerCall call, string? room = null) => RunAsync(call, room);
 
     /// <summary>Runs a reducer as the server, and returns its value when the transaction is durable.</summary>
@@ -49,6 +48,7 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="InvalidOperationException">
     /// The world is unavailable or overloaded, the reducer is unknown or threw, or the journal could not store it.
     /// </exception>
+    /// <exception cref="TimeoutException">The world or its node gave no answer. The call may have run.</exception>
     public async Task<TValue> CallAsync<TValue>(ReducerCall<TValue> call, string? room = null) =>
         call.Read(await RunAsync(call, room));
 
@@ -62,9 +62,9 @@ public sealed partial class EgregoreWorlds
     /// <inheritdoc cref="CallAsync(ReducerCall, string)" path="/exception"/>
     public async Task<bool> CreateRoomAsync(string room, object options)
     {
-        var world = Find(room, writes: true);
+        var world = _calls.Find(room, writes: true);
         var bytes = world.Game.EncodeOptions(options);
-        return (await SettleAsync("OnCreate", done => world.Create(bytes, done))).Transaction != 0;
+        return Accepted("OnCreate", await WorldCalls.AwaitAsync(done => world.Create(bytes, done))).Transaction != 0;
     }
 
     /// <summary>Saves a room, on any node, as a plain file. It has all hidden and private rows.</summary>
@@ -88,14 +88,20 @@ public sealed partial class EgregoreWorlds
     public async Task<string> LoadRoomAsync(ReadOnlyMemory<byte> file, CancellationToken cancellationToken = default) =>
         await _saves.LoadAsync(file.Span, Address, cancellationToken);
 
-    private async Task<ReadOnlyMemory<byte>> RunAsync(ReducerCall call, string? room) =>
-        (await SettleAsync(call.Reducer, done => Find(room, writes: true).Call(call, done))).Value;
-
-    private static async Task<CallOutcome> SettleAsync(string reducer, Action<Action<CallOutcome>> start)
+    private async Task<ReadOnlyMemory<byte>> RunAsync(ReducerCall call, string? room)
     {
-        var done = new TaskCompletionSource<CallOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
-        start(done.SetResult);
-        var outcome = await done.Task;
+        try
+        {
+            return Accepted(call.Reducer, await _calls.CallAsync(call, room, creates: true)).Value;
+        }
+        catch (Exception e) when (e is EgregoreEnvironmentException or DbException or TimeoutException)
+        {
+            throw new TimeoutException($"The call of {call.Reducer} got no answer, and may have run: {e.Message}", e);
+        }
+    }
+
+    private static CallOutcome Accepted(string reducer, CallOutcome outcome)
+    {
         if (outcome.Code == RefusalCode.Rejected)
             throw new ReducerRejectedException(outcome.Text);
         if (outcome.Code != RefusalCode.None)
@@ -125,32 +131,5 @@ public sealed partial class EgregoreWorlds
     /// <exception cref="InvalidOperationException">The world is unavailable.</exception>
     /// <exception cref="TimeoutException">The world has stopped, is overloaded or is stuck.</exception>
     public async Task<T> ReadAsync<T>(Func<Database, T> read, string? room = null) =>
-        await Find(room, writes: false).ReadAsync(truth => read(truth.Db));
-
-    internal WorldAuthority Find(string? name, bool writes)
-    {
-        if (string.IsNullOrEmpty(name))
-            return _main.World ?? throw new InvalidOperationException("The main world does not run on this node now.");
-        var refusal = _rooms.Find(GameRooms.Normalize(name), Address, out var room, creates: writes);
-        var nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
-        if (room?.Enter(nowMs) is not null)
-        {
-            var world = room.World;
-            room.Leave(nowMs);
-            if (writes)
-                room.MarkUsed();
-            if (world is not null)
-                return writes || !world.IsBlank ? world : throw ErrorOf(RoomRefusal.Unknown);
-        }
-
-        throw ErrorOf(refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal);
-    }
-
-    internal static Exception ErrorOf(RoomRefusal refusal)
-    {
-        var text = $"The room cannot be opened: {RoomApi.Refuse(refusal).ProblemDetails.Detail}";
-        return refusal is RoomRefusal.Unknown or RoomRefusal.BadName or RoomRefusal.NotOffered
-            ? new RoomNotFoundException(text)
-            : new InvalidOperationException(text);
-    }
+        await _calls.Find(room, writes: false).ReadAsync(truth => read(truth.Db));
 }

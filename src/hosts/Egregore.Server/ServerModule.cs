@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Egregore.Server.Access;
 using Egregore.Server.Pages;
+using Egregore.World.Journal;
 using Microsoft.Extensions.FileProviders;
 
 namespace Egregore.Server;
@@ -87,4 +88,16 @@ public abstract class ServerModule
     /// <param name="players">The sessions of the main world.</param>
     /// <param name="nowMs">Milliseconds since the Unix epoch.</param>
     public virtual object? Report(IServiceProvider services, int players, long nowMs) => null;
+
+    /// <summary>For <c>egregore migrate</c>: what this version would do to the journals in a database.</summary>
+    /// <param name="game">The new version.</param>
+    /// <param name="settings">The server's configuration.</param>
+    /// <param name="database">Null: the configured one.</param>
+    /// <returns>Null if the module stores no journals.</returns>
+    /// <exception cref="EgregoreEnvironmentException">The database cannot be read.</exception>
+    internal virtual List<(string Title, SchemaPlan Plan)>? PreviewMigration(
+        Game game,
+        CommandSettings settings,
+        string? database
+    ) => null;
 }

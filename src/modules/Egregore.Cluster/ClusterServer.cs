@@ -1,4 +1,6 @@
+using Egregore.Cluster.Storage;
 using Egregore.Server;
+using Egregore.World.Journal;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Cluster;
@@ -49,5 +51,18 @@ public sealed class ClusterServer : ServerModule
         return cluster.Database.Length == 0
             ? null
             : EgregoreCluster.StartAsync(game, options, cluster, seed, cancellationToken);
+    }
+
+    internal override List<(string Title, SchemaPlan Plan)>? PreviewMigration(
+        Game game,
+        CommandSettings settings,
+        string? database
+    )
+    {
+        var cluster = settings.ReadSection<ClusterOptions>(Section);
+        cluster = cluster with { Database = database ?? cluster.Database };
+        return cluster.Database.Length == 0
+            ? null
+            : ClusterDatabase.Read(cluster, (data, seed) => SchemaCheck.PreviewAll(game, seed, data, cluster));
     }
 }

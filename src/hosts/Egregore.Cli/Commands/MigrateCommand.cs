@@ -19,6 +19,10 @@ internal sealed class MigrateCommand : Command
     {
         Description = "The server's data folder [default: the option DataFolder]",
     };
+    private readonly Option<string?> _cluster = new("--cluster")
+    {
+        Description = "With --dry-run: a cluster's PostgreSQL database [default: the option Cluster:Database]",
+    };
     private readonly Option<bool> _dryRun = new("--dry-run")
     {
         Description = "Say what would happen, and change nothing; the server may be running",
@@ -29,6 +33,7 @@ internal sealed class MigrateCommand : Command
     {
         Add(_game);
         Add(_data);
+        Add(_cluster);
         Add(_dryRun);
         SetAction(Run);
     }
@@ -36,17 +41,26 @@ internal sealed class MigrateCommand : Command
     private int Run(ParseResult result)
     {
         var (library, isDryRun) = (result.GetValue(_game), result.GetValue(_dryRun));
-        var folder = result.GetValue(_data) ?? new CommandSettings(library).DataFolder;
-        var seed = WorldSeed.Read(folder) ?? new WorldOptions().Seed;
+        var (settings, game) = (new CommandSettings(library), GameLibrary.Load(GameLibrary.Find(library)));
+        var (folder, database) = (result.GetValue(_data), result.GetValue(_cluster));
         try
         {
-            using var migration = new OfflineMigration(
-                GameLibrary.Load(GameLibrary.Find(library)),
-                seed,
-                folder,
-                isDryRun
+            if ((folder is null || database is not null) && PreviewCluster(game, settings, database) is { } plans)
+            {
+                return isDryRun
+                    ? Run(plans, migration: null)
+                    : throw new EgregoreEnvironmentException(
+                        "a cluster's nodes migrate each world when they open it; add --dry-run to see what they will do"
+                    );
+            }
+
+            folder ??= settings.DataFolder;
+            var seed = WorldSeed.Read(folder) ?? new WorldOptions().Seed;
+            using var migration = new OfflineMigration(game, seed, folder, isDryRun);
+            return Run(
+                migration.Worlds.ConvertAll(world => (OfflineMigration.TitleOf(world.Name), world.Plan)),
+                isDryRun ? null : migration
             );
-            return Run(migration, isDryRun);
         }
         catch (Exception e) when (e is JournalStoreException or SchemaRefusedException or ArgumentException)
         {
@@ -54,23 +68,35 @@ internal sealed class MigrateCommand : Command
         }
     }
 
-    private static int Run(OfflineMigration migration, bool isDryRun)
+    private static List<(string, SchemaPlan)>? PreviewCluster(Game game, CommandSettings settings, string? database) =>
+        ServerModules
+            .Of(game)
+            .Select(module => module.PreviewMigration(game, settings, database))
+            .FirstOrDefault(plans => plans is not null)
+        ?? (
+            database is null
+                ? null
+                : throw new EgregoreEnvironmentException("--cluster needs a database, and the package Egregore.Cluster")
+        );
+
+    /// <param name="worlds">All journals.</param>
+    /// <param name="migration">Null in a dry run.</param>
+    private static int Run(List<(string Title, SchemaPlan Plan)> worlds, OfflineMigration? migration)
     {
-        var changed = migration.Worlds.FindAll(world => !world.Plan.IsEmpty);
+        var changed = worlds.FindAll(world => !world.Plan.IsEmpty);
         foreach (var world in changed.OrderBy(world => !world.Plan.IsRefused).Take(ListedMax))
             Print(world.Title, world.Plan);
         if (changed.Count > ListedMax)
             Console.WriteLine($"... and {changed.Count - ListedMax} more");
-        var all = migration.Worlds.Count;
+        var all = worlds.Count;
         if (changed.Count(world => world.Plan.IsRefused) is > 0 and var refused)
         {
             Console.WriteLine($"{refused} of {all} journals cannot be migrated. Nothing was changed.");
             return ExitCodes.Failed;
         }
 
-        if (!isDryRun)
-            migration.Apply(problem => Console.Error.WriteLine($"warning: {problem}"));
-        var outcome = isDryRun ? "would be migrated. Nothing was changed." : "were migrated.";
+        migration?.Apply(problem => Console.Error.WriteLine($"warning: {problem}"));
+        var outcome = migration is null ? "would be migrated. Nothing was changed." : "were migrated.";
         Console.WriteLine($"{changed.Count} of {all} journals {outcome}");
         return ExitCodes.Success;
     }

@@ -21,19 +21,31 @@ internal sealed class OfflineMigration : IDisposable
         if (!File.Exists(main))
             throw new JournalStoreException($"no journal at {main}; name the folder given to serve --data");
         _main = isDryRun ? null : new SqliteJournalStore(main);
-        var shared = SharedData.Define((Game)Activator.CreateInstance(game.GetType())!, seed);
-        var definition = WorldDefinition.Of(game, new WorldOptions { Seed = seed });
-        Add(null, "the shared tables", SharedHost.JournalIn(folder), shared);
-        Add("", "the main world", main, definition);
+        var (definition, shared) = DefinitionsOf(game, seed);
+        Add(null, SharedHost.JournalIn(folder), shared);
+        Add("", main, definition);
         var rooms = Path.Combine(folder, "rooms");
         foreach (var room in Directory.Exists(rooms) ? Directory.GetDirectories(rooms).Order().ToArray() : [])
-        {
-            var name = Path.GetFileName(room);
-            Add(name, $"the room or zone {name}", Path.Combine(room, JournalName), definition);
-        }
+            Add(Path.GetFileName(room), Path.Combine(room, JournalName), definition);
     }
 
     public List<StoredWorld> Worlds { get; } = [];
+
+    /// <summary>What the journal of a world stores, and what the shared journal does.</summary>
+    public static (WorldDefinition Own, WorldDefinition Shared) DefinitionsOf(Game game, ulong seed) =>
+        (
+            WorldDefinition.Of(game, new WorldOptions { Seed = seed }),
+            SharedData.Define((Game)Activator.CreateInstance(game.GetType())!, seed)
+        );
+
+    /// <summary>A journal's name for a person, from its name as in <see cref="StoredWorld"/>.</summary>
+    public static string TitleOf(string? name) =>
+        name switch
+        {
+            null => "the shared tables",
+            "" => "the main world",
+            _ => $"the room or zone {name}",
+        };
 
     /// <summary>Migrates each world whose plan has steps. None of the plans may be refused.</summary>
     /// <param name="warn">Takes a sentence for each journal that was damaged.</param>
@@ -49,30 +61,23 @@ internal sealed class OfflineMigration : IDisposable
             if (world.Name is null)
                 pending = [.. opened.Truth.Db.Table<PendingRecords, ulong>().Rows];
             if (opened.Damage is { } damage)
-                warn($"{world.Title} had a damaged journal ({damage}), which is now {opened.SetAside}");
+                warn($"{TitleOf(world.Name)} had a damaged journal ({damage}), which is now {opened.SetAside}");
         }
     }
 
     public void Dispose() => _main?.Dispose();
 
-    private void Add(string? name, string title, string journal, WorldDefinition definition)
+    private void Add(string? name, string journal, WorldDefinition definition)
     {
         if (!File.Exists(journal))
             return;
         using var store = new SqliteJournalStore(journal, new SqliteJournalOptions { ReadOnly = true });
-        Worlds.Add(new StoredWorld(name, title, journal, definition, SchemaPlan.Preview(definition, store)));
+        Worlds.Add(new StoredWorld(name, journal, definition, SchemaPlan.Preview(definition, store)));
     }
 
     /// <param name="Name">Of a room or zone; empty for the main world, and null for the shared tables.</param>
-    /// <param name="Title">Its name for a person.</param>
     /// <param name="Journal">The path of its journal.</param>
     /// <param name="Definition">The tables that this journal stores.</param>
     /// <param name="Plan">What opening it would do.</param>
-    internal sealed record StoredWorld(
-        string? Name,
-        string Title,
-        string Journal,
-        WorldDefinition Definition,
-        SchemaPlan Plan
-    );
+    internal sealed record StoredWorld(string? Name, string Journal, WorldDefinition Definition, SchemaPlan Plan);
 }

@@ -6,7 +6,13 @@ using Egregore.Wire;
 namespace Egregore.Server.Hosting;
 
 /// <summary>Brings a reducer call from outside to its world, on whichever node that runs. Thread-safe.</summary>
-internal sealed class WorldCalls(EgregoreWorlds here, SharedRooms? rooms = null, INodes? nodes = null)
+internal sealed class WorldCalls(
+    MainWorld main,
+    GameRooms rooms,
+    TimeProvider time,
+    SharedRooms? shared = null,
+    INodes? nodes = null
+)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
@@ -23,16 +29,16 @@ internal sealed class WorldCalls(EgregoreWorlds here, SharedRooms? rooms = null,
         if (nodes is null)
         {
             if (!creates)
-                here.Find(room, writes: false);
-            return await RunAsync(here.Find(room, writes: true), call);
+                Find(room, writes: false);
+            return await RunAsync(Find(room, writes: true), call);
         }
 
         var world = string.IsNullOrEmpty(room) ? HostedWorlds.Main : GameRooms.Normalize(room);
         if (!string.IsNullOrEmpty(room))
         {
-            var refusal = await rooms!.CheckAsync(world, EgregoreWorlds.Address, CancellationToken.None, creates);
+            var refusal = await shared!.CheckAsync(world, EgregoreWorlds.Address, CancellationToken.None, creates);
             if (refusal != RoomRefusal.None)
-                throw EgregoreWorlds.ErrorOf(refusal);
+                throw ErrorOf(refusal);
         }
 
         var reply = await nodes.CallAsync(world, call.Reducer, call.Arguments.ToArray());
@@ -53,10 +59,42 @@ internal sealed class WorldCalls(EgregoreWorlds here, SharedRooms? rooms = null,
         }.ToArray();
     }
 
-    private static Task<CallOutcome> RunAsync(WorldAuthority world, ReducerCall call)
+    /// <exception cref="TimeoutException">The world is stuck.</exception>
+    public static Task<CallOutcome> AwaitAsync(Action<Action<CallOutcome>> start)
     {
         var done = new TaskCompletionSource<CallOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
-        world.Call(call, done.SetResult);
+        start(done.SetResult);
         return done.Task.WaitAsync(Patience);
     }
+
+    /// <summary>A world that runs on this node. A room that sleeps is woken.</summary>
+    public WorldAuthority Find(string? name, bool writes)
+    {
+        if (string.IsNullOrEmpty(name))
+            return main.World ?? throw new InvalidOperationException("The main world does not run on this node now.");
+        var refusal = rooms.Find(GameRooms.Normalize(name), EgregoreWorlds.Address, out var room, creates: writes);
+        var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        if (room?.Enter(nowMs) is not null)
+        {
+            var world = room.World;
+            room.Leave(nowMs);
+            if (writes)
+                room.MarkUsed();
+            if (world is not null)
+                return writes || !world.IsBlank ? world : throw ErrorOf(RoomRefusal.Unknown);
+        }
+
+        throw ErrorOf(refusal == RoomRefusal.None ? RoomRefusal.Unavailable : refusal);
+    }
+
+    private static Exception ErrorOf(RoomRefusal refusal)
+    {
+        var text = $"The room cannot be opened: {RoomApi.Refuse(refusal).ProblemDetails.Detail}";
+        return refusal is RoomRefusal.Unknown or RoomRefusal.BadName or RoomRefusal.NotOffered
+            ? new RoomNotFoundException(text)
+            : new InvalidOperationException(text);
+    }
+
+    private static Task<CallOutcome> RunAsync(WorldAuthority world, ReducerCall call) =>
+        AwaitAsync(done => world.Call(call, done));
 }

@@ -45,6 +45,23 @@ internal static class ClusterDatabase
         }
     }
 
+    /// <summary>Connects without making or upgrading a table, and gives the worlds' seed to a function.</summary>
+    /// <exception cref="EgregoreEnvironmentException">It cannot be used; the message says why.</exception>
+    public static T Read<T>(ClusterOptions options, Func<NpgsqlDataSource, ulong, T> read)
+    {
+        using var data = NpgsqlDataSource.Create(Settings(options));
+        try
+        {
+            using var command = data.CreateCommand("SELECT seed FROM egregore");
+            return read(data, ulong.Parse((string)command.ExecuteScalar()!, CultureInfo.InvariantCulture));
+        }
+        catch (NpgsqlException e)
+        {
+            var reason = e.SqlState == PostgresErrorCodes.UndefinedTable ? "no node has used it yet" : Reason(e);
+            throw new EgregoreEnvironmentException($"the cluster's database: {reason}", e);
+        }
+    }
+
     /// <summary>A statement with the values of <c>$1</c>, <c>$2</c> and so on.</summary>
     public static NpgsqlCommand CreateCommand(
         this NpgsqlDataSource data,

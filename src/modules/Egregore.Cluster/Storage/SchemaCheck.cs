@@ -1,3 +1,4 @@
+using Egregore.Server.Hosting;
 using Egregore.Server.Nodes;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -15,6 +16,34 @@ internal sealed class SchemaCheck(WorldDefinition definition, NpgsqlDataSource d
         SELECT array(
           SELECT name FROM world WHERE epoch > 0 AND name NOT LIKE 'm-%' ORDER BY name = $1 DESC, taken DESC LIMIT 4)
         """;
+
+    /// <summary>What a game would do to each journal, beginning with the shared tables. Nodes may be running.</summary>
+    public static List<(string Title, SchemaPlan Plan)> PreviewAll(
+        Game game,
+        ulong seed,
+        NpgsqlDataSource data,
+        ClusterOptions options
+    )
+    {
+        using var command = data.CreateCommand(
+            "SELECT array(SELECT world FROM snapshot GROUP BY world ORDER BY world <> $1, world <> $2, world)",
+            PgSharedJournal.Name,
+            HostedWorlds.Main
+        );
+        var (own, shared) = OfflineMigration.DefinitionsOf(game, seed);
+        return
+        [
+            .. ((string[])command.ExecuteScalar()!).Select(world =>
+            {
+                using var store = PgJournalStore.OpenToRead(data, world, options);
+                var name =
+                    world == PgSharedJournal.Name ? null
+                    : world == HostedWorlds.Main ? ""
+                    : world;
+                return (OfflineMigration.TitleOf(name), SchemaPlan.Preview(name is null ? shared : own, store));
+            }),
+        ];
+    }
 
     /// <summary>Compares the game with the main world and with the worlds that were opened last.</summary>
     /// <exception cref="SchemaRefusedException">It cannot take one of them over.</exception>
