@@ -33,6 +33,7 @@ public sealed partial class Cellar : Game
     {
         if (save.Title == "once" && UsedSaves.Contains(save.Id))
             throw ctx.Reject("That save is used.");
+        ctx.AllowSharedChanges();
         UsedSaves.Put(new(save.Id));
         Notes.Insert(new(0, ctx.Sender == save.Owner ? "loaded by its owner" : "loaded by another"));
     }

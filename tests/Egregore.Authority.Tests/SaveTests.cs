@@ -71,6 +71,51 @@ public sealed partial class SaveTests
     }
 
     [Fact]
+    public void A_loaded_room_cannot_pay_out_the_saved_stakes_again()
+    {
+        var world = new TestWorld<Casino>();
+        var ada = world.Join("Ada", "a");
+        ada.Call(Casino.Calls.BetAndSave(60));
+        world.Advance(seconds: 6);
+        Assert.Equal(100, Assert.Single(world.Rows<Casino.Wallet>()).Coins);
+
+        ada = ada.Load(0);
+        world.Restart();
+        world.Advance(seconds: 6);
+        Assert.Contains(world.Log, line => line.Contains("AllowSharedChanges", StringComparison.Ordinal));
+        // The copy of a copy is no better.
+        ada.Call(Casino.Calls.Save());
+        ada = ada.Load(0);
+        foreach (var call in (ReducerCall[])[Casino.Calls.Refund(), Casino.Calls.Quit()])
+            Assert.StartsWith("wallets: a room", Assert.Throws<ReducerRejectedException>(() => ada.Call(call)).Message);
+        Assert.Equal(100, Assert.Single(world.Rows<Casino.Wallet>()).Coins);
+    }
+
+    [Fact]
+    public void New_keys_cannot_fill_the_servers_memory_with_saves()
+    {
+        var world = new TestWorld<Cellar>(options: new() { Server = new() { Shared = new() { SavesMiBMax = 1 } } });
+        var players = Enumerable.Range(0, 6).Select(i => world.Join($"Eve {i}", "a")).ToArray();
+        players[0].Call(Cellar.Calls.Fill(87, 1_000));
+        for (var i = 0; i < 10; i++)
+            players[i / 2].Call(Cellar.Calls.Save(i % 2, ""));
+        AssertIsFull();
+        Assert.Contains(world.Log, line => line.Contains("Shared:SavesMiBMax", StringComparison.Ordinal));
+        world.Restart();
+        AssertIsFull();
+
+        players[0].Call(Cellar.Calls.Save(0, ""));
+        players[0].Call(Cellar.Calls.Forget(1));
+        players[5].Call(Cellar.Calls.Save(0, ""));
+
+        void AssertIsFull() =>
+            Assert.Contains(
+                "no space for more saves",
+                Assert.Throws<ReducerRejectedException>(() => players[5].Call(Cellar.Calls.Save(0, ""))).Message
+            );
+    }
+
+    [Fact]
     public void A_failed_save_leaves_the_slot_as_it_was_and_a_smaller_one_replaces_it()
     {
         _ada.Call(Cellar.Calls.Fill(50, 1_000));
@@ -137,6 +182,42 @@ public sealed partial class SaveTests
 
     private static IEnumerable<string> NotesOf(TestPlayer player) =>
         player.Rows<Cellar.Note>().Select(note => note.Text);
+
+    internal sealed partial class Casino : Game
+    {
+        [Table(Scope = Scope.Account)]
+        public partial record Wallet([Key] PeerId Player, int Coins);
+
+        [Table]
+        public partial record Stake([Key] PeerId Player, int Coins);
+
+        public override int SaveSlots => 1;
+
+        [Reducer]
+        private void BetAndSave(ReducerContext ctx, int coins)
+        {
+            Wallets.Put(new(ctx.Sender, 100 - coins));
+            Stakes.Put(new(ctx.Sender, coins));
+            ctx.Schedule(Calls.Refund(), ctx.WorldTimeMs + 5_000);
+            Save(ctx);
+        }
+
+        [Reducer]
+        private void Save(ReducerContext ctx) => ctx.Save(0, Name);
+
+        [Reducer]
+        private void Quit(ReducerContext ctx) => Wallets.Delete(ctx.Sender);
+
+        [Reducer]
+        private void Refund(ReducerContext ctx)
+        {
+            foreach (var stake in Stakes.Rows)
+            {
+                Wallets.Put(new(stake.Player, Wallets.Find(stake.Player)!.Coins + stake.Coins));
+                Stakes.Delete(stake.Player);
+            }
+        }
+    }
 
     internal sealed partial class Herald : Game
     {

@@ -57,19 +57,50 @@ public sealed partial class SharedTableTests
     public void OnDrop_waits_until_the_shared_rows_can_be_stored()
     {
         _world = new TestWorld<Wide>();
-        var (ada, usual) = (_world.Join("Ada", "a"), _world.Disk);
-        _world.Disk = (name, write) =>
-        {
-            if (name == VirtualServer.SharedJournal)
-                throw new JournalStoreException("full", damaged: false, full: true, new IOException());
-            write();
-        };
+        var ada = _world.Join("Ada", "a");
+        var repair = FillSharedDisk();
         ada.IsOffline = true;
         _world.Advance(seconds: 2);
         Assert.Empty(_world.Rows<Wide.Bank>());
-        _world.Disk = usual;
+        repair();
         _world.Advance(seconds: 2);
         Assert.Equal([new Wide.Bank(ada.Id, 1)], _world.Rows<Wide.Bank>());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Triggers_and_a_loop_wait_for_the_shared_rows_in_order_and_before_OnLeave(bool isDiskFull)
+    {
+        _world = new TestWorld<Track>();
+        var ada = _world.Join("Ada", "a");
+        _world.AdvanceUntil(() => _world.Rows<Track.Payday>().Count == 1);
+        _world.Advance(seconds: 0.5);
+        var repair = isDiskFull ? () => _world.IsDiskFull = false : FillSharedDisk();
+        _world.IsDiskFull = isDiskFull;
+        ada.Move(new TopDownInput(127, 0));
+        _world.Advance(seconds: 6);
+        ada.Leave();
+        _world.Advance(seconds: 5);
+        Assert.Empty(_world.Rows<Track.Diary>());
+
+        repair();
+        _world.Advance(seconds: 2);
+        Assert.Equal("enter exit leave", Assert.Single(_world.Rows<Track.Diary>()).Text);
+        Assert.Equal(2, Assert.Single(_world.Rows<Track.Payday>()).Count);
+        Assert.True(JournalReplay.Run(WorldDefinition.Of(new Track()), _world.Journal("a")).IsEqual);
+    }
+
+    [Fact]
+    public void A_trigger_that_still_waits_when_the_server_stops_is_logged()
+    {
+        _world = new TestWorld<Track>();
+        var ada = _world.Join("Ada", "a");
+        FillSharedDisk();
+        ada.Move(new TopDownInput(127, 0));
+        _world.Advance(seconds: 3);
+        _world.StopServer();
+        Assert.Contains(_world.Log, line => line.Contains($"of player {ada.Id} is lost", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -288,6 +319,19 @@ public sealed partial class SharedTableTests
         _world.AdvanceUntil(() => board.Own!.Score == 2, secondsMax: 5);
     }
 
+    /// <summary>Returns what frees it again.</summary>
+    private Action FillSharedDisk()
+    {
+        var usual = _world.Disk;
+        _world.Disk = (name, write) =>
+        {
+            if (name == VirtualServer.SharedJournal)
+                throw new JournalStoreException("full", damaged: false, full: true, new IOException());
+            write();
+        };
+        return () => _world.Disk = usual;
+    }
+
     private void FailNextWrite(string journal, bool isStored)
     {
         var usual = _world.Disk;
@@ -336,6 +380,47 @@ public sealed partial class SharedTableTests
     {
         [Table(Scope = Scope.Game)]
         public partial record Bank([Key] int Id, int Coins, int Interest = 5);
+    }
+
+    internal sealed partial class Track : Game
+    {
+        [Table(Scope = Scope.Account)]
+        public partial record Diary([Key] PeerId Player, string Text);
+
+        [Table(Scope = Scope.Game)]
+        public partial record Payday([Key] int Id, int Count);
+
+        [Table]
+        public partial record Runner([Key] PeerId Player);
+
+        protected override IMotion Motion =>
+            new TopDown
+            {
+                Speed = 10,
+                Width = 64,
+                Height = 16,
+            };
+
+        protected override IReadOnlyList<Area> Areas => [new("goal", Position.At(50, 0), Position.At(52, 16))];
+
+        protected override void OnEnter(ReducerContext ctx, Area area) => Note(ctx, "enter");
+
+        protected override void OnExit(ReducerContext ctx, Area area) => Note(ctx, "exit");
+
+        protected override void OnLeave(ReducerContext ctx) => Note(ctx, "leave");
+
+        // Only the room with the player pays, and not the main world.
+        protected override void OnJoin(ReducerContext ctx) => Runners.Put(new(ctx.Sender));
+
+        [Reducer(EveryMs = 8_000)]
+        private void Pay(ReducerContext ctx)
+        {
+            if (Runners.Count > 0)
+                Paydays.Put(new(0, (Paydays.Find(0)?.Count ?? 0) + 1));
+        }
+
+        private void Note(ReducerContext ctx, string what) =>
+            Diaries.Put(new(ctx.Sender, $"{Diaries.Find(ctx.Sender)?.Text} {what}".Trim()));
     }
 
     internal sealed partial class Wide : Game

@@ -45,6 +45,7 @@ public sealed partial class StepBudgetTests
     [InlineData("list", Bytes, "list")]
     [InlineData("string", Bytes, "string")]
     [InlineData("pad", Bytes, "pad")]
+    [InlineData("insert", Bytes, "insert")]
     [InlineData("double", Bytes, "double")]
     [InlineData("add-range", Bytes, "add-range")]
     [InlineData("objects", Bytes, "objects")]
@@ -118,6 +119,33 @@ public sealed partial class StepBudgetTests
         Assert.Contains("Budget.StepsMax is 0; it must be 1000 to", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("select", 1_003)]
+    [InlineData("where", 3)]
+    [InlineData("distinct", 3)]
+    public void A_query_that_a_loop_has_made_too_deep_does_not_end_the_process(string kind, int sum)
+    {
+        var world = new TestWorld(() => new Runaway { Limits = new() });
+        Assert.Equal(sum, world.Call(Calls.Chain(kind, 500)));
+        StepBudgetException? error = null;
+        var small = new Thread(() => error = Overrun(() => world.Call(Calls.Chain(kind, 50_000))), 512 << 10);
+        small.Start();
+        small.Join();
+        Assert.Matches("^Chain .* has filled its thread's stack. Call ToList", error!.Message);
+    }
+
+    [Fact]
+    public void Regular_expressions_cannot_be_repeated_after_their_time()
+    {
+        var (eve, ada) = (_world.Join("Eve"), _world.Join("Ada"));
+        var error = Assert.Throws<InvalidOperationException>(() => eve.Call(Calls.Match(new string('a', 99) + "!", 1)));
+        Assert.IsAssignableFrom<TimeoutException>(error.InnerException);
+        Assert.Contains("RateLimited", Assert.Throws<InvalidOperationException>(() => eve.Call(Calls.Dive(1))).Message);
+
+        _world.World(null).Truth.Db.Meter.Clock = new Hurried();
+        Assert.Contains($"{At("match")} ran for more", Overrun(() => ada.Call(Calls.Match("a", 30))).Message);
+    }
+
     [Fact]
     public void A_static_constructor_has_no_budget() => Assert.Equal(500_000, _world.Call(Calls.UseTable()));
 
@@ -136,6 +164,20 @@ public sealed partial class StepBudgetTests
         Assert.Equal(7, calls.Count(call => call.Error == "your calls take too many steps; wait a moment"));
         _world.Advance(seconds: 1);
         eve.Call(Calls.Walk(3, 1));
+    }
+
+    [Fact]
+    public void Chat_is_no_way_around_the_allowance_of_steps()
+    {
+        var (eve, ada) = (_world.Join("Eve"), _world.Join("Ada"));
+        for (var i = 0; i < 4; i++)
+            Assert.True(eve.Say("x"));
+        ada.Say("hi");
+        _world.Advance(seconds: 0.5);
+
+        Assert.Equal(4, eve.Notices.Count);
+        Assert.InRange(_world.World(null).Truth.Counters.ReducersFailed, 2, 3);
+        Assert.Equal([(ada.Id, "45")], eve.Chat);
     }
 
     [Fact]

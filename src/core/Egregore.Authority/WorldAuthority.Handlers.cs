@@ -44,7 +44,8 @@ internal sealed partial class WorldAuthority
             return;
         }
 
-        LogRejected(_log, reducer, reason, _rejectionsUnlogged);
+        // The reason may quote a player.
+        LogRejected(_log, reducer, Effects.GameLogWriter.Clean(reason, lengthMax: 500), _rejectionsUnlogged);
         _rejectionsUnlogged = 0;
     }
 

@@ -1,4 +1,5 @@
 using Egregore.Authority.Shared;
+using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Authority;
@@ -6,6 +7,7 @@ namespace Egregore.Authority;
 internal sealed partial class WorldAuthority
 {
     private SharedLink? _shared;
+    private TokenBucket _lostLines = new(1, 100, 0);
 
     /// <summary>Recovers the world, and links it to the shared tables if the server has any.</summary>
     private RecoveredWorld OpenJournal(WorldSetup setup, TruthOptions options)
@@ -20,4 +22,16 @@ internal sealed partial class WorldAuthority
             _shared = new SharedLink(shared, world.Truth, name, setup.Store, _options.Shared);
         return world;
     }
+
+    private void OnLost(string reducer, PeerId sender, string reason)
+    {
+        if (_lostLines.TryTake(1, NowMs))
+            LogLost(_log, reducer, sender, reason);
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "reducer {Reducer} of player {Player} is lost: the shared rows could not be stored, and {Reason}"
+    )]
+    private static partial void LogLost(ILogger log, string reducer, PeerId player, string reason);
 }

@@ -441,6 +441,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         foreach (var connection in _sessions.Connections)
             connection.Close(RefusalCode.Stopping, why, CloseStatus.GoingAway);
         StopModules();
+        _truth.AbandonPostponed();
         _shared?.Stop();
     }
 
@@ -514,6 +515,8 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         }
 
         public void ReducerRejected(string reducer, string reason) => host.OnRejected(reducer, reason);
+
+        public void CallLost(string reducer, PeerId sender, string reason) => host.OnLost(reducer, sender, reason);
 
         public void ReducerFailed(string reducer, Exception exception) => LogReducer(host._log, reducer, exception);
 

@@ -25,6 +25,9 @@ public interface ITruthOutput
     /// <summary>A scheduled call, a run of a loop or OnLeave was rejected. It has no caller to tell.</summary>
     void ReducerRejected(string reducer, string reason) { }
 
+    /// <summary>A hook or a run of a loop cannot wait for the shared tables any longer, and will never run.</summary>
+    void CallLost(string reducer, PeerId sender, string reason) { }
+
     /// <summary>A table's visibility rule threw: a bug of the game. The row is hidden from that viewer.</summary>
     void VisibilityFailed(string table, Exception exception) { }
 

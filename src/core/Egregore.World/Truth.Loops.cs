@@ -100,6 +100,12 @@ public sealed partial class Truth
         );
         // A loop that exceeds its budget skips runs, so that it cannot occupy the thread.
         loop.DueMs += _penaltyMs / loop.Reducer.EveryMs * loop.Reducer.EveryMs;
+        if (outcome.Code == RefusalCode.StorageUnavailable)
+        {
+            // One run makes up for all that are missed.
+            loop.IsPostponed = loop.IsPostponed || TryPostpone(new(loop.Reducer.Name, NoArguments.ToArray()), default);
+            return;
+        }
         if (outcome.Code == RefusalCode.None || isQuiet)
         {
             return;
@@ -123,6 +129,9 @@ public sealed partial class Truth
 
         /// <summary>Its failures are not reported before this world time.</summary>
         public long QuietUntilMs { get; set; }
+
+        /// <summary>Whether a run of it waits for the shared tables.</summary>
+        public bool IsPostponed { get; set; }
 
         /// <summary>Drops the runs that are too late, except the newest one.</summary>
         public void SkipMissed(long nowMs, int lateMsMax)

@@ -184,6 +184,7 @@ public sealed partial class Truth
     public void Tick(long nowMs)
     {
         _scheduledLeft = _options.ScheduledPerTickMax;
+        RunPostponed();
         RunDue(nowMs);
         for (var i = 0; i < _disconnected.Count; i++)
         {
@@ -278,7 +279,11 @@ public sealed partial class Truth
 
     private void End(SessionState state, bool isReplaced = false)
     {
-        var outcome = Disconnect(isReplaced ? null : Definition.OnDisconnect);
+        // The player's waiting hooks come before OnLeave.
+        var outcome =
+            isReplaced ? Disconnect(null)
+            : _postponedBySender.ContainsKey(state.Peer) ? new CallOutcome(RefusalCode.StorageUnavailable, "", 0)
+            : Disconnect(Definition.OnDisconnect);
         if (outcome.Code == RefusalCode.StorageUnavailable)
         {
             // It has to change shared rows, and the next tick tries again.

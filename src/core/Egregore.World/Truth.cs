@@ -20,6 +20,8 @@ namespace Egregore.World;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Truth
 {
+    private const string TooManySteps = "your calls take too many steps; wait a moment";
+
     private readonly TruthOptions _options;
     private readonly ITruthOutput _output;
     private readonly Publisher _publisher;
@@ -131,6 +133,26 @@ public sealed partial class Truth
             : Refused(RefusalCode.UnknownReducer, "no such reducer with such arguments");
     }
 
+    /// <summary>Runs a hook that a player can repeat at will. It shares the allowance of the session's calls.</summary>
+    internal CallOutcome RunFor(ulong session, ReducerCall call, long nowMs)
+    {
+        Advance(nowMs);
+        if (!_sessions.TryGetValue(session, out var state))
+        {
+            return Refused(RefusalCode.Unauthenticated, "no such session");
+        }
+        if (state.Throttle.IsClosed(WorldTimeMs))
+        {
+            return Refused(RefusalCode.RateLimited, TooManySteps);
+        }
+        var outcome = Run(call, state.Peer, nowMs);
+        Charge(state);
+        return outcome;
+    }
+
+    private void Charge(SessionState state) =>
+        state.Throttle.Charge(WorldTimeMs, Math.Max(_penaltyMs, Db.Meter.LastSteps * 1_000 / Db.Meter.Budget.StepsMax));
+
     private CallOutcome Run(
         ReducerDefinition reducer,
         object arguments,
@@ -186,7 +208,7 @@ public sealed partial class Truth
         }
         if (state.Throttle.IsClosed(WorldTimeMs))
         {
-            Decline(session, view.Request, RefusalCode.RateLimited, "your calls take too many steps; wait a moment");
+            Decline(session, view.Request, RefusalCode.RateLimited, TooManySteps);
             return;
         }
         var previous = state.Request;
@@ -198,7 +220,7 @@ public sealed partial class Truth
             ArgumentBytes = view.Arguments,
         };
         var outcome = Execute(call);
-        state.Throttle.Charge(WorldTimeMs, Math.Max(_penaltyMs, Db.Meter.LastSteps * 1_000 / Db.Meter.Budget.StepsMax));
+        Charge(state);
         if (
             outcome.Code != RefusalCode.None
             && _beyond is { } zone
@@ -404,6 +426,9 @@ public sealed partial class Truth
             }
             if (exception is not StepBudgetException)
             {
+                // A regular expression has run out of time.
+                _penaltyMs =
+                    exception is TimeoutException ? (long)Db.Meter.Budget.TimeMsMax * StepThrottle.TimeFactor : 0;
                 return Refused(RefusalCode.Internal, "the reducer failed");
             }
             _penaltyMs = Db.Meter.LastPenaltyMs;

@@ -34,6 +34,9 @@ public sealed record TruthOptions
     /// <summary>Most scheduled calls that wait in the world. Default 100,000.</summary>
     public int ScheduledMax { get; init; } = 100_000;
 
+    /// <summary>Most hooks that wait in memory while the shared tables cannot be stored. Default 10,000.</summary>
+    public int PostponedMax { get; init; } = 10_000;
+
     /// <summary>Most scheduled calls run from one tick to the next; the rest waits. Default 1,000.</summary>
     public int ScheduledPerTickMax { get; init; } = 1000;
 
@@ -101,6 +104,7 @@ public sealed record TruthOptions
         Check(RowSizeBytesMax, 16, 40 * 1024, nameof(RowSizeBytesMax));
         Check(StatesAskedMax, 0, 4096, nameof(StatesAskedMax));
         Check(ScheduledMax, 0, 10_000_000, nameof(ScheduledMax));
+        Check(PostponedMax, 0, 1_000_000, nameof(PostponedMax));
         Check(ScheduledPerTickMax, 1, 1_000_000, nameof(ScheduledPerTickMax));
         Check(LoopCatchUpMsMax, 0, 10_000, nameof(LoopCatchUpMsMax));
         Check(EventBytesMax, 0, 60 * 1024, nameof(EventBytesMax));

@@ -29,6 +29,8 @@ public static class EgregoreCli
     /// <returns>One of <see cref="ExitCodes"/>.</returns>
     public static async Task<int> RunAsync(string[] args, params Command[] commands)
     {
+        // The step budget cannot interrupt a match that backtracks. .NET reads this once, so it precedes the game.
+        AppContext.SetData("REGEX_DEFAULT_MATCH_TIMEOUT", TimeSpan.FromMilliseconds(new StepBudget().TimeMsMax));
         try
         {
             args = ApplyDefaults(args);

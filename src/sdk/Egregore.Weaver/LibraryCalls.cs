@@ -33,6 +33,7 @@ internal static class LibraryCalls
         "Stream.SetLength",
         "String..ctor",
         "String.Create",
+        "StringBuilder.Insert",
         "StringBuilder.set_Capacity",
         "StringBuilder.set_Length",
     ];
@@ -90,6 +91,15 @@ internal static class LibraryCalls
     public static bool Generates(MethodReference method) =>
         method.Name is "Range" or "Repeat" or "Sequence" or "InfiniteSequence"
         && method.DeclaringType.FullName == "System.Linq.Enumerable";
+
+    /// <summary>Whether the call wraps a sequence in a lazy one, as <c>Where</c> does.</summary>
+    public static bool Chains(MethodReference method) =>
+        method is { DeclaringType.FullName: "System.Linq.Enumerable", ReturnType.Name: "IEnumerable`1" }
+        && method.Name is not ("AsEnumerable" or "Cast" or "Empty");
+
+    /// <summary>Whether the call can take long without allocating much.</summary>
+    public static bool IsSlow(MethodReference method) =>
+        method.DeclaringType.FullName is "System.Text.RegularExpressions.Regex" or "System.Numerics.BigInteger";
 
     /// <summary>The first type argument of a method or its class, which is usually the type of its items.</summary>
     public static TypeReference? ItemType(MethodReference method) =>

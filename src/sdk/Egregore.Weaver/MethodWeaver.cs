@@ -260,7 +260,16 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
             After(Current(at), Site(at), counter.Call("Counted", item ?? _types.Int32));
             return;
         }
+        if (LibraryCalls.Chains(call))
+        {
+            var result = (GenericInstanceType)TypeOf(call.ReturnType, call);
+            After(Current(at), Site(at), counter.Call("Chained", result.GenericArguments[0]));
+        }
         // Nothing can stand between a prefix and its call.
+        if (!isConstrained && LibraryCalls.IsSlow(call))
+        {
+            Before(at, Site(at), counter.Call("CheckTime"));
+        }
         var size = isConstrained ? -1 : LibraryCalls.SizeParameter(call);
         if (size >= 0)
         {
@@ -275,7 +284,10 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
     /// <summary>Reserves the product of some arguments, by taking them and all later ones off the stack.</summary>
     private void WeaveSizedCall(Instruction at, MethodReference call, int first, int count, TypeReference item)
     {
-        var arguments = call.Parameters.Skip(first).Select(one => NewVariable(TypeOf(one.ParameterType))).ToList();
+        var arguments = call
+            .Parameters.Skip(first)
+            .Select(one => NewVariable(TypeOf(one.ParameterType, call)))
+            .ToList();
         List<Instruction> code = [.. Enumerable.Reverse(arguments).Select(one => Create(OpCodes.Stloc, one))];
         code.Add(Create(OpCodes.Ldc_R8, 1.0));
         foreach (var size in arguments.Take(count))
@@ -283,29 +295,29 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
             code.AddRange([Create(OpCodes.Ldloc, size), Create(OpCodes.Conv_R8), Create(OpCodes.Mul)]);
         }
         Before(at, [.. code, .. Reserve(item, at), .. arguments.Select(one => Create(OpCodes.Ldloc, one))]);
+    }
 
-        // A parameter's type is written in terms of the callee's type parameters.
-        TypeReference TypeOf(TypeReference type)
+    /// <summary>A type of a call's signature, which is written in terms of the callee's type parameters.</summary>
+    private static TypeReference TypeOf(TypeReference type, MethodReference call)
+    {
+        if (type is GenericParameter parameter)
         {
-            if (type is GenericParameter parameter)
-            {
-                var owner = parameter.Type == GenericParameterType.Method ? call : (object)call.DeclaringType;
-                return ((IGenericInstance)owner).GenericArguments[parameter.Position];
-            }
-            if (type is GenericInstanceType generic)
-            {
-                var closed = new GenericInstanceType(generic.ElementType);
-                generic.GenericArguments.ToList().ForEach(argument => closed.GenericArguments.Add(TypeOf(argument)));
-                return closed;
-            }
-            return type switch
-            {
-                ArrayType array => new ArrayType(TypeOf(array.ElementType), array.Rank),
-                ByReferenceType reference => new ByReferenceType(TypeOf(reference.ElementType)),
-                RequiredModifierType modified => TypeOf(modified.ElementType),
-                _ => type,
-            };
+            var owner = parameter.Type == GenericParameterType.Method ? call : (object)call.DeclaringType;
+            return ((IGenericInstance)owner).GenericArguments[parameter.Position];
         }
+        if (type is GenericInstanceType generic)
+        {
+            var closed = new GenericInstanceType(generic.ElementType);
+            generic.GenericArguments.ToList().ForEach(argument => closed.GenericArguments.Add(TypeOf(argument, call)));
+            return closed;
+        }
+        return type switch
+        {
+            ArrayType array => new ArrayType(TypeOf(array.ElementType, call), array.Rank),
+            ByReferenceType reference => new ByReferenceType(TypeOf(reference.ElementType, call)),
+            RequiredModifierType modified => TypeOf(modified.ElementType, call),
+            _ => type,
+        };
     }
 
     private Instruction[] Reserve(TypeReference item, Instruction at) =>

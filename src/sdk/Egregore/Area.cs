@@ -54,16 +54,14 @@ public sealed record Area(string Name, Position Min, Position Max)
     }
 
     /// <summary>Runs the game's <c>OnEnter</c> or <c>OnExit</c> in a transaction of its own.</summary>
-    internal CallOutcome Cross(Truth truth, PeerId player, bool isExit, long atMs, long nowMs) =>
-        truth.Run(
-            ReducerName,
-            new AreaCrossing
-            {
-                Name = Name,
-                IsExit = isExit,
-                AtMs = atMs - truth.LagMs,
-            },
-            player,
-            nowMs
-        );
+    internal void Cross(Truth truth, PeerId player, bool isExit, long atMs, long nowMs)
+    {
+        var crossing = new AreaCrossing
+        {
+            Name = Name,
+            IsExit = isExit,
+            AtMs = atMs - truth.LagMs,
+        };
+        truth.RunHook(new ReducerCall(ReducerName, crossing.ToArray()), player, nowMs);
+    }
 }

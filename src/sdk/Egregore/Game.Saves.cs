@@ -9,8 +9,8 @@ public abstract partial class Game
     public virtual int SaveSlots => 0;
 
     /// <summary>
-    /// The largest room that fits into a slot, 16,384 to 16,777,216 bytes. The server keeps all slots in memory.
-    /// Default 262,144.
+    /// The largest room that fits into a slot, 16,384 to 16,777,216 bytes. The server keeps all slots in memory, up
+    /// to its option <c>Shared:SavesMiBMax</c>. Default 262,144.
     /// </summary>
     public virtual int SaveBytesMax => 256 << 10;
 
@@ -23,7 +23,8 @@ public abstract partial class Game
     /// <summary>
     /// Runs as a reducer in place of <c>OnCreate</c> when a room starts from a save, before anybody joins. The saved
     /// rows are there, and scheduled calls have the time left that they had. <c>ctx.Sender</c> is the player who loads
-    /// it, or no player for an operator. A rejection refuses the load.
+    /// it, or no player for an operator. A rejection refuses the load. The room can change shared rows only after
+    /// <see cref="Saves.AllowSharedChanges"/>.
     /// </summary>
     protected virtual void OnLoad(ReducerContext ctx, SavedRoom save) { }
 }

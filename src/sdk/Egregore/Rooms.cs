@@ -47,7 +47,9 @@ public static class Rooms
 
     internal static void MarkCreated(ReducerContext ctx) => Change(ctx, room => room with { IsCreated = true });
 
-    private static void Change(ReducerContext ctx, Func<KeptRoom, KeptRoom> change)
+    internal static bool IsCopy(Database world) => world.Table<KeptRoom, int>().Find(0) is { IsCopy: true };
+
+    internal static void Change(ReducerContext ctx, Func<KeptRoom, KeptRoom> change)
     {
         if (ctx.IsPrediction)
             return;

@@ -104,8 +104,11 @@ public static class Sanctions
             : null;
 
     /// <summary>Runs the game's <c>OnSanction</c> in a transaction of its own.</summary>
-    internal static void Announce(Truth truth, PeerId player, Sanction sanction, long nowMs) =>
-        truth.Run(ReducerName, new SanctionNotice { Level = sanction.Level, Reason = sanction.Reason }, player, nowMs);
+    internal static void Announce(Truth truth, PeerId player, Sanction sanction, long nowMs)
+    {
+        var notice = new SanctionNotice { Level = sanction.Level, Reason = sanction.Reason };
+        truth.RunHook(new ReducerCall(ReducerName, notice.ToArray()), player, nowMs);
+    }
 
     private static string TextOf(KeptBan ban, long nowMs) =>
         $"You are banned for {(ban.Until - nowMs + 59_999) / 60_000} min: {ban.Reason}";

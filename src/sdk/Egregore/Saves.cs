@@ -59,6 +59,17 @@ public static class Saves
     public static bool DeleteSave(this ReducerContext ctx, int slot, PeerId? owner = null) =>
         !ctx.IsPrediction && DeleteParts(ctx, OwnerOf(ctx, owner), slot, from: 0);
 
+    /// <summary>
+    /// Lets a room that starts from a save change account-scoped and game-scoped rows. Call it in <c>OnLoad</c>.
+    /// Without it, the room's reducers that change them are rejected.
+    /// </summary>
+    /// <remarks>
+    /// The saved room goes on, and a save can be loaded many times. First delete the stakes and rewards that each copy
+    /// would pay out again.
+    /// </remarks>
+    public static void AllowSharedChanges(this ReducerContext ctx) =>
+        Rooms.Change(ctx, room => room with { IsCopy = false });
+
     internal static void Register(WorldBuilder world, Game game, Action<ReducerContext, SavedRoom> onLoad)
     {
         var moved = world.SystemTable(ReducerContext.MovedCallsName, static (ScheduledCall call) => call.Id);
@@ -78,7 +89,7 @@ public static class Saves
                     .Put(row with { Reducer = call.Reducer, Arguments = call.Arguments });
             }
 
-            Rooms.MarkCreated(ctx);
+            Rooms.Change(ctx, room => room with { IsCreated = true, IsCopy = true });
             onLoad(ctx, SavedRoom.Of(load.Save));
             return null;
         });

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Egregore.Wire;
 
 // The rules of this game are wrong on purpose.
@@ -29,6 +30,8 @@ public sealed partial class Runaway : Game
         while (Settings.Contains("join")) { } // join
     }
 
+    protected override string OnChat(ReducerContext ctx, string text) => $"{Sum(10, text.Length - 1)}";
+
     [Reducer(EveryMs = 50)]
     private void Tick(ReducerContext ctx)
     {
@@ -58,6 +61,30 @@ public sealed partial class Runaway : Game
 
     [Reducer]
     private long UseTable(ReducerContext ctx) => Primes.Total + Traces.Count;
+
+    [Reducer]
+    private int Chain(ReducerContext ctx, string kind, int count)
+    {
+        IEnumerable<int> numbers = [1, 2];
+        for (var i = 0; i < count; i++)
+        {
+            _ = numbers.Zip(numbers);
+            numbers = kind switch
+            {
+                "select" => numbers.Select(number => number + 1),
+                "where" => numbers.Where(number => number > 0),
+                _ => numbers.Distinct(),
+            };
+        }
+        return numbers.Sum();
+    }
+
+    [Reducer]
+    private void Match(ReducerContext ctx, string text, int times)
+    {
+        for (var i = 0; i < times; i++)
+            _ = Regex.IsMatch(text, "^(a|aa)+$", RegexOptions.None, TimeSpan.FromMilliseconds(times * 20)); // match
+    }
 
     /// <summary>Ordinary code of each kind that the weaver rewrites.</summary>
     [Reducer]
@@ -102,6 +129,9 @@ public sealed partial class Runaway : Game
         {
             case "loop":
                 Sum(1, 0);
+                break;
+            case "insert":
+                new StringBuilder().Insert(0, text, huge / 4); // insert
                 break;
             case "goto":
                 again:

@@ -69,7 +69,7 @@ internal sealed class ChatHost(AuthorityOptions options, SessionTable sessions, 
     private ReadOnlySpan<byte> Filter(Session sender, ReadOnlySpan<byte> text, long nowMs)
     {
         var said = new ChatText { Text = Encoding.UTF8.GetString(text) };
-        var outcome = truth.Run(Game.ChatName, said, sender.Peer, nowMs);
+        var outcome = truth.RunFor(sender.Id, new ReducerCall(Game.ChatName, said.ToArray()), nowMs);
         if (outcome.Code != RefusalCode.None)
             Refuse(sender, outcome.Code == RefusalCode.Rejected ? outcome.Text : "Your message could not be sent.");
         return outcome.Value.Span;

@@ -23,6 +23,9 @@ internal sealed partial class SharedData : IDisposable
     // A row of more than 64 KiB cannot be read.
     private const int PieceBytesMax = 48 * 1024;
 
+    // The memory that a part of a save takes beside its bytes: the row, its key and its index entries.
+    private const int SavePartBytesEstimate = 512;
+
     private readonly WorldDefinition _definition;
     private readonly IJournalStore _store;
     private readonly AuthorityOptions _options;
@@ -38,6 +41,7 @@ internal sealed partial class SharedData : IDisposable
     private ulong _nextGroup;
     private ulong _transaction;
     private long _timeMs;
+    private long _saveBytes;
     private bool _isLastAppendInDoubt;
     private bool _isDisposed;
 
@@ -121,6 +125,7 @@ internal sealed partial class SharedData : IDisposable
             _bytesSinceSnapshot = world.Transactions * GroupBytesEstimate;
             _db = truth.Db;
             _db.SharedRowsMax = _options.Shared.RowsMax;
+            _saveBytes = _db.Find(Saves.TableName)?.Objects.Sum(SaveBytesOf) ?? 0;
             _loop.Join();
         }
     }
@@ -230,6 +235,18 @@ internal sealed partial class SharedData : IDisposable
         }
     }
 
+    /// <summary>Checks that the saves of the open transaction fit. Hold <see cref="Gate"/>.</summary>
+    /// <exception cref="ReducerRejectedException">They do not.</exception>
+    public void CheckSaves()
+    {
+        var (growth, mibMax) = (SaveGrowth(), _options.Shared.SavesMiBMax);
+        if (growth <= 0 || _saveBytes + growth <= (long)mibMax << 20)
+            return;
+        if (_failureLines.TryTake(1, NowMs))
+            LogFailure(_log, $"a save was rejected, because all saves would exceed {mibMax} MiB (Shared:SavesMiBMax)");
+        throw new ReducerRejectedException("The server has no space for more saves. Replace or delete one.");
+    }
+
     /// <summary>Splits a world's records into rows for the next commit. Hold <see cref="Gate"/>.</summary>
     public PendingRecords[] Pack(string world, ulong group, byte[] records) =>
         [
@@ -295,6 +312,17 @@ internal sealed partial class SharedData : IDisposable
         }
     }
 
+    private static long SaveBytesOf(object? row) =>
+        row is SavePart part ? part.Bytes.Length + SavePartBytesEstimate : 0;
+
+    private long SaveGrowth()
+    {
+        var bytes = 0L;
+        foreach (var change in Db.Changes)
+            bytes += SaveBytesOf(change.After) - SaveBytesOf(change.Before);
+        return bytes;
+    }
+
     private IEnumerable<Table> AccountTables() =>
         Db.Tables.ToArray().Where(table => table.Definition.Scope == Scope.Account);
 
@@ -323,6 +351,7 @@ internal sealed partial class SharedData : IDisposable
     {
         head.CopyTo(_head);
         (_nextGroup, _transaction, _timeMs) = (_nextGroup + 1, transaction, timeMs);
+        _saveBytes += SaveGrowth();
         Db.Commit();
         if (Db.Changes.FindAll(static change => change.Table.Definition.Mirroring != Mirroring.None) is [_, ..] changes)
             Newest = Newest.Next = new SharedChanges(changes);

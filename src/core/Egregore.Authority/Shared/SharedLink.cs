@@ -75,6 +75,9 @@ internal sealed class SharedLink : ISharedTables
         var db = _shared.Db;
         db.RecallSharedChanges(_scratch);
         db.Reads = null;
+        if (Rooms.IsCopy(_truth.Db))
+            CheckCopy(db.Changes);
+        _shared.CheckSaves();
         for (int i = 0, count = db.Changes.Count; i < count; i++)
         {
             if (db.Changes[i] is { After: { } row, Table: { Definition.IsSystem: false } table } change)
@@ -190,6 +193,21 @@ internal sealed class SharedLink : ISharedTables
     {
         while (_pending.TryPeek(out var records) && records.Transaction <= _truth.DurableTransaction)
             _shared.Settle(_pending.Dequeue().Rows);
+    }
+
+    /// <summary>A room that has started from a save can still be saved.</summary>
+    private static void CheckCopy(List<RowChange> changes)
+    {
+        foreach (var change in changes)
+        {
+            if (change.Table.Definition is { IsSystem: false, Name: not Saves.TableName and var name })
+            {
+                throw new ReducerRejectedException(
+                    $"{name}: a room that was loaded from a save cannot change shared rows, or each copy could pay "
+                        + "out again. To allow it, call ctx.AllowSharedChanges() in OnLoad"
+                );
+            }
+        }
     }
 
     private void Check(Table table, in RowChange change)

@@ -13,6 +13,13 @@ public sealed record SharedOptions
     public int RowsMax { get; init; } = 10_000;
 
     /// <summary>
+    /// The size of all players' save slots together, in MiB. Each server holds them in memory. Above it, a save is
+    /// rejected unless it replaces one that is at least as large.
+    /// </summary>
+    [Range(1, 1_048_576)]
+    public int SavesMiBMax { get; init; } = 512;
+
+    /// <summary>
     /// How often a reducer runs in a cluster if other nodes keep changing shared rows first. Then the call is refused.
     /// </summary>
     [Range(1, 256)]

@@ -21,6 +21,7 @@ public static class StepCounter
     private const int CatchSteps = 1_000;
     private const int UncheckedItems = 256;
     private const int EagerItemsMax = 4_096;
+    private const int UncheckedOperators = 64;
 
     // The runtime guarantees 128 KiB when it says that the stack is sufficient.
     private const int StackAllocationBytesMax = 64 * 1024;
@@ -122,6 +123,34 @@ public static class StepCounter
             }
         }
     }
+
+    /// <summary>
+    /// Follows a lazy LINQ operator. A loop can chain so many that enumerating them overflows the stack inside the
+    /// library, which would end the process. About one operator in 16 therefore checks the stack.
+    /// </summary>
+    public static IEnumerable<T> Chained<T>(IEnumerable<T> source, string site)
+    {
+        var frame = Frame;
+        if (frame.Budget is null || ++frame.Operators <= UncheckedOperators)
+        {
+            return source;
+        }
+        // A fixed period could always pick the operators of another query in the same loop.
+        var hash = frame.Operators * 0x9E37_79B1;
+        return (hash ^ (hash >> 15)) * 0x85EB_CA6B < uint.MaxValue / 16 ? Checked(source, site) : source;
+
+        static IEnumerable<T> Checked(IEnumerable<T> source, string site)
+        {
+            Frame.CheckStack(site, "Call ToList on a query that a loop extends");
+            foreach (var item in source)
+            {
+                yield return item;
+            }
+        }
+    }
+
+    /// <summary>Precedes a library call that may be slow, so that a loop cannot make many after its time.</summary>
+    public static void CheckTime(string site) => Check(site);
 
     /// <summary>Whether a <c>catch</c> may run. None does once the budget is exceeded.</summary>
     /// <param name="exception">Null if it is not of the type that the handler catches.</param>

@@ -39,6 +39,9 @@ internal sealed class StepFrame(StepFrame? outer)
     /// <summary>Whether the cleanup after an overrun has exceeded a limit too.</summary>
     public bool IsAborted { get; private set; }
 
+    /// <summary>The lazy LINQ operators that this scope has called.</summary>
+    public uint Operators { get; set; }
+
     public long Steps => _counted + _granted - StepCounter.Fuel;
 
     /// <summary>The real time since the first check; 0 without a clock.</summary>
@@ -74,7 +77,7 @@ internal sealed class StepFrame(StepFrame? outer)
         StepCounter.Fuel = (int)Math.Max(int.MinValue / 2, _outerFuel - steps);
         StepCounter.Depth = _outerDepth;
         StepCounter.Frame = outer!;
-        (Overrun, IsAborted) = (null, false);
+        (Overrun, IsAborted, Operators) = (null, false, 0);
     }
 
     public void Check(string site)
@@ -131,13 +134,13 @@ internal sealed class StepFrame(StepFrame? outer)
         CheckStack(site);
     }
 
-    public void CheckStack(string site)
+    public void CheckStack(string site, string advice = "Replace the recursion with a loop")
     {
         if (Budget is not null && !RuntimeHelpers.TryEnsureSufficientExecutionStack())
         {
             // Cleanup would need more of the stack.
             IsAborted = true;
-            Fail(site, "has filled its thread's stack. Replace the recursion with a loop");
+            Fail(site, $"has filled its thread's stack. {advice}");
         }
     }
 
