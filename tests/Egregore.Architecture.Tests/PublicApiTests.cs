@@ -11,6 +11,7 @@ public sealed class PublicApiTests
     [Theory]
     [InlineData("Egregore.Wire")]
     [InlineData("Egregore.Crdt")]
+    [InlineData("Egregore.Language")]
     [InlineData("Egregore.Wasm")]
     [InlineData("Egregore.WebRtc")]
     [InlineData("Egregore.Work")]

@@ -14,6 +14,7 @@ public sealed class ReferenceTests
         ["Egregore.Weaver"] = [],
         ["Egregore.Wire"] = ["Egregore.Generator"],
         ["Egregore.Crdt"] = [],
+        ["Egregore.Language"] = [],
         ["Egregore.Wasm"] = [],
         ["Egregore.WebRtc"] = [],
         ["Egregore.World"] = ["Egregore.Wire", "Egregore.Generator"],
@@ -27,6 +28,7 @@ public sealed class ReferenceTests
             "Egregore.World",
             "Egregore",
             "Egregore.Immunity",
+            "Egregore.Language",
         ],
         ["Egregore.Voxels"] = ["Egregore.Wire", "Egregore.World", "Egregore"],
         ["Egregore.Work"] = ["Egregore.Wire"],
@@ -270,6 +272,7 @@ public sealed class ReferenceTests
     [
         "Egregore.Wire",
         "Egregore.Crdt",
+        "Egregore.Language",
         "Egregore.Wasm",
         "Egregore.World",
         "Egregore.Mesh",

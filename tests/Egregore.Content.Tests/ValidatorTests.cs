@@ -137,6 +137,30 @@ public sealed class ValidatorTests
                 Talk("title: A\n---\n<<give_gold 900>>\n===\n"),
                 "Line 3 of the Yarn file is a command that dialogs do not know."
             },
+            {
+                Talk("title: A\n---\n-> Yes.\n    You have {$gold} gold.\n===\n"),
+                "Line 4 of the Yarn file has an expression or a hashtag in a text."
+            },
+            {
+                Talk("title: A\n---\nHi. #hidden\n===\n"),
+                "Line 3 of the Yarn file has an expression or a hashtag in a text."
+            },
+            {
+                Talk("title: A\nnote: hidden\n---\nHi.\n===\n"),
+                "A node may have no header but its title, of up to 40 letters from A to Z."
+            },
+            {
+                Talk("title: A\n---\n<<set $a to 100>>\n===\n"),
+                "Line 3 of the Yarn file has a value that is not true, false or 0 to 99."
+            },
+            {
+                Talk("title: A\n---\n<<set $a to \"hidden\">>\n===\n"),
+                "Line 3 of the Yarn file has a value that is not true, false or 0 to 99."
+            },
+            {
+                Talk("title: A\n---\n-> Hi. <<if gold() > 1>>\n===\n"),
+                "Line 3 of the Yarn file has a condition that is no comparison of a variable with a value."
+            },
         };
 
     [Theory]

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Egregore.Content.Dialogs;
+using Egregore.Language;
 
 namespace Egregore.Content.Tests;
 
@@ -46,15 +46,17 @@ public sealed class YarnTests
         Assert.Equal(
             """
             title: Gate
+            tags: town
+            position: 12,80
             ---
             <<declare $coins = 3>>
             <<declare $paid = false>>
-            Guard: Halt!
+            Guard: Halt! #line:0a1
             -> Here is a coin. <<if $coins >= 1>>
                 <<set $paid to true>>
                 Guard: Thank you.
             -> I have \#no coin.
-            <<if $paid>>
+            <<if $paid == true>>
                 <<jump Town>>
             <<elseif not $paid>>
                 Guard: Then good night.
@@ -111,14 +113,6 @@ public sealed class YarnTests
         "Line 2 of the Yarn file begins a node without a title of letters, digits and underscores."
     )]
     [InlineData("title: A\n---\n<<if $a>>\n===", "Line 4 of the Yarn file is where <<endif>> is missing.")]
-    [InlineData(
-        "title: A\n---\nYou have {$gold} gold.\n===",
-        "Line 3 of the Yarn file has an expression or a command inside a text."
-    )]
-    [InlineData(
-        "title: A\n---\n<<set $a to 100>>\n===",
-        "Line 3 of the Yarn file has a value that is not true, false or 0 to 99."
-    )]
     public void A_mistake_is_named_with_its_line(string text, string sentence) =>
         Assert.Equal(sentence, YarnFile.Parse(text, out _));
 
@@ -127,7 +121,7 @@ public sealed class YarnTests
     {
         var text =
             "title: A\n---\n" + string.Concat(Enumerable.Range(0, 500).Select(i => new string(' ', i) + "-> a\n"));
-        Assert.Equal("Line 11 of the Yarn file is more than 8 levels deep.", YarnFile.Parse(text, out _));
+        Assert.Equal("Line 35 of the Yarn file is more than 32 levels deep.", YarnFile.Parse(text, out _));
     }
 }
 

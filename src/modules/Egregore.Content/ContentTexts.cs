@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Content.Dialogs;
-using Egregore.Content.Language;
+using Egregore.Language;
 
 namespace Egregore.Content;
 
@@ -42,7 +42,7 @@ public static class ContentTexts
                 break;
             case Dialog dialog:
                 texts.Add(new("name", dialog.Name, NameLengthMax));
-                if (YarnFile.Parse(dialog.Yarn, out var file) is null)
+                if (SharedYarn.Parse(dialog.Yarn, out var file) is null)
                 {
                     foreach (var node in file.Nodes)
                         AddBody(texts, node.Title, node.Body);
@@ -109,18 +109,15 @@ public static class ContentTexts
             switch (statement)
             {
                 case YarnLine line:
-                    texts.Add(new(title, line.Text, LineLengthMax));
+                    texts.Add(new(title, SharedYarn.TextOf(line), LineLengthMax));
                     break;
-                case YarnOptions options:
-                    foreach (var option in options.Options)
+                case YarnFork fork:
+                    foreach (var branch in fork.Branches)
                     {
-                        texts.Add(new(title, option.Text, LineLengthMax));
-                        AddBody(texts, title, option.Body);
-                    }
-                    break;
-                case YarnIf choice:
-                    foreach (var branch in choice.Branches)
+                        if (branch.Text is not null)
+                            texts.Add(new(title, SharedYarn.TextOf(branch.Text), LineLengthMax));
                         AddBody(texts, title, branch.Body);
+                    }
                     break;
             }
         }

@@ -2,10 +2,10 @@ using System.Globalization;
 using Egregore.Content.Characters;
 using Egregore.Content.Dialogs;
 using Egregore.Content.Items;
-using Egregore.Content.Language;
 using Egregore.Content.Maps;
 using Egregore.Content.Quests;
 using Egregore.Content.Words;
+using Egregore.Language;
 using Egregore.Wire;
 
 namespace Egregore.Content;

@@ -175,7 +175,7 @@ public sealed class ContentClientTests
     [Fact]
     public void A_games_own_words_count_in_votes()
     {
-        var filter = new Language.LanguageFilter(new Language.WordList("Elvish", "grok"));
+        var filter = new Egregore.Language.LanguageFilter(new Egregore.Language.WordList("Elvish", "grok"));
         var (ada, bob) = (_town.Add("Ada"), _town.Add("Bob", new ContentOptions { Language = filter }));
         var rude = Ask(ada, Request.Rename(new Rename { Creation = Bow, Name = "Gr0k" })).Listed[0];
         Assert.Null(ada.Part.Share(rude.Creation));

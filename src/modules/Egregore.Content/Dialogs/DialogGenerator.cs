@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Egregore.Content.Words;
+using Egregore.Language;
 
 namespace Egregore.Content.Dialogs;
 
@@ -28,13 +29,13 @@ internal static class DialogGenerator
             new(
                 "Start",
                 [
-                    new YarnDeclare(Asked, YarnValue.Of(false)),
-                    new YarnDeclare(Trusted, YarnValue.Of(false)),
-                    new YarnDeclare(Agreed, YarnValue.Of(false)),
-                    new YarnLine(teller.Tell("sight")),
+                    new YarnDeclare(Asked, new YarnLiteral(false)),
+                    new YarnDeclare(Trusted, new YarnLiteral(false)),
+                    new YarnDeclare(Agreed, new YarnLiteral(false)),
+                    new YarnLine(new YarnLiteral(teller.Tell("sight"))),
                     Say(teller, "greet"),
                     Say(teller, subject + " open"),
-                    new YarnJump("Talk"),
+                    Jump("Talk"),
                 ]
             ),
             new(
@@ -43,20 +44,17 @@ internal static class DialogGenerator
                     new YarnOptions([
                         .. Shuffle(
                             teller,
-                            new YarnOption(asked.Question, When(Asked, false), [new YarnJump("Topic")]),
-                            new YarnOption(life.Question, When(Trusted, false), [new YarnJump("Life")])
+                            Option(asked.Question, When(Asked, false), [Jump("Topic")]),
+                            Option(life.Question, When(Trusted, false), [Jump("Life")])
                         ),
-                        new(secret.Question, When(Trusted, true), [new YarnJump("Secret")]),
-                        new(teller.Tell("bye"), null, [new YarnJump("Farewell")]),
+                        Option(secret.Question, When(Trusted, true), [Jump("Secret")]),
+                        Option(teller.Tell("bye"), null, [Jump("Farewell")]),
                     ]),
                 ]
             ),
             new("Topic", Topic(teller, subject, asked.Answer)),
-            new(
-                "Life",
-                [life.Answer, new YarnSet(Trusted, YarnValue.Of(true)), Say(teller, "again"), new YarnJump("Talk")]
-            ),
-            new("Secret", [Say(teller, "warm"), secret.Answer, new YarnJump("Farewell")]),
+            new("Life", [life.Answer, new YarnSet(Trusted, new YarnLiteral(true)), Say(teller, "again"), Jump("Talk")]),
+            new("Secret", [Say(teller, "warm"), secret.Answer, Jump("Farewell")]),
             new(
                 "Farewell",
                 [
@@ -86,21 +84,21 @@ internal static class DialogGenerator
         return
         [
             answer,
-            new YarnSet(Asked, YarnValue.Of(true)),
+            new YarnSet(Asked, new YarnLiteral(true)),
             new YarnOptions([
                 .. Shuffle(
                     teller,
-                    new YarnOption(yes.Question, null, [new YarnSet(Agreed, YarnValue.Of(true)), yes.Answer]),
-                    new YarnOption(why.Question, null, [why.Answer]),
-                    new YarnOption(no.Question, null, [no.Answer])
+                    Option(yes.Question, null, [new YarnSet(Agreed, new YarnLiteral(true)), yes.Answer]),
+                    Option(why.Question, null, [why.Answer]),
+                    Option(no.Question, null, [no.Answer])
                 ),
             ]),
             Say(teller, "again"),
-            new YarnJump("Talk"),
+            Jump("Talk"),
         ];
     }
 
-    private static YarnOption[] Shuffle(TextTemplates teller, params YarnOption[] options)
+    private static YarnBranch[] Shuffle(TextTemplates teller, params YarnBranch[] options)
     {
         for (var left = options.Length; left > 1; left--)
         {
@@ -118,8 +116,14 @@ internal static class DialogGenerator
         return (parts[0], Line(teller, parts[1]));
     }
 
-    private static YarnLine Line(TextTemplates teller, string text) => new($"{teller["speaker"]}: {text}");
+    private static YarnLine Line(TextTemplates teller, string text) =>
+        new(new YarnLiteral(text), Speaker: new YarnLiteral(teller["speaker"]));
 
-    private static YarnCondition When(string variable, bool value) =>
-        new(variable, YarnComparison.Is, YarnValue.Of(value));
+    private static YarnBranch Option(string text, YarnExpression? condition, ImmutableArray<YarnStatement> body) =>
+        new(condition, body, new YarnLiteral(text));
+
+    private static YarnJump Jump(string title) => new(new YarnLiteral(title));
+
+    private static YarnExpression When(string variable, bool value) =>
+        value ? new YarnVariable(variable) : new YarnUnary("not", new YarnVariable(variable));
 }

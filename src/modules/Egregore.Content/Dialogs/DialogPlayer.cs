@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Egregore.Language;
 
 namespace Egregore.Content.Dialogs;
 
@@ -52,7 +53,7 @@ internal sealed class DialogPlayer
     {
         var start = 0ul;
         for (var i = 0; i < _variables.Count; i++)
-            start = With(start, i, _variables[i].Value.Number);
+            start = With(start, i, NumberOf(_variables[i].Value));
         Enter(0, start);
         for (_at = 0; _at < _situations.Count && _wrong is null; _at++)
         {
@@ -106,11 +107,11 @@ internal sealed class DialogPlayer
             switch (statement)
             {
                 case YarnSet set:
-                    var variable = Find(set.Variable, set.Value);
-                    situations = [.. situations.Select(situation => With(situation, variable, set.Value.Number))];
+                    var (variable, value) = (Find(set.Variable, (YarnLiteral)set.Value), (YarnLiteral)set.Value);
+                    situations = [.. situations.Select(situation => With(situation, variable, NumberOf(value)))];
                     break;
                 case YarnJump jump:
-                    Jump(jump.Title, situations);
+                    Jump(SharedYarn.TextOf(jump.Title), situations);
                     return [];
                 case YarnStop:
                     _ends.Add(_at);
@@ -130,7 +131,7 @@ internal sealed class DialogPlayer
     {
         var behind = new HashSet<ulong>();
         var isOpen = new HashSet<ulong>();
-        foreach (var option in options.Options)
+        foreach (var option in options.Branches)
         {
             var chosen = Where(option.If, situations);
             isOpen.UnionWith(chosen);
@@ -160,13 +161,14 @@ internal sealed class DialogPlayer
         return behind;
     }
 
-    private HashSet<ulong> Where(YarnCondition? condition, HashSet<ulong> situations)
+    private HashSet<ulong> Where(YarnExpression? condition, HashSet<ulong> situations)
     {
         Count(situations);
         if (condition is null || _wrong is not null)
             return [.. situations];
-        var variable = Find(condition.Variable, condition.Value);
-        return [.. situations.Where(situation => condition.Holds(ValueOf(situation, variable)))];
+        var (name, comparison, value) = SharedYarn.AsComparison(condition)!.Value;
+        var (variable, number) = (Find(name, value), NumberOf(value));
+        return [.. situations.Where(situation => Holds(ValueOf(situation, variable), comparison, number))];
     }
 
     private void Jump(string title, HashSet<ulong> situations)
@@ -198,15 +200,28 @@ internal sealed class DialogPlayer
         return _indices[entered] = _situations.Count - 1;
     }
 
-    private int Find(string variable, YarnValue value)
+    private int Find(string variable, YarnLiteral value)
     {
         var index = _variables.FindIndex(known => known.Variable == variable);
         if (index < 0)
             Fail($"The dialog uses {variable} without declaring it.");
-        else if (_variables[index].Value.IsNumber != value.IsNumber)
+        else if (_variables[index].Value.Value.GetType() != value.Value.GetType())
             Fail($"The dialog uses {variable} both as a number and as true or false.");
         return Math.Max(0, index);
     }
+
+    private static bool Holds(int left, string comparison, int right) =>
+        comparison switch
+        {
+            "==" => left == right,
+            "!=" => left != right,
+            "<" => left < right,
+            "<=" => left <= right,
+            ">" => left > right,
+            _ => left >= right,
+        };
+
+    private static int NumberOf(YarnLiteral literal) => Convert.ToInt32(literal.Value);
 
     private string TitleOf(ulong situation) => _file.Nodes[(int)(situation >> (BitsPerValue * VariablesMax))].Title;
 

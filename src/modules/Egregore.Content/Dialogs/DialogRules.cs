@@ -15,7 +15,7 @@ internal static class DialogRules
             return $"The dialog's topic is {(int)dialog.Topic}; the last one is {Names.Topics.Length - 1}.";
         if (dialog.Yarn.Length > YarnLengthMax)
             return $"The dialog's file has {dialog.Yarn.Length} characters; it may have {YarnLengthMax}.";
-        if (YarnFile.Parse(dialog.Yarn, out var file) is { } unread)
+        if (SharedYarn.Parse(dialog.Yarn, out var file) is { } unread)
             return unread;
         if (file.Nodes.Length > NodesMax)
             return $"The dialog has {file.Nodes.Length} nodes; it may have {NodesMax}.";

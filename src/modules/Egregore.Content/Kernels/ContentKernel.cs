@@ -1,5 +1,5 @@
 using System.Text;
-using Egregore.Content.Language;
+using Egregore.Language;
 using Egregore.Wire;
 
 namespace Egregore.Content.Kernels;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Egregore.Content.Language;
+using Egregore.Language;
 
 namespace Egregore.Content.Sharing;
 

@@ -1,4 +1,4 @@
-namespace Egregore.Content.Language;
+namespace Egregore.Language;
 
 /// <summary>The same letter some times in a row.</summary>
 /// <param name="Letter">As <see cref="Letters"/> folds it.</param>

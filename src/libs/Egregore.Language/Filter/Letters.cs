@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Egregore.Content.Language;
+namespace Egregore.Language;
 
 /// <summary>Makes letters that look alike one: accents, other alphabets, full width, digits used as letters.</summary>
 internal static class Letters

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Egregore.Content.Language;
+namespace Egregore.Language;
 
 /// <summary>Words and phrases of one language that players should not read.</summary>
 /// <param name="Language">Its English name, such as <c>Italian</c>.</param>
@@ -55,7 +55,7 @@ public sealed class LanguageFilter
     /// <summary>The small lists that come with the engine: English, German, Spanish and French.</summary>
     public static ImmutableArray<WordList> Lists { get; } = [.. _s_languages.Select(Read)];
 
-    /// <summary>The filter of <see cref="Lists"/>, which <see cref="ContentValidator"/> uses.</summary>
+    /// <summary>The filter of <see cref="Lists"/>, which the engine uses.</summary>
     public static LanguageFilter Default { get; } = new(Lists);
 
     /// <summary>Judges a text. Takes any characters, and never throws.</summary>

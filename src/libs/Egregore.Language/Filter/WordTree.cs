@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Egregore.Content.Language;
+namespace Egregore.Language;
 
 /// <summary>Finds words and phrases, in time that grows with the text alone.</summary>
 internal sealed class WordTree
