@@ -41,6 +41,8 @@
       href: guides/accounts.md
     - name: Physics
       href: guides/physics.md
+    - name: Players as helpers
+      href: guides/players-help.md
     - name: Photos
       href: guides/photo.md
     - name: Player-made content

@@ -156,6 +156,50 @@ export interface ListedRoom {
 /** The fields of the record that the game's `OnCreate` takes. */
 export interface RoomOptions {}
 
+/**
+ * The player's help with the server's tasks. Each call gives the same, live object. Nothing is computed until the
+ * player agrees. Rejects with `bad-arguments` if the game lacks the package `Egregore.Helpers`, and otherwise as `join`
+ * does.
+ */
+export function helping(options?: LoadOptions): Promise<Helping>;
+
+/**
+ * Why a player who has agreed is not helping: the device runs on its battery, its connection is metered, the page is
+ * hidden, another tab helps, the page is short of frames, or the server is unreachable or has refused.
+ */
+export type HelpingPause = 'battery' | 'metered' | 'hidden' | 'other-tab' | 'frames' | 'server';
+
+/** A player's consent to compute tasks while playing, and what has become of it. */
+export interface Helping {
+  readonly status: 'unasked' | 'declined' | 'paused' | 'connecting' | 'ready' | 'computing';
+  /** Null unless the status is `paused`. */
+  readonly pause: HelpingPause | null;
+  /** The status as a short English phrase. */
+  readonly text: string;
+  /** Whether the player has agreed and the device has time to spare. Other background work should follow it too. */
+  readonly mayWork: boolean;
+  /** The share of one core's time that tasks may use, from 0.1 to 1; 0.25 by default. */
+  readonly share: number;
+  /** The tasks computed on this visit. */
+  readonly tasks: number;
+  /** The credits earned on this visit, by signed receipts. */
+  readonly credits: number;
+  /**
+   * Starts helping, or changes the share. Call it only on the player's request. The browser remembers the answer if it
+   * reports its battery. Throws a `RangeError` for a share out of range.
+   */
+  agree(share?: number): void;
+  /** Stops helping. The browser remembers the answer. */
+  decline(): void;
+  /** Calls back after each change of these properties. Returns a function that unsubscribes. */
+  onChange(listener: () => void): () => void;
+  /**
+   * Adds a control that asks the player, shows the status, and has a slider for the share. Without a parent, it floats
+   * at the bottom right of the page. With `open`, it starts unfolded. Returns a function that removes it.
+   */
+  showControl(parent?: Element, options?: { open?: boolean }): () => void;
+}
+
 /** The player's account, in a game that lists `AccountsModule`. Each call gives the same, live object. */
 export function account(options?: LoadOptions): Promise<Account>;
 

@@ -13,6 +13,10 @@ export async function account(options) {
   return (await clientOf(options?.server)).account(options);
 }
 
+export async function helping(options) {
+  return (await clientOf(options?.server)).helping(options);
+}
+
 export async function find(player) {
   return (await clientOf()).find(player);
 }

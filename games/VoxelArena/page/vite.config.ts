@@ -45,10 +45,9 @@ export default defineConfig({
   },
   server: {
     proxy: Object.fromEntries(
-      [...CLIENT, '/_egregore', '/assets', '/api', '/where', '/ws', '/icon.svg'].map((path) => [
-        path,
-        { target: SERVER, ws: true },
-      ]),
+      [...CLIENT, '/_egregore', '/assets', '/modules', '/kernels', '/api', '/where', '/work', '/ws', '/icon.svg'].map(
+        (path) => [path, { target: SERVER, ws: true }],
+      ),
     ),
   },
   worker: { format: 'es' },

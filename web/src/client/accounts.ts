@@ -1,11 +1,10 @@
 import { cryptoUsePlayerKey } from '../edge/crypto';
-import { device, type AccountSession, type Device } from '../edge/device';
+import type { AccountSession } from '../edge/device';
 import { EgregoreError } from '../edge/errors';
-import { unreachable } from '../edge/session';
 import type { GameDescription } from './description';
+import { connectScript } from './scripts';
 
 let session: Promise<AccountSession> | null = null;
-let attempts = 0;
 
 /** The accounts module's script, loaded once. `onPlayer` hears the player's id after each change of the account. */
 export function accountSession(game: GameDescription, onPlayer: (id: string) => void): Promise<AccountSession> {
@@ -14,18 +13,14 @@ export function accountSession(game: GameDescription, onPlayer: (id: string) => 
       'bad-arguments',
       "This game has no accounts: add new AccountsModule() to the game's Modules.",
     );
-  // A browser remembers a failed import by its address.
-  session ??= import(
-    /* @vite-ignore */ device.address(`/modules/accounts.js${attempts++ ? `?attempt=${attempts}` : ''}`)
-  ).then(
-    (script: { connect(device: Device): AccountSession }) => {
-      const connected = script.connect(device);
+  session ??= connectScript<AccountSession>('accounts').then(
+    (connected) => {
       connected.account.onChange(() => onPlayer(connected.account.id));
       return connected;
     },
-    () => {
+    (error: unknown) => {
       session = null;
-      throw unreachable();
+      throw error;
     },
   );
   return session;

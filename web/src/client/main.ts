@@ -1,4 +1,4 @@
-import type { Account } from '../../npm/api';
+import type { Account, Helping } from '../../npm/api';
 import { startError } from '../edge/away';
 import { bootFrame, type Booted } from '../edge/boot';
 import { carryFrom } from '../edge/carry';
@@ -27,6 +27,7 @@ import { matchSearch, type Party } from './matches';
 import { Progress } from './progress';
 import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './rooms';
 import { fetchSaveFile, fetchSaves, loadSave, type SavedRoom } from './saves';
+import { connectScript, lacksScript } from './scripts';
 import { tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
@@ -112,6 +113,7 @@ let loaded: Promise<[GameDescription, Booted<TabExports>]> | null = null;
 let hasBooted = false;
 let joined: { world: Promise<World>; wanted: string; spectates: boolean } | null = null;
 let world: World | null = null;
+let helper: Promise<Helping> | null = null;
 /** Counts the joins that have ended, so that their last requests cannot disturb the next one. */
 let ended = 0;
 /** The room that the page's address names, until the player has left it or it was refused. */
@@ -198,6 +200,21 @@ export async function account(options: LoadOptions = {}): Promise<Account> {
     return session.account;
   } catch (error) {
     throw startError(error);
+  }
+}
+
+/** The player's help with the server's tasks, in a game that has helpers. It does not load .NET. */
+export async function helping(options: LoadOptions = {}): Promise<Helping> {
+  try {
+    useServer(options);
+    await prepare();
+    return await (helper ??= connectScript<Helping>('helpers'));
+  } catch (error) {
+    helper = null;
+    const isMissing = startError(error).code === 'unreachable' && (await lacksScript('helpers'));
+    throw isMissing
+      ? new EgregoreError('bad-arguments', 'This game has no helpers: add the package Egregore.Helpers to it.')
+      : startError(error);
   }
 }
 

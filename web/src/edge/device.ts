@@ -5,7 +5,7 @@ import { cryptoPublicKey, cryptoReplaceKey } from './crypto';
 import { EgregoreError, type ErrorCode } from './errors';
 import { post, sessionAddress, sessionTicket } from './session';
 
-/** What the accounts module's script, a bundle of its own, uses of this page's key and server. */
+/** What a module's script, a bundle of its own, uses of this page's key and server. */
 export const device = {
   /** Sends a request below `/api/account` in this device's name. Rejects with an {@link EgregoreError}. */
   async ask<T>(path: string, body: object = {}): Promise<T> {
@@ -15,6 +15,11 @@ export const device = {
     } catch (error) {
       throw startError(error);
     }
+  },
+  /** A ticket in this device's name, and the node that issued it. Rejects as `sessionTicket` does. */
+  async logIn(): Promise<{ ticket: string; server: string }> {
+    const server = sessionAddress('');
+    return { ticket: await sessionTicket(), server };
   },
   /** The address of a path on the server that the page began with. */
   address: (path: string): string => sessionAddress(path, ''),

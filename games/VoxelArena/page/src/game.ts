@@ -1,4 +1,4 @@
-import { join, load, type Input as Held, type Player, type StatusChange, type World } from '/egregore.js';
+import { helping, join, load, type Input as Held, type Player, type StatusChange, type World } from '/egregore.js';
 import { Photos } from '/modules/photos.js';
 import { besideFace } from './aim';
 import { KINDS, type BlockKind } from './blocks';
@@ -74,6 +74,18 @@ export async function startGame(): Promise<void> {
   if (typeof RTCPeerConnection === 'undefined')
     hud.toast('warning', 'This browser has no WebRTC: others reach you through the server only.');
   new VoxelArena(world, screens, hud, input, settings);
+  void offerToHelp(hud);
+}
+
+/** The corner shows whether the player helps. The menu has the same control, since the pointer is free there. */
+async function offerToHelp(hud: Hud): Promise<void> {
+  try {
+    const help = await helping();
+    help.showControl(element('helping'));
+    help.showControl(element('menu-helping'));
+  } catch {
+    hud.toast('warning', 'A part of the game did not load. Reload the page.');
+  }
 }
 
 /** The world on the screen, from the moment in which the player is in it. */

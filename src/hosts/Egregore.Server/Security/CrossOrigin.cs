@@ -16,6 +16,7 @@ internal static class CrossOrigin
     [
         "/where",
         "/ws",
+        "/kernels",
         "/api/session",
         "/api/account",
         "/api/rooms",

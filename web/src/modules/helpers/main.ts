@@ -9,8 +9,9 @@ import { Kernels } from './kernels';
 import { Lender } from './lender';
 import { Link, type SocketPort } from './link';
 import { PAUSE_TEXT, type PauseReason } from './policy';
-import { RunnerPool, type RunnerPort } from './pool';
+import { RunnerPool } from './pool';
 import { receiptHolds } from './receipts';
+import { startRunner } from './runner';
 import { BrowserSenses } from './senses';
 import { loadSettings, saveSettings } from './settings';
 import { element, showChart, showCores, showKernels, showTasks, showTiles, text } from './view';
@@ -26,13 +27,7 @@ const settings = loadSettings(coresMax);
 // All tabs of this browser are one helper, so that trust grows; `?identity=NAME` is another one.
 const identity = new URLSearchParams(location.search).get('identity')?.slice(0, 64) || 'lend';
 const senses = new BrowserSenses();
-const pool = new RunnerPool(
-  () =>
-    new Worker(new URL('./runner.worker.ts', import.meta.url), {
-      type: 'module',
-      name: 'kernel',
-    }) as unknown as RunnerPort,
-);
+const pool = new RunnerPool(startRunner);
 const link = new Link(() => new WebSocket(sessionAddress('/work').replace(/^http/, 'ws')) as unknown as SocketPort);
 const lender = new Lender(link, pool, new Kernels(), { ...settings, cores: 0 }, receiptHolds, () => performance.now());
 let stopTicker: (() => void) | null = null;

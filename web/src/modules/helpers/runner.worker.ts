@@ -2,7 +2,7 @@ import { runKernel } from './abi';
 import { DutyCycle } from './duty';
 import type { FromRunner, ToRunner } from './pool';
 
-// One task at a time, in a thread of its own: whoever started it ends it when a task takes too long. Rests are timed
+// One task at a time, in a thread of its own: the pool ends the worker when a task takes too long. Rests are timed
 // here, as a hidden page's own timers are slowed.
 const duty = new DutyCycle();
 
@@ -20,6 +20,10 @@ async function run(task: ToRunner): Promise<void> {
     task.outputMax,
     task.memoryPagesMax,
   );
+  if (task.speed < 1) {
+    const delayMs = (performance.now() - started) * (1 / task.speed - 1);
+    await new Promise((resolve) => setTimeout(resolve, delayMs));
+  }
   const runMs = performance.now() - started;
   const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', output));
   const restMs = duty.ran(runMs);

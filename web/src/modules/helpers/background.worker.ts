@@ -1,0 +1,80 @@
+import { Refused } from '../../edge/session';
+import type { FromBackground, LoginAnswer, Throttle, ToBackground } from './background';
+import { Kernels } from './kernels';
+import { Lender } from './lender';
+import { Link, type SocketPort } from './link';
+import type { LendSettings } from './policy';
+import { RunnerPool } from './pool';
+import { receiptHolds } from './receipts';
+import { startRunner } from './runner';
+
+const TICK_MS = 50;
+const REPORT_MS = 500;
+
+/** The page decides when to pause, because only the page sees the battery and its own frames. */
+const SETTINGS: LendSettings = { cores: 1, share: 1, pauseOnBattery: false, pauseHidden: false, pauseInUse: false };
+const SENSES = { charging: null, hidden: false, lastInputMs: 0, frameMs: null, userActive: null };
+
+let server = '';
+let attempts = 0;
+let answerLogin: (answer: LoginAnswer) => void = () => {};
+let hasWorked = false;
+let reportedAtMs = 0;
+let reportedBusyMs = 0;
+
+const pool = new RunnerPool(startRunner);
+const link = new Link(() => new WebSocket(`${server}/work`.replace(/^http/, 'ws')) as unknown as SocketPort, logIn);
+const kernels = new Kernels((path, signal) => fetch(server + path, { signal }));
+const lender = new Lender(link, pool, kernels, SETTINGS, receiptHolds, () => performance.now());
+lender.asked = true;
+
+self.onmessage = ({ data }: MessageEvent<ToBackground>) => {
+  if ('name' in data) link.start(data.name, 1);
+  else if ('throttle' in data) setThrottle(data.throttle);
+  else if (data.attempt === attempts) answerLogin(data);
+};
+setInterval(tick, TICK_MS);
+
+async function logIn(): Promise<string> {
+  const answer = await new Promise<LoginAnswer>((resolve) => {
+    answerLogin = resolve;
+    send({ attempt: ++attempts });
+  });
+  if ('refusal' in answer)
+    throw answer.refusal ? new Refused(answer.refusal.code, answer.refusal.text) : new Error('no answer');
+  server = answer.login.server;
+  return answer.login.ticket;
+}
+
+function setThrottle({ share, speed, isPaused }: Throttle): void {
+  lender.asked = isPaused;
+  pool.speed = speed;
+  lender.set({ ...SETTINGS, share });
+  tick();
+  if (isPaused) lender.leave();
+}
+
+function tick(): void {
+  const nowMs = performance.now();
+  link.tick();
+  lender.tick({ ...SENSES, nowMs });
+  const { ledger } = lender;
+  hasWorked ||= pool.states().some((state) => state !== 'free') || ledger.busyMs > reportedBusyMs;
+  if (nowMs - reportedAtMs < REPORT_MS) return;
+  const ban = lender.pauses.includes('banned') ? ledger.standing?.reason || 'this helper is banned' : '';
+  send({
+    activity: {
+      state: link.state,
+      problem: link.text || ban,
+      hasWorked,
+      tasks: ledger.done,
+      busyMs: ledger.busyMs,
+      credits: Number(ledger.earned) / 1e6,
+    },
+  });
+  [hasWorked, reportedAtMs, reportedBusyMs] = [false, nowMs, ledger.busyMs];
+}
+
+function send(message: FromBackground): void {
+  self.postMessage(message);
+}
