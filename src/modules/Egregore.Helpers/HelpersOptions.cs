@@ -55,6 +55,10 @@ public sealed record HelpersOptions : IValidatableObject
     [Range(1, 3_600)]
     public int KeepEverySeconds { get; init; } = 2;
 
+    /// <summary>How long a blast of the dashboard's demonstration lasts, in seconds.</summary>
+    [Range(0, 50)]
+    public int BlastSeconds { get; init; } = 25;
+
     /// <summary>
     /// The cost of one server core for an hour, in millionths of a credit. The dashboard compares the helpers' pay with
     /// it. At the default price, a core that runs 6,000 fuel per microsecond earns about 21,600 credits an hour.

@@ -31,6 +31,7 @@ public sealed class HelpersServer : ServerModule
         services.TryAddSingleton<HelperSockets>();
         services.TryAddSingleton<ApiTasks>();
         services.TryAddSingleton<WorkReporter>();
+        services.TryAddSingleton<BlastDemo>();
         services.AddHostedService(s => s.GetRequiredService<WorkHost>());
         services.AddHostedService(s => s.GetRequiredService<HelperSockets>());
     }

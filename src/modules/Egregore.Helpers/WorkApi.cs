@@ -68,6 +68,12 @@ internal static class WorkApi
             .ProducesProblem(StatusCodes.Status400BadRequest)
             .ProducesProblem(StatusCodes.Status401Unauthorized)
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
+        keyed
+            .MapPost("/work/blast", BlastAsync)
+            .WithSummary("Load the helpers with the physics of a blast, for the dashboard's demonstration")
+            .Produces<BlastResult>()
+            .ProducesProblem(StatusCodes.Status401Unauthorized)
+            .ProducesProblem(StatusCodes.Status409Conflict);
         var ledger = work.MapGet("/ledger.csv", Ledger)
             .WithSummary("The ledger: payments for tasks")
             .Produces(StatusCodes.Status200OK, contentType: "text/csv")
@@ -233,6 +239,15 @@ internal static class WorkApi
                     : StatusCodes.Status400BadRequest
             )
             : TypedResults.Ok(answer.Answer);
+    }
+
+    private static async Task<IResult> BlastAsync(BlastDemo demo, CancellationToken cancel)
+    {
+        if (WasmtimeEngine.LoadError is { } error)
+            return TypedResults.Problem(error, statusCode: StatusCodes.Status503ServiceUnavailable);
+        return await demo.RunAsync(cancel) is { } result
+            ? TypedResults.Ok(result)
+            : TypedResults.Problem("another blast is running", statusCode: StatusCodes.Status409Conflict);
     }
 
     private static ContentHttpResult Ledger(WorkHost host)

@@ -81,13 +81,18 @@ export async function sessionFind(socket: string): Promise<void> {
  * Logs in: asks for a challenge, signs its bytes, and resolves to a short-lived ticket for `/ws`.
  * Rejects with {@link Refused}, or with the code `unreachable` where the server did not answer.
  */
-export async function sessionTicket(): Promise<string> {
-  const publicKey = toBase64Url(cryptoPublicKey());
+export function sessionTicket(): Promise<string> {
+  return sessionTicketFor(cryptoPublicKey(), sign);
+}
+
+/** As {@link sessionTicket}, for another key than this page's. */
+export async function sessionTicketFor(key: Uint8Array, signWithKey: typeof sign): Promise<string> {
+  const publicKey = toBase64Url(key);
   const { challenge } = await post<{ challenge: string }>('/api/session/challenge', { publicKey });
   // The prefix keeps the signature from counting as a checkpoint, as gossip, or as a login to another server.
   const host = new URL(sessionAddress('')).hostname;
   const prefix = new TextEncoder().encode(`egregore login 2\n${host}\n`);
-  const signature = toBase64Url(await sign(new Uint8Array([...prefix, ...fromBase64(challenge)])));
+  const signature = toBase64Url(await signWithKey(new Uint8Array([...prefix, ...fromBase64(challenge)])));
   const { ticket } = await post<{ ticket: string }>('/api/session/ticket', { publicKey, challenge, signature, host });
   return ticket;
 }

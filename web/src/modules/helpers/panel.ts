@@ -1,15 +1,23 @@
 import { formatCount, formatCredits, formatDuration, formatMs, formatPeer, formatShare } from '../../dashboard/model';
 import { set, table, text } from '../../dashboard/table';
 import type { WorldReport } from '../../dashboard/types';
+import type { Demo } from './demo';
 import markup from './panel.html?raw';
 import type { HelperInfo, KernelInfo, WorkRefusal, WorkReport } from './report';
 
 const LEVELS = ['first peer', 'another peer', 'cloud', 'server'] as const;
 const REFUSALS_SHOWN = 20;
 
+let demo: Demo | null = null;
+
 /** The dashboard's panel of the helpers module: machines, tasks by kernel, rejected results and costs. */
 export function render(element: HTMLElement, work: WorkReport, world: WorldReport): void {
-  if (!element.firstChild) element.innerHTML = markup;
+  if (!element.firstChild) {
+    element.innerHTML = markup;
+    document.getElementById('demo-start')!.onclick = () => void toggleDemo();
+  }
+  document.getElementById('demo')!.hidden = !work.enabled;
+  demo?.countServerTasks(work.stats.byTruth);
   const nowMs = world.stats.timeMs;
   const { stats } = work;
   const answered = stats.byPeers + stats.byOtherPeers + stats.byCloud + stats.byTruth;
@@ -61,6 +69,22 @@ export function render(element: HTMLElement, work: WorkReport, world: WorldRepor
     (refusal) => refusalCells(refusal, nowMs),
     (refusal) => (refusal.verdict === 'Late' ? '' : 'bad'),
   );
+}
+
+async function toggleDemo(): Promise<void> {
+  const button = document.getElementById('demo-start') as HTMLButtonElement;
+  button.disabled = true;
+  try {
+    if (!isSecureContext) throw new Error('From another device, it needs HTTPS.');
+    demo?.stop();
+    demo = demo ? null : new (await import('./demo')).Demo();
+    text('demo-note', '');
+  } catch (error) {
+    text('demo-note', `The demonstration did not start. ${(error as Error).message}`);
+  }
+  button.disabled = false;
+  text('demo-start', demo ? 'Stop the helpers' : 'Start four helpers');
+  for (const id of ['demo-blast', 'demo-live']) document.getElementById(id)!.hidden = !demo;
 }
 
 function helperCells(helper: HelperInfo, nowMs: number): string[] {

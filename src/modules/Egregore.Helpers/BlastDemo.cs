@@ -1,0 +1,115 @@
+using System.Numerics;
+using Egregore.Kernels;
+using Egregore.Kernels.Physics;
+using Egregore.Work;
+
+namespace Egregore.Helpers;
+
+/// <summary>
+/// The load of the dashboard's demonstration: piles of rubble that are blasted apart again and again. Each frame of
+/// each pile is a real task of the physics kernel. The piles belong to no world, so it works in any game.
+/// </summary>
+internal sealed class BlastDemo(WorkHost work, ApiTasks tasks, HelpersOptions options, TimeProvider time)
+{
+    private const int Piles = 12,
+        PileSide = 3,
+        StepsPerFrame = 6,
+        FramesPerBlast = 20,
+        DeadlineMs = 1_000;
+
+    private static readonly TimeSpan FrameTime = TimeSpan.FromMilliseconds(100);
+    private static readonly PhysicsSettings Settings = new() { Steps = StepsPerFrame, PairsMax = 0 };
+    private static readonly PhysicsBox[] Ground = [new(-64, -2, -64, 64, 0, 64)];
+
+    private readonly KernelHash _kernel = KernelModules.HashOf(PhysicsTask.KernelName);
+    private int _isRunning;
+
+    /// <summary>Runs for <see cref="HelpersOptions.BlastSeconds"/>.</summary>
+    /// <returns>Null if another blast is running.</returns>
+    public async Task<BlastResult?> RunAsync(CancellationToken cancel)
+    {
+        if (Interlocked.Exchange(ref _isRunning, 1) == 1)
+            return null;
+        try
+        {
+            var piles = await Task.WhenAll(Enumerable.Range(0, Piles).Select(pile => RunPileAsync(pile, cancel)));
+            return new BlastResult(
+                piles.Sum(pile => pile.ByHelpers),
+                piles.Sum(pile => pile.ByServer),
+                piles.Sum(pile => pile.Failed)
+            );
+        }
+        finally
+        {
+            Volatile.Write(ref _isRunning, 0);
+        }
+    }
+
+    private async Task<BlastResult> RunPileAsync(int pile, CancellationToken cancel)
+    {
+        var (byHelpers, byServer, failed) = (0, 0, 0);
+        var bodies = new PhysicsBody[PileSide * PileSide * PileSide];
+        var started = time.GetTimestamp();
+        await Task.Delay(FrameTime * pile / Piles, time, cancel);
+        using var frames = new PeriodicTimer(FrameTime, time);
+        var frame = 0;
+        do
+        {
+            // The piles explode at different times, which keeps the load even.
+            var isBlast = frame == 0 || (frame + pile) % FramesPerBlast == 0;
+            var input = isBlast ? Explode(bodies, strength: 4 + (0.1f * pile) + (0.01f * frame)) : Write(bodies, []);
+            var answer = (await tasks.RunAsync(work, _kernel, input, null, DeadlineMs, cancel)).Answer;
+            if (answer?.Output is not { } output || !TryApply(Convert.FromBase64String(output), bodies))
+                failed++;
+            else if (answer.Level.Equals(nameof(FailoverLevel.Truth), StringComparison.OrdinalIgnoreCase))
+                byServer++;
+            else
+                byHelpers++;
+            frame++;
+        } while (
+            time.GetElapsedTime(started).TotalSeconds < options.BlastSeconds
+            && await frames.WaitForNextTickAsync(cancel)
+        );
+        return new BlastResult(byHelpers, byServer, failed);
+    }
+
+    private static byte[] Explode(PhysicsBody[] bodies, float strength)
+    {
+        for (var i = 0; i < bodies.Length; i++)
+        {
+            var cell = new Vector3(i % PileSide, i / (PileSide * PileSide), i / PileSide % PileSide);
+            bodies[i] = new PhysicsBody { Position = cell + new Vector3(0.5f), HalfExtents = new(0.49f) };
+        }
+
+        return Write(bodies, [new PhysicsBlast(new Vector3(1.3f, 0, 1.6f), Radius: 8, strength)]);
+    }
+
+    private static byte[] Write(PhysicsBody[] bodies, ReadOnlySpan<PhysicsBlast> blasts)
+    {
+        var input = new byte[PhysicsTask.SizeOf(Ground.Length, bodies.Length, 0, blasts.Length)];
+        PhysicsTask.Write(input, Settings, Ground, bodies, blasts: blasts);
+        return input;
+    }
+
+    private static bool TryApply(byte[] bytes, PhysicsBody[] bodies)
+    {
+        if (PhysicsOutput.Read(bytes, out var output) is not null || output.BodyCount != bodies.Length)
+            return false;
+        for (var i = 0; i < bodies.Length; i++)
+        {
+            var moved = output.Body(i);
+            bodies[i] = bodies[i] with
+            {
+                Position = moved.Position,
+                Rotation = moved.Rotation,
+                LinearVelocity = moved.LinearVelocity,
+                AngularVelocity = moved.AngularVelocity,
+            };
+        }
+
+        return true;
+    }
+}
+
+/// <summary>The tasks of a blast, by who computed them.</summary>
+internal sealed record BlastResult(int ByHelpers, int ByServer, int Failed);
