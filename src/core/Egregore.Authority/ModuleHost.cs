@@ -9,7 +9,7 @@ using Egregore.World.Zones;
 namespace Egregore.Authority;
 
 /// <summary>Connects one <see cref="WorldModule"/> to its world, and keeps its exceptions out of the loop.</summary>
-internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProvider services) : IWorldHost
+internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProvider services) : IWorldHost, INpcWorld
 {
     private WorldModule _part = null!;
     private bool _hasBudget;
@@ -123,9 +123,17 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
 
     public int BytesQueued(PeerId player) => world.Sessions.Find(player)?.Connection?.BytesWaiting ?? 0;
 
-    public ReadOnlySpan<byte> MotionState(PeerId player) => world.Sessions.Find(player)?.LastState;
+    public ReadOnlySpan<byte> MotionState(PeerId player) => world.Sessions.FindBody(player)?.LastState;
 
     public void Wake() => world.Wake();
+
+    bool INpcWorld.IsStopping => world.IsFinishing;
+
+    INpcBody INpcWorld.Add(PeerId id, string name, Position? at) => world.Crowd!.AddNpc(id, name, at);
+
+    ulong INpcWorld.NextSecret() => world.Random.NextUInt64();
+
+    void INpcWorld.Fail(string what, Exception exception) => world.ModuleFailed(name, what, exception);
 
     /// <summary>The engine's own modules bound their work themselves, and may call much of a game's code.</summary>
     private StepScope BeginScope() => _hasBudget ? Truth.Db.Meter.Begin() : default;

@@ -14,6 +14,11 @@ internal sealed partial class WorldAuthority
 
     private TokenBucket _moduleLines = new(1, 10, 0);
 
+    /// <summary>Whether the loop is in its last iteration.</summary>
+    public bool IsFinishing => _host.IsFinishing;
+
+    public RandomSource Random => _random;
+
     /// <summary>The dashboard reports of the world's modules, by name. For the world's loop only.</summary>
     public Dictionary<string, JsonElement> ModuleReports(long nowMs)
     {

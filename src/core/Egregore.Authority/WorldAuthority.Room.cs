@@ -41,6 +41,9 @@ internal sealed partial class WorldAuthority
     /// <summary>Whether it is blank because <c>OnCreate</c> has refused its first player. Any thread.</summary>
     public bool WasRefused => _wasRefused && _isBlank;
 
+    /// <summary>The game's reason for closing this room, or null. For the world's loop only.</summary>
+    public string? ClosedBecause => _room.ClosedBecause;
+
     /// <summary>When the next scheduled call of a room or zone is due, or null. Any thread.</summary>
     public long? WakeAtMs => Volatile.Read(ref _wakeAtMs) is not long.MaxValue and var atMs ? atMs : null;
 
@@ -196,6 +199,7 @@ internal sealed partial class WorldAuthority
     {
         while (Moderation?.TakeKicked() is var (player, reason))
         {
+            _sessions.FindBody(player)?.Npc?.IsKicked = true;
             var session = _sessions.Find(player);
             var isConnected = session?.Connection is not null;
             if (!EndPeer(player, RefusalCode.Removed, reason, nowMs))

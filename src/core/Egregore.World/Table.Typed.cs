@@ -367,6 +367,31 @@ public sealed class Table<TRow, TKey> : Table
 
     internal override TableFeed CreateFeed(ITruthOutput output) => new TableFeed<TRow, TKey>(this, output);
 
+    internal override bool IsVisibleTo(PeerId viewer, object row, StepThrottle throttle)
+    {
+        if (!Typed.IsPrivate || Typed.OwnerOf?.Invoke((TRow)row) == viewer)
+        {
+            return !Typed.IsHidden;
+        }
+        if (Typed.Visible is not { } rule)
+        {
+            return false;
+        }
+        var outer = ReducerContext.Enter(Database.Reading);
+        try
+        {
+            using var scope = Database.Meter.BeginShort(throttle);
+            return rule(viewer, (TRow)row, Database);
+        }
+        finally
+        {
+            ReducerContext.Enter(outer);
+        }
+    }
+
+    internal override IEnumerable<object> RowsFor(PeerId viewer) =>
+        _byOwner is not null && Typed.Visible is null ? _byOwner.Rows(viewer) : _rows;
+
     internal override TableWatch CreateWatch() => new TableWatch<TRow, TKey>(this);
 
     internal override void DeleteAll()

@@ -153,4 +153,10 @@ public abstract class Table
 
     /// <summary>Deletes every row, logged as each other write.</summary>
     internal abstract void DeleteAll();
+
+    /// <summary>Whether a player may receive a row. Exceptions of the table's visibility rule pass through.</summary>
+    internal abstract bool IsVisibleTo(PeerId viewer, object row, StepThrottle throttle);
+
+    /// <summary>A superset of the rows that a player may receive, as small as the indexes allow.</summary>
+    internal abstract IEnumerable<object> RowsFor(PeerId viewer);
 }

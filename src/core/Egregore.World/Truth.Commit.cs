@@ -20,6 +20,9 @@ public sealed partial class Truth
     /// <summary>Told of each durable change of a scheduled call: its row before and after. It must not write.</summary>
     internal Action<ScheduledCall?, ScheduledCall?>? CallChanged { get; set; }
 
+    /// <summary>Told of the events that the sessions have just been sent. It must not write.</summary>
+    internal Action<List<EmittedEvent>>? EventsSent { get; set; }
+
     /// <summary>The context in which all reducers run.</summary>
     internal ReducerContext Context => _context;
 
@@ -125,6 +128,7 @@ public sealed partial class Truth
                 }
             }
         }
+        EventsSent?.Invoke(_events);
         _events.Clear();
     }
 }

@@ -153,6 +153,15 @@ public sealed partial class Truth
     private void Charge(SessionState state) =>
         state.Throttle.Charge(WorldTimeMs, Math.Max(_penaltyMs, Db.Meter.LastSteps * 1_000 / Db.Meter.Budget.StepsMax));
 
+    /// <summary>Runs a call of a player who has no session, with the checks of <see cref="Submit"/>.</summary>
+    internal CallOutcome RunAsPlayer(ReducerCall call, PeerId sender, long nowMs)
+    {
+        var reducer = Definition.FindReducer(call.Reducer);
+        return Prepare(reducer, call.Arguments.Span, out var arguments, out var text) is var code and not RefusalCode.None
+            ? Refused(code, text)
+            : Run(reducer!, arguments!, call.Arguments.Span, sender, nowMs);
+    }
+
     private CallOutcome Run(
         ReducerDefinition reducer,
         object arguments,
@@ -198,7 +207,8 @@ public sealed partial class Truth
             Repeat(state, view.Request);
             return;
         }
-        var code = Prepare(view, out var reducer, out var arguments, out var text);
+        var reducer = FindReducer(view.ReducerUtf8);
+        var code = Prepare(reducer, view.Arguments, out var arguments, out var text);
         if (code != RefusalCode.None)
         {
             // These depend on nothing but the request itself: answered at once, not remembered.
@@ -275,25 +285,28 @@ public sealed partial class Truth
         }
     }
 
+    private ReducerDefinition? FindReducer(ReadOnlySpan<byte> utf8)
+    {
+        Span<char> name = stackalloc char[64];
+        return utf8.Length <= name.Length && Encoding.UTF8.TryGetChars(utf8, name, out var length)
+            ? Definition.FindReducer(name[..length])
+            : null;
+    }
+
     private RefusalCode Prepare(
-        ActionRequestView view,
-        out ReducerDefinition? reducer,
+        ReducerDefinition? reducer,
+        ReadOnlySpan<byte> bytes,
         out object? arguments,
         out string text
     )
     {
         arguments = null;
-        Span<char> name = stackalloc char[64];
-        reducer =
-            view.ReducerUtf8.Length <= name.Length && Encoding.UTF8.TryGetChars(view.ReducerUtf8, name, out var length)
-                ? Definition.FindReducer(name[..length])
-                : null;
         if (reducer is null || reducer.IsInternal)
         {
             text = "no such reducer";
             return RefusalCode.UnknownReducer;
         }
-        if (view.Arguments.Length > _options.ArgumentBytesMax)
+        if (bytes.Length > _options.ArgumentBytesMax)
         {
             text = $"arguments take at most {_options.ArgumentBytesMax} bytes";
             return RefusalCode.TooLarge;
@@ -303,7 +316,7 @@ public sealed partial class Truth
             text = "the journal does not keep up";
             return RefusalCode.Overloaded;
         }
-        arguments = reducer.ReadArguments(view.Arguments);
+        arguments = reducer.ReadArguments(bytes);
         text = arguments is null ? $"the arguments are none of {reducer.Name}" : reducer.Validate(arguments) ?? "";
         return text.Length > 0 ? RefusalCode.BadArguments : RefusalCode.None;
     }

@@ -201,6 +201,8 @@ public sealed class WorldBuilder
 
     internal StepBudget Budget { get; set; } = new();
 
+    internal IReadOnlyList<object> Modules { get; set; } = [];
+
     internal static void CheckName(string name, string what)
     {
         var good = name.Length is > 0 and <= 48;
@@ -245,6 +247,7 @@ public sealed class WorldBuilder
             SmoothDelayMs = SmoothDelayMs,
             Budget = Budget,
             RemovedTables = _removedTables,
+            Modules = Modules,
         };
     }
 

@@ -79,6 +79,9 @@ public sealed class WorldDefinition
 
     internal StepBudget Budget { get; init; } = new();
 
+    /// <summary>The instances of the game's modules whose reducers these are.</summary>
+    internal IReadOnlyList<object> Modules { get; init; } = [];
+
     internal ImmutableArray<TableDefinition> AllTables { get; }
 
     /// <summary>The tables that the journal knows.</summary>
@@ -122,6 +125,7 @@ public sealed class WorldDefinition
             SmoothDelayMs = SmoothDelayMs,
             Budget = Budget,
             RemovedTables = RemovedTables,
+            Modules = Modules,
             Moved = Moved,
         };
 
@@ -145,6 +149,7 @@ public sealed class WorldDefinition
             SmoothDelayMs = SmoothDelayMs,
             Budget = Budget,
             RemovedTables = RemovedTables,
+            Modules = Modules,
             Moved = moved,
         };
 

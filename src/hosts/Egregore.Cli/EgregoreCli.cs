@@ -13,6 +13,7 @@ public static class EgregoreCli
     {
         ["accounts"] = "Egregore.Accounts",
         ["lend"] = "Egregore.Helpers",
+        ["npcs"] = "Egregore.Npcs",
         ["--no-helpers"] = "Egregore.Helpers",
         ["--cluster"] = "Egregore.Cluster",
         ["content"] = "Egregore.Content",

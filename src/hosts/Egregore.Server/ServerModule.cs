@@ -23,6 +23,9 @@ public abstract class ServerModule
     /// </summary>
     public virtual string Name => Game.Lower(GetType().Name, suffix: "Server");
 
+    /// <summary>The game, for commands that need it; null if none is loaded.</summary>
+    internal Game? Game { get; set; }
+
     /// <summary>
     /// Static files, served from the server's root; <c>/shop</c> also finds <c>shop.html</c>. The game's own pages take
     /// precedence. Default: the assembly's embedded resources whose logical names begin with <c>wwwroot/</c>.

@@ -26,6 +26,7 @@ public sealed class ServerModules : ReadOnlyCollection<ServerModule>
             Add(assembly.GetCustomAttributes<ServerModuleAttribute>(), assembly);
         foreach (var type in (game?.Modules ?? []).OfType<Module>().Select(module => module.GetType()))
             Add(type.GetCustomAttributes<ServerModuleAttribute>(), type.Assembly);
+        modules.ForEach(module => module.Game = game);
         return new ServerModules(modules);
 
         void Add(IEnumerable<ServerModuleAttribute> attributes, Assembly declarer)

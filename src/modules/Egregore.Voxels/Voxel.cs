@@ -121,6 +121,38 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
         input[ButtonsOffset..].Clear();
     }
 
+    /// <summary>Faces the target and walks. It jumps in water, and when a block has stopped it.</summary>
+    public void Steer(ReadOnlySpan<byte> state, Position target, Span<byte> input)
+    {
+        MoveState.TryRead(state, out var body);
+        var (dx, dz) = ((target.RawX * 16.0) - body.X, (target.RawZ * 16.0) - body.Z);
+        var isStopped =
+            (body.Buttons & MoveButtons.Forward) != 0
+            && (Math.Abs(dx) > Math.Abs(dz) ? body.VelocityX : body.VelocityZ) == 0;
+        var jump = isStopped || (body.Flags & MoveFlags.Swimming) != 0 ? MoveButtons.Jump : MoveButtons.None;
+        // Yaw 0 looks to -z, and a quarter turn to -x.
+        var yaw = (ushort)(int)(Math.Atan2(-dx, -dz) / Math.Tau * 65_536);
+        MemoryMarshal.Write(input, new VoxelInput(yaw, 0, MoveButtons.Forward | jump));
+    }
+
+    /// <summary>
+    /// The first place with two free blocks above ground or water: downward from <paramref name="nearHeight"/>, or
+    /// upward if that is inside the ground. It looks at 32 blocks at most.
+    /// </summary>
+    public int? GroundHeight(in StepContext step, int x, int z, int nearHeight)
+    {
+        const int BlocksMax = 32;
+        var voxels = Voxels(step, 0);
+        var y = nearHeight + 1;
+        while (y > nearHeight - BlocksMax && IsFree(y) && IsFree(y - 1))
+            y--;
+        while (y < nearHeight + BlocksMax && !(IsFree(y) && IsFree(y + 1)))
+            y++;
+        return Math.Abs(y - nearHeight) < BlocksMax ? y : null;
+
+        bool IsFree(int height) => (voxels.At(x, height, z) & ~VoxelClass.Uncertain) == VoxelClass.Air;
+    }
+
     /// <inheritdoc/>
     public int Reach(ReadOnlySpan<byte> state) => ((Limits.SpeedMax + Math.Max(Limits.Terminal, Limits.Jump)) >> 4) + 1;
 

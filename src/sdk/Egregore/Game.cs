@@ -173,6 +173,7 @@ public abstract partial class Game
         world.Zones(ZoneCells);
         world.SmoothDelayMs = SmoothDelayMs;
         world.Budget = Budget.Validated();
+        world.Modules = ActiveModules;
         foreach (var module in ActiveModules)
             module.Define(world);
         LeaderboardViews.Register(world);

@@ -41,6 +41,27 @@ public interface IMotion : IMotionRules, IMotionStore
     /// <param name="input">Receives <see cref="InputSizeBytes"/> bytes.</param>
     void Release(ReadOnlySpan<byte> state, Span<byte> input) => input.Clear();
 
+    /// <summary>Writes the input that moves a player straight toward a point. NPCs walk with it.</summary>
+    /// <param name="state">The player's state.</param>
+    /// <param name="target">The point.</param>
+    /// <param name="input">Receives <see cref="InputSizeBytes"/> bytes.</param>
+    /// <exception cref="NotSupportedException">By default.</exception>
+    void Steer(ReadOnlySpan<byte> state, Position target, Span<byte> input) => throw CannotSteer(this);
+
+    /// <summary>
+    /// Describes a square of one unit for the pathfinding of NPCs. A path climbs at most one unit from one square to
+    /// the next, and drops at most three. By default, the ground is level and has no walls.
+    /// </summary>
+    /// <param name="step">The tables.</param>
+    /// <param name="x">The square's column.</param>
+    /// <param name="z">Its row: y in a flat game, and z otherwise.</param>
+    /// <param name="nearHeight">Selects the floor where there are several. 0 in a flat game.</param>
+    /// <returns>The height at which a player stands there, in units, or null for a wall.</returns>
+    int? GroundHeight(in StepContext step, int x, int z, int nearHeight) => nearHeight;
+
+    internal static NotSupportedException CannotSteer(IMotion motion) =>
+        new($"An NPC wants to walk, but {motion.GetType().Name} does not override Steer.");
+
     /// <summary>
     /// Interpolates the fields with <see cref="SmoothAttribute"/>, for drawing. By default, it changes nothing.
     /// </summary>

@@ -99,6 +99,12 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     protected virtual TState Push(TState state, Position velocity) =>
         throw IMotionRules.Unsupported(this, nameof(Push));
 
+    /// <summary>Returns the input that moves an NPC straight toward a point. By default, it throws.</summary>
+    protected virtual TInput Steer(in TState state, Position target) => throw IMotion.CannotSteer(this);
+
+    /// <inheritdoc cref="IMotion.GroundHeight"/>
+    protected virtual int? GroundHeight(in StepContext step, int x, int z, int nearHeight) => nearHeight;
+
     /// <summary>
     /// Returns a state's position. If the state counts in 1/256 unit, use <see cref="Position.FromRaw"/>.
     /// </summary>
@@ -124,6 +130,20 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     {
         using var scope = BeginScope();
         MemoryMarshal.Write(input, Release(Read(state)));
+    }
+
+    /// <inheritdoc/>
+    void IMotion.Steer(ReadOnlySpan<byte> state, Position target, Span<byte> input)
+    {
+        using var scope = BeginScope();
+        MemoryMarshal.Write(input, Steer(Read(state), target));
+    }
+
+    /// <inheritdoc/>
+    int? IMotion.GroundHeight(in StepContext step, int x, int z, int nearHeight)
+    {
+        using var scope = BeginScope(step.Meter);
+        return GroundHeight(step, x, z, nearHeight);
     }
 
     /// <inheritdoc/>

@@ -139,6 +139,17 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
             RawFall = velocity.RawY == 0 ? state.RawFall : Added(0, velocity.RawY) / TickRateHz,
         };
 
+    /// <summary>Runs toward the target, and jumps if it is higher, or if a wall is in the way.</summary>
+    protected override PlatformerInput Steer(in PlatformerState state, Position target)
+    {
+        var dx = (long)target.RawX - state.RawX;
+        var isWalled = Map?[(state.RawX >> 8) + Math.Sign(dx), (state.RawY - 1) >> 8] == '#';
+        return new PlatformerInput(
+            (sbyte)Math.Clamp(dx * sbyte.MaxValue / Unit, -sbyte.MaxValue, sbyte.MaxValue),
+            isWalled || target.RawY < (long)state.RawY - Unit ? (byte)1 : (byte)0
+        );
+    }
+
     /// <inheritdoc/>
     protected override Position Position(in PlatformerState state) =>
         Egregore.Position.FromRaw(state.RawX, state.RawY, 0);

@@ -39,6 +39,15 @@ internal static class StoredNames
         );
     }
 
+    /// <summary>Stores an NPC's name, unless that would evict another. NPCs' names are the first to be evicted.</summary>
+    public static void KeepOfNpc(Database world, PeerId npc, string name)
+    {
+        if (world.Table<KeptName, string>() is { Count: < NamesMax } names)
+            names.Put(new KeptName { Player = npc.ToString(), Name = name });
+    }
+
+    public static bool IsOfPlayer(KeptName name) => name.Came != 0;
+
     private static void Put(Table<KeptName, string> names, KeptName name)
     {
         if (names.Count >= NamesMax && names.Find(name.Player) is null)

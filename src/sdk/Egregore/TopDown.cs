@@ -94,6 +94,27 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
         };
 
     /// <inheritdoc/>
+    protected override TopDownInput Steer(in TopDownState state, Position target)
+    {
+        var (dx, dy) = ((double)target.RawX - state.RawX, (double)target.RawY - state.RawY);
+        // The last step is shorter, so that it ends at the target.
+        var step = Math.Max(1, Boosted(Speed, state.BoostPercent) / TickRateHz);
+        var scale = sbyte.MaxValue / Math.Max(Math.Sqrt((dx * dx) + (dy * dy)), step);
+        return new TopDownInput((sbyte)Math.Round(dx * scale), (sbyte)Math.Round(dy * scale));
+    }
+
+    /// <inheritdoc/>
+    protected override int? GroundHeight(in StepContext step, int x, int z, int nearHeight) =>
+        (uint)x >= Width || (uint)z >= Height
+            ? null
+            : Map?[x, z] switch
+            {
+                '#' => null,
+                '+' when Map.IsOpen?.Invoke(step, x, z) != true => null,
+                _ => 0,
+            };
+
+    /// <inheritdoc/>
     protected override Position Position(in TopDownState state) => Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
 
     private (int X, int Y) Within(int x, int y) => (Math.Clamp(x, 0, Width * Unit), Math.Clamp(y, 0, Height * Unit));

@@ -193,8 +193,11 @@ public sealed partial class TestPlayer
     }
 
     /// <summary>The newest position that this player has accepted of another one; null if it sees none.</summary>
-    public Position? PositionOf(TestPlayer other) =>
-        ClientCore.FindNeighbour(other.Id) is { Track.IsEmpty: false } neighbour
+    public Position? PositionOf(TestPlayer other) => PositionOf(other.Id);
+
+    /// <summary>The same for a player's or an NPC's id.</summary>
+    public Position? PositionOf(PeerId other) =>
+        ClientCore.FindNeighbour(other) is { Track.IsEmpty: false } neighbour
             ? _motion.Position(neighbour.Track.Newest)
             : null;
 

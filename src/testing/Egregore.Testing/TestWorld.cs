@@ -170,6 +170,15 @@ public partial class TestWorld
     public IReadOnlyList<TRow> Rows<TRow>(string? room = null)
         where TRow : class, IFlatTable<TRow> => World(room).Truth.Db.Rows<TRow>();
 
+    /// <summary>The server's position of a player or an NPC; null if it is not in the world.</summary>
+    /// <param name="player">Its id.</param>
+    /// <param name="room">Null for the main world.</param>
+    /// <exception cref="InvalidOperationException">The server is down.</exception>
+    public Position? PositionOf(PeerId player, string? room = null) =>
+        World(room).Truth.States.Find(player) is { IsEmpty: false } state
+            ? World(room).Definition.Motion!.Position(state)
+            : null;
+
     /// <summary>Runs a reducer as the server, also an internal one, and advances time until it is durable.</summary>
     /// <param name="call">As in <c>MyGame.Calls.Grant(player, 10)</c>.</param>
     /// <param name="room">Null for the main world.</param>

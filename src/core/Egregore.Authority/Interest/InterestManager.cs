@@ -94,12 +94,22 @@ public sealed class InterestManager
         _freeHead = (_freeHead + 1) % _options.Capacity;
         Count++;
         var viewer = _viewers[handle] ??= new InterestViewer();
-        viewer.Active = true;
+        (viewer.Active, viewer.IsSentAlways) = (true, false);
         viewer.Count = 0;
         viewer.Tokens = viewer.Reserve = 0;
         _bodies[handle] ??= new MotionHistory(_options.LookBytes);
         return true;
     }
+
+    /// <summary>Exempts a new body from <see cref="InterestOptions.OnRequest"/>.</summary>
+    internal void SendAlways(ushort handle) => ViewerOf(handle).IsSentAlways = true;
+
+    /// <summary>
+    /// The bodies that a viewer may see within a range, nearest first, without a change to its relevant set. Each
+    /// handle is in the low 16 bits. Valid until the next call of any method.
+    /// </summary>
+    internal ReadOnlySpan<long> Nearest(ushort viewer, int blocks) =>
+        _scratch.AsSpan(0, Find(viewer, ViewerOf(viewer), Math.Min(blocks, _options.SightBlocks)));
 
     /// <summary>The viewer has a new connection: its next look around names everybody again. Its body stays.</summary>
     public void ClearView(ushort handle) => ViewerOf(handle).Count = 0;
@@ -159,7 +169,7 @@ public sealed class InterestManager
     {
         var attention = ViewerOf(viewer);
         for (var i = 0; i < attention.Count; i++)
-            attention.List[i].IsWanted = others.Contains(attention.List[i].Handle);
+            attention.List[i].IsWanted = attention.List[i].IsPushed || others.Contains(attention.List[i].Handle);
     }
 
     /// <summary>Whether a body is in a viewer's relevant set. The handle may have any value.</summary>
@@ -235,7 +245,7 @@ public sealed class InterestManager
         var oldCount = attention.Count;
         for (var i = 0; i < oldCount; i++)
             _mark[attention.Old[i].Handle] = i + 1;
-        var found = Find(viewer, attention);
+        var found = Find(viewer, attention, _options.SightBlocks);
         attention.Count = Math.Min(found, _options.AttendedMax);
         if (attention.List.Length < attention.Count)
             attention.List = new InterestViewer.Attended[Math.Min(2 * attention.Count, _options.AttendedMax)];
@@ -357,7 +367,7 @@ public sealed class InterestManager
         for (var i = 0; i < attention.Count; i++)
         {
             ref var other = ref attention.List[i];
-            other.Credit = Math.Min(other.Credit + (_options.OnRequest ? InterestViewer.Due : other.Weight), CreditMax);
+            other.Credit = Math.Min(other.Credit + (other.IsPushed ? other.Weight : InterestViewer.Due), CreditMax);
             var version = _bodies[other.Handle]!.Latest;
             if (version == 0 || version == other.SentVersion || !other.IsWanted || other.Life != _life[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);
@@ -368,11 +378,11 @@ public sealed class InterestManager
         return due;
     }
 
-    private int Find(ushort viewer, InterestViewer attention)
+    private int Find(ushort viewer, InterestViewer attention, int blocks)
     {
         var x = _x[viewer];
         var z = _z[viewer];
-        var inner = (long)_options.SightBlocks << 8;
+        var inner = (long)blocks << 8;
         var outer = inner + (inner >> 3);
         var count = 0;
         for (var cellX = MotionRecord.CellOf((int)(x - outer)); cellX <= MotionRecord.CellOf((int)(x + outer)); cellX++)
@@ -411,13 +421,15 @@ public sealed class InterestManager
         }
 
         _entered[_enteredCount++] = handle;
+        var isPushed = !_options.OnRequest || _viewers[handle]!.IsSentAlways;
         return new InterestViewer.Attended
         {
             Handle = handle,
             Life = _life[handle],
             Weight = weight,
             Credit = InterestViewer.Due,
-            IsWanted = !_options.OnRequest,
+            IsWanted = isPushed,
+            IsPushed = isPushed,
         };
     }
 

@@ -21,12 +21,18 @@ internal sealed class InterestViewer
 
     public bool Active;
 
+    /// <summary>Whether its body is sent to viewers who have not asked for it.</summary>
+    public bool IsSentAlways;
+
     /// <summary>One body that the viewer attends to, nearest first.</summary>
     public struct Attended
     {
         public ushort Handle;
         public ushort Life;
         public bool IsWanted;
+
+        /// <summary>Whether it is sent at its weight's rate, without a request.</summary>
+        public bool IsPushed;
         public int Weight;
         public int Credit;
         public uint SentVersion;

@@ -13,7 +13,7 @@ namespace Egregore.Authority.Movement;
 /// told which players are near, and gets snapshots of those that the mesh does not show it.
 /// </summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class MotionHost : PlayerSimulation.IOutput
+internal sealed partial class MotionHost : PlayerSimulation.IOutput
 {
     // Under hybrid authority: the interval between updates of a relevant set, after a move and without one.
     private const int LookAroundMs = 1_900,
@@ -65,10 +65,11 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         // At most one frame for each tick of the motion.
         FramePeriod = (options.TickRateHz + rules.TickRateHz - 1) / rules.TickRateHz;
         var rate = Math.Max(1, options.TickRateHz / FramePeriod);
+        _npcsMax = game.ActiveModules.OfType<Modules.INpcRules>().FirstOrDefault()?.NpcsMax ?? 0;
         _crowd = new InterestManager(
             options.Crowd with
             {
-                Capacity = Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax),
+                Capacity = Math.Min(ushort.MaxValue, options.SessionsMax + world.SpectatorsMax + _npcsMax),
                 TickRateHz = rate,
                 // A shot counts only if its target was drawn from a recent state.
                 NearRateHz = rules.RewindMs > 0 ? rate : Math.Min(options.Crowd.NearRateHz, rate),
@@ -81,7 +82,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         {
             IsVisible = _visibility is null && world.SpectatorsMax == 0 ? null : IsVisible,
         };
-        _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + 1];
+        _byHandle = new Session?[options.SessionsMax + world.SpectatorsMax + _npcsMax + 1];
         _state = new byte[rules.StateSizeBytes];
         _look = new byte[_states.LookBytes];
         Simulation = new PlayerSimulation(rules, game.ActiveAreas, options, world.Sessions, world.Truth, this);
@@ -351,7 +352,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         foreach (var session in _byHandle)
         {
             // A visibility rule has judged the computed position only.
-            if (session?.Motion is null || HidesPlayers)
+            if (session is not { Motion: not null, Npc: null } || HidesPlayers)
                 continue;
             if (Simulation.Extrapolate(session, nowMs) is { IsEmpty: false } state)
                 Place(session.Handle, state);
@@ -380,7 +381,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
         var viewer = session.Handle;
         var (queued, charged) = (connection.BytesQueued, session.ChargedBytes);
         session.ChargedBytes = queued;
-        if (Feeds?.Update(session, hasLookedAround, nowMs) == false)
+        if (Feeds?.Update(session, hasLookedAround, nowMs) == false && _npcs == 0)
             return;
         IsAsked = true;
 
@@ -422,7 +423,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
             Feeds is not null
             && !isUrgent
             && _crowd.AttendedCount(session.Handle) > 0
-            && sinceMs < (session.LooksSoon ? LookAroundMs : LookAroundMsMax)
+            && sinceMs < (session.LooksSoon || _npcs > 0 ? LookAroundMs : LookAroundMsMax)
         )
         {
             return false;
@@ -475,6 +476,7 @@ internal sealed class MotionHost : PlayerSimulation.IOutput
                         X = x,
                         Y = y,
                         Z = z,
+                        IsNpc = other.Npc is not null,
                     }
                 );
             }

@@ -124,7 +124,8 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         // An earlier session can have come no further.
         var present = _clock.TickAt(nowMs + EarlyMs);
         var first = catchUpFromMs is { } fromMs ? Math.Min(_clock.TickAt(fromMs), present) : present;
-        var motion = session.Motion = new PlayerMotion(_rules, Limits.DelayMsMax, first, state)
+        var delayMsMax = session.Npc is null ? Limits.DelayMsMax : 0;
+        var motion = session.Motion = new PlayerMotion(_rules, delayMsMax, first, state)
         {
             CatchUpTick = present,
             OutageTick = Math.Min(present, _clock.TickAt(outageEndMs)),
@@ -285,6 +286,25 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         }
     }
 
+    /// <summary>Computes an NPC's ticks up to the server's clock. Those of a stall are lost.</summary>
+    public void Drive(Session npc, Modules.INpcDriver driver, long nowMs)
+    {
+        var (motion, due, hasMoved) = (npc.Motion!, _clock.TickAt(nowMs + EarlyMs), false);
+        motion.SkipTo(due - _rules.TickRateHz);
+        while (motion.Tick < due)
+        {
+            driver.Steer(motion.State, _released, _clock.TimeOf(motion.Tick + 1));
+            Step(npc, motion.Tick + 1, motion.State, _released, _next);
+            motion.IsAtRest = _next.AsSpan().SequenceEqual(motion.State);
+            hasMoved |= !motion.IsAtRest;
+            motion.Append(_next);
+            _triggers.OnStep(npc);
+        }
+
+        if (hasMoved)
+            _output.OnState(npc, isByReducer: false, nowMs);
+    }
+
     /// <summary>Stores the player's state, if it has changed since it was stored.</summary>
     public void Store(Session session)
     {
@@ -353,7 +373,7 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     void IPlayerSimulation.OnMoved(PeerId player, ReadOnlySpan<byte> state, bool isTeleport)
     {
         // A player who is joining starts from the state that OnJoin has left.
-        if (_sessions.Find(player) is not { Motion: { } motion } session)
+        if (_sessions.FindBody(player) is not { Motion: { } motion } session)
             return;
         // The change starts on the server's clock, however many inputs the client has held back.
         motion.SkipTo(Due(motion, _nowMs) - 1);
@@ -382,7 +402,7 @@ internal sealed class PlayerSimulation : IPlayerSimulation
     {
         if (
             _sessions.Find(sender) is not { Motion: not null } viewer
-            || _sessions.Find(target) is not { Motion: not null } other
+            || _sessions.FindBody(target) is not { Motion: not null } other
             || _rewind.Claimed(viewer, other.Handle) is not { } claimed
         )
         {
@@ -390,7 +410,7 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         }
 
         var seen = _rewind.Clamp(claimed, viewer.Motion, other);
-        if (!seen.IsWithinRaw(ServerFeeds.Tolerance, claimed))
+        if (other.Npc is null && !seen.IsWithinRaw(ServerFeeds.Tolerance, claimed))
             _output.OnDecoy(viewer, other, _nowMs);
         return seen;
     }

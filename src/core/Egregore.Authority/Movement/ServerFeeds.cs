@@ -349,7 +349,9 @@ internal sealed class ServerFeeds(
     }
 
     private Session? InSight(Session viewer, ushort handle) =>
-        viewer.Handle != 0 && interest.Attends(viewer.Handle, handle) ? byHandle[handle] : null;
+        viewer.Handle != 0 && interest.Attends(viewer.Handle, handle) && byHandle[handle] is { Npc: null } other
+            ? other
+            : null;
 
     private static ViewerState StateOf(Session viewer) => viewer.Viewer ??= new ViewerState();
 

@@ -95,6 +95,9 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Null for a player of another zone, and in a game without motion.</summary>
     public PlayerMotion? Motion { get; set; }
 
+    /// <summary>Null for a player with a client.</summary>
+    public NpcBody? Npc { get; set; }
+
     /// <summary>Where a spectator looks; null for a player.</summary>
     public Position? Camera { get; set; }
 

@@ -7,7 +7,7 @@ using Egregore.World;
 namespace Egregore.Peer;
 
 /// <summary>The client core, as one <see cref="ClientModule"/> sees it.</summary>
-internal sealed class ModuleHost(ClientCore client, string name, ClientModule module) : IJudgeHost
+internal sealed class ModuleHost(ClientCore client, string name, ClientModule module) : IJudgeHost, IDefinedClient
 {
     private const int PlayersMax = 1_024;
     private const int EnvelopeBytes = 256;
@@ -52,6 +52,8 @@ internal sealed class ModuleHost(ClientCore client, string name, ClientModule mo
     public TrustSnapshot? Trust => client.Modules.Trust;
 
     public IMotionRules Rules => client.Rules;
+
+    public WorldDefinition Definition => client.World;
 
     public bool HasServer => client.Server.IsLive;
 

@@ -63,12 +63,14 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
             client.Nearby.Admit(one.Peer);
             if (client.Nearby.Meet(one.Peer, nowMs) is not { } neighbour)
                 break;
-            client.Signalling.OnIntroduced(one.Peer);
-            neighbour.Name = one.Name;
+            (neighbour.Name, neighbour.IsNpc) = (one.Name, one.IsNpc);
             neighbour.Handle = one.Handle;
             neighbour.IsInSight = one.Handle != 0;
             neighbour.SightedMs = nowMs;
             Introduced(neighbour, one, nowMs);
+            if (one.IsNpc)
+                continue;
+            client.Signalling.OnIntroduced(one.Peer);
             client.Permissions.Introduce(one.Peer);
             if (client.Permissions.HasMesh)
                 client.Mesh.AddKnownPeer(one.Peer, one.Name, new MeshPosition(one.X, one.Y, one.Z), nowMs);
@@ -214,7 +216,7 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
                     <= ProtocolLimits.NearUnits;
             var wasMissing = neighbour.IsMissing;
             neighbour.IsMissing =
-                neighbour.IsInSight
+                neighbour is { IsInSight: true, IsNpc: false }
                 && silentMs > (wasHeard || isNear ? NeighbourTable.PeersYieldMs : MissingPlayersAfterMs)
                 && _missingPlayers.Count < ProtocolLimits.MissingPlayersMax;
             if (neighbour.IsMissing)

@@ -40,6 +40,9 @@ public sealed class Neighbour
     /// <summary>As truth or the mesh says; empty until known.</summary>
     public string Name { get; internal set; } = "";
 
+    /// <summary>Whether it is an NPC. Only the server says where an NPC is, and nobody links to one.</summary>
+    public bool IsNpc { get; internal set; }
+
     /// <summary>Short id in truth's motion snapshots; 0 while unknown.</summary>
     public ushort Handle { get; internal set; }
 
@@ -174,7 +177,11 @@ public sealed class Neighbour
     internal uint CrowdTick { get; set; }
 
     /// <summary>Until this time, the server's snapshots are drawn instead of what the mesh says.</summary>
-    internal long OverruledUntilMs { get; set; }
+    internal long OverruledUntilMs
+    {
+        get => IsNpc ? long.MaxValue : field;
+        set;
+    }
 
     /// <summary>The newest of its own states that the rules accepted. The next one is validated against it.</summary>
     internal byte[] LastAccepted { get; }

@@ -273,21 +273,11 @@ internal sealed partial class TableFeed<TRow, TKey>
 
     private bool Sees(PeerId viewer, TRow row)
     {
-        if (_table.Typed.OwnerOf is { } ownerOf && ownerOf(row) == viewer)
-        {
-            return true;
-        }
-        if (_table.Typed.Visible is not { } rule)
-        {
-            return false;
-        }
         var db = _table.Database;
-        var outer = ReducerContext.Enter(db.Reading);
         db.RuleReads = _ruleReads;
         try
         {
-            using var scope = db.Meter.BeginShort(_ruleThrottle);
-            return rule(viewer, row, db);
+            return _table.IsVisibleTo(viewer, row, _ruleThrottle);
         }
         // A bug of the game must neither stop the world nor reveal a row.
         catch (Exception exception) when (exception is not OutOfMemoryException)
@@ -298,7 +288,6 @@ internal sealed partial class TableFeed<TRow, TKey>
         finally
         {
             db.RuleReads = null;
-            ReducerContext.Enter(outer);
         }
     }
 

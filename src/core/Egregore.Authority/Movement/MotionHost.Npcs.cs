@@ -1,0 +1,75 @@
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Movement;
+
+// NPCs are bodies that nobody links to: under hybrid authority, too, viewers draw them from the server's snapshots.
+internal sealed partial class MotionHost
+{
+    private readonly int _npcsMax;
+    private int _npcs;
+
+    /// <inheritdoc cref="Modules.INpcWorld.Add"/>
+    public NpcBody AddNpc(PeerId id, string name, Position? at)
+    {
+        using (_world.Truth.Db.Meter.Begin())
+        {
+            _rules.Start(id, _state);
+            if (at is { } position && position != _rules.Position(_state))
+                _rules.Teleport(_state, position);
+        }
+
+        if (_npcs == _npcsMax || !_crowd.TryJoin(out var handle))
+            throw new InvalidOperationException($"The world has no room for another NPC: NpcsMax is {_npcsMax}.");
+        var nowMs = _world.NowMs;
+        var session = new Session(0, id, name, nowMs)
+        {
+            Address = "",
+            IsOpen = true,
+            Handle = handle,
+            LastState = [.. _state],
+        };
+        session.Npc = new NpcBody(_world, session);
+        _npcs++;
+        _byHandle[handle] = session;
+        _crowd.SendAlways(handle);
+        _world.Sessions.AddNpc(session);
+        Simulation.Start(session, session.LastState, catchUpFromMs: null, outageEndMs: 0, nowMs);
+        Place(session);
+        UrgeViewersOf(session);
+        return session.Npc;
+    }
+
+    public void RemoveNpc(Session session)
+    {
+        UrgeViewersOf(session);
+        Leave(session);
+        session.IsOpen = false;
+        _world.Sessions.RemoveNpc(session);
+        _npcs--;
+    }
+
+    /// <inheritdoc cref="Modules.INpcBody.Look"/>
+    public void Look(Session npc, int units, int countMax, List<(PeerId Id, Position At, bool IsNpc)> seen)
+    {
+        var (players, npcs, nowMs) = (0, 0, _world.NowMs);
+        foreach (var found in _crowd.Nearest(npc.Handle, units))
+        {
+            var other = _byHandle[(ushort)found]!;
+            if ((other.Npc is null ? ++players : ++npcs) > countMax)
+                continue;
+            // Between two batches, the server's position of a player is up to a second old.
+            if (other.Npc is null)
+                Simulation.Stream(other, nowMs + ServerFeeds.MissingMs, nowMs);
+            seen.Add((other.Peer, _rules.Position(other.LastState), other.Npc is not null));
+        }
+    }
+
+    /// <summary>An NPC has no relevant set from which to find its viewers.</summary>
+    private void UrgeViewersOf(Session npc)
+    {
+        foreach (var viewer in _world.Sessions.All)
+            viewer.IsUrgedToLook |= Sees(viewer, npc);
+        IsAsked = true;
+    }
+}

@@ -1,0 +1,29 @@
+using Egregore.Authority.Sessions;
+using Egregore.Modules;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Movement;
+
+/// <summary>
+/// A player without a connection. Its session is in no list of sessions, so it takes no seat, gets no messages, and
+/// does not keep a room awake.
+/// </summary>
+/// <remarks>Belongs to the world's loop.</remarks>
+internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody
+{
+    public ReadOnlySpan<byte> State => session.LastState;
+
+    public bool IsKicked { get; set; }
+
+    public void Advance(INpcDriver driver, long nowMs) => world.Crowd!.Simulation.Drive(session, driver, nowMs);
+
+    public void Look(int units, int countMax, List<(PeerId Id, Position At, bool IsNpc)> seen) =>
+        world.Crowd!.Look(session, units, countMax, seen);
+
+    public CallOutcome Call(ReducerCall call) =>
+        world.ClosedBecause is { } reason
+            ? new CallOutcome(RefusalCode.RoomClosed, reason, 0)
+            : world.Truth.RunAsPlayer(call, session.Peer, world.NowMs);
+
+    public void Remove() => world.Crowd!.RemoveNpc(session);
+}

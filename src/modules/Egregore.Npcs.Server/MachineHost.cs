@@ -1,0 +1,122 @@
+using System.Net;
+using System.Net.WebSockets;
+using Egregore.Npcs.Protocol;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Npcs.Server;
+
+/// <summary>Runs minds for all worlds of one server, on one thread, and reconnects when the server comes back.</summary>
+/// <param name="game">The class of the server's game.</param>
+/// <param name="log">Takes a line whenever the connection changes.</param>
+internal sealed class MachineHost(Type game, Action<string> log)
+{
+    private const int WorldsMax = 256;
+    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
+
+    private readonly OrderedDictionary<uint, MindHost> _worlds = [];
+    private Database? _tables;
+
+    public required Uri Url { get; init; }
+
+    public required string Name { get; init; }
+
+    public required int Count { get; init; }
+
+    /// <summary>Null or empty: it is an untrusted host.</summary>
+    public string? ApiKey { get; init; }
+
+    /// <summary>Runs until it is cancelled.</summary>
+    /// <exception cref="EgregoreEnvironmentException">
+    /// The first connection fails, the server runs another game, or it has dismissed this host.
+    /// </exception>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        for (var (wasConnected, isConnected) = (false, false); ; isConnected = false)
+        {
+            using var socket = new ClientWebSocket();
+            try
+            {
+                await ConnectAsync(socket, cancel);
+                wasConnected = isConnected = true;
+                log($"running up to {Count} minds for {Url}");
+                await ServeAsync(socket, cancel);
+            }
+            catch (WebSocketException e) when (!wasConnected)
+            {
+                throw new EgregoreEnvironmentException($"{Url}: {Explain(socket.HttpStatusCode) ?? e.Message}", e);
+            }
+            catch (WebSocketException)
+            {
+                // The server is restarting, or the network is down.
+            }
+
+            if (isConnected)
+                log("the connection is lost; trying again");
+            _worlds.Clear();
+            await Task.Delay(Retry, cancel);
+        }
+    }
+
+    private string? Explain(HttpStatusCode status) =>
+        status switch
+        {
+            HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => "the API key is unknown, or lacks the role worker",
+            HttpStatusCode.NotFound => "the server's game has no NPCs",
+            HttpStatusCode.ServiceUnavailable when string.IsNullOrEmpty(ApiKey) =>
+                $"the server takes no more hosts without an API key (Npcs:UntrustedHostsMax): set {NpcsCommand.KeyVariable}",
+            HttpStatusCode.ServiceUnavailable => "the server takes no more hosts (Npcs:TrustedHostsMax)",
+            _ => null,
+        };
+
+    private Task ConnectAsync(ClientWebSocket socket, CancellationToken cancel)
+    {
+        var options = socket.Options;
+        (options.CollectHttpResponseDetails, options.KeepAliveTimeout) = (true, HostSockets.KeepAlive);
+        if (!string.IsNullOrEmpty(ApiKey))
+            options.SetRequestHeader("Authorization", $"Bearer {ApiKey}");
+        var address = new UriBuilder(Url) { Query = $"count={Count}&name={Uri.EscapeDataString(Name)}" };
+        address.Scheme = Url.Scheme == "https" ? "wss" : "ws";
+        address.Path =
+            $"{address.Path.TrimEnd('/')}/{(string.IsNullOrEmpty(ApiKey) ? HostSockets.UntrustedPath : HostSockets.TrustedPath)}";
+        return socket.ConnectAsync(address.Uri, cancel);
+    }
+
+    private async Task ServeAsync(ClientWebSocket socket, CancellationToken cancel)
+    {
+        var buffer = new byte[ProtocolLimits.ModuleBytesMax];
+        while (await HostSockets.ReadAsync(socket, buffer, cancel) is >= 0 and var length)
+        {
+            var answer =
+                Percepts.TryRead(buffer.AsSpan(0, length), out var percepts) == VerifyError.None
+                    ? MindsOf(percepts!).Answer(percepts!)
+                    : null;
+            if (answer is not { IsOtherGame: false })
+                throw new EgregoreEnvironmentException($"{Url} runs another version of the game: use the same build here");
+            await socket.SendAsync(answer.ToArray(), WebSocketMessageType.Binary, endOfMessage: true, cancel);
+        }
+
+        if (socket.CloseStatus == WebSocketCloseStatus.PolicyViolation)
+        {
+            throw new EgregoreEnvironmentException(
+                $"the server has dismissed this host: {socket.CloseStatusDescription}. Use the same build here, and "
+                    + "keep state out of the kind's fields"
+            );
+        }
+    }
+
+    private MindHost MindsOf(Percepts percepts)
+    {
+        if (_tables?.Definition.Options.Seed != percepts.Seed)
+        {
+            var instance = (Game)Activator.CreateInstance(game)!;
+            _tables = new Database(WorldDefinition.Of(instance, new WorldOptions { Seed = percepts.Seed }));
+            _tables.Meter.Clock = TimeProvider.System;
+        }
+
+        // The world that was heard of longest ago comes first.
+        if (!_worlds.Remove(percepts.World, out var minds) && _worlds.Count == WorldsMax)
+            _worlds.RemoveAt(0);
+        return _worlds[percepts.World] = minds ?? new MindHost(_tables);
+    }
+}

@@ -1,0 +1,80 @@
+using Egregore.Modules;
+using Egregore.Npcs.Protocol;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Npcs;
+
+/// <summary>
+/// A mind that plays a real client, for load tests. It reads the client's cache, keeps its memory in the process, and
+/// learns neither of events nor of refused calls.
+/// </summary>
+internal sealed class ClientMind : MindView, IClientMind
+{
+    private const int MemoriesMax = 64;
+
+    private readonly IMotion _motion;
+    private readonly Mind _mind;
+    private readonly Walker _walker;
+    private readonly Navigator _navigator;
+    private readonly byte[] _state;
+    private IEnumerable<(PeerId Id, Position At, bool IsNpc)> _others = [];
+    private long _dueMs;
+
+    public ClientMind(NpcKind kind, Database rows, PeerId id, string name, Position home, ulong seed)
+        : base(kind, id)
+    {
+        (Name, Home, Seed, _motion) = (name, home, seed, (IMotion)rows.Definition.Motion!);
+        _mind = new Mind(rows);
+        _walker = new Walker(_motion, _mind, this);
+        _navigator = new Navigator(_motion, rows);
+        _state = new byte[_motion.StateSizeBytes];
+    }
+
+    public override ReadOnlySpan<byte> State => _state;
+
+    public override Route Route => _walker.Route;
+
+    public IEnumerable<ReducerCall> Think(
+        ReadOnlySpan<byte> state,
+        IEnumerable<(PeerId Id, Position At, bool IsNpc)> others,
+        long nowMs
+    )
+    {
+        if (nowMs < _dueMs)
+            return [];
+        // The seed spreads the thoughts of many clients over the period.
+        _dueMs = nowMs + Kind.ThinkMs - ((nowMs + (long)(Seed % 60_000)) % Kind.ThinkMs);
+        (_others, SpawnedMs) = (others, SpawnedMs == 0 ? nowMs : SpawnedMs);
+        state.CopyTo(_state);
+        var decision = _mind.Think(this, nowMs);
+        Plan = decision.Plan;
+        _walker.Set(decision.Route, decision.Input, nowMs);
+        foreach (var note in decision.Notes)
+            Memories = [.. Mind.With(Memories, this, note, nowMs).TakeLast(MemoriesMax)];
+        return decision.Calls.Select(call => new ReducerCall(call.Reducer, call.Arguments));
+    }
+
+    public void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
+    {
+        state.CopyTo(_state);
+        if (_walker.NeedsPath)
+            _walker.FindPath(_navigator, nowMs);
+        _walker.Steer(state, input, nowMs);
+    }
+
+    public override void Look(List<(PeerId Id, Position At, bool IsNpc)> seen)
+    {
+        var (here, players, npcs) = (_motion.Position(State), 0, 0);
+        seen.AddRange(
+            _others
+                .Where(other => _motion.GroundDistance(here, other.At) <= Kind.Sight)
+                .OrderBy(other => _motion.GroundDistance(here, other.At))
+                .Where(other => (other.IsNpc ? ++npcs : ++players) <= NearbyMax)
+        );
+    }
+
+    public override object? Find(Table table, ReadOnlySpan<byte> key) => table.FindBytes(key);
+
+    public override void List(Table table, List<object> rows) => rows.AddRange(Candidates(table));
+}

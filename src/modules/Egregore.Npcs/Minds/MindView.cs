@@ -1,0 +1,85 @@
+using Egregore.Npcs.Protocol;
+using Egregore.Wire;
+using Egregore.World;
+using static Egregore.Npcs.NpcsModule;
+
+namespace Egregore.Npcs;
+
+/// <summary>One NPC and what it perceives: on the server, on a host, or in the client of a load test.</summary>
+internal abstract class MindView(NpcKind kind, PeerId id)
+{
+    public const int NearbyMax = 16;
+
+    public NpcKind Kind => kind;
+
+    public PeerId Id => id;
+
+    public string Name { get; set; } = "";
+
+    public Position Home { get; set; }
+
+    public long SpawnedMs { get; set; }
+
+    public ulong Seed { get; init; } = id.Low;
+
+    /// <summary>It may include memories that have ended. The array is never changed.</summary>
+    public NpcMemory[] Memories { get; set; } = [];
+
+    public PlanState Plan { get; set; }
+
+    /// <summary>The events since its last thought, each a <see cref="ModuleMessage"/>.</summary>
+    public List<Blob> Events { get; } = [];
+
+    public abstract ReadOnlySpan<byte> State { get; }
+
+    /// <summary>Where its steering is taking it.</summary>
+    public abstract Route Route { get; }
+
+    /// <summary>Adds the players that it sees, nearest first.</summary>
+    public abstract void Look(List<(PeerId Id, Position At, bool IsNpc)> seen);
+
+    /// <summary>The row of an encoded key, if it may see that row.</summary>
+    public abstract object? Find(Table table, ReadOnlySpan<byte> key);
+
+    /// <summary>Adds the rows that it may see.</summary>
+    public abstract void List(Table table, List<object> rows);
+
+    /// <summary>A table's rows within its sight, some of which may be hidden from it.</summary>
+    protected IEnumerable<object> Candidates(Table table)
+    {
+        if (!table.Definition.HasCells)
+            return table.RowsFor(id);
+        var motion = table.Database.Definition.Motion!;
+        var (x, z) = motion.Ground(motion.Position(State));
+        var (low, high) = (CellAt(x - kind.Sight, z - kind.Sight), CellAt(x + kind.Sight, z + kind.Sight));
+        return from column in Enumerable.Range(low.X, high.X - low.X + 1)
+            from line in Enumerable.Range(low.Z, high.Z - low.Z + 1)
+            from row in table.RowsIn(new Cell(column, line))
+            select row;
+
+        static Cell CellAt(double x, double z) => Cell.Of(Position.At(x, z), isFlat: true);
+    }
+}
+
+/// <summary>Converts between the engine's types and those of the protocol.</summary>
+internal static class Conversions
+{
+    public static ActorId ToActor(this PeerId id) => new(id.High, id.Low);
+
+    public static PeerId ToPeer(this ActorId id) => new(id.High, id.Low);
+
+    public static Point ToPoint(this Position at) => new(at.RawX, at.RawY, at.RawZ);
+
+    public static Position ToPosition(this Point at) => Position.FromRaw(at.X, at.Y, at.Z);
+
+    /// <summary>A position on the ground plane, in units.</summary>
+    public static (double X, double Z) Ground(this IMotionRules motion, Position at) =>
+        (at.X, motion.IsFlat ? at.Y : at.Z);
+
+    /// <summary>The position at a point of the ground plane, at the height of another.</summary>
+    public static Position OnGround(this IMotionRules motion, double x, double z, Position level) =>
+        motion.IsFlat ? Position.At(x, z) : Position.At(x, level.Y, z);
+
+    public static double GroundDistance(this IMotionRules motion, Position from, Position to) =>
+        motion.IsFlat ? from.DistanceTo(to.X, to.Y, from.Z) : from.DistanceTo(to.X, from.Y, to.Z);
+}

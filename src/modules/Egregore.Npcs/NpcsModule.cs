@@ -1,0 +1,242 @@
+using System.Collections.Immutable;
+using Egregore.Modules;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Npcs;
+
+/// <summary>
+/// NPCs: computer players that move by the game's motion, call its reducers, and see only what a player would. Reducers
+/// create them with <see cref="NpcRules.Spawn{TKind}"/>.
+/// </summary>
+/// <remarks>It does not work in a game with zones.</remarks>
+[ServerModule("Egregore.Npcs.Server.NpcsServer, Egregore.Npcs.Server")]
+public sealed partial class NpcsModule : Module, INpcRules
+{
+    private const double HourMs = 3_600_000;
+
+    /// <param name="kinds">The game's kinds of NPC, each with its own name.</param>
+    /// <exception cref="ArgumentException">Two kinds have one name, or a kind is incomplete.</exception>
+    public NpcsModule(params NpcKind[] kinds)
+    {
+        Kinds = [.. kinds];
+        foreach (var kind in Kinds)
+        {
+            kind.Validate();
+            if (FindKind(kind.Name) != kind)
+                throw new ArgumentException($"Two kinds of NPC are named {kind.Name}: override Name in one of them.");
+        }
+    }
+
+    /// <summary>An NPC. Every player receives these rows.</summary>
+    /// <param name="Id">Its id as a player.</param>
+    /// <param name="Kind">The <see cref="NpcKind.Name"/> of its kind.</param>
+    /// <param name="Name">The name that players see.</param>
+    [Table]
+    public partial record Npc([Key] PeerId Id, string Kind, string Name);
+
+    /// <summary>What an NPC is doing now. The rows stay on the server, and are not stored.</summary>
+    /// <param name="Id">The NPC.</param>
+    /// <param name="Goal">The name of its goal; empty if it has none.</param>
+    /// <param name="Plan">The names of the actions that are left. The first one is running.</param>
+    /// <param name="Host">Where its mind runs: <c>server</c>, <c>player ID</c> or <c>machine NAME</c>.</param>
+    /// <param name="Problem">Why a goal has failed in the last ten seconds; otherwise empty.</param>
+    [Table(Private = true, Durable = false)]
+    public partial record NpcStatus(
+        [Key] PeerId Id,
+        string Goal,
+        ImmutableArray<string> Plan,
+        string Host,
+        string Problem
+    );
+
+    /// <summary>A player who has offered to run minds. Only that player receives the row.</summary>
+    /// <param name="Player">The player.</param>
+    /// <param name="Capacity">The most minds that it runs.</param>
+    [Table]
+    public partial record NpcVolunteer([Key, Owner] PeerId Player, int Capacity);
+
+    /// <summary>An NPC's life. <c>GiftsDueMs</c> is the time at which its allowance is full again.</summary>
+    [Table(Private = true)]
+    internal partial record NpcRecord(
+        [Key] PeerId Id,
+        Position? Home,
+        Position? At,
+        long SpawnedMs,
+        bool HasJoined = false,
+        bool IsLeaving = false,
+        long PausedUntilMs = 0,
+        double GiftsDueMs = 0
+    );
+
+    /// <summary>The most NPCs in one world or room, 1 to 20,000. Default 1,024.</summary>
+    public int NpcsMax
+    {
+        get;
+        init => field = Bounds.Within(value, 1, 20_000);
+    } = 1_024;
+
+    /// <summary>The most minds that one player may run, 0 to 256. Default 32.</summary>
+    public int NpcsPerPlayerMax
+    {
+        get;
+        init => field = Bounds.Within(value, 0, 256);
+    } = 32;
+
+    /// <summary>
+    /// How long the server waits for a host's decision before it takes the host's NPCs back, 300 to 10,000
+    /// milliseconds. Default 1,000.
+    /// </summary>
+    public int HostTimeoutMs
+    {
+        get;
+        init => field = Bounds.Within(value, 300, 10_000);
+    } = 1_000;
+
+    /// <summary>
+    /// The server repeats one in this many of an NPC's thoughts on an untrusted host, on average, and at least one in
+    /// twice as many. 1 to 1,000; default 14.
+    /// </summary>
+    public int AuditEvery
+    {
+        get;
+        init => field = Bounds.Within(value, 1, 1_000);
+    } = 14;
+
+    /// <summary>
+    /// The squares that the server's pathfinding may visit in one tick, after which other NPCs wait for the next. 1,000
+    /// to 1,000,000; default 50,000, which takes about five milliseconds.
+    /// </summary>
+    public int PathSquaresPerTick
+    {
+        get;
+        init => field = Bounds.Within(value, 1_000, 1_000_000);
+    } = 50_000;
+
+    internal ImmutableArray<NpcKind> Kinds { get; }
+
+    /// <inheritdoc/>
+    public override WorldModule CreateWorld(IWorldHost world) => new NpcWorld(this, world);
+
+    /// <inheritdoc/>
+    public override ClientModule? CreateClient() =>
+        Kinds.Any(kind => kind.Hosts == NpcHosts.Anyone) ? new PlayerHost() : null;
+
+    /// <exception cref="InvalidOperationException">The game does not list the module.</exception>
+    internal static NpcsModule Of(WorldDefinition game)
+    {
+        for (var i = 0; i < game.Modules.Count; i++)
+        {
+            if (game.Modules[i] is NpcsModule module)
+                return module;
+        }
+
+        throw new InvalidOperationException($"{game.Name} has no NPCs: add new NpcsModule(…) to its Modules.");
+    }
+
+    internal static NpcsModule Of(ReducerContext ctx) => Of(ctx.Db.Definition);
+
+    internal NpcKind? FindKind(string name) => Kinds.FirstOrDefault(kind => kind.Name == name);
+
+    internal Npc? Find(PeerId id) => Npcs.Find(id);
+
+    internal PeerId Spawn(ReducerContext ctx, NpcKind kind, string? name, Position? at)
+    {
+        if (Npcs.Count >= NpcsMax)
+            throw ctx.Reject($"The world has {NpcsMax} NPCs already (NpcsMax).");
+        var id = new PeerId(ctx.Random.NextUInt64(), ctx.Random.NextUInt64());
+        var npc = Npcs.Insert(new Npc(id, kind.Name, PlayerName.Clean(name ?? kind.Name)));
+        NpcRecords.Insert(new NpcRecord(id, Home: null, at, ctx.WorldTimeMs));
+        StoredNames.KeepOfNpc(ctx.Db, id, npc.Name);
+        return id;
+    }
+
+    internal bool Change(PeerId id, Func<NpcRecord, NpcRecord> change)
+    {
+        if (NpcRecords.Find(id) is not { IsLeaving: false } record)
+            return false;
+        NpcRecords.Put(change(record));
+        return true;
+    }
+
+    internal void ChargeGift(ReducerContext ctx, double value)
+    {
+        if (Npcs.Find(ctx.Sender) is not { } npc || FindKind(npc.Kind) is not { Hosts: NpcHosts.Anyone } kind)
+            return;
+        var record = NpcRecords.Find(npc.Id)!;
+        var dueMs = Math.Max(record.GiftsDueMs, ctx.WorldTimeMs) + (value * HourMs / kind.GiftsPerHourMax);
+        // The last millisecond absorbs rounding errors.
+        if (dueMs - ctx.WorldTimeMs > HourMs + 1)
+            throw ctx.Reject($"{npc.Name} may give away {kind.GiftsPerHourMax} an hour (GiftsPerHourMax).");
+        NpcRecords.Put(record with { GiftsDueMs = dueMs });
+    }
+
+    /// <inheritdoc/>
+    protected override void OnLeave(ReducerContext ctx) => NpcVolunteers.Delete(ctx.Sender);
+
+    /// <summary>Offers to run this many minds on the caller's machine. 0 withdraws the offer.</summary>
+    [Reducer]
+    private void HostNpcs(ReducerContext ctx, int count)
+    {
+        if (Npcs.Contains(ctx.Sender) || !Kinds.Any(kind => kind.Hosts == NpcHosts.Anyone))
+            throw ctx.Reject("No NPC of this game may run on your machine.");
+        if (count < 0 || count > NpcsPerPlayerMax)
+            throw ctx.Reject($"Offer 0 to {NpcsPerPlayerMax} NPCs.");
+        if (count == 0)
+            NpcVolunteers.Delete(ctx.Sender);
+        else
+            NpcVolunteers.Put(new NpcVolunteer(ctx.Sender, count));
+    }
+
+    /// <summary>The server calls it as the NPC.</summary>
+    [Reducer(Internal = true)]
+    private void JoinAsNpc(ReducerContext ctx)
+    {
+        if (NpcRecords.Find(ctx.Sender) is not { HasJoined: false })
+            throw ctx.Reject("Only a new NPC can join.");
+        ctx.Run(new ReducerCall(WorldBuilder.ConnectName, default));
+        NpcRecords.Put(NpcRecords.Find(ctx.Sender)! with { HasJoined = true, Home = ctx.Here, At = ctx.Here });
+    }
+
+    /// <summary>The server calls it as the NPC; without <c>OnLeave</c> if that has failed.</summary>
+    [Reducer(Internal = true)]
+    private void LeaveAsNpc(ReducerContext ctx, bool runsOnLeave)
+    {
+        var id = ctx.Sender;
+        if (runsOnLeave && NpcRecords.Find(id) is { HasJoined: true })
+            ctx.Run(new ReducerCall(WorldBuilder.DisconnectName, default));
+        foreach (var memory in NpcMemoriesByNpc(id).ToArray())
+            NpcMemories.Delete(memory.Id);
+        ctx.Db.Table<KeptName, string>().Delete(id.ToString());
+        NpcStatuses.Delete(id);
+        NpcRecords.Delete(id);
+        Npcs.Delete(id);
+    }
+
+    [Reducer(Internal = true)]
+    private void StoreNpcPositions(ReducerContext ctx, ImmutableArray<PeerId> ids, ImmutableArray<Position> positions)
+    {
+        foreach (var (id, at) in ids.Zip(positions))
+            Change(id, record => record with { At = at });
+    }
+
+    [Reducer(Internal = true)]
+    private void ReportNpc(
+        ReducerContext ctx,
+        PeerId id,
+        string goal,
+        ImmutableArray<string> plan,
+        string host,
+        string problem
+    ) => NpcStatuses.Put(new NpcStatus(id, goal, plan, host, problem));
+}
+
+internal static class Bounds
+{
+    /// <exception cref="ArgumentOutOfRangeException">The value is not within the bounds, or is NaN.</exception>
+    public static T Within<T>(T value, T min, T max, [System.Runtime.CompilerServices.CallerMemberName] string name = "")
+        where T : IComparable<T> =>
+        value.CompareTo(min) >= 0 && value.CompareTo(max) <= 0
+            ? value
+            : throw new ArgumentOutOfRangeException(name, value, $"It must be {min} to {max}.");
+}

@@ -1,0 +1,141 @@
+using Egregore.Modules;
+using Egregore.Npcs.Protocol;
+
+namespace Egregore.Npcs;
+
+/// <summary>
+/// The fast half of a mind: it turns the last decision into an input at every tick of the motion. It never waits for a
+/// thought, and does not allocate.
+/// </summary>
+internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriver
+{
+    /// <summary>A square of the path counts as reached at this distance from its centre, in units.</summary>
+    public const double Slack = 0.4;
+
+    // A target that has moved less than this keeps its path, in 1/256 unit.
+    private const int SameTarget = 384;
+
+    // An NPC that covers less than this in a second looks for another path, and gives up after the third time.
+    private const double ProgressMin = 0.25;
+    private const int ProgressMs = 1_000;
+    private const int StallsMax = 3;
+
+    private Position _target;
+    private ReadOnlyMemory<byte> _held;
+    private ReadOnlyMemory<byte> _path;
+    private (int X, int Z) _square;
+    private bool _hasSquare;
+    private (Position At, long Ms) _progress;
+    private int _stalls;
+
+    /// <summary>The route for which the path was found. The target may have moved a little since.</summary>
+    public Route Route { get; private set; }
+
+    /// <summary>Whether it stands until it gets a path.</summary>
+    public bool NeedsPath { get; private set; }
+
+    /// <summary>Rises with each need for a path, so that a late answer can be recognized.</summary>
+    public int Request { get; private set; }
+
+    /// <summary>Whether its last path has led it against something.</summary>
+    public bool HasStalled => _stalls > 0;
+
+    /// <summary>Whether a route needs another path than the current one.</summary>
+    public static bool IsNew(Route current, Route next) =>
+        current.Gait == Gait.Stand
+        || (current.Gait != Gait.Blocked && current.Gait != next.Gait)
+        || !current.Target.ToPosition().IsWithinRaw(SameTarget, next.Target.ToPosition());
+
+    /// <summary>Takes over a decision.</summary>
+    public void Set(Route route, ReadOnlyMemory<byte> held, long nowMs)
+    {
+        (_held, _target) = (held, route.Target.ToPosition());
+        if (route.Gait != Gait.Stand && !IsNew(Route, route))
+        {
+            Route = Route with { Within = route.Within };
+            return;
+        }
+
+        if (Route.Gait is Gait.Stand or Gait.Blocked)
+            (_progress, _stalls) = ((motion.Position(npc.State), nowMs), 0);
+        Route = route;
+        DropPath();
+    }
+
+    public void FindPath(Navigator navigator, long nowMs)
+    {
+        var here = motion.Position(npc.State);
+        if (HasStalled)
+            navigator.Forget(here, _target);
+        Follow(navigator.Find(here, Route with { Target = _target.ToPoint() }, nowMs), here);
+    }
+
+    /// <param name="path">As <see cref="Navigator.Find"/> returns it.</param>
+    /// <param name="from">Where it begins.</param>
+    public void Follow(ReadOnlyMemory<byte>? path, Position from)
+    {
+        (NeedsPath, _path, _square) = (false, path ?? default, Navigator.SquareOf(motion, from));
+        _hasSquare = TryTakeSquare();
+        if (path is null)
+            Route = Route with { Gait = Gait.Blocked };
+    }
+
+    public void Steer(ReadOnlySpan<byte> state, Span<byte> input, long nowMs)
+    {
+        if (!_held.IsEmpty)
+            _held.Span.CopyTo(input);
+        else if (Route.Gait is Gait.Walk or Gait.Direct && NextPoint(motion.Position(state), nowMs) is { } point)
+            motion.Steer(state, point, input);
+        else
+            motion.Release(state, input);
+        if (npc.Kind.Steering is { } rule)
+            mind.Steer(npc, rule, input, nowMs);
+    }
+
+    /// <summary>The point to head for; null: it stands.</summary>
+    private Position? NextPoint(Position here, long nowMs)
+    {
+        var left = motion.GroundDistance(here, _target) - (Route.Within / (double)Position.RawPerUnit);
+        if (left <= 0 || NeedsPath)
+        {
+            (_progress, _stalls) = ((here, nowMs), left <= 0 ? 0 : _stalls);
+            return null;
+        }
+
+        if (nowMs - _progress.Ms >= ProgressMs)
+        {
+            _stalls = motion.GroundDistance(here, _progress.At) < ProgressMin ? _stalls + 1 : 0;
+            _progress = (here, nowMs);
+            if (HasStalled)
+            {
+                Route = _stalls < StallsMax ? Route : Route with { Gait = Gait.Blocked };
+                DropPath();
+                return null;
+            }
+        }
+
+        while (_hasSquare)
+        {
+            var centre = motion.OnGround(_square.X + 0.5, _square.Z + 0.5, here);
+            if (motion.GroundDistance(here, centre) > Slack)
+                return centre;
+            _hasSquare = TryTakeSquare();
+            // The path has ended short of the target, which is far away or cannot be reached.
+            if (!_hasSquare && left > 2)
+                DropPath();
+        }
+
+        return NeedsPath ? null : _target;
+    }
+
+    private bool TryTakeSquare()
+    {
+        if (_path.IsEmpty)
+            return false;
+        var (dx, dz) = Navigator.Directions[_path.Span[0] & 7];
+        (_square, _path) = ((_square.X + dx, _square.Z + dz), _path[1..]);
+        return true;
+    }
+
+    private void DropPath() => (_path, _hasSquare, NeedsPath, Request) = (default, false, Route.Gait == Gait.Walk, Request + 1);
+}

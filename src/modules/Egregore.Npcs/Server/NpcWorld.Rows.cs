@@ -1,0 +1,151 @@
+using Egregore.Wire;
+using static Egregore.Npcs.NpcsModule;
+
+namespace Egregore.Npcs;
+
+// The tables say which NPCs exist, and the agents follow them. That also covers restarts, saves and undone transactions.
+internal sealed partial class NpcWorld
+{
+    private const int StoreMs = 60_000;
+    private const int StoredAtOnceMax = 256;
+
+    private readonly Table<NpcRecord, PeerId> _records;
+    private readonly Table<NpcMemory, string> _memories;
+    private readonly Table<NpcVolunteer, PeerId> _volunteers;
+    private readonly Dictionary<PeerId, Agent> _agents = [];
+    private readonly List<PeerId> _changed = [];
+    private long _storedMs;
+
+    public Agent? Find(PeerId id) => _agents.GetValueOrDefault(id);
+
+    public override void Poll(long nowMs)
+    {
+        FollowRows(nowMs);
+        if (_bodies.IsStopping)
+            StorePositions(nowMs);
+    }
+
+    private void WatchRows()
+    {
+        _records.Touched = _records.Rows.ToDictionary(row => row.Id, NpcRecord? (_) => null);
+        _volunteers.Touched = _volunteers.Rows.ToDictionary(row => row.Player, NpcVolunteer? (_) => null);
+        _memories.Touched = [];
+    }
+
+    private void FollowRows(long nowMs)
+    {
+        // OnJoin and OnLeave may spawn and despawn, which the next call sees.
+        _changed.AddRange(_records.Touched!.Keys);
+        _records.Touched.Clear();
+        foreach (var id in _changed)
+            Follow(id, nowMs);
+        _changed.Clear();
+        foreach (var (key, before) in _memories.Touched!)
+        {
+            if ((before ?? _memories.Find(key)) is { } memory && Find(memory.Npc) is { } agent)
+                LoadMemories(agent);
+        }
+
+        _memories.Touched.Clear();
+        foreach (var player in _volunteers.Touched!.Keys)
+            _leases.SetOffer(player, _volunteers.Find(player)?.Capacity ?? 0);
+        _volunteers.Touched.Clear();
+    }
+
+    private void Follow(PeerId id, long nowMs)
+    {
+        var (record, agent) = (_records.Find(id), Find(id));
+        if (record is not null && (record.IsLeaving || agent is { Body.IsKicked: true }))
+        {
+            Leave(id, nowMs);
+            record = _records.Find(id);
+        }
+        else if (record is not null && (agent ??= Create(record, nowMs)) is not null && !record.HasJoined)
+        {
+            Join(agent, nowMs);
+            record = _records.Find(id);
+        }
+
+        if (agent is null)
+            return;
+        if (record is null)
+        {
+            agent.IsRemoved = _agents.Remove(id);
+            Leases.Release(agent, nowMs);
+            agent.Body.Remove();
+            return;
+        }
+
+        (agent.Home, agent.PausedUntilMs) = (record.Home ?? agent.Here, record.PausedUntilMs);
+        if (nowMs >= record.PausedUntilMs)
+            return;
+        agent.Walker.Set(default, default, nowMs);
+        (agent.Lease.Pending, agent.Lease.Knowledge) = (null, null);
+    }
+
+    /// <summary>Null if it cannot live in this version of the game. Its rows stay.</summary>
+    private Agent? Create(NpcRecord record, long nowMs)
+    {
+        var npc = _host.Truth.Db.Table<Npc, PeerId>().Find(record.Id)!;
+        try
+        {
+            var kind = _module.FindKind(npc.Kind)
+                ?? throw new InvalidOperationException(
+                    $"The stored NPC {npc.Name} is of the kind {npc.Kind}, which the game no longer has. Add the kind "
+                        + "again, or despawn its NPCs."
+                );
+            var agent = new Agent(this, kind, npc.Id, _bodies.Add(npc.Id, npc.Name, record.At))
+            {
+                Name = npc.Name,
+                SpawnedMs = record.SpawnedMs,
+                ThinkAtMs = nowMs + (long)(npc.Id.High % (uint)Math.Min(kind.ThinkMs, 1_000)),
+            };
+            LoadMemories(agent);
+            return _agents[npc.Id] = agent;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            Fail("the start of an NPC", e);
+            return null;
+        }
+    }
+
+    private void Join(Agent agent, long nowMs)
+    {
+        var outcome = _host.Truth.Run(Calls.JoinAsNpc(), agent.Id, nowMs);
+        if (outcome.Code == RefusalCode.None || Retries(agent.Id, outcome))
+            return;
+        Fail("OnJoin", new InvalidOperationException($"The NPC {agent.Name} is removed: {outcome.Text}"));
+        Leave(agent.Id, nowMs);
+    }
+
+    private void Leave(PeerId id, long nowMs)
+    {
+        var outcome = _host.Truth.Run(Calls.LeaveAsNpc(runsOnLeave: true), id, nowMs);
+        if (outcome.Code == RefusalCode.None || Retries(id, outcome))
+            return;
+        Fail("OnLeave", new InvalidOperationException($"An NPC is removed without it: {outcome.Text}"));
+        _host.Truth.Run(Calls.LeaveAsNpc(runsOnLeave: false), id, nowMs);
+    }
+
+    /// <summary>Whether the call has to change shared rows, which are out of reach for now.</summary>
+    private bool Retries(PeerId id, CallOutcome outcome)
+    {
+        if (outcome.Code == RefusalCode.StorageUnavailable)
+            _records.Touched!.TryAdd(id, null);
+        return outcome.Code == RefusalCode.StorageUnavailable;
+    }
+
+    private void LoadMemories(Agent agent) => agent.Memories = [.. _memories.Where("npc", agent.Id)];
+
+    private void StorePositions(long nowMs)
+    {
+        _storedMs = nowMs;
+        var moved = _agents.Values.Where(agent => _records.Find(agent.Id)?.At?.DistanceTo(agent.Here) > 0.5);
+        foreach (var some in moved.ToArray().Chunk(StoredAtOnceMax))
+        {
+            var call = Calls.StoreNpcPositions([.. some.Select(one => one.Id)], [.. some.Select(one => one.Here)]);
+            _host.Truth.Run(call, default, nowMs);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using Egregore.Npcs.Server;
+using Egregore.Server;
+using Egregore.Server.Access;
+using static Egregore.Npcs.NpcsModule;
+
+namespace Egregore.Npcs.Tests;
+
+/// <summary>The host of <c>egregore npcs</c> and a real server, over a WebSocket.</summary>
+public sealed class MachineTests
+{
+    private const string Key = "a-key-of-a-worker-for-tests";
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public async Task A_machine_with_a_key_runs_minds_until_it_dies()
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var folder = Directory.CreateTempSubdirectory("egregore-npcs-");
+        var options = new ServerOptions
+        {
+            Url = "http://127.0.0.1:0",
+            DataFolder = folder.FullName,
+            Log = false,
+            ApiKeys = [new ApiKey("worker", Key)],
+        };
+        await using (var server = await EgregoreServer.StartAsync(new Forge(), options))
+        {
+            var worlds = (EgregoreWorlds)server.Services.GetService(typeof(EgregoreWorlds))!;
+            Assert.Contains("Npcs:UntrustedHostsMax", await RefusalAsync(null), StringComparison.Ordinal);
+            Assert.Contains("the API key is unknown", await RefusalAsync("wrong"), StringComparison.Ordinal);
+
+            using var kill = CancellationTokenSource.CreateLinkedTokenSource(patience.Token);
+            var connected = new TaskCompletionSource();
+            var running = Host(Key, _ => connected.TrySetResult()).RunAsync(kill.Token);
+            await await Task.WhenAny(connected.Task, running);
+            await worlds.CallAsync(Forge.Calls.Hire("smith", "Mira", Forge.Start));
+            await UntilAsync(status => status is { Host: "machine test", Plan: ["forge"] });
+            await kill.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+            await UntilAsync(status => status.Host == "server");
+
+            MachineHost Host(string? key, Action<string> log) =>
+                new(typeof(Forge), log)
+                {
+                    Url = server.Address,
+                    Name = "test",
+                    Count = 10,
+                    ApiKey = key,
+                };
+
+            async Task<string> RefusalAsync(string? key) =>
+                (await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => Host(key, _ => { }).RunAsync(patience.Token))).Message;
+
+            async Task UntilAsync(Func<NpcStatus, bool> holds)
+            {
+                using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+                while (!(await worlds.RowsAsync<NpcStatus>()).Any(holds))
+                    await timer.WaitForNextTickAsync(patience.Token);
+            }
+        }
+
+        folder.Delete(recursive: true);
+    }
+}
