@@ -138,9 +138,6 @@ public partial class VoxelArenaGame : Game
     /// <inheritdoc/>
     protected override IMotion Motion => new ArenaMotion(this);
 
-    /// <inheritdoc/>
-    public override IBot NewBot(BotOptions options) => new ArenaBot(this, options);
-
     /// <summary>Where a player stands who was never here: on a ring around the middle of the plaza.</summary>
     public static MoveState Spawn(PeerId peer)
     {

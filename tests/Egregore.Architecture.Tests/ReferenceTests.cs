@@ -170,6 +170,7 @@ public sealed class ReferenceTests
             "Skirmish",
             "VoxelArena",
             "Egregore",
+            "Egregore.Npcs",
             "Egregore.Generator",
             "Egregore.Authority",
             "Egregore.Testing",
@@ -189,6 +190,7 @@ public sealed class ReferenceTests
         ["Egregore.Bench.Budget"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],
         ["Egregore.Bench.Fight"] =
         [
+            "Egregore.Npcs",
             "Egregore.Generator",
             "Egregore.Wire",
             "Egregore.World",

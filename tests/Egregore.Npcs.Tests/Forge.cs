@@ -52,11 +52,11 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
 
     public bool HasFog { get; init; }
 
-    public int AuditEvery { get; init; } = 14;
+    public int AuditEveryMs { get; init; } = 3_500;
 
     public override int PlayersMax => 2;
 
-    public override IReadOnlyList<Module> Modules => [new NpcsModule(kinds()) { NpcsMax = 8, MemoriesMax = 4, AuditEvery = AuditEvery }];
+    public override IReadOnlyList<Module> Modules => [new NpcsModule(kinds()) { NpcsMax = 8, MemoriesMax = 4, AuditEveryMs = AuditEveryMs }];
 
     protected override IMotion Motion => new TopDown { Speed = 8, Map = Map };
 

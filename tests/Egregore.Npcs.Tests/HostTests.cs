@@ -200,7 +200,7 @@ public sealed class HostTests
         Forge Game(NpcHosts hosts) =>
             new(() => [new Doer(run ?? (_ => true), tellsPerMinute) { Hosts = hosts, GiftsPerHourMax = 5 }])
             {
-                AuditEvery = run is null ? 1_000 : 14,
+                AuditEveryMs = run is null ? 3_600_000 : 3_500,
             };
     }
 }

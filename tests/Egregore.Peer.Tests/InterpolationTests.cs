@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.World;
@@ -36,7 +37,7 @@ public sealed class InterpolationTests
     [InlineData(200, 30, 0.6)]
     public void Others_are_shown_where_they_see_themselves(int latencyMs, int jitterMs, double offBlocks)
     {
-        var bot = new VoxelArenaGame().NewBot(new BotOptions("Ada", 7, 40));
+        var runner = new Runner();
         var random = new DeterministicRandom(3);
         var input = new byte[_motion.InputSizeBytes];
         var onTheWay = new Queue<(long At, uint Tick, byte[] State)>();
@@ -47,7 +48,7 @@ public sealed class InterpolationTests
         {
             if (ms % TickMs == 0)
             {
-                bot.Step(_world, _now, input);
+                runner.Steer(_now, input);
                 (_before, _now) = (_now, _before);
                 _motion.Step(_before, input, new StepContext(_world, default, ms), _now);
                 onTheWay.Enqueue((ms + latencyMs + random.Next(jitterMs + 1), (uint)(ms / TickMs) + 1, [.. _now]));
@@ -109,5 +110,28 @@ public sealed class InterpolationTests
     {
         Assert.True(MoveState.TryRead(state, out var body));
         (body with { X = body.X + (blocks * MoveState.BlockUnits) }).Write(state);
+    }
+
+    /// <summary>Sprints to a new goal every eight seconds, with a heading that is never still.</summary>
+    private sealed class Runner
+    {
+        private readonly DeterministicRandom _random = new(7);
+        private (int X, int Z) _goal;
+        private int _tick;
+        private int _way;
+        private int _wobble;
+
+        public void Steer(ReadOnlySpan<byte> state, Span<byte> input)
+        {
+            MoveState.TryRead(state, out var body);
+            if (_tick % 160 == 0)
+                _goal = (_random.Next(-24, 24) * MoveState.BlockUnits, _random.Next(-24, 24) * MoveState.BlockUnits);
+            if (_tick++ % 20 == 0)
+                _way = (int)(Math.Atan2(body.X - _goal.X, body.Z - _goal.Z) / Math.Tau * 65_536);
+            _wobble = Math.Clamp(_wobble + _random.Next(-2_086, 2_087), -7_823, 7_823);
+            var jumps = body is { VelocityX: 0, VelocityZ: 0 } || body.Flags.HasFlag(MoveFlags.Swimming);
+            var buttons = MoveButtons.Forward | MoveButtons.Sprint | (jumps ? MoveButtons.Jump : 0);
+            MemoryMarshal.Write(input, new VoxelInput((ushort)(_way + _wobble), 0, buttons));
+        }
     }
 }

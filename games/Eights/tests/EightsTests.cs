@@ -123,9 +123,16 @@ public sealed class EightsTests
         players[turn].Leave();
         _world.Advance(seconds: 2);
 
-        Assert.Equal(default, Seats[turn].Player);
+        Assert.True(Seats[turn].IsBot);
         Assert.NotEqual(turn, Round.Turn);
         Assert.Single(players[1 - turn].Rows<Hand>());
+
+        while (!Round.IsOver)
+        {
+            Move(players);
+            _world.AdvanceUntil(() => Round.IsOver || Round.Turn != turn, secondsMax: 2);
+            _world.Advance(seconds: 0.2);
+        }
     }
 
     [Fact]

@@ -94,14 +94,14 @@ public sealed partial class NpcsModule : Module, INpcRules
     } = 1_000;
 
     /// <summary>
-    /// The server repeats one in this many of an NPC's thoughts on an untrusted host, on average, and at least one in
-    /// twice as many. 1 to 1,000; default 14.
+    /// The server repeats one thought of each NPC on an untrusted host in this time, on average, and at least one in
+    /// twice this time. 1 to 3,600,000 milliseconds; default 3,500.
     /// </summary>
-    public int AuditEvery
+    public int AuditEveryMs
     {
         get;
-        init => field = Bounds.Within(value, 1, 1_000);
-    } = 14;
+        init => field = Bounds.Within(value, 1, 3_600_000);
+    } = 3_500;
 
     /// <summary>
     /// The squares that the server's pathfinding may visit in one tick, after which other NPCs wait for the next. 1,000
@@ -115,8 +115,11 @@ public sealed partial class NpcsModule : Module, INpcRules
 
     internal ImmutableArray<NpcKind> Kinds { get; }
 
+    /// <summary>Null on a client.</summary>
+    internal NpcWorld? World { get; private set; }
+
     /// <inheritdoc/>
-    public override WorldModule CreateWorld(IWorldHost world) => new NpcWorld(this, world);
+    public override WorldModule CreateWorld(IWorldHost world) => World = new NpcWorld(this, world);
 
     /// <inheritdoc/>
     public override ClientModule? CreateClient() =>

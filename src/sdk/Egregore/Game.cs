@@ -114,9 +114,6 @@ public abstract partial class Game
     /// <summary>While true, <see cref="Modules"/> is not read: a browser has not loaded their assemblies yet.</summary>
     internal bool AreModulesDeferred { get; set; }
 
-    /// <summary>Creates a bot for load tests. The default bot changes its input at random every 20 ticks.</summary>
-    public virtual IBot NewBot(BotOptions options) => new RestlessBot(options.Seed);
-
     /// <summary>
     /// Runs as a reducer when a player joins; <c>ctx.Sender</c> is the player. A rejection refuses it. After a page
     /// reload or a reconnect, <see cref="OnReturn"/> runs instead.

@@ -26,12 +26,9 @@ public sealed partial class Firefight : Game
     protected override IMotion Motion => new Walk { RewindMs = 250 };
 
     /// <inheritdoc/>
-    public override IBot NewBot(BotOptions options) => new Shooter(options.Seed);
-
-    /// <inheritdoc/>
     protected override void OnJoin(ReducerContext ctx) => Homes.Put(HomeOf(ctx.Sender));
 
-    private static Home HomeOf(PeerId player) =>
+    internal static Home HomeOf(PeerId player) =>
         new(player, (int)(player.Low % SideBlocks), (int)(player.High % SideBlocks));
 
     [Reducer]

@@ -43,6 +43,7 @@ public sealed class BenchRunner
             new ImmunityArea(),
             new KernelsArea(),
             new MeshArea(),
+            new NpcsArea(),
             new PreferencesArea(),
             new RoomArea(),
             new RoomsArea(),

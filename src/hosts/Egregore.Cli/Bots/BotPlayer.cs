@@ -1,4 +1,5 @@
 using Egregore.Client;
+using Egregore.Modules;
 using Egregore.Peer;
 using Egregore.Wire;
 using Egregore.World;
@@ -6,21 +7,22 @@ using Egregore.World.Journal;
 
 namespace Egregore.Cli.Bots;
 
-/// <summary>One of a <see cref="BotSwarm"/>: the game's own bot, as a client core like any other.</summary>
+/// <summary>One of a <see cref="BotSwarm"/>: a client core like any other, which a mind plays.</summary>
 internal sealed class BotPlayer : IAsyncDisposable
 {
     private readonly IMotion _motion;
-    private readonly IBot _bot;
+    private readonly IClientMind _mind;
     private readonly bool _asks;
     private readonly IBotHooks? _hooks;
     private readonly EcdsaP256 _key;
     private readonly OwnMotion _own;
     private readonly RelevantRows _rows;
     private readonly byte[] _input;
+    private readonly IEnumerable<(PeerId, Position, bool)> _others;
     private ReducerCall? _last;
 
     /// <param name="world">The game's definition; all bots may share it.</param>
-    /// <param name="bot">Who plays.</param>
+    /// <param name="newMind">Takes its cache and its id.</param>
     /// <param name="asks">Whether it calls reducers.</param>
     /// <param name="hooks">Changes to its client; null: none.</param>
     /// <param name="name">Its name.</param>
@@ -30,7 +32,7 @@ internal sealed class BotPlayer : IAsyncDisposable
     /// <param name="nowMs">The host's clock.</param>
     public BotPlayer(
         WorldDefinition world,
-        IBot bot,
+        Func<Database, PeerId, IClientMind> newMind,
         bool asks,
         IBotHooks? hooks,
         string name,
@@ -40,7 +42,7 @@ internal sealed class BotPlayer : IAsyncDisposable
         long nowMs
     )
     {
-        (_bot, _asks, _hooks, _key, Host) = (bot, asks, hooks, key, host);
+        (_asks, _hooks, _key, Host) = (asks, hooks, key, host);
         _motion = (IMotion)world.Motion!;
         IClientCoreHost transport = host;
         if (hooks is not null)
@@ -61,6 +63,10 @@ internal sealed class BotPlayer : IAsyncDisposable
         );
         host.ClientCore = ClientCore;
         _own = ClientCore.Player;
+        _mind = newMind(ClientCore.Cache.Db, ClientCore.Self);
+        _others = ClientCore
+            .Neighbours.Where(other => !other.Track.IsEmpty)
+            .Select(other => (other.Peer, _motion.Position(other.Track.Newest), other.IsNpc));
         _rows = new RelevantRows(ClientCore, world.Tables.Where(table => !table.IsHidden));
         ClientCore.IceServersTold += host.UseIce;
     }
@@ -77,12 +83,8 @@ internal sealed class BotPlayer : IAsyncDisposable
         if (_own.HasBegun)
         {
             _rows.Follow(_own.Position);
-            if (_rows.AreHere && _bot.Step(ClientCore.Cache.Db, _own.Now, _input) is { } call && _asks)
-            {
-                ClientCore.Act(call, nowMs);
-                _last = call;
-            }
-
+            if (_rows.AreHere)
+                Play(nowMs);
             if (_hooks is { RepeatsCalls: true } && _last is { } again)
                 ClientCore.Act(again, nowMs);
             _own.Advance(_hooks?.MotionTimeMs(nowMs) ?? nowMs, _input);
@@ -90,6 +92,19 @@ internal sealed class BotPlayer : IAsyncDisposable
 
         _hooks?.Tick(nowMs);
         Host.Flush();
+    }
+
+    private void Play(long nowMs)
+    {
+        foreach (var call in _mind.Think(_own.Now, _others, nowMs))
+        {
+            if (!_asks)
+                continue;
+            ClientCore.Act(call, nowMs);
+            _last = call;
+        }
+
+        _mind.Steer(_own.Now, _input, nowMs);
     }
 
     /// <summary>Where it sees itself.</summary>

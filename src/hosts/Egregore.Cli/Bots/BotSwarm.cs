@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Egregore.Client;
+using Egregore.Modules;
 using Egregore.WebRtc;
 using Egregore.Wire;
 using Egregore.World;
@@ -12,6 +13,7 @@ namespace Egregore.Cli.Bots;
 /// <param name="Seed">Of what they do.</param>
 /// <param name="Direct">They make direct links.</param>
 /// <param name="Rooms">They fill so many rooms, in turn; 0: the main world.</param>
+/// <param name="Kind">The name of the class that plays them; null: the default.</param>
 /// <param name="Hooks">Changes to the first bot's client; null: none.</param>
 internal sealed record SwarmOptions(
     int Count,
@@ -20,6 +22,7 @@ internal sealed record SwarmOptions(
     ulong Seed,
     bool Direct,
     int Rooms,
+    string? Kind,
     IBotHooks? Hooks
 );
 
@@ -95,11 +98,12 @@ internal sealed partial class BotSwarm : IAsyncDisposable
         var seed = await new TruthLogin(_http).SeedAsync(cancel);
         var game = GameLibrary.Load(_library);
         var definition = WorldDefinition.Of(game, new WorldOptions { Seed = seed, CacheBytesMax = CacheBytesMax });
+        var kind = BotKinds.Find(game, _options.Kind);
         var random = new DeterministicRandom(_options.Seed);
         var joining = new List<Task>();
         for (var i = 0; i < _options.Count; i++)
         {
-            var bot = await MakeAsync(game, definition, i, random.NextUInt64(), cancel);
+            var bot = await MakeAsync(kind, definition, i, random.NextUInt64(), cancel);
             _bots.Add(bot);
             joining.Add(bot.Host.ConnectAsync(NowMs, cancel));
             if (joining.Count == JoinAtOnce || i == _options.Count - 1)
@@ -126,7 +130,7 @@ internal sealed partial class BotSwarm : IAsyncDisposable
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     private async Task<BotPlayer> MakeAsync(
-        Game game,
+        IClientMindFactory kind,
         WorldDefinition definition,
         int number,
         ulong seed,
@@ -140,9 +144,12 @@ internal sealed partial class BotSwarm : IAsyncDisposable
                 ? ""
                 : await login.RoomAsync(new GameClientOptions { Room = $"bots-{number % _options.Rooms}" }, cancel);
         var key = EcdsaP256.Create();
+        var (random, side) = (new DeterministicRandom(seed), Math.Max(1, _options.Side));
+        var (x, z) = (random.Next(side) - (side / 2), random.Next(side) - (side / 2));
+        var home = definition.Motion!.IsFlat ? Position.At(x, z) : Position.At(x, 0, z);
         return new BotPlayer(
             definition,
-            game.NewBot(new BotOptions(name, seed, _options.Side)),
+            (rows, self) => kind.Create(rows, self, name, home, seed),
             !_options.WalkOnly,
             number == 0 ? _options.Hooks : null,
             name,

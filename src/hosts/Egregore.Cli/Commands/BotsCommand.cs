@@ -28,7 +28,7 @@ internal sealed class BotsCommand : Command
     private readonly Option<bool> _walkOnly = new("--walk-only") { Description = "Move, but call no reducers" };
     private readonly Option<int> _side = new("--side")
     {
-        Description = "The side of the square in which the bots move, in units",
+        Description = "The side of the square around the origin that has the bots' homes, in units",
         DefaultValueFactory = _ => 64,
     };
     private readonly Option<ulong> _seed = new("--seed")
@@ -49,13 +49,17 @@ internal sealed class BotsCommand : Command
         Description = "Spread the bots over this many rooms; with 0, use the main world",
         DefaultValueFactory = _ => 0,
     };
+    private readonly Option<string?> _kind = new("--kind")
+    {
+        Description = "The game's NpcKind that plays them [default: the class Bot, or else random inputs]",
+    };
     private readonly Option<bool> _json = new("--json") { Description = "Print metrics as one JSON line each second" };
 
     public BotsCommand()
         : base("bots", "Connect the game's bots to a server, for load tests")
     {
         Add(_url);
-        Option[] options = [_count, _seconds, _walkOnly, _side, _seed, _relayed, _game, _rooms, _json];
+        Option[] options = [_count, _seconds, _walkOnly, _side, _seed, _relayed, _game, _rooms, _kind, _json];
         foreach (var option in options)
             Add(option);
         SetAction(RunAsync);
@@ -96,6 +100,7 @@ internal sealed class BotsCommand : Command
                     result.GetValue(_seed),
                     !result.GetValue(_relayed),
                     result.GetValue(_rooms),
+                    result.GetValue(_kind),
                     Hooks?.Invoke(result)
                 )
             );

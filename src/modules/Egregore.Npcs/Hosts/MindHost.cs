@@ -17,6 +17,7 @@ internal sealed class MindHost(Database world)
 
     private readonly NpcsModule _module = Of(world.Definition);
     private readonly IMotion _motion = (IMotion)world.Definition.Motion!;
+    private readonly Table _memories = world.Table<NpcMemory, string>();
     private readonly Mind _mind = new(world);
     private readonly Navigator _navigator = new((IMotion)world.Definition.Motion!, null);
     private readonly Dictionary<ActorId, View> _views = [];
@@ -96,10 +97,7 @@ internal sealed class MindHost(Database world)
             Name = knowledge.Name,
             Home = knowledge.Home.ToPosition(),
             SpawnedMs = knowledge.SpawnedMs,
-            Memories =
-            [
-                .. knowledge.Memories.Select(row => NpcMemory.TryRead(row.Bytes.Span, out var read) == 0 ? read : null).OfType<NpcMemory>(),
-            ],
+            Memories = [.. knowledge.Memories.Select(row => _memories.ReadRow(row.Bytes.Span)).OfType<NpcMemory>()],
         };
 
     private Decision? Decide(Percept percept, View view)
@@ -114,7 +112,7 @@ internal sealed class MindHost(Database world)
             if (decision.Route.Gait != Gait.Walk || !Walker.IsNew(percept.Route, decision.Route))
                 return decision;
             var path = _navigator.Find(_motion.Position(view.State), decision.Route, percept.TimeMs);
-            return path is null || _navigator.LacksRows ? decision : decision with { HasPath = true, Path = path.Value };
+            return path is null || _navigator.LacksRows ? decision : decision with { HasPath = true, Steps = path.Value };
         }
         // The server runs the thought itself, and logs the exception if it gets the same one.
         catch (Exception e) when (e is not OutOfMemoryException)

@@ -40,6 +40,9 @@ internal sealed class Agent : MindView
 
     public long ThinkAtMs { get; set; }
 
+    /// <summary>When a decision was last applied.</summary>
+    public long DecidedMs { get; set; }
+
     public long PausedUntilMs { get; set; }
 
     /// <summary>For each reducer that its kind limits: the time at which its allowance is full again.</summary>

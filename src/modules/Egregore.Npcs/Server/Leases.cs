@@ -21,8 +21,8 @@ internal sealed class Lease
     /// <summary>With a host: when the NPC's reads are recorded anew. Without: when it may get a host.</summary>
     public long RenewMs { get; set; }
 
-    /// <summary>The thoughts until the next audit.</summary>
-    public int Unaudited { get; set; }
+    /// <summary>The first thought from this time on is audited. The host cannot know it.</summary>
+    public long AuditAtMs { get; set; }
 }
 
 /// <summary>
@@ -211,7 +211,7 @@ internal sealed class Leases
             && plan.WaitMs <= nowMs
             && decision.Route is { Gait: >= Gait.Stand and < Gait.Blocked, Within: >= 0 }
             && (decision.Input.IsEmpty || decision.Input.Length == inputBytes)
-            && decision.Path.Length <= Navigator.StepsMax
+            && decision.Steps.Length <= Navigator.StepsMax
             && decision.Calls.Length <= Mind.CallsMax
             && decision.Notes.Length <= Mind.NotesMax;
     }
@@ -236,11 +236,10 @@ internal sealed class Leases
         }
 
         // A goal that fails is left alone for a while, so a rare lie of that sort would stall the NPC.
-        var isAudited =
-            !host.IsTrusted && !decision.IsIncomplete && (--lease.Unaudited <= 0 || decision.Plan.Blocked != 0 && decision.Plan.RetryMs != percept.Plan.RetryMs);
-        if (isAudited)
+        var hasFailed = (decision.Plan.Blocked & ~percept.Plan.Blocked) != 0 || decision.Plan.RetryMs > percept.Plan.RetryMs;
+        if (!host.IsTrusted && !decision.IsIncomplete && (nowMs >= lease.AuditAtMs || hasFailed))
         {
-            lease.Unaudited = NextAudit();
+            lease.AuditAtMs = NextAudit(nowMs);
             _world.Counters.Audits++;
             var honest = Auditor.Decide(percept, lease.Knowledge!);
             if (honest is not null && !honest.ToArray().AsSpan().SequenceEqual(decision.ToArray()))
@@ -265,7 +264,7 @@ internal sealed class Leases
         _world.Apply(agent, decision, nowMs);
         if (decision.HasPath && agent.Walker.NeedsPath)
         {
-            agent.Walker.Follow(decision.Path, _world.Motion.Position(percept.State.Span));
+            agent.Walker.Follow(decision.Steps, _world.Motion.Position(percept.State.Span));
             _world.Counters.HostPaths++;
         }
     }
@@ -285,7 +284,7 @@ internal sealed class Leases
             _banned.RemoveAt(0);
     }
 
-    private int NextAudit() => 1 + _secret.Next((2 * _module.AuditEvery) - 1);
+    private long NextAudit(long nowMs) => nowMs + _secret.Next(2 * _module.AuditEveryMs);
 
     private bool TryLease(Agent agent, long nowMs)
     {
@@ -298,7 +297,7 @@ internal sealed class Leases
             Consider(player);
 
         best?.TakeLease();
-        (agent.Lease.Host, agent.Lease.Unaudited) = (best, best is null ? 0 : NextAudit());
+        (agent.Lease.Host, agent.Lease.AuditAtMs) = (best, best is null ? 0 : NextAudit(nowMs));
         return best is not null;
 
         void Consider(HostLink host)

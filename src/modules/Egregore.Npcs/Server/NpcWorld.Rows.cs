@@ -60,9 +60,9 @@ internal sealed partial class NpcWorld
             Leave(id, nowMs);
             record = _records.Find(id);
         }
-        else if (record is not null && (agent ??= Create(record, nowMs)) is not null && !record.HasJoined)
+        else if (record is not null && (agent ??= Create(record, nowMs)) is { } created && !record.HasJoined)
         {
-            Join(agent, nowMs);
+            Join(created, nowMs);
             record = _records.Find(id);
         }
 

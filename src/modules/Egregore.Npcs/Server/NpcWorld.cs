@@ -164,6 +164,7 @@ internal sealed partial class NpcWorld : WorldModule
     public void Apply(Agent agent, Decision decision, long nowMs)
     {
         var (calls, refusal) = (0, (string?)null);
+        agent.DecidedMs = nowMs;
         while (calls < decision.Calls.Length && (refusal = Call(agent, decision.Calls[calls], nowMs)) is null)
             calls++;
         foreach (var note in decision.Notes)
