@@ -43,6 +43,8 @@
       href: guides/physics.md
     - name: Players as helpers
       href: guides/players-help.md
+    - name: NPCs
+      href: guides/npcs.md
     - name: Photos
       href: guides/photo.md
     - name: Player-made content

@@ -9,7 +9,15 @@ public sealed partial class Eights : Game
 {
     private const int Wild = 8;
 
-    private static readonly ImmutableArray<string> BotNames = ["Pixel", "Sprocket", "Widget", "Gizmo", "Dynamo", "Rivet"];
+    private static readonly ImmutableArray<string> BotNames =
+    [
+        "Pixel",
+        "Sprocket",
+        "Widget",
+        "Gizmo",
+        "Dynamo",
+        "Rivet",
+    ];
 
     /// <summary>The options with which a player creates a room.</summary>
     public partial record Rules(int HandSize = 5, int TurnSeconds = 30, int Bots = 0);
@@ -22,7 +30,13 @@ public sealed partial class Eights : Game
 
     /// <summary>What everybody knows of a player.</summary>
     [Table]
-    public partial record Seat([Key] int Number, PeerId Player, int CardCount = 0, bool IsAway = false, bool IsBot = false);
+    public partial record Seat(
+        [Key] int Number,
+        PeerId Player,
+        int CardCount = 0,
+        bool IsAway = false,
+        bool IsBot = false
+    );
 
     /// <summary>The one row of the current round. <c>Turn</c> is a seat's number.</summary>
     [Table]
@@ -259,7 +273,9 @@ public sealed partial class Eights : Game
         private static ReducerCall NextMove(Mind npc)
         {
             var round = npc.Find<Round>(0)!;
-            return Choose(round, npc.Find<Hand>(round.Turn)!) is ({ } card, var suit) ? Calls.Play(card, suit) : Calls.Draw();
+            return Choose(round, npc.Find<Hand>(round.Turn)!) is ({ } card, var suit)
+                ? Calls.Play(card, suit)
+                : Calls.Draw();
         }
     }
 }

@@ -37,17 +37,19 @@ internal sealed class Bot : NpcKind
             var isDue = (npc.Id.High + (ulong)(npc.TimeMs / 1_000)) % 3 == 0;
             return !isDue || Build(npc, game.Terrain) is not { } call || npc.Call(call);
         });
-        Steer<VoxelInput>((npc, input) =>
-        {
-            var body = npc.State<MoveState>();
-            var wobble = (short)(body.Yaw - input.Yaw) + npc.Random.Next(-WobblePerTick, WobblePerTick + 1);
-            var jumps = body is { VelocityX: 0, VelocityZ: 0 } || body.Flags.HasFlag(MoveFlags.Swimming);
-            return input with
+        Steer<VoxelInput>(
+            (npc, input) =>
             {
-                Yaw = (ushort)(input.Yaw + Math.Clamp(wobble, -WobbleMax, WobbleMax)),
-                Buttons = input.Buttons | (jumps ? MoveButtons.Jump : 0),
-            };
-        });
+                var body = npc.State<MoveState>();
+                var wobble = (short)(body.Yaw - input.Yaw) + npc.Random.Next(-WobblePerTick, WobblePerTick + 1);
+                var jumps = body is { VelocityX: 0, VelocityZ: 0 } || body.Flags.HasFlag(MoveFlags.Swimming);
+                return input with
+                {
+                    Yaw = (ushort)(input.Yaw + Math.Clamp(wobble, -WobbleMax, WobbleMax)),
+                    Buttons = input.Buttons | (jumps ? MoveButtons.Jump : 0),
+                };
+            }
+        );
     }
 
     private static ReducerCall? Build(Mind npc, TerrainCache terrain)

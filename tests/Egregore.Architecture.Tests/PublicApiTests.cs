@@ -32,6 +32,8 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Helpers")]
     [InlineData("Egregore.Accounts")]
     [InlineData("Egregore.Accounts.Server")]
+    [InlineData("Egregore.Npcs")]
+    [InlineData("Egregore.Npcs.Server")]
     [InlineData("Egregore.Photos")]
     [InlineData("Egregore.Cluster")]
     [InlineData("Egregore.Client")]

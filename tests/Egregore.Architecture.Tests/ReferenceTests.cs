@@ -289,6 +289,7 @@ public sealed class ReferenceTests
         "Egregore.Physics",
         "Egregore.Photos",
         "Egregore.Accounts",
+        "Egregore.Npcs",
         "Egregore.Authority",
         "Egregore.Testing",
         "Egregore",

@@ -56,7 +56,15 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
 
     public override int PlayersMax => 2;
 
-    public override IReadOnlyList<Module> Modules => [new NpcsModule(kinds()) { NpcsMax = 8, MemoriesMax = 4, AuditEveryMs = AuditEveryMs }];
+    public override IReadOnlyList<Module> Modules =>
+        [
+            new NpcsModule(kinds())
+            {
+                NpcsMax = 8,
+                MemoriesMax = 4,
+                AuditEveryMs = AuditEveryMs,
+            },
+        ];
 
     protected override IMotion Motion => new TopDown { Speed = 8, Map = Map };
 
@@ -137,7 +145,10 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
 
     [Reducer(Internal = true)]
     private string Ask(ReducerContext ctx, PeerId npc) =>
-        string.Join(' ', ctx.MemoriesOf(npc).Select(memory => $"{memory.Topic}={ctx.Recall(npc, memory.Topic)!.Value}"));
+        string.Join(
+            ' ',
+            ctx.MemoriesOf(npc).Select(memory => $"{memory.Topic}={ctx.Recall(npc, memory.Topic)!.Value}")
+        );
 
     [Reducer(Internal = true)]
     private void Furnish(ReducerContext ctx, PeerId reader)
@@ -155,7 +166,9 @@ public sealed class Smith : NpcKind
     public Smith()
     {
         var hasOre = Fact("has ore", npc => npc.Find<Forge.Bag>(npc.Id)?.Ore > 0);
-        var hasTools = Fact("has tools", npc => npc.Find<Forge.Bag>(npc.Id)?.Tools >= (npc.Recall("order")?.Value ?? 1));
+        var hasTools = Fact("has tools", npc =>
+            npc.Find<Forge.Bag>(npc.Id)?.Tools >= (npc.Recall("order")?.Value ?? 1)
+        );
         var tired = Need("tired", seconds: 120);
         Action("conjure", _ => throw new InvalidOperationException("Too dear."), causes: [hasTools], cost: 3);
         Action("dig", npc => npc.WalkTo(Forge.Mine) && npc.Wait(0.5) && npc.Call(Forge.Calls.Dig()), causes: [hasOre]);

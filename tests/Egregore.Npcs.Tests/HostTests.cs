@@ -67,7 +67,9 @@ public sealed class HostTests
     [Fact]
     public void A_player_gets_only_the_kinds_that_may_run_on_untrusted_hosts()
     {
-        var world = new TestWorld(() => new Forge(() => [new Smith(), new Doer(_ => true) { Hosts = NpcHosts.Anyone }]));
+        var world = new TestWorld(() =>
+            new Forge(() => [new Smith(), new Doer(_ => true) { Hosts = NpcHosts.Anyone }])
+        );
         world.Join("Ada").Call(Calls.HostNpcs(8));
         var (smith, doer) = (world.Hire("smith"), world.Hire("doer"));
         world.Advance(1);
@@ -81,7 +83,9 @@ public sealed class HostTests
     [Fact]
     public void A_host_can_give_away_no_more_than_the_cap()
     {
-        var (world, eve, mira) = Attack((eve, decision) => decision with { Calls = [Request(Forge.Calls.Give(eve, 2))] });
+        var (world, eve, mira) = Attack(
+            (eve, decision) => decision with { Calls = [Request(Forge.Calls.Give(eve, 2))] }
+        );
         world.Advance(10);
         Assert.Equal((104, 96), (world.Bag(eve.Id).Gold, world.Bag(mira).Gold));
         eve.Call(Forge.Calls.Give(mira, 50));
@@ -102,11 +106,12 @@ public sealed class HostTests
     public void A_host_can_neither_plant_nor_erase_a_memory_that_the_rules_rely_on()
     {
         var topics = (string[])["robbed", "a", "b", "c", "d", "paid"];
-        var (world, _, mira) = Attack((_, decision) =>
-            decision with
-            {
-                Notes = [.. topics.Select(topic => new Note { Topic = topic, About = default })],
-            }
+        var (world, _, mira) = Attack(
+            (_, decision) =>
+                decision with
+                {
+                    Notes = [.. topics.Select(topic => new Note { Topic = topic, About = default })],
+                }
         );
         world.Call(Forge.Calls.Teach(mira, "robbed", 5, 0));
         world.Advance(1.5);
@@ -130,7 +135,18 @@ public sealed class HostTests
                     "gives up" => decision with { Plan = Mind.Failed(decision.Plan, decision.Plan.ActionMs) },
                     "plan" => decision with { Plan = decision.Plan with { Actions = 200 } },
                     "input" => decision with { Input = new byte[9] },
-                    _ => decision with { Notes = [new Note { Topic = "x", About = default, Value = double.NaN }] },
+                    _ => decision with
+                    {
+                        Notes =
+                        [
+                            new Note
+                            {
+                                Topic = "x",
+                                About = default,
+                                Value = double.NaN,
+                            },
+                        ],
+                    },
                 },
             npc => npc.WalkTo(Forge.Mine) && npc.WalkTo(Forge.Start)
         );
@@ -175,7 +191,9 @@ public sealed class HostTests
 
     private static Request Request(ReducerCall call) => new() { Reducer = call.Reducer, Arguments = call.Arguments };
 
-    /// <summary>Eve's client changes each honest decision. Her own game has no client part that would answer too.</summary>
+    /// <summary>
+    /// Eve's client changes each honest decision. Her own game has no client part that would answer too.
+    /// </summary>
     private static (TestWorld World, TestPlayer Eve, PeerId Npc) Attack(
         Func<PeerId, Decision, Decision> change,
         Func<Mind, bool>? run = null,

@@ -49,7 +49,11 @@ public sealed class MachineTests
                 };
 
             async Task<string> RefusalAsync(string? key) =>
-                (await Assert.ThrowsAsync<EgregoreEnvironmentException>(() => Host(key, _ => { }).RunAsync(patience.Token))).Message;
+                (
+                    await Assert.ThrowsAsync<EgregoreEnvironmentException>(() =>
+                        Host(key, _ => { }).RunAsync(patience.Token)
+                    )
+                ).Message;
 
             async Task UntilAsync(Func<NpcStatus, bool> holds)
             {

@@ -27,7 +27,13 @@ internal sealed partial class WorldAuthority
         var (writer, context) = (new GameLogWriter(_options, services.Game.Log, _time), _truth.Context);
         context.Log = new GameLog(
             (level, text) =>
-                writer.Write(level, context.Running?.Name, context.Sender, _sessions.FindBody(context.Sender)?.Name, text)
+                writer.Write(
+                    level,
+                    context.Running?.Name,
+                    context.Sender,
+                    _sessions.FindBody(context.Sender)?.Name,
+                    text
+                )
         );
         if (Definition.FindReducer(EffectCalls.Reducer) is not null)
             _effects = new EffectHost(this, _options.Effects, services, writer, _log);

@@ -157,7 +157,8 @@ public sealed partial class Truth
     internal CallOutcome RunAsPlayer(ReducerCall call, PeerId sender, long nowMs)
     {
         var reducer = Definition.FindReducer(call.Reducer);
-        return Prepare(reducer, call.Arguments.Span, out var arguments, out var text) is var code and not RefusalCode.None
+        return
+            Prepare(reducer, call.Arguments.Span, out var arguments, out var text) is var code and not RefusalCode.None
             ? Refused(code, text)
             : Run(reducer!, arguments!, call.Arguments.Span, sender, nowMs);
     }

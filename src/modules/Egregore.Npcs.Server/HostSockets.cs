@@ -39,7 +39,9 @@ internal static class HostSockets
         link.Closed += _ => outbox.Writer.TryComplete();
         if (!pool.TryAdd(link, isTrusted ? options.TrustedHostsMax : options.UntrustedHostsMax))
         {
-            await Results.Problem("The server takes no more hosts of this sort.", statusCode: 503).ExecuteAsync(context);
+            await Results
+                .Problem("The server takes no more hosts of this sort.", statusCode: 503)
+                .ExecuteAsync(context);
             return;
         }
 
@@ -48,7 +50,11 @@ internal static class HostSockets
         try
         {
             using var socket = await context.WebSockets.AcceptWebSocketAsync();
-            Task[] both = [SendAsync(socket, outbox.Reader, link, end.Token), ReceiveAsync(socket, pool, link, end.Token)];
+            Task[] both =
+            [
+                SendAsync(socket, outbox.Reader, link, end.Token),
+                ReceiveAsync(socket, pool, link, end.Token),
+            ];
             await Task.WhenAny(both);
             await end.CancelAsync();
             await Task.WhenAll(both);

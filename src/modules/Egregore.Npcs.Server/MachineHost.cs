@@ -6,7 +6,9 @@ using Egregore.World;
 
 namespace Egregore.Npcs.Server;
 
-/// <summary>Runs minds for all worlds of one server, on one thread, and reconnects when the server comes back.</summary>
+/// <summary>
+/// Runs minds for all worlds of one server, on one thread, and reconnects when the server comes back.
+/// </summary>
 /// <param name="game">The class of the server's game.</param>
 /// <param name="log">Takes a line whenever the connection changes.</param>
 internal sealed class MachineHost(Type game, Action<string> log)
@@ -61,10 +63,12 @@ internal sealed class MachineHost(Type game, Action<string> log)
     private string? Explain(HttpStatusCode status) =>
         status switch
         {
-            HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => "the API key is unknown, or lacks the role worker",
+            HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden =>
+                "the API key is unknown, or lacks the role worker",
             HttpStatusCode.NotFound => "the server's game has no NPCs",
             HttpStatusCode.ServiceUnavailable when string.IsNullOrEmpty(ApiKey) =>
-                $"the server takes no more hosts without an API key (Npcs:UntrustedHostsMax): set {NpcsCommand.KeyVariable}",
+                "the server takes no more hosts without an API key (Npcs:UntrustedHostsMax): set "
+                    + NpcsCommand.KeyVariable,
             HttpStatusCode.ServiceUnavailable => "the server takes no more hosts (Npcs:TrustedHostsMax)",
             _ => null,
         };
@@ -77,8 +81,8 @@ internal sealed class MachineHost(Type game, Action<string> log)
             options.SetRequestHeader("Authorization", $"Bearer {ApiKey}");
         var address = new UriBuilder(Url) { Query = $"count={Count}&name={Uri.EscapeDataString(Name)}" };
         address.Scheme = Url.Scheme == "https" ? "wss" : "ws";
-        address.Path =
-            $"{address.Path.TrimEnd('/')}/{(string.IsNullOrEmpty(ApiKey) ? HostSockets.UntrustedPath : HostSockets.TrustedPath)}";
+        var path = string.IsNullOrEmpty(ApiKey) ? HostSockets.UntrustedPath : HostSockets.TrustedPath;
+        address.Path = $"{address.Path.TrimEnd('/')}/{path}";
         return socket.ConnectAsync(address.Uri, cancel);
     }
 
@@ -92,7 +96,9 @@ internal sealed class MachineHost(Type game, Action<string> log)
                     ? MindsOf(percepts!).Answer(percepts!)
                     : null;
             if (answer is not { IsOtherGame: false })
-                throw new EgregoreEnvironmentException($"{Url} runs another version of the game: use the same build here");
+                throw new EgregoreEnvironmentException(
+                    $"{Url} runs another version of the game: use the same build here"
+                );
             await socket.SendAsync(answer.ToArray(), WebSocketMessageType.Binary, endOfMessage: true, cancel);
         }
 

@@ -25,7 +25,10 @@ internal sealed class NpcsCommand : Command
     };
 
     public NpcsCommand(Game? game)
-        : base("npcs", $"Run the minds of a server's NPCs on this machine; with an API key in {KeyVariable}, as trusted")
+        : base(
+            "npcs",
+            $"Run the minds of a server's NPCs on this machine; with an API key in {KeyVariable}, as trusted"
+        )
     {
         _game = game;
         Add(_url);
@@ -42,7 +45,9 @@ internal sealed class NpcsCommand : Command
             || result.GetValue(_count) is < 1 or > HostSockets.CapacityMax
         )
         {
-            Console.Error.WriteLine($"error: the url is http://HOST:PORT and --count is 1 to {HostSockets.CapacityMax}");
+            Console.Error.WriteLine(
+                $"error: the url is http://HOST:PORT and --count is 1 to {HostSockets.CapacityMax}"
+            );
             return ExitCodes.Usage;
         }
 

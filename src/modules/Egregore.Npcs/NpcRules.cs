@@ -4,7 +4,9 @@ using static Egregore.Npcs.NpcsModule;
 namespace Egregore.Npcs;
 
 /// <summary>What reducers do with NPCs. In a prediction, the methods that write do nothing.</summary>
-/// <remarks>Each throws an <see cref="InvalidOperationException"/> if the game lacks <see cref="NpcsModule"/>.</remarks>
+/// <remarks>
+/// Each throws an <see cref="InvalidOperationException"/> if the game lacks <see cref="NpcsModule"/>.
+/// </remarks>
 public static class NpcRules
 {
     /// <summary>
@@ -93,10 +95,13 @@ public static class NpcRules
             throw new ArgumentException(problem);
         var (id, nowMs) = (NpcMemory.IdOf(npc, topic, about), ctx.WorldTimeMs);
         return !ctx.IsPrediction
-            && Of(ctx).Store(new(id, npc, topic, about, value, text, nowMs, NpcMemory.EndOf(seconds, nowMs), source, false));
+            && Of(ctx)
+                .Store(new(id, npc, topic, about, value, text, nowMs, NpcMemory.EndOf(seconds, nowMs), source, false));
     }
 
-    /// <summary>One memory of an NPC; null if it has none, or only a <see cref="NpcMemory.IsClaim">claim</see>.</summary>
+    /// <summary>
+    /// One memory of an NPC; null if it has none, or only a <see cref="NpcMemory.IsClaim">claim</see>.
+    /// </summary>
     public static NpcMemory? Recall(this ReducerContext ctx, PeerId npc, string topic, PeerId about = default) =>
         Of(ctx).FindMemory(npc, topic, about) is { IsClaim: false } memory && memory.IsAlive(ctx.WorldTimeMs)
             ? memory

@@ -17,7 +17,9 @@ public sealed partial class NpcsModule
     /// <param name="AtMs">The world time at which it was written.</param>
     /// <param name="UntilMs">The world time at which it is forgotten; 0: never.</param>
     /// <param name="Source">The player or NPC who told it, or the default value.</param>
-    /// <param name="IsClaim">Whether a mind wrote it that may run on untrusted hosts. Reducers do not get those.</param>
+    /// <param name="IsClaim">
+    /// Whether a mind wrote it that may run on untrusted hosts. Reducers do not get those.
+    /// </param>
     [Table(Private = true, Name = "NpcMemories")]
     public partial record NpcMemory(
         [Key] string Id,

@@ -237,7 +237,12 @@ public sealed partial class NpcsModule : Module, INpcRules
 internal static class Bounds
 {
     /// <exception cref="ArgumentOutOfRangeException">The value is not within the bounds, or is NaN.</exception>
-    public static T Within<T>(T value, T min, T max, [System.Runtime.CompilerServices.CallerMemberName] string name = "")
+    public static T Within<T>(
+        T value,
+        T min,
+        T max,
+        [System.Runtime.CompilerServices.CallerMemberName] string name = ""
+    )
         where T : IComparable<T> =>
         value.CompareTo(min) >= 0 && value.CompareTo(max) <= 0
             ? value

@@ -39,7 +39,9 @@ internal static class StoredNames
         );
     }
 
-    /// <summary>Stores an NPC's name, unless that would evict another. NPCs' names are the first to be evicted.</summary>
+    /// <summary>
+    /// Stores an NPC's name, unless that would evict another. NPCs' names are the first to be evicted.
+    /// </summary>
     public static void KeepOfNpc(Database world, PeerId npc, string name)
     {
         if (world.Table<KeptName, string>() is { Count: < NamesMax } names)

@@ -18,7 +18,12 @@ internal sealed partial class Hamlet(int thinkMs) : Game
     private const int BlocksAway = 3;
 
     private static readonly TileMap Town = new(
-        string.Join('\n', Enumerable.Range(0, Blocks * Block).Select(y => string.Concat(Enumerable.Range(0, Blocks * Block).Select(x => TileAt(x, y)))))
+        string.Join(
+            '\n',
+            Enumerable
+                .Range(0, Blocks * Block)
+                .Select(y => string.Concat(Enumerable.Range(0, Blocks * Block).Select(x => TileAt(x, y))))
+        )
     );
 
     public Hamlet()
@@ -26,7 +31,13 @@ internal sealed partial class Hamlet(int thinkMs) : Game
 
     /// <summary><c>ActedMs</c> is the time of the thought that made its last call.</summary>
     [Table]
-    public partial record Purse([Key, Owner] PeerId Npc, int Gold, int Given = 0, bool HasCrop = false, long ActedMs = 0);
+    public partial record Purse(
+        [Key, Owner] PeerId Npc,
+        int Gold,
+        int Given = 0,
+        bool HasCrop = false,
+        long ActedMs = 0
+    );
 
     /// <summary>A call that the server should never have run.</summary>
     [Table(Private = true)]

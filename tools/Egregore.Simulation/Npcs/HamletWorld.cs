@@ -1,6 +1,7 @@
 using Egregore.Npcs;
 using Egregore.Npcs.Protocol;
 using Egregore.Testing;
+using Egregore.Wire;
 using Egregore.World;
 
 namespace Egregore.Simulation.Npcs;
@@ -45,14 +46,18 @@ public sealed class HamletWorld : IServiceProvider
 
     /// <summary>Adds an honest host with a one-way delay of 20 ms.</summary>
     public void AddHost(int capacity) =>
-        AddHost(capacity, () => 20, (percepts, minds) =>
-        {
-            var before = Environment.CpuUsage.TotalTime;
-            Percepts.TryRead(percepts, out var read);
-            var answer = minds.Answer(read!).ToArray();
-            HostTime += Environment.CpuUsage.TotalTime - before;
-            return answer;
-        });
+        AddHost(
+            capacity,
+            () => 20,
+            (percepts, minds) =>
+            {
+                var before = Environment.CpuUsage.TotalTime;
+                Percepts.TryRead(percepts, out var read);
+                var answer = minds.Answer(read!).ToArray();
+                HostTime += Environment.CpuUsage.TotalTime - before;
+                return answer;
+            }
+        );
 
     object? IServiceProvider.GetService(Type serviceType) => serviceType == typeof(NpcHostPool) ? _pool : null;
 
@@ -69,13 +74,12 @@ public sealed class HamletWorld : IServiceProvider
             clock.At(downUs = Math.Max(downUs, clock.NowUs + (long)(delayMs() * 1_000)), () =>
             {
                 if (answer(message, minds) is { } bytes)
-                    clock.At(upUs = Math.Max(upUs, clock.NowUs + (long)(delayMs() * 1_000)), () => _pool.Receive(link, bytes));
+                    clock.At(upUs = Math.Max(upUs, clock.NowUs + (long)(delayMs() * 1_000)), () =>
+                        _pool.Receive(link, bytes)
+                    );
             });
             return true;
-        })
-        {
-            Capacity = capacity,
-        };
+        }) { Capacity = capacity };
         _pool.TryAdd(link, int.MaxValue);
         return link;
     }

@@ -53,7 +53,9 @@ public sealed record NpcsReport(
     string WorstRun
 )
 {
-    /// <summary>No NPC was doubled, lost for over 2 s (99th percentile) or stuck for over 10 s, and no rule broke.</summary>
+    /// <summary>
+    /// No NPC was doubled, lost for over 2 s (99th percentile) or stuck for over 10 s, and no rule broke.
+    /// </summary>
     public bool Passed => this is { Doubled: 0, RulesBroken: 0, LostMsP99: <= 2_000, StuckMsMax: <= 10_000 };
 
     /// <summary>Adds up the runs of these settings.</summary>
@@ -89,7 +91,8 @@ public sealed record NpcsReport(
             doubled thoughts: {Doubled}; broken rules: {RulesBroken}
             an NPC's longest time without a decision: {LostMsP99} ms at the 99th percentile, {LostMsMax} ms at most
             longest time in one place: {StuckMsMax} ms
-            hosts: {HostsLost} left, died or froze; {HostsDismissed} were caught lying; they ran {Offloaded:P0} of the thoughts
+            hosts: {HostsLost} left, died or froze; {HostsDismissed} were caught lying
+            thoughts that only a host ran: {Offloaded:P0}
             dropped by their tokens: {Fenced} decisions; refused: {RefusedCalls} calls
             the worst run: {WorstRun}
             """

@@ -40,8 +40,19 @@ public sealed record NpcsSettings
     {
         settings = new NpcsSettings();
         error = s_knobs.Parse(arguments, ref settings);
-        if (error.Length == 0 && settings is not { Npcs: >= 1 and <= 20_000, Hosts: >= 1 and <= 1_000, Seconds: >= 1 and <= 3_600, Liars: >= 0 and <= 1, StaySeconds: >= 1 })
-            error = "--npcs is 1 to 20000, --hosts 1 to 1000, --seconds 1 to 3600, --liars 0 to 1, and --stay at least 1";
+        if (
+            error.Length == 0
+            && settings
+                is not {
+                    Npcs: >= 1 and <= 20_000,
+                    Hosts: >= 1 and <= 1_000,
+                    Seconds: >= 1 and <= 3_600,
+                    Liars: >= 0 and <= 1,
+                    StaySeconds: >= 1
+                }
+        )
+            error =
+                "--npcs is 1 to 20000, --hosts 1 to 1000, --seconds 1 to 3600, --liars 0 to 1, and --stay at least 1";
         return error.Length == 0;
     }
 
@@ -117,7 +128,11 @@ public sealed class NpcsRun
             }
         }
 
-        var (purses, breaches, counters) = (world.Rows<Hamlet.Purse>(), world.Rows<Hamlet.Breach>(), _town.Npcs.Counters);
+        var (purses, breaches, counters) = (
+            world.Rows<Hamlet.Purse>(),
+            world.Rows<Hamlet.Breach>(),
+            _town.Npcs.Counters
+        );
         var almsMax = Hamlet.AlmsPerHourMax * (1 + ((_settings.Seconds + 1) / 3_600.0));
         return new NpcsResult
         {
@@ -171,7 +186,9 @@ public sealed class NpcsRun
             Lie.Greed => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.GiveAlms(_npcs[0], 4))] }),
             Lie.Riot => honest.Items.Select(one => one with { Calls = [Request(Hamlet.Calls.Riot())] }),
             Lie.Impersonation => earlier
-                .Concat(honest.Items.Select(one => one with { Token = one.Token + 1, Npc = _random.Pick(_npcs).ToActor() }))
+                .Concat(
+                    honest.Items.Select(one => one with { Token = one.Token + 1, Npc = _random.Pick(_npcs).ToActor() })
+                )
                 .Select(one => one with { Calls = [Request(Hamlet.Calls.Work(0))] })
                 .Concat(honest.Items)
                 .Concat(honest.Items),

@@ -31,11 +31,17 @@ internal sealed class Bot : NpcKind
             return homes.Skip(1).Take(Targets).ToArray() is not { Length: > 0 } targets
                 || npc.Call(Firefight.Calls.Shoot(npc.Random.Pick(targets).Player));
         });
-        Steer<VoxelInput>((npc, input) =>
-        {
-            var off = (short)(npc.LastInput<VoxelInput>().Yaw - input.Yaw);
-            var wobble = Math.Clamp(off + npc.Random.Next(-WobblePerTick, WobblePerTick + 1), -WobbleMax, WobbleMax);
-            return input with { Yaw = (ushort)(input.Yaw + wobble) };
-        });
+        Steer<VoxelInput>(
+            (npc, input) =>
+            {
+                var off = (short)(npc.LastInput<VoxelInput>().Yaw - input.Yaw);
+                var wobble = Math.Clamp(
+                    off + npc.Random.Next(-WobblePerTick, WobblePerTick + 1),
+                    -WobbleMax,
+                    WobbleMax
+                );
+                return input with { Yaw = (ushort)(input.Yaw + wobble) };
+            }
+        );
     }
 }

@@ -18,7 +18,8 @@ public sealed class NpcsArea : IBenchArea
     public string Name => "npcs";
 
     /// <inheritdoc/>
-    public AreaHelp Help => new("1,000 NPCs that walk and think, on the server and on 50 hosts", "nothing", Seconds: 30);
+    public AreaHelp Help =>
+        new("1,000 NPCs that walk and think, on the server and on 50 hosts", "nothing", Seconds: 30);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(

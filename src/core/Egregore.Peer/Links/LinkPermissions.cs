@@ -29,7 +29,8 @@ internal sealed class LinkPermissions(ClientCore client)
     public bool IsOutage => !client.Server.IsLive && client.NowMs - _liveAtMs >= client.Options.OutageMs;
 
     public bool Allows(PeerId peer) =>
-        HasMesh && (IsOutage || _introduced.Contains(peer) || client.Nearby.Find(peer) is { IsInSight: true, IsNpc: false });
+        HasMesh
+        && (IsOutage || _introduced.Contains(peer) || client.Nearby.Find(peer) is { IsInSight: true, IsNpc: false });
 
     /// <summary>Returns the settings for the host's peer connections.</summary>
     public IceServers OnWelcome(Welcome welcome)

@@ -14,11 +14,13 @@ internal static class BotKinds
     /// <exception cref="EgregoreEnvironmentException">There is no such class, or it cannot be created.</exception>
     public static IClientMindFactory Find(Game game, string? name)
     {
-        var kinds = Array.FindAll(
-            game.GetType().Assembly.GetTypes(),
-            type => !type.IsAbstract && type.IsAssignableTo(typeof(IClientMindFactory))
+        var kinds = Array.FindAll(game.GetType().Assembly.GetTypes(), type =>
+            !type.IsAbstract && type.IsAssignableTo(typeof(IClientMindFactory))
         );
-        if (Array.Find(kinds, type => type.Name.Equals(name ?? Default, StringComparison.OrdinalIgnoreCase)) is not { } kind)
+        if (
+            Array.Find(kinds, type => type.Name.Equals(name ?? Default, StringComparison.OrdinalIgnoreCase))
+            is not { } kind
+        )
         {
             var known = kinds.Length == 0 ? "none" : string.Join(", ", kinds.Select(type => type.Name));
             return name is null

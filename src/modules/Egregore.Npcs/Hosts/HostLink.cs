@@ -17,7 +17,7 @@ internal sealed class HostLink(string name, bool isTrusted, Func<byte[], bool> s
     public const int IncompleteBytes = 256;
 
     // A host that is late, or has another version of the game, gets no NPC for this long.
-    private const int RestMs = 10_000;
+    private const int RestMs = 30_000;
 
     private int _leases;
     private int _unanswered;
@@ -41,7 +41,8 @@ internal sealed class HostLink(string name, bool isTrusted, Func<byte[], bool> s
 
     public int Free => Capacity - Volatile.Read(ref _leases);
 
-    public bool IsUsable(long nowMs) => _closedBecause is null && Capacity > 0 && nowMs >= Volatile.Read(ref _restsUntilMs);
+    public bool IsUsable(long nowMs) =>
+        _closedBecause is null && Capacity > 0 && nowMs >= Volatile.Read(ref _restsUntilMs);
 
     public void TakeLease() => Interlocked.Increment(ref _leases);
 
@@ -103,7 +104,9 @@ internal sealed class NpcHostPool
         }
     }
 
-    /// <summary>Hands a host's message to its world. An inbox holds at most the answers that its world has asked for.</summary>
+    /// <summary>
+    /// Hands a host's message to its world. An inbox holds at most the answers that its world has asked for.
+    /// </summary>
     /// <returns>False if the message is not an answer.</returns>
     public bool Receive(HostLink host, ReadOnlySpan<byte> message)
     {

@@ -112,7 +112,13 @@ internal sealed class MindHost(Database world)
             if (decision.Route.Gait != Gait.Walk || !Walker.IsNew(percept.Route, decision.Route))
                 return decision;
             var path = _navigator.Find(_motion.Position(view.State), decision.Route, percept.TimeMs);
-            return path is null || _navigator.LacksRows ? decision : decision with { HasPath = true, Steps = path.Value };
+            return path is null || _navigator.LacksRows
+                ? decision
+                : decision with
+                {
+                    HasPath = true,
+                    Steps = path.Value,
+                };
         }
         // The server runs the thought itself, and logs the exception if it gets the same one.
         catch (Exception e) when (e is not OutOfMemoryException)
@@ -169,7 +175,9 @@ internal sealed class MindHost(Database world)
     }
 }
 
-/// <summary>The module's part on a client. The server sends it percepts only after its player has offered to host.</summary>
+/// <summary>
+/// The module's part on a client. The server sends it percepts only after its player has offered to host.
+/// </summary>
 internal sealed class PlayerHost : ClientModule
 {
     private MindHost? _minds;

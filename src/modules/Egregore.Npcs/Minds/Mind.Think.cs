@@ -5,7 +5,8 @@ using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;
 
-// A thought is a pure function from a view to a decision. It can therefore run on any host, and be repeated to check one.
+// A thought is a pure function from a view to a decision. It can therefore run on any host, and be repeated to check
+// one.
 public sealed partial class Mind
 {
     /// <summary>How long a goal that has failed is left alone.</summary>
@@ -147,7 +148,10 @@ public sealed partial class Mind
         var running = _plan.Actions == 0 ? -1 : (int)_plan.Goal - 1;
         while (BestGoal(facts, skipped, running) is >= 0 and var goal)
         {
-            if (goal == running && (_plan.StepsDone != 0 || kind.Actions[(byte)_plan.Actions - 1].Requires.Holds(facts)))
+            if (
+                goal == running
+                && (_plan.StepsDone != 0 || kind.Actions[(byte)_plan.Actions - 1].Requires.Holds(facts))
+            )
                 return;
             if (_planner.Find(kind, goal, facts) is not 0 and var actions)
             {
@@ -160,7 +164,8 @@ public sealed partial class Mind
 
         _plan = idle;
         if (skipped != idle.Blocked)
-            _problem = $"No plan reaches the goal '{kind.Goals[(int)ulong.TrailingZeroCount(skipped ^ idle.Blocked)].Name}'.";
+            _problem =
+                $"No plan reaches the goal '{kind.Goals[(int)ulong.TrailingZeroCount(skipped ^ idle.Blocked)].Name}'.";
     }
 
     private int BestGoal(ulong facts, ulong skipped, int running)
@@ -221,7 +226,9 @@ public sealed partial class Mind
     private void RequireAction()
     {
         if (_phase != Phase.Acting)
-            throw new InvalidOperationException("An NPC acts only in an action or a goal, not while it senses or steers.");
+            throw new InvalidOperationException(
+                "An NPC acts only in an action or a goal, not while it senses or steers."
+            );
     }
 
     private bool AddNote(string topic, PeerId about, double value, string text, long untilMs)

@@ -110,12 +110,15 @@ public sealed partial class Mind
     }
 
     /// <summary>A row, or null if there is none or if a player in the NPC's place would not receive it.</summary>
-    /// <exception cref="ArgumentException">There is no such table, it is private, or its key has another type.</exception>
+    /// <exception cref="ArgumentException">
+    /// There is no such table, it is private, or its key has another type.
+    /// </exception>
     public TRow? Find<TRow, TKey>(TKey key)
         where TRow : class, IFlatTable<TRow>
         where TKey : notnull, IComparable<TKey>
     {
-        var table = TableOf<TRow>() as Table<TRow, TKey>
+        var table =
+            TableOf<TRow>() as Table<TRow, TKey>
             ?? throw new ArgumentException($"The key of {typeof(TRow).Name} is not of the type {typeof(TKey).Name}.");
         var size = table.Typed.Codec.SizeBytes(key);
         var bytes = size <= KeyBytesMax ? stackalloc byte[size] : new byte[size];

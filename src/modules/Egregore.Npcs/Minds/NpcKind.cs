@@ -28,14 +28,16 @@ public enum NpcHosts
 /// </summary>
 /// <remarks>
 /// All NPCs of a kind share the instance, and any thought may run on another machine. So the functions must depend only
-/// on their <see cref="Mind"/>: keep state in its memory, and not in fields. A kind has at most 64 facts, 64 actions and
-/// 64 goals.
+/// on their <see cref="Mind"/>: keep state in its memory, and not in fields. A kind has at most 64 facts, 64 actions
+/// and 64 goals.
 /// </remarks>
 public abstract class NpcKind : IClientMindFactory
 {
     private const int CountMax = 64;
 
-    /// <summary>Identifies the kind in stored rows. Default: the class's name in lower case, as in <c>smith</c>.</summary>
+    /// <summary>
+    /// Identifies the kind in stored rows. Default: the class's name in lower case, as in <c>smith</c>.
+    /// </summary>
     public virtual string Name => field ??= Game.Lower(GetType().Name);
 
     /// <summary>The time between two thoughts, 50 to 60,000 milliseconds. Default 250.</summary>
@@ -90,7 +92,10 @@ public abstract class NpcKind : IClientMindFactory
     /// </summary>
     protected NpcFact Need(string name, double seconds)
     {
-        var (topic, ms) = (NpcsModule.NpcMemory.NeedPrefix + name, Bounds.Within(seconds, 0.1, 1e9, nameof(seconds)) * 1e3);
+        var (topic, ms) = (
+            NpcsModule.NpcMemory.NeedPrefix + name,
+            Bounds.Within(seconds, 0.1, 1e9, nameof(seconds)) * 1e3
+        );
         var rule = new FactRule(name, npc => (npc.TimeMs - (npc.Recall(topic)?.Value ?? npc.SpawnedMs)) / ms, topic);
         return new NpcFact(this, Add(Facts, rule), false);
     }
@@ -107,7 +112,9 @@ public abstract class NpcKind : IClientMindFactory
         Add(Actions, new ActionRule(name, run, ConditionOf(requires), ConditionOf(causes), cost));
     }
 
-    /// <summary>Declares a goal for the planner. It is not considered while it holds, or while it has no plan.</summary>
+    /// <summary>
+    /// Declares a goal for the planner. It is not considered while it holds, or while it has no plan.
+    /// </summary>
     /// <param name="name">For the NPC's status.</param>
     /// <param name="wants">What has to hold.</param>
     /// <param name="weight">Its highest score, above 0.</param>
@@ -207,7 +214,9 @@ public abstract class NpcKind : IClientMindFactory
     }
 }
 
-/// <summary>A fact that a kind of NPC has declared. <c>!fact</c> is its negation, whose value is 1 minus its own.</summary>
+/// <summary>
+/// A fact that a kind of NPC has declared. <c>!fact</c> is its negation, whose value is 1 minus its own.
+/// </summary>
 public readonly struct NpcFact
 {
     internal NpcFact(NpcKind kind, int index, bool isNegated) => (Kind, Index, IsNegated) = (kind, index, isNegated);

@@ -66,7 +66,12 @@ internal sealed class Navigator(IMotion motion, Database? world)
         }
 
         var middle = (X: (int)((start.X + goalX) / 2), Z: (int)((start.Z + goalZ) / 2));
-        Open((middle.X - (Side / 2)) & ~15, (middle.Z - (Side / 2)) & ~15, LevelOf(from, route.Target.ToPosition()), nowMs);
+        Open(
+            (middle.X - (Side / 2)) & ~15,
+            (middle.Z - (Side / 2)) & ~15,
+            LevelOf(from, route.Target.ToPosition()),
+            nowMs
+        );
         var (x, z) = motion.Ground(from);
         var goal = new Disc(goalX - _origin.X, goalZ - _origin.Z, within);
         if (stages <= 1 && IsStraight(x - _origin.X, z - _origin.Z, goal.X, goal.Z))
@@ -86,16 +91,6 @@ internal sealed class Navigator(IMotion motion, Database? world)
             var (dx, dz) = Directions[4 + corner];
             _tiles.Remove(((x + (2 * dx)) >> 4, (z + (2 * dz)) >> 4, LevelOf(here, target)));
         }
-    }
-
-    /// <summary>For a flat game: 1 for each free square of a window whose corner is a multiple of 16, 0 for a wall.</summary>
-    public byte[] Weights(int x, int z, long nowMs)
-    {
-        Open(x, z, 0, nowMs);
-        var weights = new byte[Side * Side];
-        for (var i = 0; i < weights.Length; i++)
-            weights[i] = Height(i % Side, i / Side) == Wall ? (byte)0 : (byte)1;
-        return weights;
     }
 
     private static bool CanStep(int from, int to) =>
@@ -176,9 +171,10 @@ internal sealed class Navigator(IMotion motion, Database? world)
             for (var direction = 0; direction < 8; direction++)
             {
                 var (toX, toZ) = (x + Directions[direction].X, z + Directions[direction].Z);
-                var canStep = direction < 4
-                    ? isFree[direction] = CanStep(height, Height(toX, toZ))
-                    : isFree[direction & 3] && isFree[(direction + 1) & 3] && CanStep(height, Height(toX, toZ));
+                var canStep =
+                    direction < 4
+                        ? isFree[direction] = CanStep(height, Height(toX, toZ))
+                        : isFree[direction & 3] && isFree[(direction + 1) & 3] && CanStep(height, Height(toX, toZ));
                 var (next, cost) = ((toZ * Side) + toX, squares[at].Cost + (direction < 4 ? 10 : 14));
                 if (!canStep || (squares[next].Search == search && squares[next].Cost <= cost))
                     continue;

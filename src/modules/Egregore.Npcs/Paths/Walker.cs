@@ -34,9 +34,6 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
     /// <summary>Whether it stands until it gets a path.</summary>
     public bool NeedsPath { get; private set; }
 
-    /// <summary>Rises with each need for a path, so that a late answer can be recognized.</summary>
-    public int Request { get; private set; }
-
     /// <summary>Whether its last path has led it against something.</summary>
     public bool HasStalled => _stalls > 0;
 
@@ -137,5 +134,5 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
         return true;
     }
 
-    private void DropPath() => (_path, _hasSquare, NeedsPath, Request) = (default, false, Route.Gait == Gait.Walk, Request + 1);
+    private void DropPath() => (_path, _hasSquare, NeedsPath) = (default, false, Route.Gait == Gait.Walk);
 }

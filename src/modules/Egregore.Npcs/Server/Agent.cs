@@ -6,7 +6,9 @@ using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;
 
-/// <summary>One NPC on the server. Every row that its mind gets, here or on a host, passes through this class.</summary>
+/// <summary>
+/// One NPC on the server. Every row that its mind gets, here or on a host, passes through this class.
+/// </summary>
 internal sealed class Agent : MindView
 {
     public const int EventsMax = 16;
@@ -126,7 +128,10 @@ internal sealed class Agent : MindView
             Route = Route,
             Knowledge = isKnown ? null : Lease.Knowledge,
             HasLooked = _looks,
-            Nearby = [.. seen.ConvertAll(static one => new Sighting(one.Id.ToActor(), one.At.ToPoint(), one.IsNpc ? 1 : 0))],
+            Nearby =
+            [
+                .. seen.ConvertAll(static one => new Sighting(one.Id.ToActor(), one.At.ToPoint(), one.IsNpc ? 1 : 0)),
+            ],
             Events = [.. Events],
         };
     }

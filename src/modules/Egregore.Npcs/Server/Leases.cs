@@ -236,7 +236,8 @@ internal sealed class Leases
         }
 
         // A goal that fails is left alone for a while, so a rare lie of that sort would stall the NPC.
-        var hasFailed = (decision.Plan.Blocked & ~percept.Plan.Blocked) != 0 || decision.Plan.RetryMs > percept.Plan.RetryMs;
+        var hasFailed =
+            (decision.Plan.Blocked & ~percept.Plan.Blocked) != 0 || decision.Plan.RetryMs > percept.Plan.RetryMs;
         if (!host.IsTrusted && !decision.IsIncomplete && (nowMs >= lease.AuditAtMs || hasFailed))
         {
             lease.AuditAtMs = NextAudit(nowMs);

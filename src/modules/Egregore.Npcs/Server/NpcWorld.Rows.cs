@@ -3,7 +3,8 @@ using static Egregore.Npcs.NpcsModule;
 
 namespace Egregore.Npcs;
 
-// The tables say which NPCs exist, and the agents follow them. That also covers restarts, saves and undone transactions.
+// The tables say which NPCs exist, and the agents follow them. That also covers restarts, saves and undone
+// transactions.
 internal sealed partial class NpcWorld
 {
     private const int StoreMs = 60_000;

@@ -21,8 +21,6 @@ internal sealed class NpcCounters
 
     public long HostPaths { get; set; }
 
-    public long HelperPaths { get; set; }
-
     public long Timeouts { get; set; }
 
     /// <summary>Decisions that were dropped because their tokens were not current.</summary>
@@ -283,7 +281,11 @@ internal sealed partial class NpcWorld : WorldModule
                     continue;
                 foreach (var agent in _agents.Values)
                 {
-                    if (agent.Kind == kind && agent.Events.Count < Agent.EventsMax && emitted.Reaches(agent.Id, agent.Here))
+                    if (
+                        agent.Kind == kind
+                        && agent.Events.Count < Agent.EventsMax
+                        && emitted.Reaches(agent.Id, agent.Here)
+                    )
                         agent.Events.Add(blob);
                 }
             }

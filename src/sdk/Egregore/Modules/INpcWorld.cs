@@ -10,7 +10,9 @@ internal interface INpcRules
     int NpcsMax { get; }
 }
 
-/// <summary>The players of one world who have no connection. Every <see cref="IWorldHost"/> of a server is one.</summary>
+/// <summary>
+/// The players of one world who have no connection. Every <see cref="IWorldHost"/> of a server is one.
+/// </summary>
 internal interface INpcWorld
 {
     /// <summary>Whether this is the last iteration of the world's loop whose transactions are stored.</summary>
