@@ -2,6 +2,8 @@ using Egregore.Testing;
 using Egregore.Wire;
 using static Egregore.Npcs.NpcsModule;
 
+#pragma warning disable CA1822 // A reducer cannot be static.
+
 namespace Egregore.Npcs.Tests;
 
 /// <summary>A mine behind a wall, a closed cell, and whatever kinds a test brings.</summary>

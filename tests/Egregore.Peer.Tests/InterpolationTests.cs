@@ -116,6 +116,7 @@ public sealed class InterpolationTests
     private sealed class Runner
     {
         private readonly DeterministicRandom _random = new(7);
+        private (int X, int Z)? _home;
         private (int X, int Z) _goal;
         private int _tick;
         private int _way;
@@ -124,8 +125,9 @@ public sealed class InterpolationTests
         public void Steer(ReadOnlySpan<byte> state, Span<byte> input)
         {
             MoveState.TryRead(state, out var body);
+            var home = _home ??= (Around(20), Around(20));
             if (_tick % 160 == 0)
-                _goal = (_random.Next(-24, 24) * MoveState.BlockUnits, _random.Next(-24, 24) * MoveState.BlockUnits);
+                _goal = (home.X + Around(24), home.Z + Around(24));
             if (_tick++ % 20 == 0)
                 _way = (int)(Math.Atan2(body.X - _goal.X, body.Z - _goal.Z) / Math.Tau * 65_536);
             _wobble = Math.Clamp(_wobble + _random.Next(-2_086, 2_087), -7_823, 7_823);
@@ -133,5 +135,7 @@ public sealed class InterpolationTests
             var buttons = MoveButtons.Forward | MoveButtons.Sprint | (jumps ? MoveButtons.Jump : 0);
             MemoryMarshal.Write(input, new VoxelInput((ushort)(_way + _wobble), 0, buttons));
         }
+
+        private int Around(int blocks) => _random.Next(-blocks, blocks) * MoveState.BlockUnits;
     }
 }

@@ -96,9 +96,11 @@ internal sealed class MachineHost(Type game, Action<string> log)
                     ? MindsOf(percepts!).Answer(percepts!)
                     : null;
             if (answer is not { IsOtherGame: false })
+            {
                 throw new EgregoreEnvironmentException(
                     $"{Url} runs another version of the game: use the same build here"
                 );
+            }
             await socket.SendAsync(answer.ToArray(), WebSocketMessageType.Binary, endOfMessage: true, cancel);
         }
 

@@ -1,6 +1,8 @@
 using Egregore.Npcs;
 using Egregore.Wire;
 
+#pragma warning disable CA1822 // A reducer cannot be static.
+
 namespace Egregore.Simulation.Npcs;
 
 /// <summary>

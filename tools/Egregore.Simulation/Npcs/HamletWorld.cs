@@ -74,9 +74,11 @@ public sealed class HamletWorld : IServiceProvider
             clock.At(downUs = Math.Max(downUs, clock.NowUs + (long)(delayMs() * 1_000)), () =>
             {
                 if (answer(message, minds) is { } bytes)
+                {
                     clock.At(upUs = Math.Max(upUs, clock.NowUs + (long)(delayMs() * 1_000)), () =>
                         _pool.Receive(link, bytes)
                     );
+                }
             });
             return true;
         }) { Capacity = capacity };

@@ -51,8 +51,10 @@ public sealed record NpcsSettings
                     StaySeconds: >= 1
                 }
         )
+        {
             error =
                 "--npcs is 1 to 20000, --hosts 1 to 1000, --seconds 1 to 3600, --liars 0 to 1, and --stay at least 1";
+        }
         return error.Length == 0;
     }
 

@@ -152,7 +152,9 @@ public sealed partial class Mind
                 goal == running
                 && (_plan.StepsDone != 0 || kind.Actions[(byte)_plan.Actions - 1].Requires.Holds(facts))
             )
+            {
                 return;
+            }
             if (_planner.Find(kind, goal, facts) is not 0 and var actions)
             {
                 _plan = idle with { Goal = goal + 1, Actions = actions, ActionMs = TimeMs };
@@ -164,8 +166,10 @@ public sealed partial class Mind
 
         _plan = idle;
         if (skipped != idle.Blocked)
+        {
             _problem =
                 $"No plan reaches the goal '{kind.Goals[(int)ulong.TrailingZeroCount(skipped ^ idle.Blocked)].Name}'.";
+        }
     }
 
     private int BestGoal(ulong facts, ulong skipped, int running)
@@ -226,9 +230,11 @@ public sealed partial class Mind
     private void RequireAction()
     {
         if (_phase != Phase.Acting)
+        {
             throw new InvalidOperationException(
                 "An NPC acts only in an action or a goal, not while it senses or steers."
             );
+        }
     }
 
     private bool AddNote(string topic, PeerId about, double value, string text, long untilMs)

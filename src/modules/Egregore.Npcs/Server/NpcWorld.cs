@@ -286,7 +286,9 @@ internal sealed partial class NpcWorld : WorldModule
                         && agent.Events.Count < Agent.EventsMax
                         && emitted.Reaches(agent.Id, agent.Here)
                     )
+                    {
                         agent.Events.Add(blob);
+                    }
                 }
             }
         }
