@@ -134,6 +134,9 @@ public sealed class InterpolationTests
             var jumps = body is { VelocityX: 0, VelocityZ: 0 } || body.Flags.HasFlag(MoveFlags.Swimming);
             var buttons = MoveButtons.Forward | MoveButtons.Sprint | (jumps ? MoveButtons.Jump : 0);
             MemoryMarshal.Write(input, new VoxelInput((ushort)(_way + _wobble), 0, buttons));
+            // The bounds above belong to this exact walk, which skips a number every three seconds.
+            if (_tick % 60 == 0)
+                _random.Next(2);
         }
 
         private int Around(int blocks) => _random.Next(-blocks, blocks) * MoveState.BlockUnits;
