@@ -160,13 +160,14 @@ public sealed class NpcsRun
         var lie = _random.Next(1_000) < _settings.Liars * 1_000 ? (Lie)_random.Next(1, 6) : Lie.None;
         var (latencyMs, stallsUntilMs, isDead) = (_random.Next(5, 100), 0L, false);
         Decision[] earlier = [];
-        var link = _town.AddHost(
+        HostLink link = null!;
+        link = _town.AddHost(
             ((2 * _settings.Npcs) + _settings.Hosts - 1) / _settings.Hosts,
             () => latencyMs + _random.Next(20) + Math.Max(0, stallsUntilMs - clock.NowMs),
             (message, minds) =>
             {
                 Percepts.TryRead(message, out var percepts);
-                return isDead ? null : Falsify(minds.Answer(percepts!), lie, ref earlier);
+                return isDead ? null : Falsify(minds.Answer(percepts!), lie, link, ref earlier);
             }
         );
         link.Closed += _ => clock.After(1_000, AddHost);
@@ -180,7 +181,7 @@ public sealed class NpcsRun
         });
     }
 
-    private byte[] Falsify(Decisions honest, Lie lie, ref Decision[] earlier)
+    private byte[] Falsify(Decisions honest, Lie lie, HostLink link, ref Decision[] earlier)
     {
         var items = lie switch
         {
@@ -190,6 +191,11 @@ public sealed class NpcsRun
             Lie.Impersonation => earlier
                 .Concat(
                     honest.Items.Select(one => one with { Token = one.Token + 1, Npc = _random.Pick(_npcs).ToActor() })
+                )
+                // A guess that hits one of its own open thoughts would be that thought's only decision.
+                .Where(one =>
+                    _town.Npcs.Find(one.Npc.ToPeer())!.Lease is var lease
+                    && (lease.Host != link || lease.Pending?.Token != one.Token)
                 )
                 .Select(one => one with { Calls = [Request(Hamlet.Calls.Work(0))] })
                 .Concat(honest.Items)
