@@ -45,6 +45,8 @@
       href: guides/players-help.md
     - name: NPCs
       href: guides/npcs.md
+    - name: Dialogs, rumours and language models
+      href: guides/dialogs.md
     - name: Photos
       href: guides/photo.md
     - name: Player-made content

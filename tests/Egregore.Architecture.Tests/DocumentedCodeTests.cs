@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text;
 using System.Text.RegularExpressions;
 using Egregore.Generator;
 using Microsoft.CodeAnalysis;
@@ -70,6 +71,7 @@ public sealed partial class DocumentedCodeTests
     [Theory]
     [InlineData("docs/guides/accounts.md")]
     [InlineData("docs/guides/action-games.md")]
+    [InlineData("docs/guides/dialogs.md")]
     [InlineData("docs/guides/hidden-information.md")]
     [InlineData("docs/guides/rooms.md")]
     [InlineData("docs/guides/server-side.md")]
@@ -79,7 +81,11 @@ public sealed partial class DocumentedCodeTests
         var text = File.ReadAllText(Path.Combine(Repository.Root, page));
         Assert.Empty(Compile(page, text, out var compilation));
         using var image = new MemoryStream();
-        Assert.True(compilation.Emit(image).Success);
+        var dialogs = Regex
+            .Matches(text, "```yarn\n(.*?)```", RegexOptions.Singleline)
+            .Select(block => Encoding.UTF8.GetBytes(block.Groups[1].Value))
+            .Select((bytes, i) => new ResourceDescription($"{i}.yarn", () => new MemoryStream(bytes), isPublic: true));
+        Assert.True(compilation.Emit(image, manifestResources: dialogs).Success);
         var tests = Assembly
             .Load(image.ToArray())
             .GetTypes()

@@ -116,7 +116,15 @@ public sealed class ReferenceTests
             "Egregore.Server",
             "Egregore.Storage.Sqlite",
         ],
-        ["Egregore.Npcs"] = ["Egregore", "Egregore.Generator", "Egregore.Wire", "Egregore.World"],
+        ["Egregore.Npcs"] =
+        [
+            "Egregore",
+            "Egregore.Effects",
+            "Egregore.Language",
+            "Egregore.Generator",
+            "Egregore.Wire",
+            "Egregore.World",
+        ],
         ["Egregore.Npcs.Server"] = ["Egregore", "Egregore.Wire", "Egregore.World", "Egregore.Server", "Egregore.Npcs"],
         ["Egregore.Photos"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
         ["Egregore.Photos.Server"] =

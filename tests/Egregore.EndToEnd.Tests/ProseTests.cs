@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Egregore.Content;
 using Egregore.Content.Server;
+using Egregore.Modules;
 
 namespace Egregore.EndToEnd.Tests;
 

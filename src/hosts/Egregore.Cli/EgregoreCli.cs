@@ -18,6 +18,7 @@ public static class EgregoreCli
         ["--cluster"] = "Egregore.Cluster",
         ["content"] = "Egregore.Content",
         ["--prose"] = "Egregore.Content",
+        ["--npc-model"] = "Egregore.Npcs",
     };
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Egregore.Modules;
 using Egregore.Server;
 
 namespace Egregore.Content.Server;

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using Egregore.Modules;
 
 namespace Egregore.Content.Server;
 

@@ -35,10 +35,14 @@ public sealed class NpcsServer : ServerModule
     public override IEnumerable<Command> Commands => [new NpcsCommand(Game)];
 
     /// <inheritdoc/>
+    public override IEnumerable<ServeFlag> Flags => NpcModelServices.Flags;
+
+    /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services)
     {
         services.AddModuleOptions<NpcsOptions>("Npcs");
         services.TryAddSingleton(new NpcHostPool());
+        NpcModelServices.Add(services);
     }
 
     /// <inheritdoc/>
@@ -46,6 +50,7 @@ public sealed class NpcsServer : ServerModule
     {
         Route(HostSockets.TrustedPath, isTrusted: true).RequireApiKey(ApiRoles.Worker);
         Route(HostSockets.UntrustedPath, isTrusted: false);
+        MindsApi.Map(routes);
 
         IEndpointConventionBuilder Route(string path, bool isTrusted)
         {

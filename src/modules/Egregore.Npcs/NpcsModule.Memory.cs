@@ -55,7 +55,7 @@ public sealed partial class NpcsModule
 
     /// <summary>
     /// The most memories of one NPC, 1 to 1,000. A new one then replaces the one that was written longest ago, but a
-    /// claim replaces only a claim. Default 64.
+    /// claim replaces only a claim, and <see cref="Deeds">deeds</see> go last. Default 64.
     /// </summary>
     public int MemoriesMax
     {
@@ -81,7 +81,7 @@ public sealed partial class NpcsModule
             Forget(ended);
         var (all, replaced) = (NpcMemoriesByNpc(memory.Npc), NpcMemories.Find(memory.Id));
         if (replaced is null && memory.IsAlive(memory.AtMs) && all.Count >= MemoriesMax)
-            replaced = all.MinBy(old => (!old.IsClaim, old.AtMs));
+            replaced = all.MinBy(old => (!old.IsClaim, Deeds.IsDeed(old), old.AtMs));
         if (memory.IsClaim && replaced is { IsClaim: false })
             return false;
         Forget(replaced);

@@ -80,12 +80,7 @@ public abstract partial class Game
     /// A player's display name, from <see cref="OnJoin"/> on, and for the last 1,000 players who have joined; otherwise
     /// the start of its id. Players choose their names, so it is untrusted text.
     /// </summary>
-    protected static string NameOf(PeerId player)
-    {
-        var id = player.ToString();
-        var kept = ReducerContext.Current.Db.Table<KeptName, string>().Find(id);
-        return kept is { Name.Length: > 0 } ? kept.Name : id[..6];
-    }
+    protected static string NameOf(PeerId player) => StoredNames.NameOf(ReducerContext.Current.Db, player);
 
     /// <summary>For generated code: registers the <c>OnCreate</c> that takes options.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]

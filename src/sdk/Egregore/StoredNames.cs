@@ -48,6 +48,13 @@ internal static class StoredNames
             names.Put(new KeptName { Player = npc.ToString(), Name = name });
     }
 
+    /// <summary>A player's name, or else the start of its id.</summary>
+    public static string NameOf(Database world, PeerId player)
+    {
+        var id = player.ToString();
+        return world.Table<KeptName, string>().Find(id) is { Name.Length: > 0 } kept ? kept.Name : id[..6];
+    }
+
     public static bool IsOfPlayer(KeptName name) => name.Came != 0;
 
     private static void Put(Table<KeptName, string> names, KeptName name)

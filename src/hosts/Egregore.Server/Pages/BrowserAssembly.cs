@@ -34,9 +34,9 @@ internal sealed class BrowserAssembly
         Name = Path.GetFileName(assembly.Location);
         Bytes = File.ReadAllBytes(assembly.Location);
         _references = assembly.GetReferencedAssemblies();
-        // The engine's modules keep their server parts in assemblies of their own.
-        var hasRules =
-            !Name.StartsWith("Egregore.", StringComparison.Ordinal) && _references.Any(one => one.Name == NotSent[0]);
+        // The engine's modules keep their server parts in assemblies of their own, except for effects.
+        var sign = Name.StartsWith("Egregore.", StringComparison.Ordinal) ? "Egregore.Effects" : NotSent[0];
+        var hasRules = _references.Any(one => one.Name == sign);
         if (isGame || hasRules)
         {
             (Bytes, var used) = ServerCodeStripper.Strip(Bytes, Path.GetDirectoryName(assembly.Location)!, isGame);

@@ -100,6 +100,7 @@ internal sealed class ServerCodeStripper
         }
 
         RemoveWhere(_module.Types, type => !live.Contains(type));
+        RemoveWhere(_module.Resources, resource => resource.Name.StartsWith("server/", StringComparison.Ordinal));
         (_module.EntryPoint, _module.Kind) = (null, ModuleKind.Dll);
 
         MethodDefinition? IfLive(MethodDefinition? method) =>

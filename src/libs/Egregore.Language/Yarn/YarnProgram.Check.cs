@@ -30,12 +30,14 @@ public sealed partial class YarnProgram
             foreach (var set in _steps.Select(step => step.Statement).OfType<YarnSet>())
             {
                 if (Guess(set.Value) is { } type)
+                {
                     _initial.TryAdd(
                         set.Variable,
                         type == Flag ? false
                             : type == Number ? 0.0
                             : ""
                     );
+                }
             }
         }
         foreach (var step in _steps)

@@ -4,12 +4,13 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.AI;
 
-namespace Egregore.Content.Server;
+namespace Egregore.Modules;
 
 /// <summary>
 /// Any server that speaks OpenAI's chat completions, such as Ollama, llama.cpp or vLLM. OpenAI's own library would make
 /// the package for makers twice as large for this one request, and takes answers of any length.
 /// </summary>
+/// <remarks>The server parts of the content and NPC modules each compile this file.</remarks>
 internal sealed class OpenAiChatClient : IChatClient
 {
     private const int AnswerBytesMax = 64 * 1024;
@@ -48,11 +49,11 @@ internal sealed class OpenAiChatClient : IChatClient
         using var response = await _http.PostAsJsonAsync(
             "chat/completions",
             request,
-            LlmTextJson.Default.Request,
+            OpenAiJson.Default.Request,
             cancellationToken
         );
         response.EnsureSuccessStatusCode();
-        var answer = await response.Content.ReadFromJsonAsync(LlmTextJson.Default.Response, cancellationToken);
+        var answer = await response.Content.ReadFromJsonAsync(OpenAiJson.Default.Response, cancellationToken);
         var text = answer?.Choices is [var choice, ..] ? choice?.Message?.Content : null;
         return new ChatResponse(new ChatMessage(ChatRole.Assistant, text));
     }
@@ -94,4 +95,4 @@ internal sealed class OpenAiChatClient : IChatClient
 )]
 [JsonSerializable(typeof(OpenAiChatClient.Request))]
 [JsonSerializable(typeof(OpenAiChatClient.Response))]
-internal sealed partial class LlmTextJson : JsonSerializerContext;
+internal sealed partial class OpenAiJson : JsonSerializerContext;

@@ -1,0 +1,148 @@
+using System.Buffers.Binary;
+using System.Collections.Immutable;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Egregore.Language;
+
+namespace Egregore.Npcs;
+
+/// <summary>Checked Yarn files, and the methods that they call. Immutable.</summary>
+[ServerOnly]
+internal sealed class DialogScript
+{
+    private const int OwnLengthMax = 16_000;
+    private const int PersonaLengthMax = 1_000;
+
+    // All rooms of a game share one script.
+    private static readonly ConditionalWeakTable<Type, DialogScript> OfGames = [];
+    private static readonly Dictionary<string, MethodInfo> BuiltIn = MethodsOf(typeof(DialogRun), []);
+    private static readonly Dictionary<string, MethodInfo> BuiltInFunctions = BuiltIn
+        .Where(one => one.Value.ReturnType != typeof(void))
+        .ToDictionary();
+
+    private DialogScript(IEnumerable<(string Name, string Text)> sources, Dictionary<string, MethodInfo> methods)
+    {
+        (string Name, YarnFile File)[] files = [.. sources.Select(one => (one.Name, Parse(one.Name, one.Text)))];
+        Methods = methods;
+        Program = new YarnProgram(files, methods.ToDictionary(one => one.Key, one => SignatureOf(one.Value)));
+        FirstTitle = files.FirstOrDefault().File?.Nodes[0].Title;
+    }
+
+    public YarnProgram Program { get; }
+
+    /// <summary>The commands and functions, by their names in Yarn.</summary>
+    public Dictionary<string, MethodInfo> Methods { get; }
+
+    /// <summary>Null if there is no file.</summary>
+    public string? FirstTitle { get; }
+
+    /// <summary>Identifies the text of an NPC's own script; 0 for the game's.</summary>
+    public long Hash { get; private init; }
+
+    private string[] Texts { get; init; } = [];
+
+    /// <summary>The given texts, or else the game's embedded <c>.yarn</c> files.</summary>
+    /// <exception cref="YarnException">A script or a method is invalid.</exception>
+    public static DialogScript OfGame(Type game, string[] texts)
+    {
+        if (OfGames.TryGetValue(game, out var script) && script.Texts.AsSpan().SequenceEqual(texts))
+            return script;
+        var sources = texts.Length > 0 ? texts.Select((text, i) => ($"script {i + 1}", text)) : FilesOf(game.Assembly);
+        script = new DialogScript(sources, MethodsOf(game, new(BuiltIn))) { Texts = texts };
+        OfGames.AddOrUpdate(game, script);
+        return script;
+    }
+
+    /// <summary>An NPC's own script. A player may have written it, so it gets nothing that changes the game.</summary>
+    /// <exception cref="YarnException">It is invalid.</exception>
+    public static DialogScript OfNpc(string name, string text) =>
+        text.Length > OwnLengthMax
+            ? throw new YarnException($"The script of {name} has more than {OwnLengthMax} characters.")
+            : new([($"the script of {name}", text)], BuiltInFunctions)
+            {
+                Hash = BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))),
+            };
+
+    /// <summary>The title of a kind's first node: <c>TownGuard</c> for <c>town-guard</c>.</summary>
+    public static string TitleOf(string kind) =>
+        string.Concat(
+            kind.Split('-', StringSplitOptions.RemoveEmptyEntries)
+                .Select(word => char.ToUpperInvariant(word[0]) + word[1..])
+        );
+
+    public static string PersonaOf(YarnNode node) =>
+        string.Join(' ', node.Headers.Where(header => header.Name == "persona").Select(header => header.Value));
+
+    private static IEnumerable<(string, string)> FilesOf(Assembly assembly)
+    {
+        foreach (var name in assembly.GetManifestResourceNames().Order(StringComparer.Ordinal))
+        {
+            if (!name.EndsWith(".yarn", StringComparison.Ordinal))
+                continue;
+            using var reader = new StreamReader(assembly.GetManifestResourceStream(name)!);
+            yield return (name[(name.IndexOf('/', StringComparison.Ordinal) + 1)..], reader.ReadToEnd());
+        }
+    }
+
+    private static YarnFile Parse(string name, string text)
+    {
+        if (YarnFile.Parse(text, out var file) is { } error)
+            throw new YarnException($"{name}: {error}");
+        if (file.Nodes.FirstOrDefault(node => PersonaOf(node).Length > PersonaLengthMax) is { } wordy)
+            throw new YarnException($"{name}: the persona of {wordy.Title} exceeds {PersonaLengthMax} characters.");
+        foreach (var body in file.Nodes.SelectMany(node => node.Bodies()))
+        {
+            for (var i = 0; i < body.Length; i++)
+            {
+                if (
+                    body[i] is YarnCommand { Name: "listen" }
+                    && body.ElementAtOrDefault(i + 1) is not YarnOptions([_, .., { If: null, IsOnce: false }])
+                )
+                {
+                    throw new YarnException(
+                        $"{name}, line {body[i].LineNumber}: <<listen>> needs options directly below it: those for "
+                            + "the model, and a last one without a condition for when the model does not answer."
+                    );
+                }
+            }
+        }
+        return file;
+    }
+
+    /// <summary>Adds the marked methods of a class. They replace those of the same name that are there.</summary>
+    private static Dictionary<string, MethodInfo> MethodsOf(Type type, Dictionary<string, MethodInfo> methods)
+    {
+        const BindingFlags All =
+            BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
+        var names = new HashSet<string>();
+        foreach (var method in type.GetMethods(All))
+        {
+            var isCommand = method.IsDefined(typeof(YarnCommandAttribute));
+            if (!isCommand && !method.IsDefined(typeof(YarnFunctionAttribute)))
+                continue;
+            var name = JsonNamingPolicy.SnakeCaseLower.ConvertName(method.Name);
+            var error =
+                method.GetParameters().FirstOrDefault()?.ParameterType != typeof(ReducerContext)
+                    ? "needs a ReducerContext as its first parameter"
+                : isCommand != (method.ReturnType == typeof(void))
+                    ? "has the wrong attribute: a command is void, and a function returns a value"
+                : method.IsGenericMethod || !SignatureOf(method).IsValid
+                    ? "may take and return only bool, string, int, long, double and enums"
+                : !names.Add(name) || (name == "listen" && type != typeof(DialogRun))
+                    ? $"needs another name, because Yarn already has {name}"
+                : null;
+            methods[name] = error is null ? method : throw new YarnException($"{type.Name}.{method.Name} {error}.");
+        }
+        return methods;
+    }
+
+    private static YarnSignature SignatureOf(MethodInfo method)
+    {
+        var parameters = method.GetParameters()[1..];
+        ImmutableArray<Type> types = [.. parameters.Select(parameter => parameter.ParameterType)];
+        return new(method.ReturnType, types, parameters.Count(parameter => parameter.IsOptional));
+    }
+}

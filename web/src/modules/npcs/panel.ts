@@ -1,0 +1,75 @@
+import { askAsOperator, keepKey, needsKey } from '../../dashboard/key';
+import { formatCount, labelledValues } from '../../dashboard/model';
+import { showValues, table, text } from '../../dashboard/table';
+import markup from './panel.html?raw';
+
+/** The answer of src/modules/Egregore.Npcs.Server/Talk/MindsApi.cs. */
+interface Minds {
+  count: number;
+  npcs: MindInfo[];
+}
+
+interface MindInfo {
+  name: string;
+  kind: string;
+  goal: string;
+  plan: string[];
+  host: string;
+  problem: string;
+  memoryCount: number;
+  memories: string[];
+}
+
+let form: HTMLFormElement;
+let query = '';
+let isAsking = false;
+let isRefused = false;
+
+/** The dashboard's panel of the NPC module: its counters and, for operators, each NPC's goal, plan, host and memory. */
+export function render(element: HTMLElement, report: unknown): void {
+  if (!element.firstChild) {
+    element.innerHTML = markup;
+    form = element.querySelector('form')!;
+    form.onsubmit = (event) => {
+      event.preventDefault();
+      if (field('key').value) keepKey(field('key').value);
+      query = `${new URLSearchParams({ find: field('find').value, room: field('room').value })}`;
+      isRefused = false;
+      void refresh();
+    };
+  }
+  showValues(document.getElementById('npcs-counts')!, labelledValues(report));
+  void refresh();
+}
+
+function field(name: string): HTMLInputElement {
+  return form.elements.namedItem(name) as HTMLInputElement;
+}
+
+/** After a refusal, it waits for the operator to submit the form again. */
+async function refresh(): Promise<void> {
+  if (isAsking || isRefused) return;
+  isAsking = true;
+  const answer = await askAsOperator(`/api/npcs/minds?${query}`).catch(() => null);
+  const minds = answer?.ok ? ((await answer.json().catch(() => null)) as Minds | null) : null;
+  isAsking = false;
+  isRefused = needsKey(answer) || answer?.status === 404;
+  field('key').hidden = !needsKey(answer);
+  table('npcs', minds?.npcs ?? [], cellsOf, (npc) => (npc.problem ? 'stuck' : ''));
+  if (minds) text('npcs-note', `${formatCount(minds.npcs.length)} of ${formatCount(minds.count)} shown`);
+  else if (needsKey(answer))
+    text('npcs-note', 'To see goals and memories, enter the key from the server’s /inspect link.');
+  else text('npcs-note', isRefused ? 'There is no such room.' : 'The server does not answer.');
+}
+
+function cellsOf(npc: MindInfo): string[] {
+  const more = npc.memoryCount - npc.memories.length;
+  return [
+    npc.name,
+    npc.kind,
+    `${npc.goal || '–'}\n${npc.problem}`.trim(),
+    npc.plan.join(' → ') || '–',
+    npc.host || '–',
+    [...npc.memories, ...(more > 0 ? [`and ${more} more`] : [])].join('\n') || '–',
+  ];
+}
