@@ -17,7 +17,7 @@ import asc from 'assemblyscript/asc';
 const KERNELS = {
   'flow-field': { pages: 32, pagesMax: 64 },
   fluid: { pages: 10, pagesMax: 16 },
-  'grid-path': { pages: 16, pagesMax: 512 },
+  'grid-path': { pages: 16, pagesMax: 512, version: 2 },
   'npc-decide': { pages: 8, pagesMax: 64 },
   'ray-tile': { pages: 20, pagesMax: 24, version: 2 },
   sight: { pages: 8, pagesMax: 16 },

@@ -1,10 +1,13 @@
-// The cheapest way over a grid of weights and heights (A*), or a good one in a corridor that a search over connected
+// The cheapest ways over a grid of weights and heights (A*), or good ones in a corridor that a search over connected
 // regions of clusters found first. Layout: README.md.
 import { answer, MALFORMED, room } from '../lib/abi';
-import { queueClear, queueCount, queuePut, queueTake } from '../lib/queue';
+import { queueClear, queueCount, queueEmpty, queuePut, queueTake } from '../lib/queue';
 export { alloc } from '../lib/abi';
 
-const HEADER: i32 = 16;
+const HEADER: i32 = 8;
+const PATHS_MAX: u32 = 256;
+/** Paths times cells. */
+const WORK_MAX: u32 = 4194304;
 const SIDE_MAX: i32 = 1024;
 const CELLS_MAX: i32 = 262144;
 const DIAGONAL: u8 = 1;
@@ -24,7 +27,8 @@ let weights: usize = 0,
   heights: usize = 0;
 let costs: usize = 0; // u32 by cell; 0 is not reached, else cost + 1
 let arrived: usize = 0; // u8 by cell: direction of the last step
-let open: usize = 0; // u8 by cluster, or 0: everything is open
+let clusters: usize = 0; // u8 by cluster
+let open: usize = 0; // the clusters, or 0: everything is open
 let shift: i32 = 0,
   clustersWide: i32 = 0;
 
@@ -68,9 +72,8 @@ function search(from: i32, goal: i32): i32 {
   const cells = width * depth,
     goalX = goal % width,
     goalZ = goal / width;
-  costs = room(cells << 2);
-  arrived = room(cells);
-  queueClear(cells);
+  memory.fill(costs, 0, cells << 2);
+  queueEmpty();
   enter(from, from % width, from / width, 0, NONE, goalX, goalZ);
   while (queueCount() > 0) {
     const cell = i32(queueTake());
@@ -178,11 +181,11 @@ function cross(from: i32, fromX: i32, fromZ: i32, cost: i32, cell: i32, next: i3
   queuePut(label - 1, reached + away(x, z, goalX, goalZ));
 }
 
-/** Opens the clusters along a way over the regions, and those around them. Without such a way everything stays open. */
-function corridor(from: i32, goal: i32): void {
+/** Finds the regions, once for all paths. */
+function survey(): void {
   const cells = width * depth;
   clustersWide = (width + (1 << shift) - 1) >> shift;
-  const clustersDeep = (depth + (1 << shift) - 1) >> shift;
+  clusters = room(clustersWide * ((depth + (1 << shift) - 1) >> shift));
   labels = room(cells << 2);
   regions = room(cells * REGION);
   const stack = room(4 << (2 * shift));
@@ -191,11 +194,18 @@ function corridor(from: i32, goal: i32): void {
       if (weight(cell) != 0 && !load<u32>(labels + (usize(cell) << 2))) fill(x, z, stack);
     }
   }
+}
+
+/** Opens the clusters along a way over the regions, and those around them. Without such a way everything stays open. */
+function corridor(from: i32, goal: i32): void {
+  const clustersDeep = (depth + (1 << shift) - 1) >> shift;
+  open = 0;
+  for (let at = 0; at < regionCount; at++) store<u64>(regions + at * REGION, 0, 16);
   const goalX = goal % width,
     goalZ = goal / width;
   const first = load<i32>(labels + (usize(from) << 2)) - 1,
     last = load<i32>(labels + (usize(goal) << 2)) - 1;
-  queueClear(regionCount);
+  queueEmpty();
   store<u32>(regions + first * REGION, 1, 16);
   queuePut(first, 0);
   let found = false;
@@ -225,7 +235,8 @@ function corridor(from: i32, goal: i32): void {
     }
   }
   if (!found) return;
-  open = room(clustersWide * clustersDeep);
+  open = clusters;
+  memory.fill(open, 0, clustersWide * clustersDeep);
   for (let at = last + 1; at != 0;) {
     const region = regions + (at - 1) * REGION;
     const size = load<i32>(region);
@@ -246,10 +257,26 @@ function back(cell: i32, direction: u8): i32 {
   return cell - dx - dz * width;
 }
 
-function found(from: i32, goal: i32, cost: i32): i64 {
+let answers: usize = 0,
+  written: i32 = 0,
+  reserved: i32 = 0;
+
+/** Zeroed room behind the answers so far. Nothing else is allocated meanwhile, so they lie in one piece. */
+function append(bytes: i32): usize {
+  const at = answers + written;
+  written += bytes;
+  if (written > reserved) {
+    const more = (written - reserved + 15) & ~15;
+    room(more);
+    reserved += more;
+  }
+  return at;
+}
+
+function found(from: i32, goal: i32, cost: i32): void {
   let count = 1;
   for (let cell = goal; cell != from; cell = back(cell, load<u8>(arrived + cell))) count++;
-  const output = room(12 + (count << 2));
+  const output = append(12 + (count << 2));
   store<u32>(output, 0);
   store<u32>(output, cost, 4);
   store<u32>(output, count, 8);
@@ -259,14 +286,13 @@ function found(from: i32, goal: i32, cost: i32): i64 {
     store<u32>(at, cell);
     if (cell == from) break;
   }
-  return answer(output, 12 + (count << 2));
 }
 
 /** No way: the set of all cells that can be reached proves it. */
-function lost(from: i32): i64 {
+function lost(from: i32): void {
   const cells = width * depth,
     bytes = (cells + 7) >> 3;
-  const output = room(12 + bytes);
+  const output = append(12 + bytes);
   store<u32>(output, 1);
   let reached = 0;
   for (let cell = 0; cell < cells; cell++) {
@@ -276,14 +302,6 @@ function lost(from: i32): i64 {
     store<u8>(at, load<u8>(at) | u8((<i32>1) << (cell & 7)));
   }
   store<u32>(output, reached, 8);
-  return answer(output, 12 + bytes);
-}
-
-/** One end is a wall: nothing is searched, and nothing but that needs to be shown. */
-function closed(): i64 {
-  const output = room(12);
-  store<u32>(output, 2);
-  return answer(output, 12);
 }
 
 export function run(ptr: i32, len: i32): i64 {
@@ -295,18 +313,35 @@ export function run(ptr: i32, len: i32): i64 {
   climb = i32(load<u8>(input, 5));
   drop = i32(load<u8>(input, 6));
   shift = i32(load<u8>(input, 7));
-  const from = load<u32>(input, 8),
-    goal = load<u32>(input, 12);
   const cells = width * depth;
-  if (width < 1 || width > SIDE_MAX || depth < 1 || depth > SIDE_MAX || cells > CELLS_MAX || len != HEADER + cells * 2)
+  if (width < 1 || width > SIDE_MAX || depth < 1 || depth > SIDE_MAX || cells > CELLS_MAX) return MALFORMED;
+  if (flags > 3 || (flags & CLUSTERED ? shift < 3 || shift > 6 : shift != 0)) return MALFORMED;
+  const own = HEADER + cells * 2;
+  if (len < own + 4) return MALFORMED;
+  const paths = load<u32>(input + own),
+    ends = input + own + 4;
+  if (paths < 1 || paths > PATHS_MAX || paths * u32(cells) > WORK_MAX || len != own + 4 + i32(paths) * 8)
     return MALFORMED;
-  if (flags > 3 || from >= u32(cells) || goal >= u32(cells)) return MALFORMED;
-  if (flags & CLUSTERED ? shift < 3 || shift > 6 : shift != 0) return MALFORMED;
+  for (let at: u32 = 0; at < paths * 2; at++) if (load<u32>(ends + (at << 2)) >= u32(cells)) return MALFORMED;
   diagonal = (flags & DIAGONAL) != 0;
   weights = input + HEADER;
   heights = weights + cells;
-  if (weight(from) == 0 || weight(goal) == 0) return closed();
-  if (flags & CLUSTERED) corridor(i32(from), i32(goal));
-  const cost = search(i32(from), i32(goal));
-  return cost < 0 ? lost(i32(from)) : found(i32(from), i32(goal), cost);
+  costs = room(cells << 2);
+  arrived = room(cells);
+  queueClear(cells);
+  if (flags & CLUSTERED) survey();
+  answers = room(0);
+  for (let at: u32 = 0; at < paths; at++) {
+    const from = load<i32>(ends + (at << 3)),
+      goal = load<i32>(ends + (at << 3), 4);
+    if (weight(from) == 0 || weight(goal) == 0) {
+      store<u32>(append(12), 2);
+      continue;
+    }
+    if (flags & CLUSTERED) corridor(from, goal);
+    const cost = search(from, goal);
+    if (cost < 0) lost(from);
+    else found(from, goal, cost);
+  }
+  return answer(answers, written);
 }

@@ -12,6 +12,11 @@ export function queueClear(cells: i32): void {
   count = 0;
 }
 
+/** Drops what a search has left, so that the next one can use the same room. */
+export function queueEmpty(): void {
+  while (count > 0) store<u32>(places + (usize(load<u32>(items + (usize(--count) << 3))) << 2), 0);
+}
+
 // @ts-ignore: decorator
 @inline
 export function queueCount(): i32 {

@@ -35,6 +35,16 @@ public sealed class ReferenceTests
         ["Egregore.Sandbox"] = ["Egregore.Wire", "Egregore.Work", "Egregore.Wasm"],
         ["Egregore.Helpers.Worker"] = ["Egregore.Wire", "Egregore.Work", "Egregore.Sandbox"],
         ["Egregore.Kernels"] = ["Egregore.Work"],
+        ["Egregore.Tasks"] =
+        [
+            "Egregore",
+            "Egregore.Effects",
+            "Egregore.Wire",
+            "Egregore.World",
+            "Egregore.Work",
+            "Egregore.Kernels",
+            "Egregore.Sandbox",
+        ],
         ["Egregore.Physics"] =
         [
             "Egregore",
@@ -104,6 +114,7 @@ public sealed class ReferenceTests
             "Egregore.Server",
             "Egregore.Work",
             "Egregore.Sandbox",
+            "Egregore.Tasks",
             "Egregore.Kernels",
         ],
         ["Egregore.Accounts"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
@@ -136,6 +147,7 @@ public sealed class ReferenceTests
             "Egregore.Authority",
             "Egregore.Server",
             "Egregore.Work",
+            "Egregore.Tasks",
             "Egregore.Kernels",
             "Egregore.Helpers",
             "Egregore.Photos",
@@ -148,6 +160,7 @@ public sealed class ReferenceTests
             "Egregore.World",
             "Egregore.Server",
             "Egregore.Work",
+            "Egregore.Tasks",
             "Egregore.Kernels",
             "Egregore.Helpers",
             "Egregore.Physics",
@@ -241,6 +254,7 @@ public sealed class ReferenceTests
             "Egregore.Wasm",
             "Egregore.WebRtc",
             "Egregore.Work",
+            "Egregore.Tasks",
             "Egregore.Kernels",
             "Egregore.Sandbox",
             "Egregore.Physics",

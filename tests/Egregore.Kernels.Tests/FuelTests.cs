@@ -58,14 +58,7 @@ public sealed class FuelTests
                 var costs = new byte[256 * 256];
                 for (var i = 0; i < costs.Length; i++)
                     costs[i] = (byte)random.Next(100, 256);
-                var path = new byte[GridPathInput.SizeOf(256, 256)];
-                GridPathInput.Write(
-                    path,
-                    new GridPathQuery(256, 256, 0, costs.Length - 1) { Diagonal = true, ClusterShift = 6 },
-                    costs,
-                    new byte[costs.Length]
-                );
-                return new KernelTask(path);
+                return Scenes.GridPath(new(256, 256) { Diagonal = true, ClusterShift = 6 }, costs, 0, costs.Length - 1);
             case "fluid":
                 for (var i = 0; i < cells.Length; i++)
                     cells[i] = (byte)random.Next(FluidInput.Full + 1);

@@ -18,22 +18,24 @@ public sealed class GridPathTests
         var clustered = 0;
         for (var seed = 0; seed < 300; seed++)
         {
-            var input = Scenes.GridPath(new Random(seed), seed % 2).Input;
-            Assert.True(GridPathInput.TryRead(input, out var task));
-            Assert.True(GridPathOutput.TryRead(KernelRun.Of("grid-path", input).Output, task.Cells, out var answer));
-            var cheapest = Dijkstra(task, task.Query.From, task.Query.Goal);
-            Assert.Equal(cheapest < 0, answer.Status != GridPathStatus.Found);
-            if (cheapest < 0)
-                continue;
-            found++;
-            if (task.Query.ClusterShift == 0)
+            var scene = Scenes.GridPath(new Random(seed), seed % 2);
+            Assert.True(GridPathInput.TryRead(scene.Shared, scene.Input, out var task));
+            var output = KernelRun.Of("grid-path", scene.Bytes).Output;
+            for (var path = 0; path < task.Paths; path++)
             {
-                Assert.Equal(cheapest, answer.Cost);
-            }
-            else
-            {
-                clustered++;
-                Assert.InRange(answer.Cost, cheapest, Math.Max(cheapest * 4, 100));
+                Assert.True(GridPathOutput.TryRead(output, task.Cells, out var answer));
+                // A path does not depend on those before it.
+                var alone = scene with { Input = GridPathInput.WriteEnds([task.Ends(path)]) };
+                Assert.Equal(KernelRun.Of("grid-path", alone.Bytes).Output, output[..answer.Length]);
+                output = output[answer.Length..];
+                var cheapest = Dijkstra(task, task.Ends(path).From, task.Ends(path).Goal);
+                Assert.Equal(cheapest < 0, answer.Status != GridPathStatus.Found);
+                if (cheapest < 0)
+                    continue;
+                found++;
+                clustered += task.Rules.ClusterShift == 0 ? 0 : 1;
+                var most = task.Rules.ClusterShift == 0 ? cheapest : Math.Max(cheapest * 4, 100);
+                Assert.InRange(answer.Cost, cheapest, most);
             }
         }
         Assert.True(found > 100 && clustered > 20, $"{found} ways, {clustered} of them clustered");
@@ -68,15 +70,14 @@ public sealed class GridPathTests
         weights.AsSpan().Fill(1);
         for (var z = 0; z < width - 2; z++)
             weights[z * width + 12] = 0;
-        var input = new byte[GridPathInput.SizeOf(width, width)];
-        GridPathInput.Write(
-            input,
-            new GridPathQuery(width, width, 2 * width + 2, 2 * width + 21) { Diagonal = true },
+        var (grid, input) = Scenes.GridPath(
+            new(width, width) { Diagonal = true },
             weights,
-            new byte[weights.Length]
+            2 * width + 2,
+            2 * width + 21
         );
-        var output = KernelRun.Of("grid-path", input).Output;
-        Assert.True(Invariant.Check([], input, output).Holds);
+        var output = KernelRun.Of("grid-path", [.. grid, .. input]).Output;
+        Assert.True(Invariant.Check(grid, input, output).Holds);
         var count = (int)((ReadOnlySpan<byte>)output).U32(8);
         switch (lie)
         {
@@ -132,7 +133,7 @@ public sealed class GridPathTests
         [
             .. Enumerable
                 .Range(0, Salts)
-                .Select(salt => new GridPathInvariant((ulong)salt).Check([], input, output))
+                .Select(salt => new GridPathInvariant((ulong)salt).Check(grid, input, output))
                 .Where(verdict => !verdict.Holds),
         ];
         // A detour shows only where the sample looks: with five salts of six. What breaks a rule shows with all.
@@ -148,21 +149,20 @@ public sealed class GridPathTests
         weights.AsSpan().Fill(1);
         for (var z = 0; z < width; z++)
             weights[z * width + 8] = 0;
-        var input = new byte[GridPathInput.SizeOf(width, width)];
-        GridPathInput.Write(input, new GridPathQuery(width, width, 0, 15), weights, new byte[weights.Length]);
-        var output = KernelRun.Of("grid-path", input).Output;
+        var (grid, input) = Scenes.GridPath(new(width, width), weights, 0, 15);
+        var output = KernelRun.Of("grid-path", [.. grid, .. input]).Output;
         Assert.True(GridPathOutput.TryRead(output, weights.Length, out var answer));
         Assert.Equal(GridPathStatus.Unreachable, answer.Status);
         Assert.Equal(8 * width, answer.Count);
-        Assert.True(Invariant.Check([], input, output).Holds);
+        Assert.True(Invariant.Check(grid, input, output).Holds);
         output[12] &= 0xFE;
-        Assert.Equal("the set's ends", Invariant.Check([], input, output).Reason);
+        Assert.Equal("the set's ends", Invariant.Check(grid, input, output).Reason);
         output[12] |= 1;
         output[14] &= 0xFD;
-        Assert.Equal("a step leaves the set", Invariant.Check([], input, output).Reason);
+        Assert.Equal("a step leaves the set", Invariant.Check(grid, input, output).Reason);
         output[14] |= 2;
         output[8]++;
-        Assert.Equal("the set's count", Invariant.Check([], input, output).Reason);
+        Assert.Equal("the set's count", Invariant.Check(grid, input, output).Reason);
     }
 
     private static byte[] Way(IEnumerable<int> cells, uint cost)
@@ -183,21 +183,15 @@ public sealed class GridPathTests
         weights.AsSpan().Fill(1);
         for (var i = 20; i < side - 40; i++)
             weights[i * side + side - 40] = weights[(side - 40) * side + i] = 0;
-        var input = new byte[GridPathInput.SizeOf(side, side)];
-        GridPathInput.Write(
-            input,
-            new GridPathQuery(side, side, side + 1, side * side - 2) { Diagonal = true, ClusterShift = shift },
-            weights,
-            new byte[weights.Length]
-        );
-        return input;
+        var rules = new GridPathRules(side, side) { Diagonal = true, ClusterShift = shift };
+        return Scenes.GridPath(rules, weights, side + 1, side * side - 2).Bytes;
     }
 
     private static long Dijkstra(GridPathInput task, int from, int goal)
     {
         if (task.Weights[from] == 0 || task.Weights[goal] == 0)
             return -1;
-        (var width, var depth) = (task.Query.Width, task.Query.Depth);
+        (var width, var depth) = (task.Rules.Width, task.Rules.Depth);
         var known = new Dictionary<int, long> { [from] = 0 };
         var open = new PriorityQueue<int, long>();
         open.Enqueue(from, 0);
@@ -214,7 +208,7 @@ public sealed class GridPathTests
                     (var x, var z) = (cell % width + dx, cell / width + dz);
                     if (
                         (dx == 0 && dz == 0)
-                        || (dx != 0 && dz != 0 && !task.Query.Diagonal)
+                        || (dx != 0 && dz != 0 && !task.Rules.Diagonal)
                         || x < 0
                         || x >= width
                         || z < 0
@@ -249,8 +243,8 @@ public sealed class GridPathTests
 
     private static bool May(GridPathInput task, int from, int x, int z)
     {
-        var to = z * task.Query.Width + x;
+        var to = z * task.Rules.Width + x;
         var up = task.Heights[to] - task.Heights[from];
-        return task.Weights[to] > 0 && (up > 0 ? up <= task.Query.ClimbMax : -up <= task.Query.DropMax);
+        return task.Weights[to] > 0 && (up > 0 ? up <= task.Rules.ClimbMax : -up <= task.Rules.DropMax);
     }
 }

@@ -23,8 +23,8 @@ internal sealed record KernelCase(string Name, Func<Random, int, KernelTask> Mak
             FlowFieldInput.TryRead(input, out var task) ? task.FuelMax : null
         ),
         new("fluid", Scenes.Fluid, (_, input) => FluidInput.TryRead(input, out var task) ? task.FuelMax : null),
-        new("grid-path", Scenes.GridPath, (_, input) =>
-            GridPathInput.TryRead(input, out var task) ? task.FuelMax : null
+        new("grid-path", Scenes.GridPath, (shared, input) =>
+            GridPathInput.TryRead(shared, input, out var task) ? task.FuelMax : null
         ),
         new("npc-decide", Scenes.NpcDecide, (_, input) =>
             NpcDecideInput.TryRead(input, out var task) ? task.FuelMax : null

@@ -22,19 +22,26 @@ internal static class Scenes
         var relief = random.Next(0, 4);
         for (var i = 0; i < heights.Length; i++)
             heights[i] = (byte)random.Next(0, relief + 1);
-        var query = new GridPathQuery(width, depth, random.Next(weights.Length), random.Next(weights.Length))
+        var rules = new GridPathRules(width, depth)
         {
             ClimbMax = (byte)random.Next(0, 3),
             DropMax = (byte)random.Next(0, 4),
             Diagonal = random.Next(2) == 0,
             ClusterShift = (byte)(random.Next(3) == 0 ? random.Next(3, 7) : 0),
         };
-        if (random.Next(8) != 0)
-            weights[query.From] = weights[query.Goal] = 1;
-        var input = new byte[GridPathInput.SizeOf(width, depth)];
-        GridPathInput.Write(input, query, weights, heights);
-        return new KernelTask(input);
+        var ends = new (int From, int Goal)[random.Next(1, 4)];
+        foreach (ref var end in ends.AsSpan())
+        {
+            end = (random.Next(weights.Length), random.Next(weights.Length));
+            if (random.Next(8) != 0)
+                weights[end.From] = weights[end.Goal] = 1;
+        }
+        return new KernelTask(GridPathInput.WriteGrid(rules, weights, heights), GridPathInput.WriteEnds(ends));
     }
+
+    /// <summary>One path over level ground.</summary>
+    public static KernelTask GridPath(GridPathRules rules, byte[] weights, int from, int goal) =>
+        new(GridPathInput.WriteGrid(rules, weights, []), GridPathInput.WriteEnds([(from, goal)]));
 
     public static KernelTask FlowField(Random random, int size)
     {

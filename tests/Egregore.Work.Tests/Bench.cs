@@ -100,7 +100,9 @@ internal sealed class Bench : IWorkSink
         uint world = World,
         PeerId beneficiary = default,
         long lateUs = 0,
-        ulong fuelExpected = 0
+        ulong fuelExpected = 0,
+        PeerId payer = default,
+        bool isLocalIfCheaper = false
     ) =>
         Coordinator.Submit(
             new WorkTask
@@ -116,6 +118,8 @@ internal sealed class Bench : IWorkSink
                 Beneficiary = beneficiary,
                 LateUs = lateUs,
                 FuelExpected = fuelExpected,
+                Payer = payer,
+                IsLocalIfCheaper = isLocalIfCheaper,
             },
             Now
         );

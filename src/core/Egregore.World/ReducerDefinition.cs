@@ -46,6 +46,9 @@ public abstract class ReducerDefinition
 
     internal byte[] NameUtf8 { get; }
 
+    /// <summary>The bounds within which its arguments are read.</summary>
+    internal VerifyLimits ArgumentLimits { get; set; } = VerifyLimits.Default;
+
     /// <summary>The role that a calling player needs; null: none.</summary>
     internal string? Role { get; private set; }
 
@@ -146,7 +149,7 @@ public sealed class ReducerDefinition<TArgs> : ReducerDefinition
     public override TableSchema Arguments => TArgs.Schema;
 
     internal override object? ReadArguments(ReadOnlySpan<byte> bytes) =>
-        TArgs.TryRead(bytes, out var arguments) == VerifyError.None ? arguments : null;
+        TArgs.TryRead(bytes, ArgumentLimits, out var arguments) == VerifyError.None ? arguments : null;
 
     internal override string? Validate(object arguments) => _validate?.Invoke((TArgs)arguments);
 

@@ -144,7 +144,7 @@ public sealed class WorldBuilder
     }
 
     /// <summary>Registers a reducer of the engine. Its name begins with <c>$</c>, so no game has it.</summary>
-    internal void SystemReducer<TArgs>(string name, Func<ReducerContext, TArgs, byte[]?> body)
+    internal ReducerDefinition SystemReducer<TArgs>(string name, Func<ReducerContext, TArgs, byte[]?> body)
         where TArgs : class, IFlatTable<TArgs> => Add(new ReducerDefinition<TArgs>(name, body, null)).Internal();
 
     /// <summary>Registers a table of the engine, which neither players nor the game see.</summary>

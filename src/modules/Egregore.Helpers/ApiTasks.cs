@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Egregore.Tasks;
 using Egregore.Work;
 
 namespace Egregore.Helpers;

@@ -3,6 +3,7 @@ using Egregore.Helpers.Lend;
 using Egregore.Server;
 using Egregore.Server.Api;
 using Egregore.Server.Sockets;
+using Egregore.Tasks;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Egregore.Helpers;
@@ -28,6 +29,7 @@ public sealed class HelpersServer : ServerModule
     {
         services.AddModuleOptions<HelpersOptions>("Helpers");
         services.TryAddSingleton<WorkHost>();
+        services.TryAddSingleton<IWorkHost>(s => s.GetRequiredService<WorkHost>());
         services.TryAddSingleton<HelperSockets>();
         services.TryAddSingleton<ApiTasks>();
         services.TryAddSingleton<WorkReporter>();

@@ -12,10 +12,10 @@ namespace Egregore.Helpers;
 internal sealed partial class KernelLibrary(KernelSandbox sandbox, ILogger log)
 {
     private readonly ConcurrentDictionary<KernelHash, Entry> _kernels = new();
-    private readonly List<(KernelHash Kernel, byte[] Sample)> _expected = [];
+    private readonly ConcurrentDictionary<KernelHash, byte[]> _expected = new();
 
     /// <summary>Kernels whose tasks are expected.</summary>
-    public IEnumerable<KernelHash> Expected => _expected.Select(expected => expected.Kernel);
+    public IEnumerable<KernelHash> Expected => _expected.Keys.Order();
 
     public IEnumerable<KernelManifest> All =>
         _kernels.Values.Select(entry => entry.Manifest).OrderBy(manifest => manifest.Name, StringComparer.Ordinal);
@@ -34,26 +34,17 @@ internal sealed partial class KernelLibrary(KernelSandbox sandbox, ILogger log)
 
     /// <summary>
     /// Says that tasks of a kernel will come and will not wait: truth compiles it ahead, and helpers are told to.
-    /// Before the start.
+    /// After the start, only helpers that connect later are told.
     /// </summary>
     /// <param name="kernel">The kernel.</param>
     /// <param name="sample">A task of it, as compiling ahead runs it.</param>
-    public void Expect(KernelHash kernel, byte[] sample)
-    {
-        // A node may try to open the main world many times.
-        if (!Expected.Contains(kernel))
-            _expected.Add((kernel, sample));
-    }
+    public void Expect(KernelHash kernel, byte[] sample) => _expected.TryAdd(kernel, sample);
 
     /// <summary>
     /// The sample task of a kernel that was expected: helpers run it before they park, so that their engines have
     /// compiled what tasks use.
     /// </summary>
-    public bool TryGetSample(KernelHash kernel, out byte[] sample)
-    {
-        sample = _expected.Find(expected => expected.Kernel == kernel).Sample;
-        return sample is not null;
-    }
+    public bool TryGetSample(KernelHash kernel, out byte[] sample) => _expected.TryGetValue(kernel, out sample!);
 
     /// <summary>Compiles what is expected, so that the first task does not wait for it.</summary>
     public void Warm()

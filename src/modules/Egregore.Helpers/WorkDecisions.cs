@@ -1,4 +1,5 @@
 using System.Buffers;
+using Egregore.Tasks;
 using Egregore.Wire;
 using Egregore.Work;
 using Egregore.Work.Credits;

@@ -5,6 +5,7 @@ using Egregore.Kernels;
 using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Server.Hosting;
+using Egregore.Tasks;
 using Egregore.Wire;
 using Egregore.Work;
 
@@ -15,16 +16,16 @@ namespace Egregore.Helpers;
 /// result is settled and the next task sent without a change of threads; what it decides to send waits in the outboxes
 /// until the lock is left.
 /// </summary>
-internal sealed partial class WorkHost : IHostedService, IDisposable
+internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
 {
     /// <summary>All worlds of a server share one account with the coordinator.</summary>
-    public static readonly WorldId World = new(1);
+    public static readonly WorldId World = IWorkHost.World;
 
     /// <summary>The bits of a task's tag that its submitter chooses.</summary>
-    public const ulong KeyMask = (1UL << 40) - 1;
+    public const ulong KeyMask = IWorkHost.KeyMask;
 
     /// <summary>Shared block and input of any task.</summary>
-    public const int TaskBytesMax = 1 << 20;
+    public const int TaskBytesMax = IWorkHost.TaskBytesMax;
 
     private const int BusyWaitMs = 1,
         IdleWaitMs = 250,
@@ -184,6 +185,24 @@ internal sealed partial class WorkHost : IHostedService, IDisposable
             return true;
         Library.Remove(manifest.Hash);
         return false;
+    }
+
+    public KernelHash Use(Kernel kernel, byte[]? sample = null)
+    {
+        var hash = kernel.Manifest.Hash;
+        if (!Library.Holds(hash))
+        {
+            // Another world must not submit before the coordinator has the kernel.
+            lock (_gate)
+            {
+                if (!AddKernel(kernel.Manifest, kernel.Module) && !Library.Holds(hash))
+                    throw new KernelRefusedException("the server has Helpers:Coordinator:KernelsMax kernels already");
+            }
+        }
+
+        if (sample is not null)
+            Library.Expect(hash, sample);
+        return hash;
     }
 
     /// <summary>Takes back a kernel that was uploaded: helpers and truth no longer get it.</summary>

@@ -19,7 +19,7 @@ namespace Egregore.Kernels;
 public static class StandardKernels
 {
     /// <summary>What a task of any of them may use.</summary>
-    private const ulong FuelMost = 4_000_000_000;
+    internal const ulong FuelMost = 4_000_000_000;
 
     /// <summary>All of them, with samples that anybody can foresee.</summary>
     public static IReadOnlyList<KernelManifest> All { get; } = Salted(0);
@@ -67,10 +67,12 @@ public static class StandardKernels
             new()
             {
                 Name = "grid-path",
+                Version = 2,
                 Hash = KernelModules.HashOf("grid-path"),
-                Class = VerificationClass.Critical,
-                FuelMax = GridPathInput.FuelOf(GridPathInput.CellsMax),
-                InputBytesMax = GridPathInput.HeaderBytes + (2 * GridPathInput.CellsMax),
+                Class = VerificationClass.Simulated,
+                FuelMax = FuelMost,
+                InputBytesMax =
+                    GridPathInput.HeaderBytes + (2 * GridPathInput.CellsMax) + 4 + (8 * GridPathInput.PathsMax),
                 OutputBytesMax = GridPathOutput.HeaderBytes + (4 * GridPathInput.CellsMax),
                 MemoryPagesMax = 512,
                 Invariant = new GridPathInvariant(salt),

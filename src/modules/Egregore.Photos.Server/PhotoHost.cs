@@ -3,6 +3,7 @@ using Egregore.Helpers;
 using Egregore.Kernels;
 using Egregore.Kernels.Rays;
 using Egregore.Modules;
+using Egregore.Tasks;
 using Egregore.Voxels;
 using Egregore.Wire;
 using Egregore.Work;
@@ -328,6 +329,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
                 Priority = TaskPriority.Background,
                 // Nobody is paid by the world for a picture of their own.
                 Beneficiary = photo.Player,
+                Payer = photo.Player,
                 FuelExpected = (ulong)(_rayFuel * view.Tile.Width * view.Tile.Height * view.Samples),
                 Tag = _tag | ((ulong)photo.Serial << TileBits) | (uint)tile,
             }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Egregore.Helpers;
 using Egregore.Modules;
+using Egregore.Tasks;
 using Egregore.Work;
 using Egregore.World;
 

@@ -13,6 +13,7 @@ internal sealed class KernelEntry(KernelManifest manifest, int index, int ringer
     private const double Telling = 4;
 
     private double _largest;
+    private long _localRuns;
 
     public KernelManifest Manifest { get; } = manifest;
 
@@ -47,6 +48,9 @@ internal sealed class KernelEntry(KernelManifest manifest, int index, int ringer
 
     /// <summary>A task was taken.</summary>
     public void Expect(double fuelExpected) => _largest = Math.Max(fuelExpected, _largest * LargestDecay);
+
+    /// <summary>The server has run a task that came without an estimate.</summary>
+    public void MeasureFuel(ulong fuel) => FuelMean += (fuel - FuelMean) * Math.Max(Weight, 1.0 / ++_localRuns);
 
     public void Measure(ulong fuel, double fuelPerUs, double weight)
     {

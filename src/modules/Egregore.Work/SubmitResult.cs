@@ -30,7 +30,7 @@ public enum SubmitStatus : byte
     /// <summary>A bound on tasks is reached; cosmetic ones are refused first.</summary>
     Overloaded,
 
-    /// <summary>The world's balance is below what it agreed to.</summary>
+    /// <summary>The payer's allowance or the world's budget is used up, or the world's balance is too low.</summary>
     NoCredit,
 }
 

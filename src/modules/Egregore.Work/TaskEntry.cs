@@ -50,6 +50,13 @@ internal sealed class TaskEntry(int slot) : Timed
     public VerificationClass Class;
     public TaskPriority Priority;
     public PeerId Beneficiary;
+    public PeerId Payer;
+
+    /// <summary>The server runs it without asking a helper.</summary>
+    public bool IsLocal;
+
+    /// <summary>Its submitter has no estimate of its fuel, and lets the server run it if that is cheaper.</summary>
+    public bool IsUnsized;
     public ulong Tag;
     public int Quorum;
     public double FuelExpected;

@@ -52,6 +52,8 @@ public sealed partial class WorkCoordinator
                     ((fuel / (double)runUs) - _localFuelPerUs) * LocalWeight * task.Kernel.Weigh(task.FuelExpected);
             }
 
+            if (task.IsUnsized && fuel > 0)
+                task.Kernel.MeasureFuel(fuel);
             task.Local = LocalState.Done;
             var right = new Answer
             {

@@ -136,7 +136,11 @@ public sealed partial class WorkCoordinator
         )
         {
             if (world is not null)
+            {
                 world.Paid += amount;
+                world.Budget.Used += fuel;
+            }
+
             _sink.Posted(line);
         }
         else

@@ -44,6 +44,13 @@ public sealed partial class WorkCoordinator
         var kind = work.Class is { } asked && asked < kernel.Manifest.Class ? asked : kernel.Manifest.Class;
         if (!HasRoom(kind, work.Input.Length, nowUs))
             return Refused(SubmitStatus.Overloaded);
+        var fuel = work.FuelExpected > 0 ? Math.Min(work.FuelExpected, kernel.Manifest.FuelMax) : kernel.FuelMean;
+        var mayRunHere = kind != VerificationClass.Cosmetic && _options.LocalRunsMax > 0;
+        var isOverBudget = IsOverBudget(world, work.Payer, nowUs);
+        if (isOverBudget && !(mayRunHere && _localUrgent.Count < _options.LocalWaitingMax))
+            return Refused(SubmitStatus.NoCredit);
+        if (!TryCharge(work.Payer, world, kernel, kind, fuel, nowUs))
+            return Refused(SubmitStatus.NoCredit);
 
         Counters.Submitted++;
         var task = NewTask(kernel, world, kind, work.Input, shared);
@@ -54,8 +61,10 @@ public sealed partial class WorkCoordinator
         task.Quorum =
             kind == VerificationClass.Critical ? Math.Max(work.Replicas, _options.CriticalQuorum) : work.Replicas;
         task.CopiesWanted = Math.Max(1, task.Quorum);
-        task.FuelExpected =
-            work.FuelExpected > 0 ? Math.Min(work.FuelExpected, kernel.Manifest.FuelMax) : kernel.FuelMean;
+        task.FuelExpected = fuel;
+        task.Payer = work.Payer;
+        task.IsUnsized = work.IsLocalIfCheaper && work.FuelExpected == 0;
+        task.IsLocal = mayRunHere && (isOverBudget || (work.IsLocalIfCheaper && IsCheaperHere(task)));
         kernel.Expect(task.FuelExpected);
         SetBudgets(task, nowUs, deadline);
         if (work.Key != 0)
@@ -92,6 +101,11 @@ public sealed partial class WorkCoordinator
         (uint)id.Slot < (uint)_tasks.Count
         && _tasks[id.Slot] is { Live: true, World: not null } task
         && task.Generation == id.Generation;
+
+    private bool IsCheaperHere(TaskEntry task) =>
+        HelperCount == 0
+        || TruthOnly(task)
+        || task.FuelExpected <= _options.SendFuel + ((double)task.InputLength * _options.SendFuelPerByte);
 
     private SubmitResult Refused(SubmitStatus status)
     {
@@ -162,7 +176,8 @@ public sealed partial class WorkCoordinator
         task.Committed = -1;
         task.Quorum = 0;
         task.CopiesWanted = 1;
-        task.Beneficiary = default;
+        task.Beneficiary = task.Payer = default;
+        task.IsLocal = task.IsUnsized = false;
         task.Tag = 0;
         task.LateUs = 0;
         task.Priority = TaskPriority.Normal;

@@ -67,6 +67,8 @@ public sealed partial class WorkCoordinator
             return;
         }
 
+        if (task.IsLocal)
+            RequestLocal(task, urgent: true, nowUs);
         if (task.Local is LocalState.None or LocalState.Unavailable)
         {
             while (task.LeaseCount + task.AnswerCount < task.CopiesWanted && nowUs < task.RunByUs)

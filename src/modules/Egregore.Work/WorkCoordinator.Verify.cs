@@ -250,6 +250,8 @@ public sealed partial class WorkCoordinator
         var truth = right;
         CancelLeases(task, 0, nowUs);
         CloseWindow(task);
+        // A run that has trapped reports no fuel, and may have used all of it.
+        CorrectCharge(task, truth.Trapped ? task.Kernel.Manifest.FuelMax : truth.Fuel);
         if (truth.Trapped)
         {
             Settle(task, TaskOutcome.Failed, by, TaskFailure.KernelRefused, truth.Level, default, 0, nowUs);
@@ -336,6 +338,8 @@ public sealed partial class WorkCoordinator
     {
         CancelLeases(task, 0, nowUs);
         Counters.Failed++;
+        if (task.AskedCount == 0 && task.Local != LocalState.Running)
+            CorrectCharge(task, 0);
         Settle(task, TaskOutcome.Failed, VerifiedBy.None, failure, FailoverLevel.Peer, default, 0, nowUs);
         for (var i = 0; i < task.AnswerCount; i++)
         {

@@ -116,6 +116,55 @@ public sealed record WorkOptions : IValidatableObject
     [Range(0, double.MaxValue, MinimumIsExclusive = true)]
     public double LocalFuelPerUs { get; init; } = 300;
 
+    /// <summary>
+    /// What it costs the server to have a helper run a task, as fuel. A game's task that needs less runs on the server
+    /// at once.
+    /// </summary>
+    [Range(0, double.MaxValue)]
+    public long SendFuel { get; init; } = 500_000;
+
+    /// <summary>What each byte of a task's input adds to <see cref="SendFuel"/>.</summary>
+    [Range(0, int.MaxValue)]
+    public int SendFuelPerByte { get; init; } = 10;
+
+    /// <summary>
+    /// The fuel that one player's tasks may use per second, on average. A core runs about 6 billion. Beyond it, the
+    /// player pays with credits that it has earned as a helper, or its tasks are refused.
+    /// </summary>
+    [Range(0, double.MaxValue)]
+    public long PlayerFuelPerSecond { get; init; } = 200_000_000;
+
+    /// <summary>The fuel that one player's tasks may use in a burst.</summary>
+    [Range(0, double.MaxValue)]
+    public long PlayerFuelMax { get; init; } = 10_000_000_000;
+
+    /// <summary>
+    /// The fuel that one player's cosmetic tasks, such as photos, may use per second. They never run on the server.
+    /// </summary>
+    [Range(0, double.MaxValue)]
+    public long PlayerCosmeticFuelPerSecond { get; init; } = 2_000_000_000;
+
+    /// <summary>
+    /// The fuel that one player's cosmetic tasks may use in a burst. The largest photo takes about 400 billion.
+    /// </summary>
+    [Range(0, double.MaxValue)]
+    public long PlayerCosmeticFuelMax { get; init; } = 1_000_000_000_000;
+
+    /// <summary>The number of players whose allowances are partly used. Further players' tasks are refused.</summary>
+    [Range(1, 1 << 24)]
+    public int PayersMax { get; init; } = 65_536;
+
+    /// <summary>
+    /// The fuel that the server buys from helpers per second, on average. The default costs 100 credits a second.
+    /// Beyond it, the server runs tasks itself, and refuses cosmetic ones.
+    /// </summary>
+    [Range(0, double.MaxValue)]
+    public long WorldFuelPerSecond { get; init; } = 100_000_000_000;
+
+    /// <summary>The fuel that the server buys from helpers in a burst. Players' tasks may use half of it.</summary>
+    [Range(0, double.MaxValue)]
+    public long WorldFuelMax { get; init; } = 60_000_000_000_000;
+
     /// <summary>How many random helpers are compared for a lease, in each of at most two rounds.</summary>
     [Range(1, 64)]
     public int Candidates { get; init; } = 12;

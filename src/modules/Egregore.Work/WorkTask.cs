@@ -61,6 +61,18 @@ public readonly ref struct WorkTask
     /// <summary>Who gains by the result: helpers of that owner are not asked. None: nobody in particular.</summary>
     public PeerId Beneficiary { get; init; }
 
+    /// <summary>
+    /// The player who asks for it. The task uses up that player's allowance, and beyond that its credits. None: the
+    /// world itself asks.
+    /// </summary>
+    public PeerId Payer { get; init; }
+
+    /// <summary>
+    /// Whether the server runs it at once if a helper would save nothing: none is connected, the task is cheaper to run
+    /// than to send, or it is critical and the server would run it anyway. Cosmetic tasks never run on the server.
+    /// </summary>
+    public bool IsLocalIfCheaper { get; init; }
+
     /// <summary>The host's own, given back with each settlement.</summary>
     public ulong Tag { get; init; }
 

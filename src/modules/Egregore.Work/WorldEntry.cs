@@ -19,6 +19,9 @@ internal sealed class WorldEntry(WorldId id, WorldTerms terms, int account)
 
     public int Waiting;
 
+    /// <summary>The fuel that it may still buy from helpers.</summary>
+    public Allowance Budget;
+
     /// <summary>Players and when that was last counted, for the cost of an hour.</summary>
     public int Players;
     public long PlayersSinceUs;

@@ -8,7 +8,19 @@ namespace Egregore.Effects;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EffectDefinition
 {
+    // Twice the longest deadline of a task.
+    private const int TaskTimeoutSeconds = 120;
+
     private EffectDefinition() { }
+
+    /// <summary>Takes a task's input, and its encoded result or, if there is none, the error.</summary>
+    internal delegate void TaskHandler<in TArgs>(
+        ReducerContext ctx,
+        TArgs arguments,
+        ReadOnlyMemory<byte> data,
+        ReadOnlyMemory<byte> result,
+        string error
+    );
 
     /// <summary>The number of attempts; 0 for the server's default.</summary>
     internal int Attempts { get; private init; }
@@ -16,12 +28,15 @@ public sealed class EffectDefinition
     /// <summary>The time limit of an attempt; 0 for the server's default.</summary>
     internal int TimeoutSeconds { get; private init; }
 
-    /// <summary>Runs one attempt with encoded arguments, and returns the encoded result.</summary>
+    /// <summary>Runs one attempt with encoded arguments, or with a task's input, and returns the encoded result.</summary>
     internal Func<EffectContext, ReadOnlyMemory<byte>, Task<byte[]?>> Run { get; private init; } = null!;
 
     internal Action<ReducerContext, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? OnSuccess { get; private init; }
 
     internal Action<ReducerContext, ReadOnlyMemory<byte>, string>? OnFailure { get; private init; }
+
+    /// <summary>The reducer that takes the outcome of a task; null for other effects.</summary>
+    internal TaskHandler<ReadOnlyMemory<byte>>? OnTask { get; private init; }
 
     /// <summary>Registers an effect, and an internal reducer of the same name that starts it.</summary>
     /// <param name="world">The game's builder.</param>
@@ -60,6 +75,30 @@ public sealed class EffectDefinition
         T.TryRead(bytes.Span, out var value) == VerifyError.None
             ? value!
             : throw new EffectFailedException($"the stored bytes are not {typeof(T).Name}");
+
+    /// <summary>
+    /// Registers a reducer that takes the outcome of a task. A task is an effect with one attempt, which starts on the
+    /// world's thread, and whose input is stored beside its arguments.
+    /// </summary>
+    internal static void RegisterTask<TArgs>(
+        WorldBuilder world,
+        string name,
+        Func<EffectContext, ReadOnlyMemory<byte>, Task<byte[]?>> run,
+        TaskHandler<TArgs> onTask
+    )
+        where TArgs : class, IFlatTable<TArgs>
+    {
+        Outbox.Register(world);
+        EffectData.Register(world);
+        var reducer = world.Reducer<TArgs>(name, (ctx, _) => ctx.Reject($"{name} runs only through ctx.Compute."));
+        reducer.Internal().Effect = new EffectDefinition
+        {
+            Attempts = 1,
+            TimeoutSeconds = TaskTimeoutSeconds,
+            Run = run,
+            OnTask = (ctx, bytes, data, result, error) => onTask(ctx, Read<TArgs>(bytes), data, result, error),
+        };
+    }
 
     internal static EffectDefinition? Find(WorldDefinition world, string name) =>
         world.FindReducer(name)?.Effect as EffectDefinition;

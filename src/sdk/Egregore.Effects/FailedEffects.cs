@@ -43,7 +43,13 @@ public sealed partial class FailedEffects : Module
 
     /// <summary>Deletes failed effects, and returns their number.</summary>
     [Reducer(Internal = true)]
-    private int DiscardEffects(ReducerContext ctx, string key = "") => Remove(ctx, key).Length;
+    private int DiscardEffects(ReducerContext ctx, string key = "")
+    {
+        var failed = Remove(ctx, key);
+        foreach (var effect in failed)
+            EffectData.Delete(ctx.Db, effect.Key);
+        return failed.Length;
+    }
 
     private static PendingEffect[] Remove(ReducerContext ctx, string key)
     {

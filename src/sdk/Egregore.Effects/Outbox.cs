@@ -47,6 +47,9 @@ internal static class Outbox
     /// <summary>Leaves room in a row for the error.</summary>
     public const int BytesMax = 12 * 1024;
 
+    /// <summary>Holds the largest output of a kernel, also if it cannot be compressed.</summary>
+    public const int TaskResultBytesMax = 2 << 20;
+
     private const int RenewMs = 60_000;
 
     public static void Register(WorldBuilder world)
@@ -54,13 +57,15 @@ internal static class Outbox
         if (world.HasReducer(EffectCalls.Reducer))
             return;
         world.SystemReducer<PendingEffect>(EffectCalls.Reducer, OnDue);
-        world.SystemReducer<EffectUpdate>(EndReducer, OnEnd);
+        world.SystemReducer<EffectUpdate>(EndReducer, OnEnd).ArgumentLimits = VerifyLimits.OfSize(
+            TaskResultBytesMax + BytesMax
+        );
         var owner = world.Owner;
         new FailedEffects().Define(world);
         world.Owner = owner;
     }
 
-    public static void Add(ReducerContext ctx, string name, byte[] arguments)
+    public static void Add(ReducerContext ctx, string name, byte[] arguments, ReadOnlyMemory<byte> data = default)
     {
         if (arguments.Length > BytesMax)
         {
@@ -78,6 +83,7 @@ internal static class Outbox
             SenderLow = ctx.Sender.Low,
         };
         Put(ctx, effect, EffectState.Running);
+        EffectData.Put(ctx.Db, effect.Key, data);
     }
 
     public static void Put(ReducerContext ctx, PendingEffect effect, EffectState state, long delayMs = RenewMs) =>
@@ -91,9 +97,15 @@ internal static class Outbox
     private static byte[]? OnDue(ReducerContext ctx, PendingEffect effect)
     {
         if ((EffectState)effect.State == EffectState.Failed)
+        {
             ctx.Log.Warning($"the failed effect {effect.Effect} ({effect.Key}) was never retried, and is dropped");
+            EffectData.Delete(ctx.Db, effect.Key);
+        }
         else
+        {
             Put(ctx, effect, EffectState.Running);
+        }
+
         return null;
     }
 
@@ -106,7 +118,11 @@ internal static class Outbox
         ctx.Running = ctx.Db.Definition.FindReducer(effect.Effect);
         var definition = ctx.Running?.Effect as EffectDefinition;
         var step = (EffectStep)update.Step;
-        if (step == EffectStep.Succeed)
+        if (definition?.OnTask is { } onTask && step is EffectStep.Succeed or EffectStep.Fail)
+        {
+            onTask(ctx, effect.Arguments, EffectData.Read(ctx.Db, effect.Key), update.Result, update.Error);
+        }
+        else if (step == EffectStep.Succeed)
         {
             definition?.OnSuccess?.Invoke(ctx, effect.Arguments, update.Result);
         }
@@ -118,8 +134,10 @@ internal static class Outbox
         {
             var state = step == EffectStep.Retry ? EffectState.Waiting : EffectState.Failed;
             Put(ctx, effect with { Attempts = effect.Attempts + 1, Error = update.Error }, state, update.Delay);
+            return null;
         }
 
+        EffectData.Delete(ctx.Db, effect.Key);
         return null;
     }
 }

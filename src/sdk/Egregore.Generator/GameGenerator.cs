@@ -35,7 +35,10 @@ public sealed class GameGenerator : IIncrementalGenerator
         [GameErrorKind.Migration] = Describe("EGGAME018", "A method that cannot convert stored rows"),
         [GameErrorKind.Room] = Describe("EGGAME040", "A method that cannot create or describe a room"),
         [GameErrorKind.Effect] = Describe("EGGAME030", "A method that cannot be an effect"),
-        [GameErrorKind.EffectCallback] = Describe("EGGAME031", "A method that cannot take an effect's outcome"),
+        [GameErrorKind.EffectCallback] = Describe(
+            "EGGAME031",
+            "A method that cannot take the outcome of an effect or a task"
+        ),
         [GameErrorKind.Scope] = Describe("EGGAME073", "A table that cannot be shared"),
         [GameErrorKind.Ranked] = Describe("EGGAME074", "A field that cannot be ranked"),
     };

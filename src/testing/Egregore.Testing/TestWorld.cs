@@ -57,6 +57,7 @@ public partial class TestWorld
         if (Options.Server.Problem() is { } problem)
             throw new EgregoreEnvironmentException(problem);
         _newGame = newGame;
+        Services = new TestServices(this);
         Random = new SeededRandom(seed);
         ServerKey = Random.NextKey();
         StartServer();
@@ -90,6 +91,8 @@ public partial class TestWorld
     internal VirtualClock Clock { get; } = new();
 
     internal SeededRandom Random { get; }
+
+    internal IServiceProvider Services { get; }
 
     internal EcdsaP256 ServerKey { get; }
 
@@ -144,6 +147,15 @@ public partial class TestWorld
     public IReadOnlyList<ListedRoom<TListing>> Rooms<TListing>()
         where TListing : class, IFlatTable<TListing> =>
         [.. Server?.Listed().Select(room => room.Room.With<TListing>(room.Listing)) ?? []];
+
+    /// <summary>A service of a module, as in <c>world.Service&lt;TestHelpers&gt;()</c>.</summary>
+    /// <exception cref="InvalidOperationException">There is no such service.</exception>
+    public TService Service<TService>()
+        where TService : class =>
+        Services.GetService(typeof(TService)) as TService
+        ?? throw new InvalidOperationException(
+            $"There is no service {typeof(TService).Name}: pass it in TestWorldOptions.Services."
+        );
 
     /// <summary>Lets virtual time pass.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative or not finite.</exception>

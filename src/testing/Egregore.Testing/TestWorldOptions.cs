@@ -11,7 +11,7 @@ public sealed record TestWorldOptions
     /// <summary>The network of every player that has none of its own.</summary>
     public TestNetwork Network { get; init; } = new();
 
-    /// <summary>The services that modules and effects get from their host. Default null: there are none.</summary>
+    /// <summary>Services for modules and effects, beside those that modules provide for tests. Default null.</summary>
     public IServiceProvider? Services { get; init; }
 }
 

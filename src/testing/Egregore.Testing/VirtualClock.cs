@@ -48,6 +48,43 @@ internal sealed class VirtualClock : TimeProvider
 
         return true;
     }
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        var timer = new VirtualTimer(this, () => callback(state));
+        timer.Change(dueTime, period);
+        return timer;
+    }
+
+    private sealed class VirtualTimer(VirtualClock clock, Action callback) : ITimer
+    {
+        private long _version;
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            var version = ++_version;
+            if (dueTime >= TimeSpan.Zero)
+                clock.After(dueTime.TotalMilliseconds, Fire);
+            return true;
+
+            void Fire()
+            {
+                if (version != _version)
+                    return;
+                if (period > TimeSpan.Zero)
+                    clock.After(period.TotalMilliseconds, Fire);
+                callback();
+            }
+        }
+
+        public void Dispose() => _version++;
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return default;
+        }
+    }
 }
 
 /// <summary>Runs loops as events of the virtual clock.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel.Design;
 using Egregore.Authority;
 using Egregore.Authority.Effects;
 using Egregore.Authority.Identity;
@@ -38,7 +37,7 @@ internal sealed partial class VirtualServer : IZoneTransport
         var conduct = new Conduct(options);
         if (reputations is not null)
             conduct.Import(reputations);
-        var services = test.Options.Services ?? new ServiceContainer();
+        var services = test.Services;
         var config = new GameConfig(key => test.Config.TryGetValue(key, out var value) ? value : null);
         var game = test.NewGame();
         var definition = GameBounds.Define(game, options);

@@ -73,21 +73,19 @@ internal sealed record KernelTask(string Name, string Variant, string What, byte
             heights[i] = (byte)random.Next(2);
         (var from, var goal) = ((2 * side) + 2, (side * side) - (2 * side) - 3);
         weights[from] = weights[goal] = 1;
-        var query = new GridPathQuery(side, side, from, goal)
+        var rules = new GridPathRules(side, side)
         {
             ClimbMax = 1,
             DropMax = 1,
             Diagonal = true,
             ClusterShift = shift,
         };
-        var input = new byte[GridPathInput.SizeOf(side, side)];
-        GridPathInput.Write(input, query, weights, heights);
         return new KernelTask(
             "grid-path",
             shift == 0 ? "" : "-clustered",
             $"corner to corner of {side} by {side} cells",
-            [],
-            input
+            GridPathInput.WriteGrid(rules, weights, heights),
+            GridPathInput.WriteEnds([(from, goal)])
         );
     }
 

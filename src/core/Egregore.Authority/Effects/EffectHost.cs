@@ -23,6 +23,7 @@ internal sealed partial class EffectHost
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly SortedDictionary<ScheduledId, Entry> _failed = [];
     private readonly Queue<Entry> _due = [];
+    private readonly Queue<Entry> _dueTasks = [];
     private readonly List<Attempt> _attempts = [];
     private Entry? _lastRemoved;
     private volatile bool _hasPending;
@@ -49,17 +50,16 @@ internal sealed partial class EffectHost
     public long? FailedEndsMs => Volatile.Read(ref _failedEndsMs) is > 0 and var atMs ? atMs : null;
 
     /// <summary>Whether <see cref="Tick"/> has work.</summary>
-    public bool IsBusy => _attempts.Count > 0 || _due.Count > 0;
+    public bool IsBusy => _attempts.Count > 0 || _due.Count > 0 || _dueTasks.Count > 0;
 
     public void Tick(long nowMs)
     {
         Settle(nowMs);
-        while (_attempts.Count < _options.RunningMax && _due.TryDequeue(out var entry))
-        {
-            entry.IsQueued = false;
-            if (entry is { Id: not null, State: EffectState.Running } && !_attempts.Exists(entry.IsCurrent))
-                _attempts.Add(Start(entry, nowMs));
-        }
+        var tasks = 0;
+        foreach (var attempt in _attempts)
+            tasks += attempt.IsTask ? 1 : 0;
+        StartDue(_due, _options.RunningMax - (_attempts.Count - tasks), nowMs);
+        StartDue(_dueTasks, _options.TasksRunningMax - tasks, nowMs);
 
         foreach (var (id, entry) in _failed.Count > _options.FailedMax ? Excess() : [])
         {
@@ -92,6 +92,14 @@ internal sealed partial class EffectHost
             {
                 continue;
             }
+            // As for a scheduled call, nothing is kept: the game can compute the result again.
+            if (attempt.IsTask)
+            {
+                if (_gameLog.TryTakeLine())
+                    LogTaskDropped(_log, entry.Effect.Effect, refused.Text);
+                attempt.Update = new EffectUpdate { Step = (byte)EffectStep.Drop };
+                continue;
+            }
             // The effect's work must not be repeated or undone because the game cannot take its outcome.
             if ((EffectStep)update.Step is EffectStep.Succeed or EffectStep.Fail)
             {
@@ -109,6 +117,18 @@ internal sealed partial class EffectHost
 
     /// <summary>Cancels all attempts. The next host of the world starts them again.</summary>
     public void Stop() => _attempts.ForEach(static attempt => attempt.Cancel());
+
+    private void StartDue(Queue<Entry> due, int room, long nowMs)
+    {
+        while (room > 0 && due.TryDequeue(out var entry))
+        {
+            entry.IsQueued = false;
+            if (entry is not { Id: not null, State: EffectState.Running } || _attempts.Exists(entry.IsCurrent))
+                continue;
+            _attempts.Add(Start(entry, nowMs));
+            room--;
+        }
+    }
 
     private void OnCallChanged(ScheduledCall? before, ScheduledCall? after)
     {
@@ -132,7 +152,8 @@ internal sealed partial class EffectHost
             if (entry.State == EffectState.Running && !entry.IsQueued)
             {
                 entry.IsQueued = true;
-                _due.Enqueue(entry);
+                var isTask = EffectDefinition.Find(_world.Definition, effect.Effect)?.OnTask is not null;
+                (isTask ? _dueTasks : _due).Enqueue(entry);
             }
         }
 
@@ -155,12 +176,14 @@ internal sealed partial class EffectHost
             Log = new GameLog((level, text) => _gameLog.Write(level, effect.Effect, sender, name, text)),
             Cancellation = cancel.Token,
         };
-        var task = _services.Game.Effects.Start(async () =>
-            await (definition ?? throw context.Fail("the game no longer has this effect")).Run(
-                context,
-                effect.Arguments
-            )
-        );
+        var task = definition?.OnTask is not null
+            ? definition.Run(context, EffectData.Read(_world.Truth.Db, effect.Key))
+            : _services.Game.Effects.Start(async () =>
+                await (definition ?? throw context.Fail("the game no longer has this effect")).Run(
+                    context,
+                    effect.Arguments
+                )
+            );
         var seconds = definition is { TimeoutSeconds: > 0 } ? definition.TimeoutSeconds : _options.TimeoutSeconds;
         return new Attempt(entry, definition, context, task, cancel, nowMs, seconds);
     }
@@ -173,7 +196,7 @@ internal sealed partial class EffectHost
         if (attempt.Task.IsCompletedSuccessfully)
         {
             var result = attempt.Task.Result;
-            if (result?.Length > Outbox.BytesMax)
+            if (!attempt.IsTask && result?.Length > Outbox.BytesMax)
                 return Fail(attempt, $"its result takes {result.Length} bytes; the limit is {Outbox.BytesMax}", null);
             Count("succeeded");
             return new EffectUpdate { Step = (byte)EffectStep.Succeed, Result = result };
@@ -205,7 +228,7 @@ internal sealed partial class EffectHost
     private EffectUpdate Fail(Attempt attempt, string error, Exception? exception, EffectStep? step = null)
     {
         var effect = attempt.Entry.Effect;
-        step ??= attempt.Definition?.OnFailure is null ? EffectStep.Keep : EffectStep.Fail;
+        step ??= attempt.Definition?.OnFailure is null && !attempt.IsTask ? EffectStep.Keep : EffectStep.Fail;
         error = GameLogWriter.Clean(error, ErrorLengthMax);
         var room = _world.IsMain ? "" : $" --room {_world.Name}";
         var next =
@@ -266,6 +289,9 @@ internal sealed partial class EffectHost
     )]
     private static partial void LogDropped(ILogger log, string effect, string key, int failedMax);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Reducer} did not take the result of its task: {Error}")]
+    private static partial void LogTaskDropped(ILogger log, string reducer, string error);
+
     /// <summary>An effect as the journal has it.</summary>
     private sealed class Entry(PendingEffect effect)
     {
@@ -298,6 +324,8 @@ internal sealed partial class EffectHost
         int TimeoutSeconds
     )
     {
+        public bool IsTask => Definition?.OnTask is not null;
+
         /// <summary>Its outcome, once it has ended.</summary>
         public EffectUpdate? Update { get; set; }
 

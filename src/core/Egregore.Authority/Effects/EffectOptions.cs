@@ -28,6 +28,10 @@ public sealed record EffectOptions
     [Range(1, 10_000)]
     public int RunningMax { get; init; } = 32;
 
+    /// <summary>The number of tasks of <c>ctx.Compute</c> that run at once. Others wait for their turn.</summary>
+    [Range(1, 10_000)]
+    public int TasksRunningMax { get; init; } = 256;
+
     /// <summary>The size of an HTTP response that is read into memory, in bytes.</summary>
     [Range(1_024, 1_073_741_824)]
     public int ResponseBytesMax { get; init; } = 1_048_576;

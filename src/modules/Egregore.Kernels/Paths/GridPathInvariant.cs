@@ -17,25 +17,35 @@ public sealed class GridPathInvariant(ulong salt = 0) : IInvariant
     /// <inheritdoc/>
     public InvariantVerdict Check(ReadOnlySpan<byte> shared, ReadOnlySpan<byte> input, ReadOnlySpan<byte> output)
     {
-        if (!shared.IsEmpty || !GridPathInput.TryRead(input, out var task))
+        if (!GridPathInput.TryRead(shared, input, out var task))
             return InvariantVerdict.Broken("the task is not one of this kernel");
-        if (!GridPathOutput.TryRead(output, task.Cells, out var answer))
-            return InvariantVerdict.Broken("the answer's layout");
-        var walled = task.Weights[task.Query.From] == 0 || task.Weights[task.Query.Goal] == 0;
-        if (walled != (answer.Status == GridPathStatus.Walled))
-            return InvariantVerdict.Broken("an end in a wall");
-        return answer.Status switch
+        var sample = Sample.Of([], input, salt);
+        for (var path = 0; path < task.Paths; path++)
         {
-            GridPathStatus.Found => Way(task, answer, Sample.Of(shared, input, salt)),
-            GridPathStatus.Unreachable => Set(task, answer),
-            _ => InvariantVerdict.Held,
-        };
+            if (!GridPathOutput.TryRead(output, task.Cells, out var answer))
+                return InvariantVerdict.Broken("the answer's layout");
+            output = output[answer.Length..];
+            var (from, goal) = task.Ends(path);
+            if ((task.Weights[from] == 0 || task.Weights[goal] == 0) != (answer.Status == GridPathStatus.Walled))
+                return InvariantVerdict.Broken("an end in a wall");
+            var verdict = answer.Status switch
+            {
+                GridPathStatus.Found when answer.Cell(0) != from || answer.Cell(answer.Count - 1) != goal =>
+                    InvariantVerdict.Broken("the way's ends"),
+                GridPathStatus.Found => Way(task, answer, ref sample),
+                GridPathStatus.Unreachable when !answer.Reaches(from) || answer.Reaches(goal) =>
+                    InvariantVerdict.Broken("the set's ends"),
+                GridPathStatus.Unreachable => Set(task, answer),
+                _ => InvariantVerdict.Held,
+            };
+            if (!verdict.Holds)
+                return verdict;
+        }
+        return output.IsEmpty ? InvariantVerdict.Held : InvariantVerdict.Broken("the answer's layout");
     }
 
-    private static InvariantVerdict Way(GridPathInput task, GridPathOutput answer, Sample sample)
+    private static InvariantVerdict Way(GridPathInput task, GridPathOutput answer, ref Sample sample)
     {
-        if (answer.Cell(0) != task.Query.From || answer.Cell(answer.Count - 1) != task.Query.Goal)
-            return InvariantVerdict.Broken("the way's ends");
         ulong cost = 0;
         for (var i = 1; i < answer.Count; i++)
         {
@@ -46,7 +56,7 @@ public sealed class GridPathInvariant(ulong salt = 0) : IInvariant
         }
         if (cost != answer.Cost)
             return InvariantVerdict.Broken("the way does not cost what it claims");
-        for (var i = 0; i < Shortcuts && task.Query.ClusterShift == 0 && answer.Count > 2; i++)
+        for (var i = 0; i < Shortcuts && task.Rules.ClusterShift == 0 && answer.Count > 2; i++)
         {
             var first = i == 0 ? 0 : sample.Next(answer.Count - 1);
             var last = Math.Min(answer.Count - 1, first + 2 + sample.Next(ShortcutMax));
@@ -62,12 +72,12 @@ public sealed class GridPathInvariant(ulong salt = 0) : IInvariant
         long claimed = 0;
         for (var i = first + 1; i <= last; i++)
             claimed += task.StepCost(answer.Cell(i - 1), answer.Cell(i));
-        var width = task.Query.Width;
+        var width = task.Rules.Width;
         (var at, var to) = (answer.Cell(first), answer.Cell(last));
         while (at != to)
         {
             (var dx, var dz) = (Math.Sign((to % width) - (at % width)), Math.Sign((to / width) - (at / width)));
-            var next = task.Query.Diagonal || dx == 0 || dz == 0 ? at + dx + (dz * width) : at + dx;
+            var next = task.Rules.Diagonal || dx == 0 || dz == 0 ? at + dx + (dz * width) : at + dx;
             var step = task.StepCost(at, next);
             claimed -= step;
             if (step == 0 || claimed <= 0)
@@ -79,9 +89,7 @@ public sealed class GridPathInvariant(ulong salt = 0) : IInvariant
 
     private static InvariantVerdict Set(GridPathInput task, GridPathOutput answer)
     {
-        if (!answer.Reaches(task.Query.From) || answer.Reaches(task.Query.Goal))
-            return InvariantVerdict.Broken("the set's ends");
-        (var width, var depth, var count) = (task.Query.Width, task.Query.Depth, 0);
+        (var width, var depth, var count) = (task.Rules.Width, task.Rules.Depth, 0);
         for (int z = 0, cell = 0; z < depth; z++)
         {
             for (var x = 0; x < width; x++, cell++)
@@ -101,7 +109,7 @@ public sealed class GridPathInvariant(ulong salt = 0) : IInvariant
                     return InvariantVerdict.Broken("a step leaves the set");
                 }
 
-                if (task.Query.Diagonal && Slants(task, answer, cell, x, z))
+                if (task.Rules.Diagonal && Slants(task, answer, cell, x, z))
                     return InvariantVerdict.Broken("a slanted step leaves the set");
             }
         }
@@ -113,7 +121,7 @@ public sealed class GridPathInvariant(ulong salt = 0) : IInvariant
 
     private static bool Slants(GridPathInput task, GridPathOutput answer, int cell, int x, int z)
     {
-        (var width, var depth) = (task.Query.Width, task.Query.Depth);
+        (var width, var depth) = (task.Rules.Width, task.Rules.Depth);
         for (var corner = 0; corner < 4; corner++)
         {
             (var dx, var dz) = ((corner & 1) == 0 ? 1 : -1, (corner & 2) == 0 ? 1 : -1);

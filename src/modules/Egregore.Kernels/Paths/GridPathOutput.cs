@@ -14,8 +14,9 @@ public enum GridPathStatus
 }
 
 /// <summary>
-/// An answer of <c>grid-path</c>. Layout: u32 status, u32 cost, u32 count; then, if found, count u32 cells from the
-/// start to the goal; if unreachable, a bit for each cell of the grid (least bit first), count of them set.
+/// The answer of <c>grid-path</c> for one path; those of a task lie one behind the other. Layout: u32 status, u32 cost,
+/// u32 count; then, if found, count u32 cells from the start to the goal; if unreachable, a bit for each cell of the
+/// grid (least bit first), count of them set.
 /// </summary>
 public readonly ref struct GridPathOutput
 {
@@ -25,6 +26,9 @@ public readonly ref struct GridPathOutput
     private readonly ReadOnlySpan<byte> _bytes;
 
     private GridPathOutput(ReadOnlySpan<byte> bytes) => _bytes = bytes;
+
+    /// <summary>Its bytes. The next answer begins behind them.</summary>
+    public int Length => _bytes.Length;
 
     /// <summary>What was found.</summary>
     public GridPathStatus Status => (GridPathStatus)_bytes.U32(0);
@@ -42,7 +46,7 @@ public readonly ref struct GridPathOutput
     /// <summary>Whether a cell can be reached, where there is no way to the goal.</summary>
     public bool Reaches(int cell) => (_bytes[HeaderBytes + (cell >> 3)] >> (cell & 7) & 1) != 0;
 
-    /// <summary>Reads an answer: lengths, and that every cell lies in the grid.</summary>
+    /// <summary>Reads the first answer: its length, and that every cell lies in the grid.</summary>
     /// <param name="bytes">A stranger's bytes.</param>
     /// <param name="cells">Cells of the grid.</param>
     /// <param name="output">The answer.</param>
@@ -52,12 +56,16 @@ public readonly ref struct GridPathOutput
         if (bytes.Length < HeaderBytes || bytes.U32(0) > 2)
             return false;
         (var status, var count) = (bytes.U32(0), bytes.U32(8));
+        var length =
+            HeaderBytes
+            + (
+                status == 0 ? 4L * count
+                : status == 1 ? (cells + 7) >> 3
+                : 0
+            );
         if (
-            status == 0
-                ? count < 1 || count > cells || bytes.Length != HeaderBytes + (4 * (int)count)
-                : bytes.U32(4) != 0
-                    || bytes.Length != HeaderBytes + (status == 1 ? (cells + 7) >> 3 : 0)
-                    || (status == 2 && count != 0)
+            bytes.Length < length
+            || (status == 0 ? count < 1 || count > cells : bytes.U32(4) != 0 || (status == 2 && count != 0))
         )
         {
             return false;
@@ -68,7 +76,7 @@ public readonly ref struct GridPathOutput
             if (bytes.U32(HeaderBytes + (4 * i)) >= cells)
                 return false;
         }
-        output = new GridPathOutput(bytes);
+        output = new GridPathOutput(bytes[..(int)length]);
         return true;
     }
 }

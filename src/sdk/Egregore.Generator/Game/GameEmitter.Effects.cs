@@ -15,12 +15,33 @@ internal static partial class GameEmitter
     {
         foreach (var effect in game.Effects.Where(effect => tables.ContainsKey(effect.Call.Arguments)))
         {
+            if (effect.IsTask)
+            {
+                EmitTaskCallback(code, effect, tables[effect.Call.Arguments]);
+                continue;
+            }
             EmitCall(code, effect.Call, tables[effect.Call.Arguments]);
             if (effect.Result is { } result)
             {
                 EmitResult(code, tables[result], effect.ResultType);
             }
         }
+    }
+
+    private static void EmitTaskCallback(CodeWriter code, EffectModel effect, TableDeclaration table)
+    {
+        var call = effect.Call;
+        var parameters = string.Join(", ", call.Parameters.Select(parameter => $"{parameter.Type} {parameter.Name}"));
+        var values = string.Join(", ", call.Parameters.Select(parameter => parameter.Name));
+        code.Line($"/// <summary>For <c>ctx.Compute</c>: passes the task's result to <c>{call.Name}</c>.</summary>");
+        code.Line($"[{Sdk}ServerOnly]");
+        code.Line($"internal static {Sdk}Tasks.TaskCallback<{effect.ResultType}> {call.Method}({parameters}) =>");
+        code.Line(
+            $"    new({CodeWriter.Quote(call.Name)}, {Sdk}Wire.FlatTable.ToArray(new {call.Arguments}({values})));"
+        );
+        code.Line();
+        EmitArguments(code, table, call.Parameters);
+        code.Line();
     }
 
     private static void EmitRegisterEffects(
@@ -37,6 +58,15 @@ internal static partial class GameEmitter
             var arguments = string.Concat(
                 tables[effect.Call.Arguments].LiveFields.Select(field => $", args.{field.Property}")
             );
+            if (effect.IsTask)
+            {
+                code.Line(
+                    $"{Sdk}Tasks.TaskRules.Register<Calls.{effect.Call.Arguments}, {effect.ResultType}>(world, "
+                        + $"{CodeWriter.Quote(effect.Call.Name)}, "
+                        + $"(ctx, args, result) => @{effect.Call.Method}(ctx{arguments}, result));"
+                );
+                continue;
+            }
             var run = $"await @{effect.Call.Method}(ctx{arguments})";
             var (body, result) = effect.Result is { } table
                 ? (

@@ -41,21 +41,11 @@ internal sealed partial class GameReader
         }
         _schema.Add(schema);
         AddArguments(method, members);
-        var call = new ReducerModel(
-            method.Name,
-            GameNames.Snake(method.Name),
-            method.Name + Arguments,
-            IsPredicted: false,
-            IsInternal: true,
-            parameters.All(parameter => IsPublic(parameter.Type)),
-            ParametersOf(parameters),
-            Checks: ""
-        );
         var arguments = parameters.Select(parameter => (GameTypes.CSharp(parameter.Type), parameter.Name)).ToArray();
         var resultType = result is null ? "" : GameTypes.CSharp(result);
         _effects.Add(
             new EffectModel(
-                call,
+                InternalCall(method, parameters),
                 result is null ? null : method.Name + Result,
                 resultType,
                 Callback(
@@ -79,6 +69,65 @@ internal sealed partial class GameReader
             );
         }
     }
+
+    /// <summary>The <c>T</c> of a parameter of the type <c>TaskResult&lt;T&gt;</c>; null for other types.</summary>
+    private static ITypeSymbol? TaskResultOf(IParameterSymbol parameter) =>
+        parameter.Type is INamedTypeSymbol { Name: "TaskResult", Arity: 1 } type
+        && type.ContainingNamespace.ToDisplayString() == "Egregore.Tasks"
+            ? type.TypeArguments[0]
+            : null;
+
+    /// <summary>A reducer that takes the result of <c>ctx.Compute</c>. It is registered as an effect is.</summary>
+    private void ReadTaskReducer(IMethodSymbol method, AttributeData attribute)
+    {
+        if (
+            TaskResultOf(method.Parameters[method.Parameters.Length - 1]) is not { } result
+            || !method.ReturnsVoid
+            || attribute.NamedArguments.Any(argument => argument is not { Key: "Internal", Value.Value: true })
+        )
+        {
+            Fail(
+                GameErrorKind.EffectCallback,
+                method,
+                $"declare it as '[Reducer] void {method.Name}(ReducerContext ctx, ..., TaskResult<T> result)': only "
+                    + "ctx.Compute runs it, so it has no options and no return value"
+            );
+            return;
+        }
+        if (result.DeclaredAccessibility is Accessibility.Private or Accessibility.Protected)
+        {
+            Fail(GameErrorKind.EffectCallback, method, $"Calls.{method.Name} uses {result.Name}: make that internal");
+            return;
+        }
+        var parameters = method.Parameters.Skip(1).Take(method.Parameters.Length - 2).ToArray();
+        if (
+            !TryTake(method.Name, method, "reducer")
+            || Describe(method.Name + Arguments, method, parameters, out var members) is not { } schema
+        )
+        {
+            return;
+        }
+        _schema.Add(schema);
+        AddArguments(method, members);
+        _effects.Add(
+            new EffectModel(InternalCall(method, parameters), null, GameTypes.CSharp(result), null, null, 0, 0)
+            {
+                IsTask = true,
+            }
+        );
+    }
+
+    private static ReducerModel InternalCall(IMethodSymbol method, IParameterSymbol[] parameters) =>
+        new(
+            method.Name,
+            GameNames.Snake(method.Name),
+            method.Name + Arguments,
+            IsPredicted: false,
+            IsInternal: true,
+            parameters.All(parameter => IsPublic(parameter.Type)),
+            ParametersOf(parameters),
+            Checks: ""
+        );
 
     /// <summary>The name of the method that an effect names; null if it names none, or a wrong one.</summary>
     private string? Callback(
@@ -148,4 +197,8 @@ internal sealed record EffectModel(
     string? OnFailure,
     int Attempts,
     int TimeoutSeconds
-);
+)
+{
+    /// <summary>Whether the method is a reducer that takes a task's result, of <see cref="ResultType"/>.</summary>
+    public bool IsTask { get; init; }
+}

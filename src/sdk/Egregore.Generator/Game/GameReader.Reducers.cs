@@ -32,6 +32,11 @@ internal sealed partial class GameReader
             );
             return;
         }
+        if (method.Parameters.Any(parameter => TaskResultOf(parameter) is not null))
+        {
+            ReadTaskReducer(method, attribute);
+            return;
+        }
         var parameters = method.Parameters.Skip(1).ToArray();
         if (
             !TryTake(method.Name, method, "reducer")

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Egregore.Helpers;
 using Egregore.Sandbox;
+using Egregore.Tasks;
 using Egregore.Wire;
 using Egregore.Work;
 

@@ -1,6 +1,6 @@
 using Egregore.Work;
 
-namespace Egregore.Helpers;
+namespace Egregore.Tasks;
 
 /// <summary>
 /// Told what a task came to, under the coordinator's lock: copies what it needs, and calls nothing back but a submit.

@@ -1,14 +1,12 @@
 namespace Egregore.Kernels.Paths;
 
 /// <summary>
-/// What is asked of <c>grid-path</c>; cells are <c>z * width + x</c> in the grid that is sent, which says nothing of
-/// where it lies.
+/// The grid of <c>grid-path</c>, and how to walk on it. Cells are <c>z * width + x</c> in the grid that is sent, which
+/// says nothing of where it lies.
 /// </summary>
 /// <param name="Width">Cells along x, 1 to 1,024.</param>
 /// <param name="Depth">Cells along z, 1 to 1,024; at most 262,144 cells in all.</param>
-/// <param name="From">The cell of the start.</param>
-/// <param name="Goal">The cell of the goal.</param>
-public readonly record struct GridPathQuery(int Width, int Depth, int From, int Goal)
+public readonly record struct GridPathRules(int Width, int Depth)
 {
     /// <summary>How far a step may go up, in units of height.</summary>
     public byte ClimbMax { get; init; }
