@@ -53,6 +53,8 @@
       href: guides/content.md
     - name: Content generators and validators
       href: guides/content-kernels.md
+    - name: Tasks for helpers
+      href: guides/tasks.md
     - name: Write a kernel
       href: guides/kernels.md
     - name: Write a module

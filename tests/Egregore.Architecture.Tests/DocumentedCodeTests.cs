@@ -76,6 +76,7 @@ public sealed partial class DocumentedCodeTests
     [InlineData("docs/guides/rooms.md")]
     [InlineData("docs/guides/server-side.md")]
     [InlineData("docs/guides/shared-tables.md")]
+    [InlineData("docs/guides/tasks.md")]
     public async Task The_tests_in_a_guide_pass(string page)
     {
         var text = File.ReadAllText(Path.Combine(Repository.Root, page));

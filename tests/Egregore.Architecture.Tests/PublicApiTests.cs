@@ -17,6 +17,7 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Work")]
     [InlineData("Egregore.Kernels")]
     [InlineData("Egregore.Sandbox")]
+    [InlineData("Egregore.Tasks")]
     [InlineData("Egregore.Physics")]
     [InlineData("Egregore.Voxels")]
     [InlineData("Egregore.World")]

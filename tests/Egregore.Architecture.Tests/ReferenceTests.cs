@@ -229,6 +229,7 @@ public sealed class ReferenceTests
         ],
         ["Egregore.Bench"] =
         [
+            "VoxelArena",
             "Egregore.Bench.Budget",
             "Egregore.Bench.Fight",
             "Egregore.Bench.Tab",

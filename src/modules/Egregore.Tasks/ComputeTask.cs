@@ -17,7 +17,9 @@ public interface ITaskResult<TSelf>
     static abstract TSelf Read(ReadOnlySpan<byte> block, ReadOnlySpan<byte> input, ReadOnlyMemory<byte> output);
 }
 
-/// <summary>Bytes that many tasks have in common, such as a map. A helper receives them once, and caches them.</summary>
+/// <summary>
+/// Bytes that many tasks have in common, such as a map. A helper receives them once, and caches them.
+/// </summary>
 /// <param name="bytes">The kernel finds them before the task's input. Do not change them afterwards.</param>
 public sealed class SharedBlock(ReadOnlyMemory<byte> bytes)
 {

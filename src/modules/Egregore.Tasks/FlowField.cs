@@ -54,7 +54,9 @@ public sealed class FlowField : ITaskResult<FlowField>
             _ => (0, 0),
         };
 
-    /// <summary>The cost from a cell to the nearest goal, as for a <see cref="GridPath"/>; null if there is none.</summary>
+    /// <summary>
+    /// The cost from a cell to the nearest goal, as for a <see cref="GridPath"/>; null if there is none.
+    /// </summary>
     /// <exception cref="ArgumentException">The cell is outside the grid.</exception>
     public long? CostAt(int x, int y)
     {

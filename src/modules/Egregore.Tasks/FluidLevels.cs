@@ -28,7 +28,9 @@ public sealed class FluidLevels : ITaskResult<FluidLevels>
 
     /// <summary>Returns the task that lets the water flow.</summary>
     /// <param name="size">1 to 64 cells along x, y and z; y is up.</param>
-    /// <param name="cells">At <c>(y * size.Z + z) * size.X + x</c>: 0 to <see cref="Full"/>, or <see cref="Solid"/>.</param>
+    /// <param name="cells">
+    /// At <c>(y * size.Z + z) * size.X + x</c>: 0 to <see cref="Full"/>, or <see cref="Solid"/>.
+    /// </param>
     /// <param name="steps">0 to 16. In each, water falls by one cell.</param>
     /// <exception cref="ArgumentException">A number is out of its bounds.</exception>
     public static ComputeTask<FluidLevels> Flow((int X, int Y, int Z) size, ReadOnlySpan<byte> cells, int steps = 1)

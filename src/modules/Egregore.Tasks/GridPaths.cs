@@ -21,7 +21,9 @@ public sealed class GridPath : ITaskResult<GridPath>
     /// <summary>False if no path exists, or if one of its ends is a wall.</summary>
     public bool IsFound => !Cells.IsEmpty;
 
-    /// <summary>The weights of the cells that it enters, times 10 for a straight step and 14 for a diagonal one.</summary>
+    /// <summary>
+    /// The weights of the cells that it enters, times 10 for a straight step and 14 for a diagonal one.
+    /// </summary>
     public long Cost { get; }
 
     /// <summary>Its cells, with the start and the goal. Empty if there is no path.</summary>

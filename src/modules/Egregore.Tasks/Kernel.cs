@@ -24,7 +24,9 @@ public sealed class Kernel
     private readonly Lazy<(KernelManifest Manifest, ReadOnlyMemory<byte> Module)> _loaded;
 
     /// <summary>Names one of the game's own kernels. The server validates and meters it at its first task.</summary>
-    /// <param name="assembly">The assembly of the project that has <c>NAME.kernel.ts</c> or <c>NAME.kernel.wasm</c>.</param>
+    /// <param name="assembly">
+    /// The assembly of the project that has <c>NAME.kernel.ts</c> or <c>NAME.kernel.wasm</c>.
+    /// </param>
     /// <param name="name">That file's name without <c>.kernel</c> and the extension.</param>
     public Kernel(Assembly assembly, string name) => _loaded = new(() => Load(assembly, name));
 
@@ -36,7 +38,9 @@ public sealed class Kernel
     /// </summary>
     public KernelCheck? Check { get; init; }
 
-    /// <summary>The fuel limit of one task, 1 to 2^40. Default 2 billion, which takes a core a third of a second.</summary>
+    /// <summary>
+    /// The fuel limit of one task, 1 to 2^40. Default 2 billion, which takes a core a third of a second.
+    /// </summary>
     public long FuelMax
     {
         get;
@@ -75,7 +79,7 @@ public sealed class Kernel
     {
         using var resource = assembly.GetManifestResourceStream($"{name}.kernel.wasm")
             ?? throw new KernelRefusedException(
-                $"{assembly.GetName().Name} has no kernel {name}: add {name}.kernel.ts or {name}.kernel.wasm to its project"
+                $"{assembly.GetName().Name} has no kernel {name}: add {name}.kernel.ts or .kernel.wasm to the project"
             );
         var module = new byte[resource.Length];
         resource.ReadExactly(module);

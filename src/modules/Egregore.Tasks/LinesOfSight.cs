@@ -40,7 +40,10 @@ public sealed class LinesOfSight : ITaskResult<LinesOfSight>
             || targets.Length > SightInput.TargetsMax
             || pairs > SightInput.PairsMax
         )
+        {
             throw new ArgumentException("A task has at most 1,024 viewers, 16,384 targets and 65,536 pairs.");
+        }
+
         var bits = new byte[(walls.Length + 7) >> 3];
         for (var cell = 0; cell < walls.Length; cell++)
             bits[cell >> 3] |= (byte)(walls[cell] ? 1 << (cell & 7) : 0);

@@ -27,9 +27,12 @@ public sealed class PathGrid
     )
     {
         if (width is < 1 or > 1_024 || height is < 1 or > 1_024 || width * height > GridPathInput.CellsMax)
+        {
             throw new ArgumentException(
                 $"The grid is {width} by {height}; the limit is 1,024 a side and 262,144 cells."
             );
+        }
+
         if ((uint)climbMax > byte.MaxValue || (uint)dropMax > byte.MaxValue)
             throw new ArgumentException($"climbMax is {climbMax} and dropMax is {dropMax}; each must be 0 to 255.");
         (Width, Height) = (width, height);
@@ -57,7 +60,9 @@ public sealed class PathGrid
 
     /// <summary>Makes a grid of a level. Walls and doors block, and all other tiles cost the same.</summary>
     /// <param name="map">The level.</param>
-    /// <param name="isBlocked">Takes a tile's column and row, and replaces that rule, as for towers and open doors.</param>
+    /// <param name="isBlocked">
+    /// Takes a tile's column and row, and replaces that rule, as for towers and open doors.
+    /// </param>
     /// <param name="diagonal">Whether paths may step diagonally.</param>
     /// <exception cref="ArgumentException">The map is too large.</exception>
     public static PathGrid From(TileMap map, Func<int, int, bool>? isBlocked = null, bool diagonal = true)

@@ -3,7 +3,9 @@ namespace Egregore.Tasks;
 /// <summary>What the typed tasks of the standard kernels share.</summary>
 internal static class StandardTasks
 {
-    /// <summary>Every output has passed its kernel's check, so only a task from hand-made bytes can fail here.</summary>
+    /// <summary>
+    /// Every output has passed its kernel's check, so only a task from hand-made bytes can fail here.
+    /// </summary>
     public static void Decoded(bool isValid)
     {
         if (!isValid)

@@ -65,7 +65,9 @@ internal static class TaskCodec
         };
     }
 
-    /// <summary>The length; then, in turns, a count with as many literal bytes, and a count with one repeated byte.</summary>
+    /// <summary>
+    /// The length; then, in turns, a count with as many literal bytes, and a count with one repeated byte.
+    /// </summary>
     private static void Pack(BinaryWriter writer, ReadOnlySpan<byte> bytes)
     {
         writer.Write7BitEncodedInt(bytes.Length);

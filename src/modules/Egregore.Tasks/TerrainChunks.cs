@@ -29,7 +29,9 @@ public sealed class TerrainChunks : ITaskResult<TerrainChunks>
     /// <param name="chunks">1 to 63 chunks. Chunk (1, 0) begins at the block x = 16.</param>
     /// <param name="hills">The difference between the lowest and the highest ground, 0 to 64 blocks.</param>
     /// <param name="hasCaves">Whether there are caves.</param>
-    /// <param name="shape">The heights of water, sand, rock and snow, and the kinds of blocks; null for defaults.</param>
+    /// <param name="shape">
+    /// The heights of water, sand, rock and snow, and the kinds of blocks; null for defaults.
+    /// </param>
     /// <exception cref="ArgumentException">A number is out of its bounds.</exception>
     public static ComputeTask<TerrainChunks> Generate(
         ulong seed,
@@ -88,12 +90,15 @@ public sealed class TerrainChunks : ITaskResult<TerrainChunks>
         var (wide, high, deep) = caves.Points;
         var values = new byte[wide * high * deep];
         for (var i = 0; i < values.Length; i++)
+        {
             values[i] = (byte)Noise(
                 seed,
                 (long)chunk.X + (i % wide),
                 i / (wide * deep),
                 (long)chunk.Z + (i / wide % deep)
             );
+        }
+
         writer.Add(caves, values);
     }
 

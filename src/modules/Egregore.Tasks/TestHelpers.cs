@@ -92,7 +92,9 @@ public sealed class TestHelpers : IWorkHost, IWorkSink
 
     /// <summary>Connects a helper.</summary>
     /// <param name="kind">How it answers.</param>
-    /// <param name="isCloud">Whether it is one of the operator's workers, which are asked after players' machines.</param>
+    /// <param name="isCloud">
+    /// Whether it is one of the operator's workers, which are asked after players' machines.
+    /// </param>
     public TestHelper Add(TestHelperKind kind = TestHelperKind.Honest, bool isCloud = false)
     {
         var profile = new HelperProfile

@@ -28,7 +28,9 @@ public sealed class EffectDefinition
     /// <summary>The time limit of an attempt; 0 for the server's default.</summary>
     internal int TimeoutSeconds { get; private init; }
 
-    /// <summary>Runs one attempt with encoded arguments, or with a task's input, and returns the encoded result.</summary>
+    /// <summary>
+    /// Runs one attempt with encoded arguments, or with a task's input, and returns the encoded result.
+    /// </summary>
     internal Func<EffectContext, ReadOnlyMemory<byte>, Task<byte[]?>> Run { get; private init; } = null!;
 
     internal Action<ReducerContext, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? OnSuccess { get; private init; }

@@ -35,9 +35,9 @@ public sealed class WorkArea : IBenchArea
     /// <inheritdoc/>
     public AreaHelp Help =>
         new(
-            "tasks a second through the coordinator, beside bullmq; physics, beside Rapier",
+            "tasks a second through the coordinator, beside bullmq; what helpers save; physics, beside Rapier",
             "Node, redis-server",
-            Seconds: 180
+            Seconds: 300
         );
 
     /// <inheritdoc/>
@@ -46,6 +46,8 @@ public sealed class WorkArea : IBenchArea
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
+        await foreach (var measure in ServerSaving.RunAsync(context, cancellation).ConfigureAwait(false))
+            yield return measure;
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
         BullPeer? bull = null;
         var missing = "";
