@@ -9,7 +9,7 @@ function play(yarn, choices) {
   const said = [];
   const dialog = runner.run('Start');
   // The last line is the generator's return value.
-  for (let step; (step = dialog.next().value); ) {
+  for (let step; (step = dialog.next().value);) {
     if (step.options) {
       const open = step.options.filter((option) => option.isAvailable);
       said.push(...open.map((option) => `-> ${option.text.trim()}`));
