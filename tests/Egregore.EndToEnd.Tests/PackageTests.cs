@@ -10,7 +10,7 @@ public sealed class PackageTests
     internal static readonly string[] Libraries =
     [
         "Egregore",
-        .. "Server Client Testing Authority Accounts Helpers Physics Photos Content Voxels Cluster"
+        .. "Server Client Testing Authority Accounts Helpers Physics Photos Content Language Npcs Voxels Cluster"
             .Split(' ')
             .Select(name => "Egregore." + name),
     ];

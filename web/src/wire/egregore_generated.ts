@@ -1504,8 +1504,13 @@ z():number {
   return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
 }
 
+isNpc():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startNeighbour(builder:flatbuffers.Builder) {
-  builder.startObject(6);
+  builder.startObject(7);
 }
 
 static addPeer(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset) {
@@ -1532,13 +1537,17 @@ static addZ(builder:flatbuffers.Builder, z:number) {
   builder.addFieldInt32(5, z, 0);
 }
 
+static addIsNpc(builder:flatbuffers.Builder, isNpc:boolean) {
+  builder.addFieldInt8(6, +isNpc, +false);
+}
+
 static endNeighbour(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // peer
   return offset;
 }
 
-static createNeighbour(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, handle:number, x:number, y:number, z:number):flatbuffers.Offset {
+static createNeighbour(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, handle:number, x:number, y:number, z:number, isNpc:boolean):flatbuffers.Offset {
   Neighbour.startNeighbour(builder);
   Neighbour.addPeer(builder, peerOffset);
   Neighbour.addName(builder, nameOffset);
@@ -1546,6 +1555,7 @@ static createNeighbour(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offse
   Neighbour.addX(builder, x);
   Neighbour.addY(builder, y);
   Neighbour.addZ(builder, z);
+  Neighbour.addIsNpc(builder, isNpc);
   return Neighbour.endNeighbour(builder);
 }
 }
