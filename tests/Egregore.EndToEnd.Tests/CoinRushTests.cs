@@ -5,6 +5,7 @@ namespace Egregore.EndToEnd.Tests;
 public sealed class CoinRushTests(BrowserFixture browser)
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Players_see_each_other_move_and_a_score_outlives_a_killed_server()
     {
         var game = ServerProcess.Game("CoinRush");

@@ -247,6 +247,7 @@ public sealed class LenderTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task It_comes_back_after_a_cut_and_after_the_server_was_away()
     {
         await using var coordinator = await FakeCoordinator.StartAsync();

@@ -115,6 +115,7 @@ public sealed class ImmunityTests
     public void The_worst_links_make_nobody_a_cheat(int tickRateHz) => RunOnTheWorstLinks(tickRateHz, seconds: 300);
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Without_a_server_all_remove_the_same_cheats_and_nobody_else() =>
         RunWithoutServer(EachKind with { Seconds = 40 }, runs: 1);
 

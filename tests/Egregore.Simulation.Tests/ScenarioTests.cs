@@ -89,6 +89,7 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Suite", "Full")]
     public void Those_who_stay_miss_nothing_while_others_come_and_go(ulong seed) =>
         Run(Small with { Seed = seed, Scenario = Scenario.Churn, Messages = 160 });
 
@@ -104,6 +105,7 @@ public sealed class ScenarioTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Suite", "Full")]
     public void Duplicates_reorder_replay_and_liars_break_no_invariant(ulong seed) =>
         Run(Small with { Seed = seed, Duplicate = 0.02, Reorder = 0.1, Replay = 0.02, Liars = 0.1 });
 

@@ -45,6 +45,7 @@ public sealed class SeekTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void What_no_library_has_room_for_is_found_by_what_the_player_types()
     {
         Assert.Empty(Browse());

@@ -124,6 +124,7 @@ public sealed class PhotoTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_picture_that_is_taken_back_or_whose_asker_goes_takes_its_tasks_with_it()
     {
         await using var server = await StartAsync(photos => photos with { EverySeconds = 0 });
