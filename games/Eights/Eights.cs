@@ -2,22 +2,12 @@ using System.Collections.Immutable;
 using System.Net.Http.Json;
 using Egregore;
 using Egregore.Accounts;
-using Egregore.Npcs;
 
 /// <summary>Match the top card's suit or rank; an 8 is wild. The first player without cards wins.</summary>
 public sealed partial class Eights : Game
 {
     private const int Wild = 8;
-
-    private static readonly ImmutableArray<string> BotNames =
-    [
-        "Pixel",
-        "Sprocket",
-        "Widget",
-        "Gizmo",
-        "Dynamo",
-        "Rivet",
-    ];
+    private const int BotDelayMs = 1_100;
 
     /// <summary>The options with which a player creates a room.</summary>
     public partial record Rules(int HandSize = 5, int TurnSeconds = 30, int Bots = 0);
@@ -28,15 +18,9 @@ public sealed partial class Eights : Game
     [Table]
     public partial record Setup([Key] int Id, int HandSize, int TurnSeconds);
 
-    /// <summary>What everybody knows of a player.</summary>
+    /// <summary>What everybody knows of a player. A seat without a player is a bot's.</summary>
     [Table]
-    public partial record Seat(
-        [Key] int Number,
-        PeerId Player,
-        int CardCount = 0,
-        bool IsAway = false,
-        bool IsBot = false
-    );
+    public partial record Seat([Key] int Number, PeerId Player, int CardCount = 0, bool IsAway = false);
 
     /// <summary>The one row of the current round. <c>Turn</c> is a seat's number.</summary>
     [Table]
@@ -58,10 +42,10 @@ public sealed partial class Eights : Game
     public override int PlayersMax => 6;
     public override int SpectatorsMax => 20;
     public override int? GraceSeconds => 60;
-    public override IReadOnlyList<Module> Modules => [new AccountsModule(), new NpcsModule(new Bot()) { NpcsMax = 6 }];
+    public override IReadOnlyList<Module> Modules => [new AccountsModule()];
 
     private Setup Settings => Setups.Find(0)!;
-    private IEnumerable<PeerId> People => Seats.Rows.Where(seat => !seat.IsBot).Select(seat => seat.Player);
+    private IEnumerable<PeerId> People => Seats.Rows.Where(seat => !IsBot(seat)).Select(seat => seat.Player);
     private Round? Running => Rounds.Find(0) is { IsOver: false } round ? round : null;
 
     /// <summary>When the round is over, everybody sees all hands.</summary>
@@ -71,7 +55,7 @@ public sealed partial class Eights : Game
     [RoomListing]
     private Listing? Describe() =>
         People.Any()
-            ? new([.. People.Select(NameOf)], Seats.Count - People.Count(), Settings.HandSize, Settings.TurnSeconds)
+            ? new([.. People.Select(NameOf)], Seats.Rows.Count(IsBot), Settings.HandSize, Settings.TurnSeconds)
             : null;
 
     private void OnCreate(ReducerContext ctx, Rules rules)
@@ -80,15 +64,15 @@ public sealed partial class Eights : Game
             throw ctx.Reject("Choose 1 to 7 cards, 5 to 120 seconds a turn, and at most 5 bots.");
         Setups.Put(new(0, rules.HandSize, rules.TurnSeconds));
         for (var number = 1; number <= rules.Bots; number++)
-            Seats.Put(BotAt(ctx, number));
+            Seats.Put(new(number, default));
     }
 
     /// <summary>The main world is the lobby, which has no seats. In a full room, a player replaces a bot.</summary>
     protected override void OnJoin(ReducerContext ctx)
     {
         var free = Enumerable.Range(0, PlayersMax).Where(number => !Seats.Contains(number));
-        if (Options.Room != "" && !ctx.IsNpc(ctx.Sender))
-            Seats.Put(new(free.Any() ? free.First() : Seats.Rows.Last(seat => seat.IsBot).Number, ctx.Sender));
+        if (Options.Room != "")
+            Seats.Put(new(free.Any() ? free.First() : Seats.Rows.Last(IsBot).Number, ctx.Sender));
     }
 
     protected override void OnDrop(ReducerContext ctx) => SetAway(ctx.Sender, true);
@@ -103,10 +87,12 @@ public sealed partial class Eights : Game
         if (Running is null)
             Seats.Delete(seat.Number);
         else
-            Give(BotAt(ctx, seat.Number), Hands.Find(seat.Number)!.Cards);
+            Give(new(seat.Number, default), Hands.Find(seat.Number)!.Cards);
         // A new table stays open, so that its invitation works while its creator is in another app.
         if (!People.Any() && Rounds.Count > 0)
             ctx.CloseRoom("All players have left.");
+        else if (Running?.Turn == seat.Number)
+            BeginTurn(ctx, seat);
     }
 
     [Reducer]
@@ -114,10 +100,10 @@ public sealed partial class Eights : Game
     {
         if (Options.Room == "" || Running is not null || number < 0 || number >= PlayersMax)
             throw ctx.Reject("Bots come and go between rounds.");
-        if (Seats.Find(number) is { IsBot: false })
+        if (Seats.Find(number) is { } seat && !IsBot(seat))
             throw ctx.Reject("A player sits there.");
         if (isSeated)
-            Seats.Put(BotAt(ctx, number));
+            Seats.Put(new(number, default));
         else
             Seats.Delete(number);
     }
@@ -151,30 +137,23 @@ public sealed partial class Eights : Game
     [Reducer]
     private void Draw(ReducerContext ctx) => Move(ctx, RequireTurn(ctx), null, default);
 
-    /// <summary>Moves for a player whose time is up.</summary>
+    /// <summary>Moves for a bot, or for a player whose time is up. It keeps its 8s for last.</summary>
     [Reducer(Internal = true)]
     private void TimeUp(ReducerContext ctx)
     {
         if (Running is not { } round || ctx.WorldTimeMs < round.EndsAtMs)
             return;
-        var (card, suit) = Choose(round, Hands.Find(round.Turn)!);
-        Move(ctx, Seats.Find(round.Turn)!, card, suit);
+        var suits = Hands.Find(round.Turn)!.Cards.CountBy(card => card.Suit);
+        var choices = Playable(round.Turn).OrderBy(card => card.Rank == Wild).Cast<Card?>();
+        Move(ctx, Seats.Find(round.Turn)!, choices.FirstOrDefault(), suits.MaxBy(suit => suit.Value).Key);
     }
 
     /// <summary>The cards that a seat may play now. The page highlights them.</summary>
     [Query]
     private ImmutableArray<Card> Playable(int seat) =>
-        Running is { } round && round.Turn == seat && Hands.Find(seat) is { } hand ? Fitting(round, hand) : [];
-
-    private static ImmutableArray<Card> Fitting(Round round, Hand hand) =>
-        hand.Cards.RemoveAll(card => card.Rank != Wild && card.Rank != round.Top.Rank && card.Suit != round.Suit);
-
-    /// <summary>A card that fits, if there is one, and the hand's longest suit. It keeps its 8s for last.</summary>
-    private static (Card? Card, Suit Suit) Choose(Round round, Hand hand) =>
-        (
-            Fitting(round, hand).OrderBy(card => card.Rank == Wild).Cast<Card?>().FirstOrDefault(),
-            hand.Cards.CountBy(card => card.Suit).MaxBy(suit => suit.Value).Key
-        );
+        Running is { } round && round.Turn == seat && Hands.Find(seat) is { } hand
+            ? hand.Cards.RemoveAll(card => card.Rank != Wild && card.Rank != round.Top.Rank && card.Suit != round.Suit)
+            : [];
 
     /// <summary>Runs on the server after the win is stored, and is retried if it fails.</summary>
     [Effect]
@@ -205,7 +184,7 @@ public sealed partial class Eights : Game
 
     private void BeginTurn(ReducerContext ctx, Seat seat)
     {
-        var endsAtMs = ctx.WorldTimeMs + (Settings.TurnSeconds * 1_000);
+        var endsAtMs = ctx.WorldTimeMs + (IsBot(Seats.Find(seat.Number)!) ? BotDelayMs : Settings.TurnSeconds * 1_000);
         Rounds.Put(Running! with { Turn = seat.Number, EndsAtMs = endsAtMs });
         ctx.Schedule(Calls.TimeUp(), endsAtMs);
     }
@@ -216,7 +195,7 @@ public sealed partial class Eights : Game
         if (ctx.IsPrediction)
             return;
         ctx.UnlockRoom();
-        if (seat.IsBot)
+        if (IsBot(seat))
             return;
         var wins = (Records.Find(seat.Player)?.Wins ?? 0) + 1;
         Records.Put(new(seat.Player, wins));
@@ -252,32 +231,7 @@ public sealed partial class Eights : Game
 
     private Seat? SeatOf(PeerId player) => Seats.Rows.FirstOrDefault(seat => seat.Player == player);
 
-    /// <summary>Each seat has its own bot, which is spawned when it is first needed.</summary>
-    private static Seat BotAt(ReducerContext ctx, int number)
-    {
-        var known = ctx.Db.Rows<NpcsModule.Npc>().FirstOrDefault(npc => npc.Name == BotNames[number]);
-        return new(number, known?.Id ?? ctx.Spawn<Bot>(BotNames[number]), IsBot: true);
-    }
-
-    /// <summary>An NPC: it sees only its own hand, and calls the same reducers as a page.</summary>
-    private sealed class Bot : NpcKind
-    {
-        public Bot()
-        {
-            var hasTurn = Fact("has the turn", npc =>
-                npc.Find<Round>(0) is { IsOver: false } round && npc.Find<Seat>(round.Turn)?.Player == npc.Id
-            );
-            Goal("move", npc => npc.Wait(1) && npc.Call(NextMove(npc)), considers: [hasTurn]);
-        }
-
-        private static ReducerCall NextMove(Mind npc)
-        {
-            var round = npc.Find<Round>(0)!;
-            return Choose(round, npc.Find<Hand>(round.Turn)!) is ({ } card, var suit)
-                ? Calls.Play(card, suit)
-                : Calls.Draw();
-        }
-    }
+    private static bool IsBot(Seat seat) => seat.Player == default;
 }
 
 public enum Suit : byte

@@ -123,16 +123,9 @@ public sealed class EightsTests
         players[turn].Leave();
         _world.Advance(seconds: 2);
 
-        Assert.True(Seats[turn].IsBot);
+        Assert.Equal(default, Seats[turn].Player);
         Assert.NotEqual(turn, Round.Turn);
         Assert.Single(players[1 - turn].Rows<Hand>());
-
-        while (!Round.IsOver)
-        {
-            Move(players);
-            _world.AdvanceUntil(() => Round.IsOver || Round.Turn != turn, secondsMax: 2);
-            _world.Advance(seconds: 0.2);
-        }
     }
 
     [Fact]

@@ -23,7 +23,7 @@ export function Gathering({ attempt, onSit }: { attempt: Attempt; onSit: () => v
       <div className="buttons">
         <Invite />
         {world.isSpectator ? (
-          <button className="primary" disabled={seats.filter((seat) => !seat.isBot).length === 6} onClick={onSit}>
+          <button className="primary" disabled={seats.filter((seat) => seat.player).length === 6} onClick={onSit}>
             Take a seat
           </button>
         ) : (
@@ -45,7 +45,7 @@ function Place({ number, attempt }: { number: number; attempt: Attempt }) {
   const world = useWorld();
   const seat = useRow('seats', number);
   const wins = useRow('records', seat?.player ?? world.self)?.wins ?? 0;
-  if (seat && !seat.isBot) {
+  if (seat?.player) {
     return (
       <li className="place">
         <Avatar sitter={seat} />

@@ -73,7 +73,7 @@ export function Round({ round, attempt }: { round: Game.Round; attempt: Attempt 
             </>
           )}
         </p>
-        {!active.isBot && <Timer key={round.endsAtMs} endsAtMs={Number(round.endsAtMs)} />}
+        {active.player && <Timer key={round.endsAtMs} endsAtMs={Number(round.endsAtMs)} />}
       </div>
       {own ? (
         <Hand seat={own.number} playable={playable} isOwnTurn={isOwnTurn} attempt={attempt} />

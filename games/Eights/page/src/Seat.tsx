@@ -2,17 +2,18 @@ import type { Game, World } from 'egregore';
 import { useWorld } from 'egregore/react';
 import type { CSSProperties } from 'react';
 
+const BOTS = ['Pixel', 'Sprocket', 'Widget', 'Gizmo', 'Dynamo', 'Rivet'];
+
 /** A player, or the bot in a seat. */
 export type Sitter = Pick<Game.Seat, 'number' | 'player'>;
 
-export const nameOf = (world: World, { player }: Sitter) => (player ? world.nameOf(player) : 'Somebody');
+export const nameOf = (world: World, { number, player }: Sitter) => (player ? world.nameOf(player) : BOTS[number]!);
 
 export function Avatar({ sitter }: { sitter: Sitter }) {
-  const world = useWorld();
-  const [initial] = nameOf(world, sitter);
+  const [initial] = nameOf(useWorld(), sitter);
   return (
     <span className="avatar" style={{ '--hue': 25 + 61 * sitter.number } as CSSProperties} aria-hidden>
-      {!sitter.player || !world.npcs.get(sitter.player) ? (
+      {sitter.player ? (
         initial
       ) : (
         <svg viewBox="0 0 24 24">
