@@ -69,7 +69,7 @@ internal static class WorkApi
             .ProducesProblem(StatusCodes.Status401Unauthorized)
             .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
         keyed
-            .MapPost("/work/blast", BlastAsync)
+            .MapPost("/demo/blast", BlastAsync)
             .WithSummary("Load the helpers with the physics of a blast, for the dashboard's demonstration")
             .Produces<BlastResult>()
             .ProducesProblem(StatusCodes.Status401Unauthorized)

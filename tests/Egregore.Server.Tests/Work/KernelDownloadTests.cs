@@ -49,7 +49,7 @@ public sealed class KernelDownloadTests
 
     [Theory]
     [InlineData("POST /api/tasks")]
-    [InlineData("POST /api/work/blast")]
+    [InlineData("POST /api/demo/blast")]
     [InlineData("POST /api/kernels?name=x")]
     public async Task A_stranger_is_turned_away_before_a_body_is_read(string request)
     {

@@ -109,7 +109,7 @@ async function blast(): Promise<void> {
   const note = element('demo-note');
   button.disabled = true;
   set(note, 'The rubble is flying. Move the sliders.');
-  const response = await askAsOperator('/api/work/blast', {}).catch(() => null);
+  const response = await askAsOperator('/api/demo/blast', {}).catch(() => null);
   const body = ((await response?.json().catch(() => null)) ?? {}) as Record<string, number | string | undefined>;
   button.disabled = false;
   if (needsKey(response)) {
