@@ -104,6 +104,16 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         await using var elsewhere = await EnterAsync(address, name, isPhone: false);
         await Expect(elsewhere.Page.Locator(".leaders li")).ToHaveAttributeAsync("aria-current", "false");
         await passkeys.SyncToAsync(elsewhere.Page);
+        // The server ends the guest's session before the page learns its new player.
+        await elsewhere.Page.RouteAsync(
+            "**/api/account/login",
+            async route =>
+            {
+                await Expect(elsewhere.Page.Locator(".panels")).ToContainTextAsync("plays as another player");
+                await route.ContinueAsync();
+            },
+            new() { Times = 1 }
+        );
         await ClickAsync(elsewhere, "Use my passkey");
         await ExpectSignedInAsync(elsewhere);
         await Expect(elsewhere.Page.Locator(".leaders [aria-current=true] b")).ToHaveTextAsync("1");

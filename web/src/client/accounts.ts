@@ -26,14 +26,18 @@ export function accountSession(game: GameDescription, onPlayer: (id: string) => 
   return session;
 }
 
-/** Finds out whom this device plays. While the server is away, a page that may begin `early` plays whom it did last. */
+/**
+ * Resolves to the id of this device's player. While the server is away, a page that may begin `early` keeps its last
+ * player, and gets null.
+ */
 export async function logIn(
   session: Promise<AccountSession>,
   token: string | undefined,
   early: boolean,
-): Promise<void> {
+): Promise<string | null> {
   const key = await session
     .then((connected) => connected.logIn(token))
     .catch((error: EgregoreError) => (early && !token && error.code === 'unreachable' ? null : Promise.reject(error)));
   await cryptoUsePlayerKey(key);
+  return key && (await session).account.id;
 }

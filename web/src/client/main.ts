@@ -3,7 +3,7 @@ import { startError } from '../edge/away';
 import { bootFrame, type Booted } from '../edge/boot';
 import { carryFrom } from '../edge/carry';
 import { cryptoStart } from '../edge/crypto';
-import { EgregoreError } from '../edge/errors';
+import { EgregoreError, type ErrorCode } from '../edge/errors';
 import { rtcHideAddress } from '../edge/rtc';
 import {
   Refused,
@@ -113,6 +113,8 @@ let loaded: Promise<[GameDescription, Booted<TabExports>]> | null = null;
 let hasBooted = false;
 let joined: { world: Promise<World>; wanted: string; spectates: boolean } | null = null;
 let world: World | null = null;
+/** The player of the current join. It outlasts `signed-out`, since the server may notice a sign-in before the page. */
+let player: string | null = null;
 let helper: Promise<Helping> | null = null;
 /** Counts the joins that have ended, so that their last requests cannot disturb the next one. */
 let ended = 0;
@@ -157,7 +159,7 @@ export function join(options: JoinOptions = {}): Promise<World> {
     (entered) => (progress.finish(), entered),
     (cause: unknown) => {
       const error = startError(cause);
-      if (joined?.world === entered) forget();
+      if (joined?.world === entered) forget(error.code);
       if (error.code === 'room-not-found' || error.code === 'bad-room-name') invited = null;
       progress.fail(error);
       throw error;
@@ -220,11 +222,11 @@ export async function helping(options: LoadOptions = {}): Promise<Helping> {
 
 /** A world belongs to one player, and so does whatever the page has built on it. */
 function followPlayer(id: string): void {
-  if (world && world.self !== id) location.reload();
+  if (player && player !== id) location.reload();
 }
 
-/** In a game with accounts, finds out whom this device plays. Waits out an outage. */
-async function signIn(game: GameDescription, options: JoinOptions, progress: Progress): Promise<void> {
+/** In a game with accounts, resolves to the id of this device's player. Waits out an outage. */
+async function signIn(game: GameDescription, options: JoinOptions, progress: Progress): Promise<string | null> {
   while (options.token !== undefined || game.modules.includes('accounts')) {
     try {
       return await logIn(accountSession(game, followPlayer), options.token, options.early ?? false);
@@ -234,6 +236,7 @@ async function signIn(game: GameDescription, options: JoinOptions, progress: Pro
     progress.tell('Server unreachable. Trying again…');
     await pause(progress);
   }
+  return null;
 }
 
 /** The player's used save slots. It does not load the game. */
@@ -288,7 +291,9 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const [game, { frame, load: loadLater }] = await startWhenBack(progress);
   progress.begin('Joining the world…');
   const roomOptions = writeRoomOptions(game, options.options);
-  await signIn(game, options, progress);
+  // A token may change the player, which is no reason to reload before this join.
+  player = null;
+  player = await signIn(game, options, progress);
   // Last, since a place in a match is kept for some seconds only.
   const asked = { room: options.room, private: options.private, create: options.create };
   // A page with a router removes the invitation from its address when the player goes elsewhere.
@@ -314,10 +319,11 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
         invited = null;
         for (const kind of [MATCH, PRIVATE, CREATED, LOADED]) tabValue(kind, '');
       }
-      forget();
+      forget(code);
     },
   });
   world = entered;
+  player = entered.self;
   return entered;
 }
 
@@ -353,7 +359,8 @@ async function pause(progress: Progress): Promise<void> {
 }
 
 /** The next `join` begins anew. */
-function forget(): void {
+function forget(reason: ErrorCode): void {
+  if (reason !== 'signed-out') player = null;
   const old = world;
   joined = world = null;
   ended++;
