@@ -13,6 +13,7 @@ public sealed class ZoneTests
     private static readonly TopDownInput Left = new(-127, 0);
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task Players_see_over_a_border_and_cross_it_with_what_they_have()
     {
         await using var server = await GameServer.StartAsync(() => new Frontier());

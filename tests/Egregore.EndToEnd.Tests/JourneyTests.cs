@@ -6,7 +6,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>The browser tests of the quick gate. They run one after another, on one Chromium.</summary>
+/// <summary>Short browser tests, among them those of the quick gate. They run one after another, on one Chromium.</summary>
 [CollectionDefinition(nameof(Journeys))]
 public sealed class Journeys : ICollectionFixture<BrowserFixture>;
 
@@ -20,6 +20,7 @@ public sealed class JourneyTests(BrowserFixture browser)
     private const string World = CoinRushPlayer.World;
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_maker_creates_a_game_from_the_packages_and_two_players_play_it()
     {
         using var maker = new Maker();

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The contents of the packages that ./pack has made.</summary>
+[Trait("Suite", "Full")]
 public sealed class PackageTests
 {
     /// <summary>The packages that a project can reference.</summary>

@@ -9,6 +9,7 @@ namespace Egregore.Lend.Tests;
 public sealed class RealServerTests
 {
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_helper_computes_for_the_real_server_and_is_paid_and_trusted()
     {
         await using var server = await RealServer.StartAsync();

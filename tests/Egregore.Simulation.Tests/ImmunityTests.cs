@@ -67,6 +67,7 @@ public sealed class ImmunityTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void Slander_penalises_nobody()
     {
         var report = Run(

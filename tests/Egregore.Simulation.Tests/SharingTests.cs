@@ -24,6 +24,7 @@ public sealed class SharingTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public void A_third_of_liars_lets_nothing_in_and_keeps_nothing_out() => RunWithLiars(runs: 1);
 
     [Fact]

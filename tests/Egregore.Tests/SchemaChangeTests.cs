@@ -93,6 +93,7 @@ public sealed class SchemaChangeTests : IDisposable
     [InlineData("int crop, int height -> int height, int crop", "Grow has 1 scheduled call, and field crop moved")]
     [InlineData("int height -> float height", "write [Gone(1)] on the reducer")]
     [InlineData("//members -> public override int ZoneCells => 32;", "ZoneCells was 0 and is 32")]
+    [Trait("Suite", "Full")]
     public void A_change_of_meaning_is_refused_with_advice_and_changes_nothing(string edit, string advice)
     {
         var next = Compile(edit);

@@ -234,6 +234,7 @@ public sealed class PredictionTests
 
     /// <summary>The cost of hybrid authority is the number of messages that a crowd causes on the server.</summary>
     [Fact]
+    [Trait("Suite", "Full")]
     public void An_honest_crowd_that_walks_needs_a_tenth_of_the_messages()
     {
         Assert.InRange(CountMessages(AuthorityMode.Hybrid), 1, CountMessages(AuthorityMode.Server) / 10);
