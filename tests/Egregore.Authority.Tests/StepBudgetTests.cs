@@ -123,6 +123,7 @@ public sealed partial class StepBudgetTests
     [InlineData("select", 1_003)]
     [InlineData("where", 3)]
     [InlineData("distinct", 3)]
+    [InlineData("order", 3)]
     public void A_query_that_a_loop_has_made_too_deep_does_not_end_the_process(string kind, int sum)
     {
         var world = new TestWorld(() => new Runaway { Limits = new() });
@@ -132,6 +133,13 @@ public sealed partial class StepBudgetTests
         small.Start();
         small.Join();
         Assert.Matches("^Chain .* has filled its thread's stack. Call ToList", error!.Message);
+    }
+
+    [Fact]
+    public void A_loop_of_sort_keys_does_not_end_the_process()
+    {
+        Assert.Equal(3, _world.Call(Calls.Chain("then", 99)));
+        Assert.Matches("^Chain .* more than 100 keys", Overrun(() => _world.Call(Calls.Chain("then", 50_000))).Message);
     }
 
     [Fact]

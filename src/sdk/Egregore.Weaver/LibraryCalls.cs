@@ -94,7 +94,8 @@ internal static class LibraryCalls
 
     /// <summary>Whether the call wraps a sequence in a lazy one, as <c>Where</c> does.</summary>
     public static bool Chains(MethodReference method) =>
-        method is { DeclaringType.FullName: "System.Linq.Enumerable", ReturnType.Name: "IEnumerable`1" }
+        method.DeclaringType.FullName == "System.Linq.Enumerable"
+        && method.ReturnType.Name is "IEnumerable`1" or "IOrderedEnumerable`1"
         && method.Name is not ("AsEnumerable" or "Cast" or "Empty");
 
     /// <summary>Whether the call can take long without allocating much.</summary>

@@ -263,7 +263,8 @@ internal sealed class MethodWeaver(MethodDefinition method, Counter counter, Cal
         if (LibraryCalls.Chains(call))
         {
             var result = (GenericInstanceType)TypeOf(call.ReturnType, call);
-            After(Current(at), Site(at), counter.Call("Chained", result.GenericArguments[0]));
+            var check = result.Name == "IEnumerable`1" ? "Chained" : "Ordered";
+            After(Current(at), Site(at), counter.Call(check, result.GenericArguments[0]));
         }
         // Nothing can stand between a prefix and its call.
         if (!isConstrained && LibraryCalls.IsSlow(call))

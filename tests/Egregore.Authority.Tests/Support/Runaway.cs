@@ -73,6 +73,8 @@ public sealed partial class Runaway : Game
             {
                 "select" => numbers.Select(number => number + 1),
                 "where" => numbers.Where(number => number > 0),
+                "order" => numbers.OrderBy(number => number),
+                "then" => (numbers as IOrderedEnumerable<int> ?? numbers.Order()).ThenBy(number => number),
                 _ => numbers.Distinct(),
             };
         }

@@ -17,6 +17,8 @@ public static class StepCounter
     /// <summary>Recursion up to this depth is not checked.</summary>
     internal const int UncheckedDepth = 32;
 
+    internal const string ChainAdvice = "Call ToList on a query that a loop extends";
+
     // Throwing an exception takes about as long as this many iterations of a small loop.
     private const int CatchSteps = 1_000;
     private const int UncheckedItems = 256;
@@ -130,24 +132,21 @@ public static class StepCounter
     /// </summary>
     public static IEnumerable<T> Chained<T>(IEnumerable<T> source, string site)
     {
-        var frame = Frame;
-        if (frame.Budget is null || ++frame.Operators <= UncheckedOperators)
-        {
-            return source;
-        }
-        // A fixed period could always pick the operators of another query in the same loop.
-        var hash = frame.Operators * 0x9E37_79B1;
-        return (hash ^ (hash >> 15)) * 0x85EB_CA6B < uint.MaxValue / 16 ? Checked(source, site) : source;
+        return ChecksOperator() ? Checked(source, site) : source;
 
         static IEnumerable<T> Checked(IEnumerable<T> source, string site)
         {
-            Frame.CheckStack(site, "Call ToList on a query that a loop extends");
+            Frame.CheckStack(site, ChainAdvice);
             foreach (var item in source)
             {
                 yield return item;
             }
         }
     }
+
+    /// <summary>As <see cref="Chained"/>, for an operator that sorts.</summary>
+    public static IOrderedEnumerable<T> Ordered<T>(IOrderedEnumerable<T> source, string site) =>
+        source is not CheckedOrder<T> && ChecksOperator() ? new CheckedOrder<T>(source, site) : source;
 
     /// <summary>Precedes a library call that may be slow, so that a loop cannot make many after its time.</summary>
     public static void CheckTime(string site) => Check(site);
@@ -185,6 +184,18 @@ public static class StepCounter
 
     /// <summary>Ends a static constructor.</summary>
     public static void Resume() => Frame.Pop();
+
+    private static bool ChecksOperator()
+    {
+        var frame = Frame;
+        if (frame.Budget is null || ++frame.Operators <= UncheckedOperators)
+        {
+            return false;
+        }
+        // A fixed period could always pick the operators of another query in the same loop.
+        var hash = frame.Operators * 0x9E37_79B1;
+        return (hash ^ (hash >> 15)) * 0x85EB_CA6B < uint.MaxValue / 16;
+    }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void Check(string site) => Frame.Check(site);
