@@ -280,6 +280,14 @@ public abstract class SignInTests(ClubServer club)
         while (await CallAsync(client, Club.Calls.Describe()) != "token moderator")
             await Task.Delay(50, limit.Token);
         Assert.DoesNotContain("moderator", await RunAsync($"revoke {hal.Id} moderator"));
+
+        using Device ida = club.NewDevice();
+        await using var fromToken = await ida.JoinAsync(club.Token("ida", roles: ["mod", "moderator", "host"]));
+        await RunAsync($"revoke {ida.Id} mod");
+        await RunAsync($"revoke {ida.Id} host");
+        while (await CallAsync(fromToken, Club.Calls.Describe()) != "token moderator")
+            await Task.Delay(50, limit.Token);
+
         Assert.Contains("Rude.", await RunAsync($"ban {guest.Id} --days 1 --reason Rude."));
         Assert.EndsWith("Rude.", await RefusalAsync(() => guest.JoinAsync()));
 

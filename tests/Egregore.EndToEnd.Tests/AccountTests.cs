@@ -38,8 +38,13 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
         await phone.PictureAsync("account-revoke");
         await phone.Page.ClickAsync("#confirm");
         await SeesAsync(desktop, "#state", "signed-out");
-        await desktop.Page.ReloadAsync();
         await SeesAsync(desktop, "#who", "This device was signed out");
+        Assert.True(
+            await desktop.EvaluateAsync<bool>(
+                "import('./egregore.js').then((m) => m.account()).then((me) => me.isGuest)"
+            )
+        );
+        await desktop.Page.ReloadAsync();
         await SeesAsync(desktop, "#state", "0 wins");
 
         // The phone's key is not the one that gave the player its id, and the desktop's guest trusts it all the same.
@@ -64,7 +69,7 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
         await phone.Page.ClickAsync("#again >> text=Confirm with a passkey");
         await phone.Page.ClickAsync("#delete");
         await phone.Page.ClickAsync("#confirm");
-        await SeesAsync(phone, "#state", "You are playing as a guest.");
+        await SeesAsync(phone, "#state", "Your account is deleted. You are playing as a guest.");
         await phone.Page.ClickAsync("#use-passkey");
         await SeesAsync(phone, "#problem", "The passkey was not accepted.");
     }

@@ -27,7 +27,10 @@ public sealed class EgregoreAccounts
     /// <exception cref="ArgumentException">The player is a guest or has 32 roles, or the name is not valid.</exception>
     public Task GrantAsync(PeerId player, string role) => SetRoleAsync(player, role, isGranted: true);
 
-    /// <summary>Takes back a role of <see cref="GrantAsync"/>. A role from a provider or a token stays.</summary>
+    /// <summary>
+    /// Takes a role from an account, whatever has granted it. A provider or a token that still lists the role grants it
+    /// again at the next sign-in.
+    /// </summary>
     /// <exception cref="ArgumentException">The player is a guest, or the name is not valid.</exception>
     public Task RevokeAsync(PeerId player, string role) => SetRoleAsync(player, role, isGranted: false);
 

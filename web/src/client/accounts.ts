@@ -26,6 +26,11 @@ export function accountSession(game: GameDescription, onPlayer: (id: string) => 
   return session;
 }
 
+/** Updates the page's account after the server has signed this device out. A failure is left to the next join. */
+export function checkAccount(onRevoked: () => void): void {
+  session?.then((connected) => connected.check(onRevoked)).catch(() => {});
+}
+
 /**
  * Resolves to the id of this device's player. While the server is away, a page that may begin `early` keeps its last
  * player, and gets null.

@@ -20,7 +20,7 @@ import {
   type RoomRequest,
 } from '../edge/session';
 import { RefusalCode } from '../wire/egregore_generated';
-import { accountSession, logIn } from './accounts';
+import { accountSession, checkAccount, logIn } from './accounts';
 import type { GameDescription } from './description';
 import type { TabExports } from './frame';
 import { matchSearch, type Party } from './matches';
@@ -50,7 +50,7 @@ export interface JoinOptions extends RoomRequest, LoadOptions {
   options?: Record<string, unknown>;
   /** Whether to use matchmaking, with `options` as the criteria. */
   match?: boolean;
-  /** With `match`: the friends with whom to search. */
+  /** With `match`: the friends who search together. */
   party?: Party;
   /** A save slot or a save file, from which to start a private room. */
   load?: number | Blob;
@@ -87,6 +87,8 @@ const BACK_EVERY_MS = 2_000;
 
 /** While the page loads, it looks so often whether the server is still there. */
 const LOADING_LOOK_MS = 5_000;
+
+const SEARCHING = 'Looking for a match…';
 
 const DESCRIPTION = '/_egregore/game.json';
 
@@ -301,6 +303,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const wanted: RoomRequest =
     options.load !== undefined ? await savedRoom(options.load) : !asked.room && invited ? { room: invited } : asked;
   const search = options.match ? matchSearch(roomOptions, options.party, progress.signal) : null;
+  if (search) progress.tell(SEARCHING);
   const room = await findRoom({ ...wanted, spectate: options.spectate }, search, progress, onStatus !== undefined);
   if (!room && roomOptions.length > 0)
     throw new EgregoreError('bad-arguments', 'The main world takes no options: add create, private or room.');
@@ -340,7 +343,7 @@ async function findRoom(
       if (wanted.private || wanted.create)
         return await rejoin(wanted.private ? PRIVATE : CREATED, (previous) => ownRoom(previous, wanted));
       if (!search) return null;
-      progress.begin('Looking for a match…');
+      progress.begin(SEARCHING);
       return await rejoin(MATCH, (previous) => ownMatch(previous, search));
     } catch (error) {
       const { code, message } = startError(error);
@@ -360,7 +363,9 @@ async function pause(progress: Progress): Promise<void> {
 
 /** The next `join` begins anew. */
 function forget(reason: ErrorCode): void {
-  if (reason !== 'signed-out') player = null;
+  // A revoked device is not reloaded, so that its player can read why the world has ended.
+  if (reason === 'signed-out') checkAccount(() => (player = null));
+  else player = null;
   const old = world;
   joined = world = null;
   ended++;

@@ -34,6 +34,8 @@ export interface AccountSession {
   readonly account: Account;
   /** Fills {@link account} unless that has happened. A device that was signed out goes on as a guest. */
   load(): Promise<void>;
+  /** Reads the account again after the server has ended a session. `onRevoked` runs before the listeners. */
+  check(onRevoked: () => void): Promise<void>;
   /** Resolves to the player's key. Rejects once with `signed-out` for a device that was signed out. */
   logIn(token?: string): Promise<Uint8Array>;
 }

@@ -93,7 +93,9 @@ internal sealed class Passkeys(AccountStore store, AccountOptions options, Seal 
     private static Exception Refusal(PasskeyException failure) =>
         failure.InnerException is { } cause && AccountStore.IsOutage(cause)
             ? cause
-            : AccountRefusal.Failed($"The passkey was not accepted. It may have been removed. ({failure.Message})");
+            : AccountRefusal.Failed(
+                $"The passkey was not accepted. It may have been removed. Details: {failure.Message}"
+            );
 
     private static Proof ProofOf(UserPasskeyInfo passkey, string label, Sealed<string> state) =>
         new(Proof.Passkey, Base64Url.EncodeToString(passkey.CredentialId), label, [])

@@ -59,6 +59,16 @@ internal sealed partial class AccountStore(
         {
             exists = await IsLiveAsync(sql, player);
             await sql.RunAsync("DELETE FROM account_role WHERE player = @p0 AND role = @p1", player, role);
+            if (!isGranted)
+            {
+                // A provider's roles are read only at a sign-in, which a player who is being demoted would avoid.
+                await sql.RunAsync(
+                    "UPDATE account_login SET roles = trim(replace(' ' || roles || ' ', @p1, ' ')) WHERE player = @p0",
+                    player,
+                    $" {role} "
+                );
+            }
+
             if (!exists || !isGranted)
                 return [player];
             if (await sql.NumberAsync("SELECT count(*) FROM account_role WHERE player = @p0", player) >= Proof.RolesMax)

@@ -21,7 +21,7 @@ byId('delete').onclick = () =>
     'Delete your account?',
     'Your progress, logins and devices are deleted for good. A ban or a sanction stays.',
     'Delete for good',
-    account.delete,
+    () => account.delete().then(() => text('state', 'Your account is deleted. You are playing as a guest.')),
   );
 account.onChange(draw);
 void run(() => cryptoStart(location.search, true).then(session.load));

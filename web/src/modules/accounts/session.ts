@@ -18,6 +18,8 @@ const PENDING = 'egregore.sign-in';
 export function connect(device: Device): AccountSession {
   const listeners = new Set<() => void>();
   let key: Uint8Array | null = null;
+  /** The changes that this page is making. Each ends with a refresh. */
+  let changes = 0;
   let queue: Promise<unknown> = Promise.resolve();
 
   const account: { -readonly [K in keyof Account]: Account[K] } = {
@@ -52,6 +54,10 @@ export function connect(device: Device): AccountSession {
         await finishSignIn();
         await refresh(undefined, (error) => (account.problem = error.message));
       }),
+    check: async (onRevoked) => {
+      if (changes === 0)
+        await inTurn(() => refresh(undefined, (error) => ((account.problem = error.message), onRevoked())));
+    },
     logIn: (token) =>
       inTurn(async () => {
         let refusal: EgregoreError | undefined;
@@ -70,9 +76,14 @@ export function connect(device: Device): AccountSession {
   }
 
   async function change(run: () => Promise<unknown>): Promise<void> {
-    await run();
-    account.problem = null;
-    await inTurn(() => refresh());
+    changes++;
+    try {
+      await run();
+      account.problem = null;
+      await inTurn(() => refresh());
+    } finally {
+      changes--;
+    }
   }
 
   /** Reads the account. A device that was signed out returns to its earlier guest, or takes a new key. */
