@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { Progress } from '../src/client/progress';
 import { readRefusal, startError } from '../src/edge/away';
-import { request, sessionAddress, sessionUse, type Refused } from '../src/edge/session';
+import { request, sessionAddress, sessionFindPlayer, sessionUse, type Refused } from '../src/edge/session';
 
 afterEach(() => {
   vi.unstubAllGlobals();
@@ -35,6 +35,11 @@ it('keeps the code of a refusal on its way through C#', async () => {
   const reason = message.slice(message.indexOf(': ') + 2);
   expect(readRefusal(code, reason)).toEqual({ code, text: 'no: not you', errorCode: 'origin-refused' });
   expect(sessionAddress('/ws/blue')).toBe('https://play.example/game/ws/blue');
+});
+
+it('finds a player in a private room with the room null', async () => {
+  serve(200, '{}');
+  expect(await sessionFindPlayer('a'.repeat(32))).toStrictEqual({ room: null });
 });
 
 it('names a slow step, and gives up when the time is over', async () => {

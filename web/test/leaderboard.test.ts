@@ -18,7 +18,7 @@ function setUp() {
     tables: { leaderboardViews: views },
     reducers: { watchLeaderboard: watch },
   };
-  return { views, watch, open: () => new Leaderboard(world, 'records.wins', { top: 1, around: 0 }) };
+  return { views, watch, open: (top = 1, around = 0) => new Leaderboard(world, 'records.wins', { top, around }) };
 }
 
 afterEach(() => vi.useRealTimers());
@@ -39,6 +39,18 @@ it('splits a view into the top and the neighbours, and keeps them while it asks 
 
   views.change(view, false)();
   expect([watch.mock.calls.length, board.count]).toEqual([2, 7]);
+});
+
+it.each([
+  [-1, 0],
+  [101, 0],
+  [1.5, 0],
+  [0, 11],
+])('throws at once for top %d and around %d', (top, around) => {
+  const { watch, open } = setUp();
+  expect(() => open(top, around)).toThrow(RangeError);
+  open(100, 10);
+  expect(watch.mock.calls).toEqual([[0, 'records.wins', '', 100, 10]]);
 });
 
 it('asks again after a failure that may pass, and not after it is closed', async () => {

@@ -83,7 +83,7 @@ public static class Sanctions
     /// <summary>What a muted player reads; null if the player is not muted.</summary>
     internal static string? FindMute(Truth truth, PeerId player) =>
         truth.Db.Table<KeptMute, PeerId>().Find(player)?.Until - truth.WorldTimeMs is > 0 and var leftMs
-            ? $"You are muted for {(leftMs + 59_999) / 60_000} min."
+            ? $"You are muted for {Duration(leftMs)}."
             : null;
 
     internal static void Register(WorldBuilder world, Action<ReducerContext, Sanction> onSanction)
@@ -111,7 +111,16 @@ public static class Sanctions
     }
 
     private static string TextOf(KeptBan ban, long nowMs) =>
-        $"You are banned for {(ban.Until - nowMs + 59_999) / 60_000} min: {ban.Reason}";
+        $"You are banned for {Duration(ban.Until - nowMs)}: {ban.Reason}";
+
+    /// <summary>Rounded up, in the unit that a player would use.</summary>
+    private static string Duration(long ms) =>
+        ((ms + 59_999) / 60_000) switch
+        {
+            var minutes and < 2 * 60 => $"{minutes} min",
+            var minutes and < 48 * 60 => $"{(minutes + 59) / 60} hours",
+            var minutes => $"{(minutes + 1_439) / 1_440} days",
+        };
 
     internal static string Cut(string reason) => reason[..Math.Min(reason.Length, ReasonLengthMax)];
 

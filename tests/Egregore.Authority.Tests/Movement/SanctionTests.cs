@@ -18,6 +18,18 @@ public sealed class SanctionTests
         _world.AdvanceUntil(() => ada.PositionOf(again) is not null);
     }
 
+    [Theory]
+    [InlineData(119, "119 min")]
+    [InlineData(121, "3 hours")]
+    [InlineData(int.MaxValue, "1491309 days")]
+    public void A_long_ban_is_told_in_a_larger_unit(int minutes, string duration)
+    {
+        var (ada, bob) = (_world.Join("Ada"), _world.Join("Bob"));
+        ada.Call(Yard.Calls.Expel(bob.Id, minutes));
+        _world.AdvanceUntil(() => bob.Refusal is not null);
+        Assert.Equal($"You are banned for {duration}: Be nice.", bob.Refusal);
+    }
+
     [Fact]
     public void A_ban_survives_a_restart_and_ends()
     {

@@ -1,8 +1,10 @@
 import type { Row } from './rows';
 import { call, type Table } from './table';
 
-/** `LeaderboardViews.SlotsMax`. */
+/** The bounds of `LeaderboardViews`. */
 const SLOTS_MAX = 8;
+const TOP_MAX = 100;
+const AROUND_MAX = 10;
 /** How long a request waits after a failure that may pass. */
 const RETRY_MS = 2_000;
 
@@ -47,6 +49,11 @@ export interface LeaderboardWorld {
 
 const slotsByWorld = new WeakMap<LeaderboardWorld, Set<number>>();
 
+function checkCount(name: string, value: number, max: number): void {
+  if (!Number.isInteger(value) || value < 0 || value > max)
+    throw new RangeError(`A leaderboard's ${name} is ${value}; it must be a whole number from 0 to ${max}.`);
+}
+
 /** A live part of a leaderboard. It keeps its last entries while the page is disconnected. */
 export class Leaderboard {
   top: readonly LeaderboardEntry[] = [];
@@ -66,6 +73,8 @@ export class Leaderboard {
   constructor(world: LeaderboardWorld, name: string, { top = 10, around = 2, per = '' }: LeaderboardOptions) {
     const views = world.tables['leaderboardViews'];
     if (!views) throw new TypeError('The game has no leaderboard: write [Ranked] before a field of a shared table.');
+    checkCount('top', top, TOP_MAX);
+    checkCount('around', around, AROUND_MAX);
     this.#slots = slotsByWorld.get(world) ?? new Set();
     slotsByWorld.set(world, this.#slots);
     let slot = 0;

@@ -142,10 +142,14 @@ export async function sessionSeat(room: string): Promise<RoomInfo> {
 
 /** Where a player is, by id; null: not here. */
 export async function sessionFindPlayer(player: string): Promise<{ room: string | null } | null> {
-  return request<{ room: string | null }>(`/api/players/${player}`, {}).catch((error: unknown) => {
+  try {
+    // The server omits a field that is null.
+    const { room = null } = await request<{ room?: string }>(`/api/players/${player}`, {});
+    return { room };
+  } catch (error) {
     if (error instanceof Refused && error.code === RefusalCode.Rejected) return null;
     throw error;
-  });
+  }
 }
 
 /** Why the server gives no WebSocket at `path`, which the browser does not tell; null: it did not answer. */

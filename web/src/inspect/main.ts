@@ -33,6 +33,8 @@ const REST = 4;
 const REST_MS_MAX = 2000;
 const ROW_PX = 32;
 const CALLS_MAX = 20;
+/** The tables and the reducer that the engine adds to a game. */
+const BUILT_IN = /^(kept_|leaderboard_views$|watch_leaderboard$)/;
 const DISTANCES = [
   ['Another country', 60, 10, 0],
   ['Another continent', 150, 40, 2],
@@ -66,8 +68,9 @@ async function begin(): Promise<void> {
   game = (await answer.json()) as GameDescription;
   text('place', `${game.name} · ${room ? `room ${room}` : 'the server’s own world'}`);
   element<HTMLAnchorElement>('play').href = playFrom({});
-  reducer.append(...game.reducers.map(({ name }) => new Option(camelCase(name), name)));
-  element('call-card').hidden = game.reducers.length === 0;
+  const reducers = game.reducers.filter(({ name }) => !BUILT_IN.test(name));
+  reducer.append(...reducers.map(({ name }) => new Option(camelCase(name), name)));
+  element('call-card').hidden = reducers.length === 0;
   reducer.addEventListener('change', showArguments);
   element('call').addEventListener('submit', (event) => {
     event.preventDefault();
@@ -77,6 +80,7 @@ async function begin(): Promise<void> {
     document.documentElement.toggleAttribute('data-viewer', viewer.value !== '');
     table = '';
     choose();
+    showRows();
   });
   filter.addEventListener('input', () => {
     scroll.scrollTop = 0;
@@ -162,8 +166,9 @@ function showTables(): void {
   list('tables', world.tables, (item, { name, rows, visible, isPrivate, hasHiddenRows }) => {
     const link = linkIn(item, `#${name}`, camelCase(name));
     if (name === table) link.setAttribute('aria-current', 'true');
-    if (isPrivate) append(link, 'small', 'private').title = 'Players do not see these rows.';
-    if (hasHiddenRows) append(link, 'small', 'hidden').title = 'Each player sees only some of these rows.';
+    if (BUILT_IN.test(name)) append(link, 'small', 'built-in').title = 'The engine maintains this table.';
+    else if (isPrivate) append(link, 'small', 'private').title = 'Players do not see these rows.';
+    else if (hasHiddenRows) append(link, 'small', 'hidden').title = 'Each player sees only some of these rows.';
     const share = visible !== undefined && visible < rows ? `${formatCount(visible)} of ` : '';
     append(link, 'span', share + formatCount(rows));
   });
@@ -206,7 +211,7 @@ function showPlayers(): void {
     document.querySelector<HTMLTableSectionElement>('#players tbody')!,
     world.players.map(({ name, connected, x, y, z, rttMs }) => [
       connected ? name : `${name} (away)`,
-      // Whoever is away has no place, and the server leaves out what there is not.
+      // A player who is away has no place, and the server leaves out what there is not.
       x == null ? '–' : (game.flat ? [x, y!] : [x, y!, z!]).map(number).join(', '),
       formatMs(rttMs),
     ]),
