@@ -281,7 +281,7 @@ public abstract class SignInTests(ClubServer club)
             await Task.Delay(50, limit.Token);
         Assert.DoesNotContain("moderator", await RunAsync($"revoke {hal.Id} moderator"));
 
-        using Device ida = club.NewDevice();
+        using var ida = club.NewDevice();
         await using var fromToken = await ida.JoinAsync(club.Token("ida", roles: ["mod", "moderator", "host"]));
         await RunAsync($"revoke {ida.Id} mod");
         await RunAsync($"revoke {ida.Id} host");
