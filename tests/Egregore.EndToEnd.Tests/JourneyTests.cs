@@ -6,7 +6,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Short browser tests, among them those of the quick gate. They run one after another, on one Chromium.</summary>
+/// <summary>Short browser tests, such as the quick gate's. They run one after another, on one Chromium.</summary>
 [CollectionDefinition(nameof(Journeys))]
 public sealed class Journeys : ICollectionFixture<BrowserFixture>;
 

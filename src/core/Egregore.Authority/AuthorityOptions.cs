@@ -129,11 +129,11 @@ public record AuthorityOptions : IValidatableObject
     public int ResumeSeconds { get; init; } = 30;
 
     /// <summary>A player whose connection is silent for this many seconds drops. Clients ping every five.</summary>
-    [Range(5, 3_600)]
+    [Range(10, 3_600)]
     public int SilenceSeconds { get; init; } = 15;
 
     /// <summary>The idle timeout of a helper's connection, and of a client that reads no rows, in seconds.</summary>
-    [Range(5, 3_600)]
+    [Range(10, 3_600)]
     public int IdleSeconds { get; init; } = 60;
 
     /// <summary>The limit of concurrent sessions, including those that can still be resumed.</summary>
