@@ -112,6 +112,26 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
     }
 
     [Fact]
+    public async Task A_page_returns_to_its_room_from_the_account_page_and_from_a_provider()
+    {
+        using var provider = await OidcProvider.StartAsync();
+        using var server = await ServerProcess.StartAsync([Club, .. provider.Arguments]);
+        await using var ada = await browser.VisitAsync($"{server.Address}/?private");
+        await WinAsync(ada, total: 1);
+        var room = await ada.EvaluateAsync<string>("world.room");
+        await ada.Page.ClickAsync("#account");
+        await ada.Page.ClickAsync("#back");
+        await ada.UntilAsync($"globalThis.world?.room === '{room}'");
+        await OidcProvider.SignInAsync(ada.Page, "#sign-in", "ada");
+        await SeesAsync(ada, "#who", "member tester");
+        await ada.UntilAsync($"globalThis.world?.room === '{room}'");
+
+        await ada.Page.GotoAsync("about:blank");
+        await ada.Page.GotoAsync($"{server.Address}/?private");
+        await ada.UntilAsync($"globalThis.world && world.room !== '{room}'");
+    }
+
+    [Fact]
     public async Task A_token_signs_a_page_in_once()
     {
         const string Secret = "a secret of more than thirty-two bytes";

@@ -11,6 +11,7 @@ byId('sign-in').onclick = () => me.signIn('test').catch(({ code }) => (byId('who
 try {
   const world = await join({
     token: new URLSearchParams(location.search).get('token') ?? undefined,
+    private: location.search === '?private',
     onStatus: ({ code }) => code && (byId('state').textContent = code),
   });
   globalThis.world = world;

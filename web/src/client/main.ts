@@ -28,7 +28,7 @@ import { Progress } from './progress';
 import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './rooms';
 import { fetchSaveFile, fetchSaves, loadSave, type SavedRoom } from './saves';
 import { connectScript, lacksScript } from './scripts';
-import { tabValue } from '../edge/store';
+import { DETOUR, tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
 export type { Player } from './players';
@@ -122,7 +122,10 @@ let helper: Promise<Helping> | null = null;
 let ended = 0;
 /** The room that the page's address names, until the player has left it or it was refused. */
 let invited = new URLSearchParams(location.search).get('room');
+/** A page that is back from a sign-in continues as a reloaded one does. */
+const isBack = Boolean(tabValue(DETOUR));
 
+tabValue(DETOUR, '');
 sessionUse(server);
 
 /** Begins to load the game, for pages that ask the player something before they join. Rejects as `join` does. */
@@ -411,7 +414,7 @@ async function startWhenBack(progress: Progress): NonNullable<typeof loaded> {
 /** Asks for a room and remembers it, so that a reloaded page can ask for the same one. */
 async function rejoin(kind: string, ask: (previous: string | null) => Promise<Named>): Promise<Named> {
   const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
-  const found = await ask(page?.type === 'navigate' ? null : tabValue(kind) || null);
+  const found = await ask(page?.type === 'navigate' && !isBack ? null : tabValue(kind) || null);
   tabValue(kind, found.room);
   return found;
 }

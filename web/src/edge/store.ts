@@ -27,6 +27,9 @@ export function storeOnDegraded(handler: (reason: string) => void): void {
   if (degraded !== null) handler(degraded);
 }
 
+/** For {@link tabValue}: set while the tab is away from its game, at `/account` or at a sign-in provider. */
+export const DETOUR = 'egregore.detour';
+
 /** Reads a text that survives a reload of this tab, after writing it if given; null where storage is blocked. */
 export function tabValue(key: string, value?: string): string | null {
   try {

@@ -3,6 +3,7 @@ import { text } from '../../dashboard/table';
 import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';
+import { DETOUR, tabValue } from '../../edge/store';
 import './account.css';
 import { connect } from './session';
 
@@ -12,6 +13,7 @@ const byId = (id: string) => document.getElementById(id)!;
 const controls = byId('controls') as HTMLFieldSetElement;
 const dialog = document.querySelector('dialog')!;
 
+tabValue(DETOUR, 'account');
 (byId('back') as HTMLAnchorElement).search = location.search;
 byId('add-passkey').onclick = () => run(account.addPasskey);
 byId('use-passkey').onclick = () => run(account.signInWithPasskey);

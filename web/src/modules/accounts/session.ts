@@ -1,7 +1,7 @@
 import type { Account, EgregoreError } from '../../../npm/api';
 import { fromBase64, toBase64Url } from '../../edge/bytes';
 import type { AccountSession, Device } from '../../edge/device';
-import { tabValue } from '../../edge/store';
+import { DETOUR, tabValue } from '../../edge/store';
 import { runPasskey } from './passkeys';
 
 /** `LoginResponse` in src/modules/Egregore.Accounts.Server/Api/PlayerApi.cs. */
@@ -117,6 +117,7 @@ export function connect(device: Device): AccountSession {
     const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret)));
     const challenge = Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('');
     const query = new URLSearchParams({ home: device.address('/'), page: location.href.split('#')[0]!, challenge });
+    tabValue(DETOUR, 'provider');
     location.assign(device.address(`/api/account/start/${provider}?${query}`));
   }
 
