@@ -281,10 +281,10 @@ public abstract class SignInTests(ClubServer club)
             await Task.Delay(50, limit.Token);
         Assert.DoesNotContain("moderator", await RunAsync($"revoke {hal.Id} moderator"));
 
-        using var ida = club.NewDevice();
-        await using var fromToken = await ida.JoinAsync(club.Token("ida", roles: ["mod", "moderator", "host"]));
-        await RunAsync($"revoke {ida.Id} mod");
-        await RunAsync($"revoke {ida.Id} host");
+        using var zed = club.NewDevice();
+        await using var fromToken = await zed.JoinAsync(club.Token("zed", roles: ["mod", "moderator", "host"]));
+        await RunAsync($"revoke {zed.Id} mod");
+        await RunAsync($"revoke {zed.Id} host");
         while (await CallAsync(fromToken, Club.Calls.Describe()) != "token moderator")
             await Task.Delay(50, limit.Token);
 
