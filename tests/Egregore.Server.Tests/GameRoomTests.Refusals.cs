@@ -13,15 +13,19 @@ public sealed partial class GameRoomTests
     public async Task A_room_whose_creation_is_rejected_does_not_exist_and_leaves_no_folder()
     {
         using var folder = new TestFolder();
-        await using var server = await TestServer.StartAsync(folder: folder.Path, game: new Picky());
+        // Far more time than passes below: the room is deleted for the refusal, not for being empty.
+        await using var server = await TestServer.StartAsync(
+            options => options with { RoomSleepSeconds = 86_400 },
+            folder.Path,
+            game: new Picky()
+        );
         var worlds = server.Server.Services.GetRequiredService<EgregoreWorlds>();
         await worlds.CreateRoomAsync("good", new Picky.Rules(IsGood: true));
 
         Assert.Equal("Bad rules.", (await RefusedAsync(server, "bad")).Text);
         await Assert.ThrowsAsync<RoomNotFoundException>(() => worlds.ReadAsync(_ => 0, "bad"));
-        // The server may notice the closed socket only after a sweep. All of this is less than a room's time to sleep.
-        for (var i = 0; i < 2 && RoomFolders(folder).Contains("bad"); i++)
-            await PassAsync(server, TimeSpan.Zero);
+        await SleepAsync(server, "bad");
+        await PassAsync(server, TimeSpan.Zero);
         Assert.Equal(["good"], RoomFolders(folder));
     }
 
