@@ -56,6 +56,8 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
 
     public int AuditEveryMs { get; init; } = 3_500;
 
+    public int HostTimeoutMs { get; init; } = 1_000;
+
     public override int PlayersMax => 2;
 
     public override IReadOnlyList<Module> Modules =>
@@ -65,6 +67,7 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
                 NpcsMax = 8,
                 MemoriesMax = 4,
                 AuditEveryMs = AuditEveryMs,
+                HostTimeoutMs = HostTimeoutMs,
             },
         ];
 

@@ -23,7 +23,8 @@ public sealed class MachineTests
             Log = false,
             ApiKeys = [new ApiKey("worker", Key)],
         };
-        await using (var server = await EgregoreServer.StartAsync(new Forge(), options))
+        // On a busy machine, one late thought would keep the smith on the server until her work is done.
+        await using (var server = await EgregoreServer.StartAsync(new Forge { HostTimeoutMs = 10_000 }, options))
         {
             var worlds = (EgregoreWorlds)server.Services.GetService(typeof(EgregoreWorlds))!;
             Assert.Contains("Npcs:UntrustedHostsMax", await RefusalAsync(null), StringComparison.Ordinal);

@@ -34,6 +34,8 @@ internal sealed class MachineHost(Type game, Action<string> log)
     /// </exception>
     public async Task RunAsync(CancellationToken cancel)
     {
+        // Loading the game takes long enough to miss the deadline of the first thought.
+        _ = new MindHost(TablesFor(seed: 0));
         for (var (wasConnected, isConnected) = (false, false); ; isConnected = false)
         {
             using var socket = new ClientWebSocket();
@@ -115,16 +117,21 @@ internal sealed class MachineHost(Type game, Action<string> log)
 
     private MindHost MindsOf(Percepts percepts)
     {
-        if (_tables?.Definition.Options.Seed != percepts.Seed)
-        {
-            var instance = (Game)Activator.CreateInstance(game)!;
-            _tables = new Database(WorldDefinition.Of(instance, new WorldOptions { Seed = percepts.Seed }));
-            _tables.Meter.Clock = TimeProvider.System;
-        }
-
         // The world that was heard of longest ago comes first.
         if (!_worlds.Remove(percepts.World, out var minds) && _worlds.Count == WorldsMax)
             _worlds.RemoveAt(0);
-        return _worlds[percepts.World] = minds ?? new MindHost(_tables);
+        return _worlds[percepts.World] = minds ?? new MindHost(TablesFor(percepts.Seed));
+    }
+
+    private Database TablesFor(ulong seed)
+    {
+        if (_tables?.Definition.Options.Seed != seed)
+        {
+            var instance = (Game)Activator.CreateInstance(game)!;
+            _tables = new Database(WorldDefinition.Of(instance, new WorldOptions { Seed = seed }));
+            _tables.Meter.Clock = TimeProvider.System;
+        }
+
+        return _tables;
     }
 }
