@@ -85,6 +85,8 @@
       href: concepts/immunity.md
     - name: Helpers and tasks
       href: concepts/work.md
+    - name: The physics cascade
+      href: concepts/cascade.md
     - name: Scale
       href: concepts/scale.md
     - name: Threat model

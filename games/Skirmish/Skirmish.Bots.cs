@@ -59,7 +59,7 @@ public sealed partial class Skirmish
             wish += (at - other.At).Unit() * 0.6f;
         var speed = (isMonster ? MonsterSpeed : BotSpeed) * (self.BoostUntilMs > 0 ? 1 + (BoostPercent / 100f) : 1);
         var velocity = (body.Velocity * 0.75f) + (wish.Unit() * (speed * 0.25f));
-        var wanted = at + (velocity * (TickMs / 1000f));
+        var wanted = at + (AroundCrates(at, velocity) * (TickMs / 1000f));
         at = Vec.Of(_level.Slide(at.ToPosition(), wanted.ToPosition(), IsOpen(ctx)));
         Bodies.Put(new Body(body.Id, at, velocity, goal, aimMs));
     }

@@ -40,9 +40,14 @@ public sealed partial class Skirmish
 
     private bool IsClear(ReducerContext ctx, Vec from, Vec to) => Impact(ctx, from, to) is null;
 
-    /// <summary>Where a line meets a wall or a closed door; null if it does not.</summary>
-    private Vec? Impact(ReducerContext ctx, Vec from, Vec to) =>
-        _level.Raycast(from.ToPosition(), to.ToPosition(), IsOpen(ctx)) is { } at ? Vec.Of(at) : null;
+    /// <summary>Where a line meets a wall, a closed door or a crate; null if it does not.</summary>
+    private Vec? Impact(ReducerContext ctx, Vec from, Vec to)
+    {
+        var end = _level.Raycast(from.ToPosition(), to.ToPosition(), IsOpen(ctx));
+        foreach (var crate in Crates.Rows)
+            end = crate.Body.Raycast(from.ToPosition(), end ?? to.ToPosition()) ?? end;
+        return end is { } at ? Vec.Of(at) : null;
+    }
 
     // A door opens early enough for the row to reach a running player's client before the player reaches the door.
     private void OpenDoors(ReducerContext ctx, List<Target> living)

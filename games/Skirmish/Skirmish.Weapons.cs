@@ -26,7 +26,7 @@ public sealed partial class Skirmish
     [Event]
     public partial record Shot(int Seat, Vec From, Vec To);
 
-    /// <summary>A rocket has exploded.</summary>
+    /// <summary>A rocket or a grenade has exploded.</summary>
     [Event]
     public partial record Blast(Vec At);
 
@@ -96,6 +96,8 @@ public sealed partial class Skirmish
         ctx.Emit(new Shot(shooter.Seat, from, from + (aim * range)));
         if (nearest is not null)
             Hurt(ctx, shooter.Seat, nearest, damage: 20, push: aim * 3);
+        else
+            PushCrates(from + (aim * range), radius: 0.1f, _ => aim * 2);
     }
 
     private void FireRocket(ReducerContext ctx, Fighter shooter, Vec from, Vec aim)
@@ -111,21 +113,33 @@ public sealed partial class Skirmish
             var ageMs = ctx.WorldTimeMs - rocket.FiredAtMs;
             var at = rocket.From + (rocket.Velocity * (ageMs / 1000f));
             var before = rocket.From + (rocket.Velocity * (Math.Max(0, ageMs - TickMs) / 1000f));
-            var enemies = living.Where(target => target.Team != TeamOf(rocket.Seat)).ToList();
+            var enemies = living.Where(target => target.Team != TeamOf(rocket.Seat));
             if (Impact(ctx, before, at) is { } impact)
-                at = impact;
+                at = impact - (rocket.Velocity.Unit() * 0.05f);
             else if (ageMs < RocketLifeMs && !enemies.Any(enemy => enemy.At.DistanceTo(at) < 0.8f))
                 continue;
 
             Rockets.Delete(rocket.Id);
-            ctx.Emit(new Blast(at));
-            foreach (var enemy in enemies.Where(enemy => enemy.At.DistanceTo(at) < BlastRadius))
-            {
-                var force = Math.Min(1, 1.3f - (enemy.At.DistanceTo(at) / BlastRadius));
-                if (IsClear(ctx, at, enemy.At))
-                    Hurt(ctx, rocket.Seat, enemy, (int)(80 * force), (enemy.At - before).Unit() * (20 * force));
-            }
+            Explode(ctx, rocket.Seat, at, before, living);
         }
+    }
+
+    /// <summary>
+    /// Hurts a seat's enemies, unless they are in cover, and throws them and the crates away from a point.
+    /// </summary>
+    private void Explode(ReducerContext ctx, int seat, Vec at, Vec awayFrom, List<Target> living)
+    {
+        ctx.Emit(new Blast(at));
+        foreach (var enemy in living.Where(one => one.Team != TeamOf(seat) && one.At.DistanceTo(at) < BlastRadius))
+        {
+            var force = Force(enemy.At);
+            if (IsClear(ctx, at, enemy.At))
+                Hurt(ctx, seat, enemy, (int)(80 * force), (enemy.At - awayFrom).Unit() * (20 * force));
+        }
+
+        PushCrates(at, BlastRadius, crate => (crate - awayFrom).Unit() * (9 * Force(crate)));
+
+        float Force(Vec target) => Math.Min(1, 1.3f - (target.DistanceTo(at) / BlastRadius));
     }
 
     private void Hurt(ReducerContext ctx, int by, Target target, int damage, Vec push)

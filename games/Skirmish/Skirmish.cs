@@ -1,29 +1,30 @@
 using Egregore;
+using Egregore.Physics;
 
 /// <summary>A top-down team shooter. Blue fights red, bots fill the empty seats, and monsters bite everybody.</summary>
 public sealed partial class Skirmish : Game
 {
-    // # wall, + door, b and r the teams' spawn points, m a monster, h health, * rockets, s speed.
+    // # wall, + door, b and r the teams' spawn points, m a monster, c a crate, h health, * rockets, s speed.
     private const string Arena = """
         ########################################
         #.......#......................#.......#
         #.......#..........s...........#.......#
         #..h........##............##.h......*..#
         #...........##............##...........#
-        #....##..........................##....#
+        #....##...c.................cc...##....#
         #....##.......#####++#####.......##....#
         ###......#....#..........#....#......###
         #........#....#.m........#....#........#
-        #.b..#........#..#....#..#........#..r.#
-        #....#........#......*...#........#....#
+        #.b..#.....c..#..#....#..#........#..r.#
+        #....#.....c..#......*...#........#....#
         #.b...........+..........+...........r.#
         #.b...........+..........+...........r.#
-        #....#........#...*......#........#....#
-        #.b..#........#..#....#..#........#..r.#
+        #....#........#...*......#..c.....#....#
+        #.b..#........#..#....#..#..c.....#..r.#
         #........#....#........m.#....#........#
         ###......#....#..........#....#......###
         #....##.......#####++#####.......##....#
-        #....##..........................##....#
+        #....##...cc.................c...##....#
         #...........##............##...........#
         #..*......h.##............##........h..#
         #.......#...........s..........#.......#
@@ -107,13 +108,16 @@ public sealed partial class Skirmish : Game
         long RespawnAtMs = 0,
         long ShieldUntilMs = 0,
         long BoostUntilMs = 0,
-        int? HitBy = null
+        int? HitBy = null,
+        long GrenadeAtMs = 0
     );
 
     /// <summary>The kills that win a round. Default 20.</summary>
     public int KillsToWin { get; init; } = 20;
 
     public override int PlayersMax => 16;
+
+    public override IReadOnlyList<Module> Modules => [new PhysicsModule()];
 
     protected override IMotion Motion =>
         new TopDown
@@ -179,6 +183,7 @@ public sealed partial class Skirmish : Game
         Rounds.Put(new Round(0, ctx.WorldTimeMs + RoundMs));
         foreach (var pickup in _pickups)
             Pickups.Put(pickup);
+        PlaceCrates();
         foreach (var wound in Wounds.Rows)
             Wounds.Delete(wound.Seat);
         var players = Members.Rows.ToDictionary(member => member.Seat, member => member.Player);
@@ -195,6 +200,8 @@ public sealed partial class Skirmish : Game
         Rounds.Put(round with { Winner = winner, EndsAtMs = ctx.WorldTimeMs + BreakMs });
         foreach (var rocket in Rockets.Rows)
             Rockets.Delete(rocket.Id);
+        foreach (var grenade in Grenades.Rows)
+            Grenades.Delete(grenade.Id);
         foreach (var member in Members.Rows.Where(member => TeamOf(member.Seat) == winner))
             Careers.Put(new Career(member.Player, (Careers.Find(member.Player)?.Wins ?? 0) + 1));
     }
@@ -216,6 +223,8 @@ public sealed partial class Skirmish : Game
         OpenDoors(ctx, living);
         TakePickups(ctx, living);
         FlyRockets(ctx, living);
+        foreach (var grenade in Grenades.Rows.Where(grenade => ctx.WorldTimeMs >= grenade.ExplodesAtMs))
+            Explode(ctx, grenade, living);
         foreach (var (seat, _, _) in living)
         {
             // Read the rows again: an earlier bot may have hit this one.
@@ -279,6 +288,7 @@ public sealed partial class Skirmish : Game
                 ShieldUntilMs = isMonster || health < 100 ? 0 : ctx.WorldTimeMs + ShieldMs,
                 BoostUntilMs = 0,
                 HitBy = null,
+                GrenadeAtMs = ctx.WorldTimeMs + GrenadeReloadMs - RespawnMs,
             }
         );
     }

@@ -85,9 +85,9 @@ public sealed class ArenaPhotos : IPhotoSource
     private static void Stand(in PhotoBounds bounds, Body body, Span<byte> kinds)
     {
         (var x, var y, var z) = (
-            (body.At.X >> 12) - bounds.X,
-            (body.At.Y >> 12) - bounds.Y,
-            (body.At.Z >> 12) - bounds.Z
+            (body.Rigid.At.RawX >> 8) - bounds.X,
+            (body.Rigid.At.RawY >> 8) - bounds.Y,
+            (body.Rigid.At.RawZ >> 8) - bounds.Z
         );
         if (
             body.Kind != BodyKind.Crate

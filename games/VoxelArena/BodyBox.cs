@@ -1,5 +1,5 @@
+using Egregore.Physics;
 using Egregore.Voxels;
-using static VoxelArena.VoxelArenaGame;
 
 namespace VoxelArena;
 
@@ -19,25 +19,10 @@ internal readonly record struct BodyBox(long MinX, long MinY, long MinZ, long Ma
     public static BodyBox Of(BlockAt at) =>
         Around(Triple.MiddleOf(at), MoveState.BlockUnits / 2, MoveState.BlockUnits / 2, MoveState.BlockUnits / 2);
 
-    public static BodyBox Of(Body body) => Of(body.At, body.Half, body.Rotation);
-
-    /// <summary>
-    /// The least box that holds a turned one: its half extents are the sums of the rotation matrix' absolute values
-    /// times the body's own.
-    /// </summary>
-    public static BodyBox Of(Triple middle, HalfExtents half, Rotation rotation)
+    public static BodyBox Of(in RigidBody body)
     {
-        (long x, long y, long z, long w) = (rotation.X, rotation.Y, rotation.Z, rotation.W);
-        const long one = (long)Rotation.One * Rotation.One;
-        return Around(
-            middle,
-            Extent(one - (2 * ((y * y) + (z * z))), 2 * ((x * y) - (z * w)), 2 * ((x * z) + (y * w))),
-            Extent(2 * ((x * y) + (z * w)), one - (2 * ((x * x) + (z * z))), 2 * ((y * z) - (x * w))),
-            Extent(2 * ((x * z) - (y * w)), 2 * ((y * z) + (x * w)), one - (2 * ((x * x) + (y * y))))
-        );
-
-        int Extent(long alongX, long alongY, long alongZ) =>
-            (int)(((Math.Abs(alongX) * half.X) + (Math.Abs(alongY) * half.Y) + (Math.Abs(alongZ) * half.Z)) / one);
+        var (min, max) = (Triple.Of(body.Bounds.Min), Triple.Of(body.Bounds.Max));
+        return new(min.X, min.Y, min.Z, max.X, max.Y, max.Z);
     }
 
     public BodyBox Grown(int by) => new(MinX - by, MinY - by, MinZ - by, MaxX + by, MaxY + by, MaxZ + by);

@@ -12,6 +12,12 @@ public readonly record struct Triple(int X, int Y, int Z)
     public static Triple operator +(Triple left, Triple right) =>
         new(left.X + right.X, left.Y + right.Y, left.Z + right.Z);
 
+    /// <summary>The same in the engine's coarser resolution.</summary>
+    internal Position ToPosition() => Position.FromRaw(X >> 4, Y >> 4, Z >> 4);
+
+    /// <summary>The same in 1/4096 block.</summary>
+    internal static Triple Of(Position position) => new(position.RawX << 4, position.RawY << 4, position.RawZ << 4);
+
     /// <summary>The middle of a block.</summary>
     internal static Triple MiddleOf(BlockAt at) =>
         new(
@@ -26,10 +32,6 @@ public readonly record struct Triple(int X, int Y, int Z)
         (var x, var y, var z) = ((long)X - other.X, (long)Y - other.Y, (long)Z - other.Z);
         return (x * x) + (y * y) + (z * z);
     }
-
-    /// <summary>Each component at most so large.</summary>
-    internal Triple Within(int most) =>
-        new(Math.Clamp(X, -most, most), Math.Clamp(Y, -most, most), Math.Clamp(Z, -most, most));
 
     /// <summary>The same direction with this length; straight up where there is no direction.</summary>
     internal Triple WithLength(int length)

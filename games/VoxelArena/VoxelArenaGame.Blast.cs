@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Physics;
 using Egregore.Voxels;
 
 namespace VoxelArena;
@@ -21,10 +22,8 @@ public partial class VoxelArenaGame
     private const int BlastSpeed = 11 * MoveState.BlockUnits;
     private const int BlastRimSpeed = 5 * MoveState.BlockUnits;
     private const int BlastLift = 4 * MoveState.BlockUnits;
-    private const int PushedSpeedMax = 40 * MoveState.BlockUnits;
     private const int BlastSpin = 3 * MoveState.BlockUnits;
 
-    private static readonly HalfExtents RubbleHalf = new(1638, 1638, 1638);
     private static readonly (int X, int Y, int Z)[][] Balls = [BallOf(BlastRadiusMin), BallOf(BlastRadiusMax)];
 
     [Reducer(Predicted = true), Gone(4, 5, 6)]
@@ -38,7 +37,7 @@ public partial class VoxelArenaGame
         Keep(ctx, pace with { BlastsUntil = BusyUntil(ctx, pace.BlastsUntil, BlastTakesMs, BlastBurstMs) });
 
         var centre = Triple.MiddleOf(middle);
-        Push(ctx, centre, radius);
+        Push(centre, radius);
         var id = NextBodyId(ctx);
         var broken = 0;
         foreach ((var dx, var dy, var dz) in Balls[radius - BlastRadiusMin])
@@ -55,26 +54,33 @@ public partial class VoxelArenaGame
             SetBlock(ctx, at, BlockKind.Air);
             var away = new Triple(dx << 12, dy << 12, dz << 12);
             var spin = new Triple(dz << 12, dx << 12, -(dy << 12)).WithLength(BlastSpin);
-            Insert(
-                ctx,
-                id + (ulong)broken++,
-                BodyKind.Rubble,
-                kind,
-                Triple.MiddleOf(at),
-                RubbleHalf,
-                Rotation.None,
-                Flung(away, radius),
-                spin
-            );
+            var rubble = Rubble(Triple.MiddleOf(at), kind) with
+            {
+                Velocity = Flung(away, radius).ToPosition(),
+                Spin = spin.ToPosition(),
+            };
+            Insert(ctx, id + (ulong)broken++, BodyKind.Rubble, kind, rubble);
         }
-        var reach = radius * MoveState.BlockUnits;
-        Wake(ctx, BodyBox.Of(middle).Grown(reach));
         if (broken == 0)
             ctx.Reject("There is nothing to blast.");
     }
 
+    // Players walk through rubble. The heaviest kind is five times the lightest, so that piles are stable.
+    private static RigidBody Rubble(Triple at, BlockKind block) =>
+        RigidBody.Box(at.ToPosition(), 0.8, 0.8, 0.8) with
+        {
+            IgnoresPlayers = true,
+            Mass = block switch
+            {
+                BlockKind.Leaves or BlockKind.Snow => 0.6f,
+                BlockKind.Wood or BlockKind.Planks => 0.9f,
+                BlockKind.Dirt or BlockKind.Grass or BlockKind.Sand => 2f,
+                _ => 3f,
+            },
+        };
+
     // Bodies up to twice as far away as blocks break are pushed.
-    private void Push(ReducerContext ctx, Triple centre, int radius)
+    private void Push(Triple centre, int radius)
     {
         var reach = 2 * radius * MoveState.BlockUnits;
         var cells = new CellRange(BodyBox.Around(centre, reach, reach, reach));
@@ -82,19 +88,16 @@ public partial class VoxelArenaGame
         {
             foreach (var body in Bodies.InCell(cells[i]))
             {
-                if (body.At.SquareTo(centre) > (long)reach * reach)
+                var (at, mass) = (Triple.Of(body.Rigid.At), body.Rigid.Mass);
+                if (at.SquareTo(centre) > (long)reach * reach)
                     continue;
-                var away = new Triple(body.At.X - centre.X, body.At.Y - centre.Y, body.At.Z - centre.Z);
+                var by = Flung(new Triple(at.X - centre.X, at.Y - centre.Y, at.Z - centre.Z), 2 * radius).ToPosition();
                 Bodies.Update(
                     body with
                     {
-                        Velocity = (body.Velocity + Flung(away, 2 * radius)).Within(PushedSpeedMax),
-                        Awake = true,
-                        Rested = 0,
-                        Touched = body.Touched + 1,
+                        Rigid = body.Rigid.Push(Position.At(by.X * mass, by.Y * mass, by.Z * mass)),
                     }
                 );
-                SweepLater(ctx);
             }
         }
     }

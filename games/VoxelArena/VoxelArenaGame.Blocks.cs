@@ -53,7 +53,6 @@ public partial class VoxelArenaGame
         var pace = PaceOf(ctx);
         Keep(ctx, pace with { BusyUntil = BusyUntil(ctx, pace.BusyUntil, ChangeTakesMs, BurstMs) });
         SetBlock(ctx, at, kind);
-        Wake(ctx, BodyBox.Of(at));
     }
 
     private void SetBlock(ReducerContext ctx, BlockAt at, BlockKind kind)

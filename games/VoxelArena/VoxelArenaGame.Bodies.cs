@@ -1,22 +1,17 @@
-using System.Collections.Immutable;
 using Egregore;
+using Egregore.Physics;
 using Egregore.Voxels;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;
 
-// Crates, and what all bodies have in common: ids, room, waking, where physics brought them, and when they go.
+// Crates, and what all bodies have in common: ids, room, and when they go.
 public partial class VoxelArenaGame
 {
     /// <summary>
     /// Bodies in the world. Where one more comes, the oldest rubble goes, and without rubble the oldest crate.
     /// </summary>
     public const int BodiesMax = 1024;
-
-    /// <summary>
-    /// Bodies that one <c>move_bodies</c> takes: 64 bytes each, so that its arguments stay below 4,096.
-    /// </summary>
-    public const int StepsMax = 60;
 
     /// <summary>Rubble that slept so long goes.</summary>
     public const long RubbleRestsMs = 30_000;
@@ -29,18 +24,13 @@ public partial class VoxelArenaGame
     private const int ThrowSpin = 2 * MoveState.BlockUnits;
     private const int StackMax = 8;
 
-    // A body this near a changed block may rest on it or lean on it.
-    private const int WakeUnits = MoveState.BlockUnits / 4;
-
     // The box of a turned body is larger than the body.
     private const int OverlapUnits = MoveState.BlockUnits / 8;
     private const int StackGapUnits = MoveState.BlockUnits / 256;
-    private const int FallenUnits = -16 * MoveState.BlockUnits;
+    private const int CrateHalfUnits = 1840;
 
     // No body reaches farther from its centre than this: the diagonal of a block.
     private const int ReachUnits = MoveState.BlockUnits;
-
-    private static readonly HalfExtents CrateHalf = new(1843, 1843, 1843);
 
     // From the eyes, in 1/4096 block: the nearer ones for who looks at the ground or a wall.
     private static readonly int[] ThrowFrom = [4915, 3277, 1638];
@@ -52,11 +42,11 @@ public partial class VoxelArenaGame
         CheckInWorld(ctx, body.X >> 12, 1, body.Z >> 12);
         var look = Direction(yaw, pitch);
         var eye = new Triple(body.X, body.Y + MovementLimits.Default.EyeHeight, body.Z);
-        var rotation = Rotation.Heading(yaw);
         foreach (var distance in ThrowFrom)
         {
             var at = eye + look.WithLength(distance);
-            var box = BodyBox.Of(at, CrateHalf, rotation);
+            var crate = Crate(at) with { Rotation = Rotation.FromYaw(yaw) };
+            var box = BodyBox.Of(crate);
             if (
                 at.Y >> 12 >= TerrainGenerator.Height
                 || IsSolidIn(box)
@@ -68,17 +58,9 @@ public partial class VoxelArenaGame
 
             TakeTimeForCrate(ctx);
             var spin = new Triple(look.Z, 0, -look.X).WithLength(look.X == 0 && look.Z == 0 ? 0 : ThrowSpin);
-            Insert(
-                ctx,
-                NextBodyId(ctx),
-                BodyKind.Crate,
-                BlockKind.Planks,
-                at,
-                CrateHalf,
-                rotation,
-                look.WithLength(ThrowSpeed) + new Triple(0, ThrowLift, 0),
-                spin
-            );
+            var velocity = look.WithLength(ThrowSpeed) + new Triple(0, ThrowLift, 0);
+            crate = crate with { Velocity = velocity.ToPosition(), Spin = spin.ToPosition() };
+            Insert(ctx, NextBodyId(ctx), BodyKind.Crate, BlockKind.Planks, crate);
             return;
         }
         ctx.Reject("There is no room to throw.");
@@ -90,81 +72,36 @@ public partial class VoxelArenaGame
         var cell = new BlockAt(x, y, z);
         var body = BodyOf(ctx);
         CheckReach(ctx, body, cell);
-        var at = Triple.MiddleOf(cell) with { Y = (cell.Y << 12) + CrateHalf.Y };
-        for (
-            var i = 0;
-            TopOfBodies(BodyBox.Of(at, CrateHalf, Rotation.None).Grown(-StackGapUnits / 2)) is long top;
-            i++
-        )
+        var at = Triple.MiddleOf(cell) with { Y = (cell.Y << 12) + CrateHalfUnits };
+        for (var i = 0; TopOfBodies(BodyBox.Of(Crate(at)).Grown(-StackGapUnits / 2)) is long top; i++)
         {
             if (i == StackMax)
                 ctx.Reject("There is no room.");
-            at = at with { Y = (int)top + CrateHalf.Y + StackGapUnits };
+            at = at with { Y = (int)top + CrateHalfUnits + StackGapUnits };
         }
         CheckReach(ctx, body, new BlockAt(cell.X, at.Y >> 12, cell.Z));
-        if (IsSolidIn(BodyBox.Of(at, CrateHalf, Rotation.None)))
+        if (IsSolidIn(BodyBox.Of(Crate(at))))
             ctx.Reject("There is no room.");
         TakeTimeForCrate(ctx);
-        Insert(ctx, NextBodyId(ctx), BodyKind.Crate, BlockKind.Planks, at, CrateHalf, Rotation.None, default, default);
+        Insert(ctx, NextBodyId(ctx), BodyKind.Crate, BlockKind.Planks, Crate(at));
     }
 
-    // From truth's host: where physics brought bodies, at most 60.
-    [Reducer(Internal = true)]
-    private void MoveBodies(ReducerContext ctx, uint frame, ImmutableArray<BodyStep> bodies)
-    {
-        foreach (var step in bodies)
-        {
-            if (Bodies.Find(step.Id) is not { } body || body.Touched != step.Touched)
-                continue;
-            Bodies.Update(
-                body with
-                {
-                    At = step.At,
-                    Velocity = step.Velocity,
-                    Spin = step.Spin,
-                    Rotation = step.Rotation,
-                    Awake = step.Awake,
-                    Frame = frame,
-                    Rested = step.Awake ? 0 : Math.Max(1, ctx.WorldTimeMs),
-                }
-            );
-        }
-    }
+    private static RigidBody Crate(Triple at) => RigidBody.Box(at.ToPosition(), 0.9, 0.9, 0.9);
 
-    // From truth's schedule: rubble that slept long enough goes, and what fell out of the world.
+    // Rubble that has slept long enough goes.
     [Reducer(Internal = true)]
     private void SweepBodies(ReducerContext ctx)
     {
-        var goOn = false;
-        var gone = new List<Body>();
-        foreach (var body in Bodies.Rows)
+        foreach (var body in BodiesByRubble(true).ToArray())
         {
-            var isOut =
-                body.At.Y < FallenUnits
-                || Math.Abs((long)body.At.X) > WorldRadius * (long)MoveState.BlockUnits
-                || Math.Abs((long)body.At.Z) > WorldRadius * (long)MoveState.BlockUnits;
-            if (
-                isOut
-                || (body is { Kind: BodyKind.Rubble, Awake: false } && ctx.WorldTimeMs - body.Rested >= RubbleRestsMs)
-            )
-            {
-                gone.Add(body);
-            }
-            else
-            {
-                goOn |= body.Awake || body.Kind == BodyKind.Rubble;
-            }
+            if (body.Rigid.IsAsleep && ctx.WorldTimeMs - body.Rigid.MovedAtMs >= RubbleRestsMs)
+                Bodies.Delete(body.Id);
         }
-        foreach (var body in gone)
-            Bodies.Delete(body.Id);
-        foreach (var body in gone)
-            Wake(ctx, BodyBox.Of(body), BodyKind.Crate);
         Sweeps.Delete(0);
-        if (goOn)
+        if (BodiesByRubble(true).Count > 0)
             SweepLater(ctx);
     }
 
-    // Nothing is swept where only crates sleep.
     private void SweepLater(ReducerContext ctx)
     {
         if (ctx.IsPrediction || Sweeps.Contains(0))
@@ -178,63 +115,13 @@ public partial class VoxelArenaGame
     private static ulong NextBodyId(ReducerContext ctx) =>
         ctx.IsPrediction ? 1UL << 63 | ctx.Random.NextUInt64() >> 1 & ~0xFFUL : ctx.Transaction << 8;
 
-    private void Insert(
-        ReducerContext ctx,
-        ulong id,
-        BodyKind kind,
-        BlockKind block,
-        Triple at,
-        HalfExtents half,
-        Rotation rotation,
-        Triple velocity,
-        Triple spin
-    )
+    private void Insert(ReducerContext ctx, ulong id, BodyKind kind, BlockKind block, RigidBody rigid)
     {
         while (Bodies.Count >= BodiesMax)
-        {
-            var oldest = BodiesByRubble(true).FirstOrDefault() ?? Bodies.Rows.First();
-            Bodies.Delete(oldest.Id);
-            Wake(ctx, BodyBox.Of(oldest), BodyKind.Crate);
-        }
-        Bodies.Insert(
-            new Body(
-                id,
-                kind,
-                block,
-                Awake: true,
-                at,
-                half,
-                rotation,
-                velocity,
-                spin,
-                Touched: 0,
-                Frame: 0,
-                ctx.WorldTimeMs,
-                Rested: 0,
-                ctx.Sender
-            )
-        );
-        SweepLater(ctx);
-    }
-
-    /// <summary>
-    /// Wakes what rests on or leans on something that changed. Only crates where rubble goes: the rubble on it goes
-    /// soon itself.
-    /// </summary>
-    private void Wake(ReducerContext ctx, in BodyBox changed, BodyKind? only = null)
-    {
-        var near = changed.Grown(WakeUnits);
-        var cells = new CellRange(near.Grown(ReachUnits));
-        for (var i = 0; i < cells.Count; i++)
-        {
-            foreach (var body in Bodies.InCell(cells[i]))
-            {
-                if (body.Awake || (only is not null && body.Kind != only) || !BodyBox.Of(body).Meets(near))
-                    continue;
-                Bodies.Update(body with { Awake = true, Rested = 0, Touched = body.Touched + 1 });
-                SweepLater(ctx);
-            }
-        }
+            Bodies.Delete((BodiesByRubble(true).FirstOrDefault() ?? Bodies.Rows.First()).Id);
+        Bodies.Insert(new Body(id, kind, block, rigid, ctx.WorldTimeMs, ctx.Sender));
+        if (kind == BodyKind.Rubble)
+            SweepLater(ctx);
     }
 
     /// <summary>The highest point of the bodies that meet a box; null: none does.</summary>
@@ -248,7 +135,7 @@ public partial class VoxelArenaGame
         {
             foreach (var body in Bodies.InCell(cells[i]))
             {
-                var other = BodyBox.Of(body);
+                var other = BodyBox.Of(body.Rigid);
                 if (other.Meets(box))
                     top = Math.Max(top ?? long.MinValue, other.MaxY);
             }

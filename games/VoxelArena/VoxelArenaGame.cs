@@ -19,20 +19,15 @@ public partial class VoxelArenaGame : Game
     private static readonly ReadOnlyMemory<byte> Spoon = Kernel("spoon");
     private static readonly ReadOnlyMemory<byte> ShortNames = Kernel("short-names");
 
-    private readonly ArenaBodies _bodies;
     private TerrainCache? _terrain;
 
     /// <summary>Makes a game for one world.</summary>
-    public VoxelArenaGame()
-    {
-        _bodies = new ArenaBodies(this);
-        Photos = new ArenaPhotos(this);
-    }
+    public VoxelArenaGame() => Photos = new ArenaPhotos(this);
 
     /// <inheritdoc/>
     public override IReadOnlyList<Module> Modules =>
         [
-            new PhysicsModule(_bodies),
+            new PhysicsModule(),
             new PhotosModule(Photos),
             new ContentModule(new ContentOptions { Generators = [Spoon], Validators = [ShortNames] }),
             new JudgesModule(),
@@ -66,42 +61,15 @@ public partial class VoxelArenaGame : Game
     /// <param name="Id">Rises: the transaction, and the number in it.</param>
     /// <param name="Kind">What it is.</param>
     /// <param name="Block">What it is made of; a crate is of planks.</param>
-    /// <param name="Awake">Whether it moves, or is about to.</param>
-    /// <param name="At">The centre.</param>
-    /// <param name="Half">Half its edges.</param>
-    /// <param name="Rotation">How it is turned.</param>
-    /// <param name="Velocity">In 1/4096 block a second.</param>
-    /// <param name="Spin">In 1/4096 radian a second.</param>
-    /// <param name="Touched">Rises with each change that did not come from physics.</param>
-    /// <param name="Frame">Of physics, that brought it here; 0: none yet.</param>
+    /// <param name="Rigid">Its shape, pose and motion.</param>
     /// <param name="Born">When it was made, in world time, milliseconds.</param>
-    /// <param name="Rested">Since when it sleeps; 0 while it is awake.</param>
     /// <param name="By">Who made it.</param>
-    [Table]
-    public partial record Body(
-        [Key] ulong Id,
-        BodyKind Kind,
-        BlockKind Block,
-        [Index] bool Awake,
-        Triple At,
-        HalfExtents Half,
-        Rotation Rotation,
-        Triple Velocity,
-        Triple Spin,
-        uint Touched,
-        uint Frame,
-        long Born,
-        long Rested,
-        PeerRef By
-    )
+    [Table(Version = 2)]
+    public partial record Body([Key] ulong Id, BodyKind Kind, BlockKind Block, RigidBody Rigid, long Born, PeerRef By)
     {
         /// <summary>Whether it may go to make room.</summary>
         [Index]
         public bool Rubble => Kind == BodyKind.Rubble;
-
-        /// <summary>The chunk that it is in.</summary>
-        [Cell]
-        public Cell Chunk => new(At.X >> 16, At.Z >> 16);
     }
 
     /// <summary>
@@ -131,9 +99,6 @@ public partial class VoxelArenaGame : Game
 
     /// <summary>The land and the blocks, as photos see them.</summary>
     public IPhotoSource Photos { get; }
-
-    /// <summary>The bodies, as physics sees them.</summary>
-    public IBodies RigidBodies => _bodies;
 
     /// <inheritdoc/>
     protected override IMotion Motion => new ArenaMotion(this);

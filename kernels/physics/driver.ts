@@ -15,6 +15,7 @@ import {
   freeRotation,
   cuboid,
   ball,
+  capsule,
   freeShape,
   newParameters,
   setDt,
@@ -43,12 +44,54 @@ import {
   applyImpulseAtPoint,
   contactPairsWith,
   contactPair,
+  firstCollider,
+  readNormal,
   manifoldCount,
   manifoldAt,
   solverContacts,
   freePair,
   freeManifold,
 } from './engine';
+import {
+  VERSION,
+  HEADER,
+  STATIC,
+  BODY,
+  IMPULSE,
+  BLAST,
+  OUT_HEADER,
+  OUT_BODY,
+  IMPACT,
+  INPUT_MAX,
+  STEPS_MAX,
+  STATICS_MAX,
+  BODIES_MAX,
+  IMPULSES_MAX,
+  BLASTS_MAX,
+  PAIRS_MAX,
+  IMPACTS_MAX,
+  MALFORMED,
+  OUT_OF_RANGE,
+  ASLEEP,
+  BALL,
+  IMMOVABLE,
+  CAPSULE,
+  REPORTS,
+  PLAYER,
+  IGNORES_PLAYERS,
+  PLANAR,
+  OWN_MATERIALS,
+  TOUCHES_STATIC,
+  SLOW,
+  ALL_REST,
+  f,
+  within,
+  allWithin,
+  isValidBody,
+  isValidStatic,
+} from './layout';
+
+export * from './traps';
 
 // What the engine's glue would hold as objects: constants, and numbers in slots.
 const UNDEFINED: i32 = 1024;
@@ -120,7 +163,9 @@ export function __wbg_now_e7c6795a7f81e10f(index: i32): f64 {
 // The one callback: it is told the other collider of each pair that may touch.
 export function __wbg_call_187d372bd5fdd4aa(callback: i32, self: i32, a: i32): i32 {
   if (callback != CALLBACK || a < NUMBERS) unreachable();
-  onPair(load<f64>(numbers + ((a - NUMBERS) << 3)));
+  const other = load<f64>(numbers + ((a - NUMBERS) << 3));
+  if (pairs == 0) onImpact(other);
+  else onPair(other);
   return UNDEFINED;
 }
 
@@ -143,71 +188,6 @@ export function __wbg_length_58572db4c38f3c3e(index: i32): i32 {
   return index == FLOATS ? 4 : 0;
 }
 
-// What no task makes the engine ask for: snapshots, hooks, events, rays.
-export function __wbg_call_1875a20c43a36133(callback: i32, self: i32, a: i32, b: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg_call_939a2607c4484b0b(callback: i32, self: i32, a: i32, b: i32, c: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg_bind_e7f12e49a3040c89(callback: i32, self: i32, a: i32, b: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg_rawraycolliderintersection_new(address: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg_rawcontactforceevent_new(address: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg_rawsoftbodytearevent_new(address: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg_rawshape_unwrap(index: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg_length_7f3c00c40364105e(index: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg_prototypesetcall_bc27214492979395(address: i32, length: i32, index: i32): void {
-  unreachable();
-}
-export function __wbg_new_from_slice_9a868026ffa4208a(address: i32, length: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg_new_with_length_cc0362bfe8499e5a(length: i32): i32 {
-  unreachable();
-  return 0;
-}
-export function __wbg___wbindgen_throw_41e9ee4f547fc59a(address: i32, length: i32): void {
-  unreachable();
-}
-
-const VERSION: u32 = 1;
-const HEADER: i32 = 64;
-const STATIC: i32 = 12;
-const BODY: i32 = 80;
-const IMPULSE: i32 = 28;
-const BLAST: i32 = 20;
-const OUT_HEADER: i32 = 32;
-const OUT_BODY: i32 = 56;
-
-const INPUT_MAX: i32 = 1 << 20;
-const STEPS_MAX: u32 = 16;
-const STATICS_MAX: u32 = 8192;
-const BODIES_MAX: u32 = 1024;
-const IMPULSES_MAX: u32 = 1024;
-const BLASTS_MAX: u32 = 64;
-const PAIRS_MAX: u32 = 8192;
-
 /** Length of the step in which contacts begin, in seconds. */
 const BEGIN_SECONDS: f32 = 0.00001;
 
@@ -215,19 +195,24 @@ const BEGIN_SECONDS: f32 = 0.00001;
 const BODY_SPACE: i32 = 20480;
 const BOX_SPACE: i32 = 1536;
 
-const MALFORMED: i64 = -1;
-const OUT_OF_RANGE: i64 = -2;
-
-const ASLEEP: u32 = 1;
-const BALL: u32 = 2;
-const IMMOVABLE: u32 = 4;
-const TOUCHES_STATIC: u32 = 2;
-const SLOW: u32 = 4;
-const ALL_REST: u32 = 1;
-
 /** Rapier's kinds of bodies. */
 const DYNAMIC: i32 = 0;
 const FIXED: i32 = 1;
+
+/** Rapier's rules for combining two coefficients. */
+const AVERAGE: i32 = 0;
+const LEAST: i32 = 1;
+const GREATEST: i32 = 3;
+
+/** Collision groups: memberships in the upper half, and the filter in the lower. */
+const ALL_GROUPS: i32 = -1;
+const PLAYER_GROUPS: i32 = 0x2ffff;
+const NO_PLAYER_GROUPS: i32 = 0x1fffd;
+
+/** An impact stops at least a fifth of an approach of at least this many m/s. */
+const IMPACT_SPEED: f32 = 0.5;
+const IMPACT_LEFT: f32 = 0.8;
+const VOXELS: u32 = 0xffff;
 
 /** Below these a body counts as slow: squares of m/s and rad/s. */
 const SLOW_LINEAR: f32 = 0.04;
@@ -236,6 +221,14 @@ const SLOW_ANGULAR: f32 = 0.09;
 let bodies: i32 = 0;
 let narrowPhase: i32 = 0;
 let statics: i32 = 0;
+let mode: u32 = 0;
+
+let impacts: i32 = 0;
+let impactsWritten: u32 = 0;
+let impactsMax: u32 = 0;
+/** The output's bodies, which hold the velocities before the step; and room for three vectors. */
+let results: i32 = 0;
+let scratch: i32 = 0;
 
 let current: i32 = 0;
 let currentFlags: u32 = 0;
@@ -251,49 +244,9 @@ export function alloc(len: i32): i32 {
   return u32(len) > u32(INPUT_MAX) ? 0 : malloc(max(len, 16), 16);
 }
 
-function f(at: i32): f32 {
-  return load<f32>(at);
-}
-
-/** Between two bounds; a NaN is not. */
-function within(value: f32, least: f32, most: f32): bool {
-  return value >= least && value <= most;
-}
-
-function allWithin(at: i32, count: i32, most: f32): bool {
-  for (let i = 0; i < count; i++) if (!within(f(at + (i << 2)), -most, most)) return false;
-  return true;
-}
-
 /** Handles are an index with a generation, which is 0 where nothing was ever removed. */
 function handleOf(index: i32): f64 {
   return reinterpret<f64>(u64(u32(index)));
-}
-
-function isValidBody(at: i32): bool {
-  const flags = load<u32>(at);
-  if (flags > (ASLEEP | BALL | IMMOVABLE) || (flags & (ASLEEP | IMMOVABLE)) == (ASLEEP | IMMOVABLE)) return false;
-  for (let i = 4; i < 16; i += 4) if (!within(f(at + i), 0.01, 64)) return false;
-  if ((flags & BALL) != 0 && (f(at + 4) != f(at + 8) || f(at + 4) != f(at + 12))) return false;
-  if (
-    !allWithin(at + 16, 3, 8192) ||
-    !allWithin(at + 28, 4, 1.01) ||
-    !allWithin(at + 44, 3, 1000) ||
-    !allWithin(at + 56, 3, 1000)
-  )
-    return false;
-  const norm = f(at + 28) * f(at + 28) + f(at + 32) * f(at + 32) + f(at + 36) * f(at + 36) + f(at + 40) * f(at + 40);
-  return (
-    within(norm, 0.98, 1.02) &&
-    within(f(at + 68), 0.001, 100000) &&
-    within(f(at + 72), 0, 10) &&
-    within(f(at + 76), 0, 1)
-  );
-}
-
-function isValidStatic(at: i32): bool {
-  for (let i = 0; i < 6; i += 2) if (load<i16>(at + i) >= load<i16>(at + i + 6)) return false;
-  return true;
 }
 
 function addCollider(
@@ -305,6 +258,7 @@ function addCollider(
   density: f32,
   friction: f32,
   restitution: f32,
+  groups: i32,
   hasParent: i32,
   parent: f64,
 ): void {
@@ -327,10 +281,10 @@ function addCollider(
     density,
     friction,
     restitution,
+    (mode & OWN_MATERIALS) != 0 ? LEAST : AVERAGE,
+    (mode & OWN_MATERIALS) != 0 ? GREATEST : AVERAGE,
     0,
-    0,
-    0,
-    -1,
+    groups,
     -1,
     15,
     0,
@@ -366,6 +320,7 @@ function addStatic(colliders: i32, at: i32, unit: f32, friction: f32, restitutio
     1,
     friction,
     restitution,
+    ALL_GROUPS,
     0,
     0,
   );
@@ -378,6 +333,7 @@ function addBody(colliders: i32, at: i32, index: i32): void {
   const none = vector(0, 0, 0);
   const frame = rotation(0, 0, 0, 1);
   const type = (flags & IMMOVABLE) != 0 ? FIXED : DYNAMIC;
+  const leavesPlane = i32((mode & PLANAR) == 0);
   const handle = createBody(
     bodies,
     1,
@@ -393,9 +349,9 @@ function addBody(colliders: i32, at: i32, index: i32): void {
     frame,
     1,
     1,
-    1,
-    1,
-    1,
+    leavesPlane,
+    leavesPlane,
+    leavesPlane,
     1,
     0,
     0,
@@ -413,8 +369,15 @@ function addBody(colliders: i32, at: i32, index: i32): void {
   freeRotation(turned, 0);
   freeVector(none, 0);
   freeRotation(frame, 0);
-  const shape = (flags & BALL) != 0 ? ball(f(at + 4)) : cuboid(f(at + 4), f(at + 8), f(at + 12));
-  addCollider(colliders, shape, 0, 0, 0, f(at + 68), f(at + 72), f(at + 76), 1, handle);
+  const groups = (flags & PLAYER) != 0 ? PLAYER_GROUPS : (flags & IGNORES_PLAYERS) != 0 ? NO_PLAYER_GROUPS : ALL_GROUPS;
+  addCollider(colliders, shapeOf(at), 0, 0, 0, f(at + 68), f(at + 72), f(at + 76), groups, 1, handle);
+}
+
+function shapeOf(at: i32): i32 {
+  const flags = load<u32>(at);
+  if ((flags & BALL) != 0) return ball(f(at + 4));
+  if ((flags & CAPSULE) != 0) return capsule(f(at + 8) - f(at + 4), f(at + 4));
+  return cuboid(f(at + 4), f(at + 8), f(at + 12));
 }
 
 function hasSleepers(at: i32, count: i32): bool {
@@ -493,6 +456,57 @@ function onPair(other: f64): void {
   store<u16>(pairs + (place << 2) + 2, u16(index));
 }
 
+/** The speed at which the current body approaches another one (below 0: voxels) against the normal in the scratch. */
+function approach(own: i32, other: i32): f32 {
+  let speed: f32 = 0;
+  for (let i = 0; i < 12; i += 4) speed -= (f(own + i) - (other < 0 ? 0 : f(other + i))) * f(scratch + i);
+  return speed;
+}
+
+function onImpact(other: f64): void {
+  const index = i32(reinterpret<u64>(other)) - statics;
+  const pair = contactPair(narrowPhase, handleOf(statics + current), other);
+  if (pair == 0) return;
+  for (let i = 0, count = manifoldCount(pair); i < count; i++) {
+    const manifold = manifoldAt(pair, i);
+    if (manifold == 0) continue;
+    if (solverContacts(manifold) > 0) {
+      // Rapier's normal points from the pair's first collider to its second.
+      floats = scratch;
+      readNormal(manifold, FLOATS);
+      if (reinterpret<u64>(firstCollider(pair)) != reinterpret<u64>(other))
+        for (let j = 0; j < 12; j += 4) store<f32>(scratch + j, -f(scratch + j));
+      floats = scratch + 16;
+      readLinvel(bodies, handleOf(current), FLOATS);
+      floats = scratch + 32;
+      if (index >= 0) readLinvel(bodies, handleOf(index), FLOATS);
+      const speed = approach(results + current * OUT_BODY + 28, index < 0 ? -1 : results + index * OUT_BODY + 28);
+      if (speed >= IMPACT_SPEED && approach(scratch + 16, index < 0 ? -1 : scratch + 32) < speed * IMPACT_LEFT)
+        addImpact(u32(current) | ((index < 0 ? VOXELS : u32(index)) << 16), speed);
+    }
+    freeManifold(manifold, 0);
+  }
+  freePair(pair, 0);
+}
+
+/** Keeps the hardest impact of each pair. */
+function addImpact(both: u32, speed: f32): void {
+  let i: u32 = 0;
+  while (i < impactsWritten && load<u32>(impacts + i32(i) * IMPACT) != both) i++;
+  const at = impacts + i32(i) * IMPACT;
+  if (i == impactsMax || (i < impactsWritten && f(at + 4) >= speed)) return;
+  if (i == impactsWritten) impactsWritten++;
+  store<u32>(at, both);
+  store<f32>(at + 4, speed);
+  memory.copy(at + 8, scratch, 12);
+}
+
+function findImpacts(bodiesAt: i32, count: i32): void {
+  for (current = 0; current < count; current++)
+    if ((load<u32>(bodiesAt + current * BODY) & REPORTS) != 0)
+      contactPairsWith(narrowPhase, handleOf(statics + current), CALLBACK);
+}
+
 /** Runs a task: the output's address and length, or a refusal. */
 export function run(ptr: i32, len: i32): i64 {
   if (len < HEADER || len > INPUT_MAX || load<u32>(ptr) != VERSION) return MALFORMED;
@@ -504,12 +518,15 @@ export function run(ptr: i32, len: i32): i64 {
   const impulseCount = load<u32>(ptr + 44);
   const blastCount = load<u32>(ptr + 48);
   pairsMax = load<u32>(ptr + 52);
+  impactsMax = load<u32>(ptr + 56);
+  mode = load<u32>(ptr + 60);
   if (
     staticCount > STATICS_MAX ||
     bodyCount > BODIES_MAX ||
     impulseCount > IMPULSES_MAX ||
     blastCount > BLASTS_MAX ||
-    pairsMax > PAIRS_MAX
+    pairsMax > PAIRS_MAX ||
+    impactsMax > IMPACTS_MAX
   )
     return MALFORMED;
   if (
@@ -517,7 +534,7 @@ export function run(ptr: i32, len: i32): i64 {
     HEADER + i32(staticCount) * STATIC + i32(bodyCount) * BODY + i32(impulseCount) * IMPULSE + i32(blastCount) * BLAST
   )
     return MALFORMED;
-  if (load<u64>(ptr + 56) != 0 || bodyCount == 0) return MALFORMED;
+  if (mode > (PLANAR | OWN_MATERIALS) || bodyCount == 0) return MALFORMED;
   if (
     steps == 0 ||
     steps > STEPS_MAX ||
@@ -598,7 +615,14 @@ export function run(ptr: i32, len: i32): i64 {
   }
   for (let i: u32 = 0; i < blastCount; i++) blast(blastsAt + i32(i) * BLAST, bodiesAt, i32(bodyCount));
 
-  const out = malloc(OUT_HEADER + i32(bodyCount) * OUT_BODY + (i32(pairsMax) << 2), 16);
+  const out = malloc(OUT_HEADER + i32(bodyCount) * OUT_BODY + (i32(pairsMax) << 2) + i32(impactsMax) * IMPACT, 16);
+  results = out + OUT_HEADER;
+  pairs = 0;
+  if (impactsMax > 0) {
+    scratch = malloc(48 + i32(impactsMax) * IMPACT, 16);
+    impacts = scratch + 48;
+    readMotion(results, i32(bodyCount));
+  }
   memory.fill(out, 0, OUT_HEADER);
   for (let i: u32 = 0; i < bodyCount; i++) store<u32>(out + OUT_HEADER + i32(i) * OUT_BODY + 52, SLOW);
   for (let i: u32 = 0; i < steps; i++) {
@@ -616,7 +640,8 @@ export function run(ptr: i32, len: i32): i64 {
       multibodyJoints,
       ccdSolver,
     );
-    readMotion(out + OUT_HEADER, i32(bodyCount));
+    if (impactsMax > 0) findImpacts(bodiesAt, i32(bodyCount));
+    readMotion(results, i32(bodyCount));
   }
 
   let rest = ALL_REST;
@@ -648,7 +673,10 @@ export function run(ptr: i32, len: i32): i64 {
   store<u32>(out + 8, pairsWritten);
   store<u32>(out + 12, pairsFound);
   store<u32>(out + 16, rest);
-  return (i64(u32(out)) << 32) | i64(OUT_HEADER + i32(bodyCount) * OUT_BODY + (i32(pairsWritten) << 2));
+  store<u32>(out + 20, impactsWritten);
+  const end = pairs + (i32(pairsWritten) << 2);
+  memory.copy(end, impacts, i32(impactsWritten) * IMPACT);
+  return (i64(u32(out)) << 32) | i64(end - out + i32(impactsWritten) * IMPACT);
 }
 
 /** Velocities after a step; who was fast once is not slow. */

@@ -196,3 +196,12 @@ export declare function freePair(pair: i32, moved: i32): void;
 // @ts-ignore: decorator
 @external("env", "__wbg_rawcontactmanifold_free")
 export declare function freeManifold(manifold: i32, moved: i32): void;
+// @ts-ignore: decorator
+@external("env", "rawshape_capsule")
+export declare function capsule(halfSegment: f32, radius: f32): i32;
+// @ts-ignore: decorator
+@external("env", "rawcontactpair_collider1")
+export declare function firstCollider(pair: i32): f64;
+// @ts-ignore: decorator
+@external("env", "rawcontactmanifold_normal")
+export declare function readNormal(manifold: i32, to: i32): void;

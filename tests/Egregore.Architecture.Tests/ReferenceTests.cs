@@ -45,15 +45,7 @@ public sealed class ReferenceTests
             "Egregore.Kernels",
             "Egregore.Sandbox",
         ],
-        ["Egregore.Physics"] =
-        [
-            "Egregore",
-            "Egregore.Wire",
-            "Egregore.World",
-            "Egregore.Work",
-            "Egregore.Kernels",
-            "Egregore.Voxels",
-        ],
+        ["Egregore.Physics"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
         ["Egregore.Peer"] =
         [
             "Egregore",
@@ -205,7 +197,7 @@ public sealed class ReferenceTests
             "Egregore.Peer",
             "Egregore.Work",
             "Egregore.Kernels",
-            "Egregore.Physics",
+            "Egregore.Physics.Server",
             "Egregore.Voxels",
         ],
         ["Egregore.Bench.Budget"] = ["Egregore.Generator", "Egregore.Wire", "Egregore.World", "Egregore"],

@@ -21,7 +21,8 @@ public sealed class SkirmishTests
     [InlineData("b...#...r...", 100)]
     [InlineData("b...+...r...", 100)]
     [InlineData("b.+.....r...", 80)]
-    public void A_shot_hits_within_range_unless_a_wall_or_a_closed_door_is_in_the_way(string row, int health)
+    [InlineData("b...c...r...", 100)]
+    public void A_shot_hits_within_range_unless_a_wall_a_crate_or_a_closed_door_is_in_the_way(string row, int health)
     {
         Duel(row);
 
@@ -72,6 +73,39 @@ public sealed class SkirmishTests
         Assert.InRange(_bob.Position.X - before, 2.5, 4);
         var error = Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Launch(Right)));
         Assert.Equal("You have no rockets.", error.Message);
+    }
+
+    [Theory]
+    [InlineData("b....r......", 0, 20)]
+    [InlineData("b....#r.....", 1, 100)]
+    public void A_grenade_explodes_on_an_enemy_and_bounces_off_a_wall(string row, int bounces, int health)
+    {
+        Duel(row);
+
+        _ada.Call(Calls.Lob(Right));
+        _world.Advance(seconds: 0.8);
+        Assert.Equal(bounces, _world.Rows<Grenade>().Count);
+        _world.Advance(seconds: 0.7);
+
+        Assert.Equal((bounces, 1), (_ada.Events<Clank>().Count, _ada.Events<Blast>().Count));
+        Assert.Equal((100, health), (Of(_ada).Health, Of(_bob).Health));
+        var error = Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Lob(Right)));
+        Assert.Equal("Your next grenade is not ready.", error.Message);
+    }
+
+    [Fact]
+    public void A_rocket_throws_a_crate_and_a_player_pushes_it_back()
+    {
+        Duel("b..c......r");
+
+        _ada.Call(Calls.Launch(Right));
+        _world.Advance(seconds: 2.5);
+        var thrown = _world.Rows<Crate>()[0].Body.At.X;
+        Assert.InRange(thrown, 9, 12.6);
+        _bob.Move(new TopDownInput(-127, 0));
+        _world.Advance(seconds: 2);
+
+        Assert.InRange(_world.Rows<Crate>()[0].Body.At.X, 4, Math.Min(thrown - 2, _bob.Position.X - 0.7));
     }
 
     [Fact]

@@ -49,6 +49,11 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
             new() { ["type"] = "touchStart", ["touchPoints"] = new[] { new { x = 280, y = 560 } } }
         );
         await bob.UntilAsync("shooters.has('Ada') && shooters.has('Bob') && window.hasHit");
+        await ada.Page.Mouse.UpAsync();
+        await ada.UntilAsync(
+            $"(document.body.dispatchEvent(new KeyboardEvent('keydown', {{ code: 'KeyG', bubbles: true }})), "
+                + $"[...{World}.grenades].some((g) => g.body.movedAtMs > 0))"
+        );
         await ada.PictureAsync("skirmish-Ada-fight");
         await bob.PictureAsync("skirmish-Bob-fight");
 

@@ -1,8 +1,4 @@
 using System.Numerics;
-using Egregore.Voxels;
-using Egregore.Wire;
-using Egregore.World;
-using Egregore.World.Journal;
 
 namespace Egregore.Physics.Tests;
 
@@ -10,12 +6,10 @@ namespace Egregore.Physics.Tests;
 internal sealed class Bench : IBodies, IIslandWork
 {
     public const int Unit = BodyState.BlockUnits;
-    private readonly Truth _truth;
 
     public Bench(CascadeOptions? options = null)
     {
         Options = options ?? new CascadeOptions();
-        _truth = WorldRecovery.Open(WorldDefinition.Of(new EmptyGame()), new NoStore(), new NoOutput()).Truth;
         Cascade = new Cascade(this, this, Options);
     }
 
@@ -53,6 +47,7 @@ internal sealed class Bench : IBodies, IIslandWork
             Velocity = velocity,
             Half = new Vector3(0.45f),
             Density = 1,
+            Friction = 0.8f,
         };
 
     /// <summary>Lets time go by in ticks of 50 ms; tasks are answered at once, unless they are held.</summary>
@@ -60,10 +55,12 @@ internal sealed class Bench : IBodies, IIslandWork
     {
         for (var end = NowMs + ms; NowMs < end; NowMs += 50)
         {
-            Cascade.Tick(_truth, NowMs);
-            Answer();
-            Cascade.Tick(_truth, NowMs);
-            Answer();
+            for (var turn = 0; turn < 2; turn++)
+            {
+                Cascade.CommitDue(NowMs, NowMs);
+                Cascade.Tick(NowMs);
+                Answer();
+            }
         }
     }
 
@@ -76,7 +73,7 @@ internal sealed class Bench : IBodies, IIslandWork
         }
     }
 
-    public bool Correct(IslandTask task, BodyState[] bodies) => Cascade.Correct(_truth, task.Key, bodies, NowMs);
+    public bool Correct(IslandTask task, BodyState[] bodies) => Cascade.Correct(task.Key, bodies, NowMs);
 
     private readonly HashSet<ulong> _answered = [];
 
@@ -105,15 +102,15 @@ internal sealed class Bench : IBodies, IIslandWork
             ),
         ];
 
-    public void ReadAwake(Database world, IList<BodyState> bodies)
+    public void ReadAwake(List<BodyState> bodies)
     {
         foreach (var body in Table.Values.Where(body => body.Awake))
             bodies.Add(body);
     }
 
-    public void ReadAsleep(Database world, in BlockBounds bounds, IList<BodyState> bodies)
+    public void ReadAsleep(in BlockBounds bounds, List<BodyState> bodies)
     {
-        var within = bounds;
+        var within = bounds.Grown(2);
         foreach (
             var body in Table.Values.Where(body =>
                 !body.Awake
@@ -127,11 +124,11 @@ internal sealed class Bench : IBodies, IIslandWork
         }
     }
 
-    public bool TryRead(Database world, ulong id, out BodyState body) => Table.TryGetValue(id, out body);
+    public bool TryRead(ulong id, out BodyState body) => Table.TryGetValue(id, out body);
 
-    IVoxelSource IBodies.Voxels(Database world) => Ground;
+    public bool IsSolid(int x, int y, int z) => Ground.IsSolid(x, y, z);
 
-    public void Commit(Truth truth, uint frame, ReadOnlySpan<BodyState> bodies, long nowMs)
+    public void Commit(uint frame, ReadOnlySpan<BodyState> bodies, ReadOnlySpan<Impact> impacts, long nowMs)
     {
         Commits.Add((nowMs, frame, bodies.ToArray()));
         foreach (var body in bodies)
@@ -144,39 +141,4 @@ internal sealed class Bench : IBodies, IIslandWork
     public void Submit(IslandTask task) => Submitted.Add(task);
 
     public void Cancel(ulong key) => Cancelled.Add(key);
-
-    private sealed class EmptyGame : Game
-    {
-        public override string Name => "empty";
-
-        protected override void Register(WorldBuilder world) { }
-    }
-
-    private sealed class NoOutput : ITruthOutput
-    {
-        public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
-
-        public void ReducerFailed(string reducer, Exception exception) => throw exception;
-    }
-
-    private sealed class NoStore : IJournalStore
-    {
-        public long SizeBytes => 0;
-
-        public void Append(ulong group, ReadOnlySpan<byte> bytes) { }
-
-        public IEnumerable<StoredGroup> ReadGroups(ulong from) => [];
-
-        public void WriteSnapshotPart(ulong snapshot, int part, ReadOnlySpan<byte> bytes) { }
-
-        public void CompleteSnapshot(ulong snapshot, ulong keepGroupsFrom, ulong keepSnapshotsFrom) { }
-
-        public IReadOnlyList<ulong> Snapshots() => [];
-
-        public IEnumerable<ReadOnlyMemory<byte>> ReadSnapshot(ulong snapshot) => [];
-
-        public string SetAside() => "";
-
-        public void Dispose() { }
-    }
 }

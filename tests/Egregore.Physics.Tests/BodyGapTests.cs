@@ -44,9 +44,9 @@ public sealed class BodyGapTests
     [Fact]
     public void A_ball_is_as_far_as_the_nearest_point_of_the_other()
     {
-        var ball = Bench.At(1, 0, 0, 0) with { Shape = BodyShape.Ball };
-        Assert.True(BodyGap.IsWithin(ball, Bench.At(2, 1, 0, 0) with { Shape = BodyShape.Ball }, 0.11f));
-        Assert.False(BodyGap.IsWithin(ball, Bench.At(2, 1, 0, 0) with { Shape = BodyShape.Ball }, 0.09f));
+        var ball = Bench.At(1, 0, 0, 0) with { Shape = BodyShape.Sphere };
+        Assert.True(BodyGap.IsWithin(ball, Bench.At(2, 1, 0, 0) with { Shape = BodyShape.Sphere }, 0.11f));
+        Assert.False(BodyGap.IsWithin(ball, Bench.At(2, 1, 0, 0) with { Shape = BodyShape.Sphere }, 0.09f));
         // The corner of the box is 0.3 * sqrt 3 from the ball's middle.
         var box = Bench.At(2, 0.75f, 0.75f, 0.75f);
         Assert.True(BodyGap.IsWithin(ball, box, 0.08f));

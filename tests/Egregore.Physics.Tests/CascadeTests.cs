@@ -127,7 +127,7 @@ public sealed class CascadeTests
         int Moved(float speed, float density = 1)
         {
             _bench.Table[1] = Bench.At(1, -0.2f, 1.45f, 0, new Vector3(speed, 0, 0)) with { Density = density };
-            return new Islands(_bench, _bench.Options).Find(null!, [_bench.Table[1]], [], []).Single().Moving;
+            return new Islands(_bench, _bench.Options).Find([_bench.Table[1]], [], []).Single().Moving;
         }
 
         // The fastest comes to two of them by itself.

@@ -1,9 +1,7 @@
-using Egregore.Voxels;
-
 namespace Egregore.Physics.Tests;
 
 /// <summary>A block of voxels, made once.</summary>
-internal sealed class Voxels : IVoxelSource
+internal sealed class Voxels
 {
     private readonly HashSet<(int X, int Y, int Z)> _solid = [];
 
@@ -25,7 +23,7 @@ internal sealed class Voxels : IVoxelSource
 
     public BlockBounds Bounds { get; }
 
-    public VoxelClass At(int x, int y, int z) => _solid.Contains((x, y, z)) ? VoxelClass.Solid : VoxelClass.Air;
+    public bool IsSolid(int x, int y, int z) => _solid.Contains((x, y, z));
 
     /// <summary>The solid blocks within the bounds, one by one.</summary>
     public List<BlockBounds> In(BlockBounds bounds) =>

@@ -30,6 +30,7 @@ internal static class GameCompilation
                         or "System.Collections.Immutable"
                         or "Egregore.Game"
                         or "Egregore.Effects"
+                        or "Egregore.Physics"
                         or "Egregore.Wire"
                         or "Egregore.World"
             )

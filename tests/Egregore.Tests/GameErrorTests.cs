@@ -212,6 +212,25 @@ public sealed class GameErrorTests
     }
 
     [Theory]
+    [InlineData("one RigidBody field", "[Table] public partial record C([Key] int Id, RigidBody X, RigidBody |Y);")]
+    [InlineData("not nullable", "[Table] public partial record C([Key] int Id, RigidBody? |X);")]
+    [InlineData("remove the Scope", "[Table(Scope = Scope.Game)] public partial record C([Key] int Id, RigidBody |X);")]
+    [InlineData("declare it as", "[OnContact] void |M(ReducerContext ctx, A a) { }")]
+    [InlineData("B is not a table of", "[OnContact] void |M(ReducerContext ctx, B b, Contact c) { }")]
+    [InlineData(
+        "M already takes",
+        "[OnContact] void M(ReducerContext x, A a, Contact c) { } "
+            + "[OnContact] void |N(ReducerContext x, A a, Contact c) { }"
+    )]
+    public void A_body_or_a_contact_method_that_cannot_work_is_refused(string says, string code)
+    {
+        const string Tables =
+            "[Table] public partial record A([Key] int Id, RigidBody Body); "
+            + "[Table] public partial record B([Key] int Id);";
+        Check("EGGAME086", says, "using Egregore.Physics; " + InGame($"{Tables} {code}"));
+    }
+
+    [Theory]
     [InlineData("returns one of the [Table] records", "[Migration] int |M(int id) => id;")]
     [InlineData("write [Table(Version = 3)] on A", "[Migration(From = 2)] A |M(int id) => new(id);")]
     [InlineData("the first version of a table is 1", "[Migration(From = 0)] A |M(int id) => new(id);")]

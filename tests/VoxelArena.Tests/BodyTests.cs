@@ -1,9 +1,6 @@
-using System.Numerics;
 using Egregore;
 using Egregore.Physics;
 using Egregore.Voxels;
-using Egregore.Wire;
-using Egregore.World;
 using VoxelArena.Terrain;
 
 namespace VoxelArena.Tests;
@@ -20,25 +17,23 @@ public sealed class BodyTests : IDisposable
     {
         Assert.Equal("", _world.Throw(yaw: 0, pitch: 0));
         var crate = Assert.Single(_world.Bodies);
-        Assert.Equal(
-            (BodyKind.Crate, BlockKind.Planks, true, 0u, 0u),
-            (crate.Kind, crate.Block, crate.Awake, crate.Touched, crate.Frame)
-        );
+        Assert.Equal((BodyKind.Crate, BlockKind.Planks, false), (crate.Kind, crate.Block, crate.Rigid.IsAsleep));
         Assert.Equal<PeerRef>(BodyWorld.Ann, crate.By);
         Assert.Equal(_world.Now, crate.Born);
         // Yaw 0 looks to -z, from the eyes.
-        Assert.Equal(_world.Feet.X, crate.At.X);
-        Assert.Equal(_world.Feet.Y + 6635, crate.At.Y);
-        Assert.Equal(_world.Feet.Z - 4915, crate.At.Z);
-        Assert.Equal(new Triple(0, 2 * Block, -12 * Block), crate.Velocity);
-        Assert.Equal(Rotation.None, crate.Rotation);
+        Assert.Equal(
+            new Triple(_world.Feet.X, _world.Feet.Y + 6635, _world.Feet.Z - 4915).ToPosition(),
+            crate.Rigid.At
+        );
+        Assert.Equal(Position.At(0, 2, -12), crate.Rigid.Velocity);
+        Assert.Equal(Rotation.Identity, crate.Rigid.Rotation);
 
         _world.Now += 250;
         Assert.Equal("", _world.Throw(yaw: 0x4000, pitch: 127));
         var up = _world.Bodies[1];
         Assert.True(up.Id > crate.Id);
-        Assert.Equal(14 * Block, up.Velocity.Y);
-        Assert.Equal((short)23169, up.Rotation.Y, tolerance: 3);
+        Assert.Equal(14, up.Rigid.Velocity.Y);
+        Assert.Equal(0.7071, up.Rigid.Rotation.Y, 0.001);
     }
 
     [Fact]
@@ -46,7 +41,7 @@ public sealed class BodyTests : IDisposable
     {
         // Down to the ground there is room only near the eyes.
         Assert.Equal("", _world.Throw(yaw: 0, pitch: -127));
-        Assert.Equal(_world.Feet.Y + 6635 - 3277, _world.Bodies[0].At.Y);
+        Assert.Equal((_world.Feet.Y + 6635 - 3277) >> 4, _world.Bodies[0].Rigid.At.RawY);
         _world.Now += 1000;
         for (var i = 0; i < 4; i++)
             Assert.Equal("", _world.Throw((ushort)(i * 0x4000), 0));
@@ -69,9 +64,9 @@ public sealed class BodyTests : IDisposable
     {
         var at = new BlockAt(0, Floor, 0);
         Assert.Equal("", _world.Stack(at));
-        Assert.Equal(new Triple(Block / 2, (Floor * Block) + 1843, Block / 2), _world.Bodies[0].At);
+        Assert.Equal(Position.At(0.5, Floor + 0.45, 0.5), _world.Bodies[0].Rigid.At);
         Assert.Equal("", _world.Stack(at));
-        Assert.Equal(_world.Bodies[0].At.Y + (2 * 1843) + 16, _world.Bodies[1].At.Y);
+        Assert.Equal(_world.Bodies[0].Rigid.At.RawY + 231, _world.Bodies[1].Rigid.At.RawY);
         for (var i = 0; i < 3; i++)
         {
             _world.Now += 1000;
@@ -94,15 +89,10 @@ public sealed class BodyTests : IDisposable
         Assert.Equal("", _world.Stack(at));
         Assert.Equal("Something lies there.", _world.Place(at));
         Assert.Equal("", _world.Place(new BlockAt(0, Floor, 1)));
-        // A body that leans over into the next block, turned by an eighth.
-        _world.Move(
-            _world.Bodies[0] with
-            {
-                At = _world.Bodies[0].At + new Triple(0, 0, -Block / 4),
-                Rotation = Rotation.Heading(0x2000),
-            }
-        );
-        Assert.Equal("Something lies there.", _world.Place(new BlockAt(1, Floor, 0)));
+        // A thrown crate that is turned by an eighth reaches into the next block.
+        _world.Stand(_world.Feet with { X = 6 * Block, Y = (Floor - 1) * Block, Z = 6 * Block });
+        Assert.Equal("", _world.Throw(0x2000, 0));
+        Assert.Equal("Something lies there.", _world.Place(new BlockAt(4, Floor, 5)));
     }
 
     [Fact]
@@ -116,24 +106,14 @@ public sealed class BodyTests : IDisposable
         Assert.NotEqual(BlockKind.Air, _world.KindAt(new BlockAt(4, Floor - 1, -4)));
         Assert.Equal(_world.Blocks.Count, _world.Bodies.Count);
         Assert.InRange(_world.Bodies.Count, 40, 113);
-        Triple centre = new((middle.X << 12) + 2048, (middle.Y << 12) + 2048, (middle.Z << 12) + 2048);
         foreach (var body in _world.Bodies)
         {
-            Assert.Equal(
-                (BodyKind.Rubble, true, new HalfExtents(1638, 1638, 1638)),
-                (body.Kind, body.Awake, body.Half)
-            );
-            Assert.Equal(_world.Game.Terrain.At(body.At.X >> 12, body.At.Y >> 12, body.At.Z >> 12), body.Block);
-            Assert.True(body.Velocity.Y > 0);
-            Assert.True(
-                (long)(body.At.X - centre.X) * body.Velocity.X >= 0
-                    && (long)(body.At.Z - centre.Z) * body.Velocity.Z >= 0
-            );
-            Assert.InRange(
-                new Vector3(body.Velocity.X, body.Velocity.Y, body.Velocity.Z).Length(),
-                4 * Block,
-                16 * Block
-            );
+            var (at, velocity) = (body.Rigid.At, body.Rigid.Velocity);
+            Assert.Equal((BodyKind.Rubble, false, true), (body.Kind, body.Rigid.IsAsleep, body.Rigid.IgnoresPlayers));
+            Assert.Equal(_world.Game.Terrain.At(at.RawX >> 8, at.RawY >> 8, at.RawZ >> 8), body.Block);
+            Assert.True(velocity.Y > 0);
+            Assert.True((at.X - middle.X - 0.5) * velocity.X >= 0 && (at.Z - middle.Z - 0.5) * velocity.Z >= 0);
+            Assert.InRange(velocity.DistanceTo(0, 0), 4, 16);
         }
         Assert.Equal(_world.Bodies.Count, _world.Bodies.Select(body => body.Id).Distinct().Count());
     }
@@ -181,152 +161,10 @@ public sealed class BodyTests : IDisposable
     {
         Assert.Equal("", _world.Stack(new BlockAt(0, Floor, 0)));
         Assert.Equal("", _world.Stack(new BlockAt(0, Floor, -6)));
-        _world.Sleep();
         (var far, var near) = (_world.Bodies[0].Id, _world.Bodies[1].Id);
         Assert.Equal("", _world.Blast(new BlockAt(0, Floor - 1, -9), 3));
-        var pushed = _world.Find(near)!;
-        Assert.Equal((true, 1u, 0L), (pushed.Awake, pushed.Touched, pushed.Rested));
-        Assert.True(pushed.Velocity.Z > 4 * Block && pushed.Velocity.Y > 0);
-        Assert.Equal((false, 0u), (_world.Find(far)!.Awake, _world.Find(far)!.Touched));
-    }
-
-    [Fact]
-    public void Digging_and_building_wake_what_lies_there()
-    {
-        Assert.Equal("", _world.Stack(new BlockAt(1, Floor, 1)));
-        Assert.Equal("", _world.Stack(new BlockAt(-2, Floor, 1)));
-        _world.Sleep();
-        Assert.All(_world.Bodies, body => Assert.Equal(_world.Now, body.Rested));
-        Assert.Equal("", _world.Dig(new BlockAt(1, Floor - 1, 1)));
-        Assert.Equal((true, 1u, 0L), (_world.Bodies[0].Awake, _world.Bodies[0].Touched, _world.Bodies[0].Rested));
-        Assert.False(_world.Bodies[1].Awake);
-        Assert.Equal("", _world.Place(new BlockAt(-1, Floor, 1)));
-        Assert.Equal((true, 1u), (_world.Bodies[1].Awake, _world.Bodies[1].Touched));
-    }
-
-    [Fact]
-    public void Physics_moves_bodies_and_what_was_touched_meanwhile_or_is_gone_stays()
-    {
-        Assert.Equal("", _world.Throw(0, 0));
-        Assert.Equal("", _world.Stack(new BlockAt(1, Floor, 1)));
-        var bodies = new List<BodyState>();
-        var rows = _world.Physics;
-        rows.ReadAwake(_world.Truth.Db, bodies);
-        Assert.Equal(2, bodies.Count);
-        Assert.Equal(new Vector3(0, 2, -12), bodies[0].Velocity);
-        Assert.Equal(Quaternion.Identity, bodies[0].Rotation);
-        Assert.Equal(1843f / 4096, bodies[1].Half.Y);
-
-        var moved = bodies[0] with
-        {
-            X = 1,
-            Y = 2,
-            Z = 3,
-            Velocity = new Vector3(float.NaN, 1e9f, -0.5f),
-            Rotation = new Quaternion(0, 2, 0, 0),
-            Spin = Vector3.One,
-        };
-        var other = bodies[1] with { X = 7, Awake = false };
-        Assert.Equal("", _world.Dig(new BlockAt(1, Floor - 1, 1)));
-        // The crate over the hole was awake, so digging did not touch it; a push does.
-        Assert.Equal("", _world.Blast(new BlockAt(3, Floor - 1, 3), 3));
-        rows.Commit(
-            _world.Truth,
-            9,
-            [moved with { Touched = _world.Find(moved.Id)!.Touched }, other, other with { Id = 12345 }],
-            _world.Now
-        );
-        var first = _world.Find(moved.Id)!;
-        Assert.Equal((new Triple(1, 2, 3), 9u), (first.At, first.Frame));
-        Assert.Equal(new Triple(0, 256 * Block, -Block / 2), first.Velocity);
-        Assert.Equal(new Rotation(0, Rotation.One, 0, 0), first.Rotation);
-        var second = _world.Find(other.Id)!;
-        Assert.Equal((1u, true, 0u), (second.Touched, second.Awake, second.Frame));
-        Assert.NotEqual(7, second.At.X);
-        Assert.True(rows.TryRead(_world.Truth.Db, other.Id, out var now) && now.Touched == 1);
-        Assert.False(rows.TryRead(_world.Truth.Db, 12345, out _));
-        Assert.Equal(VoxelClass.Air, rows.Voxels(_world.Truth.Db).At(1, Floor - 1, 1));
-    }
-
-    [Fact]
-    public void Many_bodies_are_committed_in_transactions_whose_arguments_are_small()
-    {
-        Assert.Equal("", _world.Blast(new BlockAt(0, 8, 0), 4));
-        var bodies = new List<BodyState>();
-        _world.Physics.ReadAwake(_world.Truth.Db, bodies);
-        var before = _world.Truth.Transaction;
-        _world.Physics.Commit(
-            _world.Truth,
-            1,
-            bodies.Select(body => body with { Awake = false }).ToArray(),
-            _world.Now
-        );
-        Assert.Equal(4ul, _world.Truth.Transaction - before);
-        Assert.All(_world.Bodies, body => Assert.Equal((false, 1u), (body.Awake, body.Frame)));
-        var full = Calls.MoveBodies(1, [.. Enumerable.Repeat(default(BodyStep), StepsMax)]);
-        Assert.True(full.Arguments.Length <= new TruthOptions().ArgumentBytesMax);
-
-        bodies.Clear();
-        _world.Physics.ReadAsleep(_world.Truth.Db, new BlockBounds(0, 0, 0, 1, 63, 1), bodies);
-        Assert.NotEmpty(bodies);
-        Assert.All(bodies, body => Assert.True(body.X >> 12 is 0 or 1 && body.Z >> 12 is 0 or 1));
-        Assert.Equal(bodies.OrderBy(body => body.Id), bodies);
-    }
-
-    [Fact]
-    public void A_client_may_not_move_bodies()
-    {
-        var definition = _world.Truth.Definition;
-        Assert.True(definition.FindReducer("move_bodies")!.IsInternal);
-        Assert.True(definition.FindReducer("sweep_bodies")!.IsInternal);
-    }
-
-    [Fact]
-    public void Rubble_goes_after_a_while_crates_stay_and_what_fell_out_of_the_world_goes()
-    {
-        Assert.Equal("", _world.Blast(new BlockAt(0, Floor - 1, -4), 3));
-        Assert.Equal("", _world.Stack(new BlockAt(0, Floor, 1)));
-        var crate = _world.Bodies[^1].Id;
-        _world.Sleep();
-        var asleep = _world.Now;
-        _world.Pass(29_000);
-        Assert.True(_world.Bodies.Count > 1);
-        _world.Pass(6_000);
-        Assert.Equal([crate], _world.Bodies.Select(body => body.Id));
-        Assert.True(_world.Now - asleep < 36_000);
-        // Where only crates sleep, nothing runs any more.
-        var transaction = _world.Truth.Transaction;
-        _world.Pass(60_000);
-        Assert.Equal(transaction, _world.Truth.Transaction);
-
-        Assert.Equal("", _world.Dig(new BlockAt(0, Floor - 1, 1)));
-        _world.Move(_world.Find(crate)! with { At = new Triple(0, -17 * Block, 0) });
-        _world.Pass(6_000);
-        Assert.Empty(_world.Bodies);
-    }
-
-    [Fact]
-    public void A_crate_that_lies_on_rubble_wakes_when_the_rubble_goes()
-    {
-        Assert.Equal("", _world.Blast(new BlockAt(0, Floor - 1, -4), 3));
-        _world.Sleep();
-        var rubble = _world.Bodies[0];
-        _world.Move(
-            rubble with
-            {
-                At = new Triple(Block * 3 / 2, (Floor * Block) + 1638, Block * 3 / 2),
-                Rotation = Rotation.None,
-            }
-        );
-        Assert.Equal("", _world.Stack(new BlockAt(1, Floor, 1)));
-        var crate = _world.Bodies[^1].Id;
-        _world.Sleep();
-        Assert.True(_world.Find(crate)!.At.Y > (Floor + 1) * Block);
-        _world.Pass(36_000);
-        Assert.Null(_world.Find(rubble.Id));
-        Assert.Equal((true, 1u), (_world.Find(crate)!.Awake, _world.Find(crate)!.Touched));
-        _world.Settle();
-        Assert.True(_world.Find(crate)!.At.Y < (Floor + 1) * Block);
+        Assert.True(_world.Find(near)!.Rigid.Velocity is { Z: > 4, Y: > 0 });
+        Assert.Equal(default, _world.Find(far)!.Rigid.Velocity);
     }
 
     [Fact]
@@ -345,38 +183,6 @@ public sealed class BodyTests : IDisposable
         Assert.Equal(BodiesMax, _world.Bodies.Count);
         Assert.NotNull(_world.Find(crate));
         Assert.Null(_world.Find(firstRubble));
-    }
-
-    [Fact]
-    public void A_pile_that_is_dug_under_falls()
-    {
-        Assert.Equal("", _world.Stack(new BlockAt(1, Floor, 1)));
-        _world.Settle();
-        Assert.False(_world.Bodies[0].Awake);
-        var height = _world.Bodies[0].At.Y;
-        Assert.Equal("", _world.Dig(new BlockAt(1, Floor - 1, 1)));
-        _world.Settle();
-        Assert.False(_world.Bodies[0].Awake);
-        Assert.Equal(height - Block, _world.Bodies[0].At.Y, tolerance: 300.0);
-    }
-
-    [Fact]
-    public void A_replay_comes_to_the_same_world()
-    {
-        Assert.Equal("", _world.Throw(0x1234, 20));
-        Assert.Equal("", _world.Stack(new BlockAt(1, Floor, 1)));
-        Assert.Equal("", _world.Blast(new BlockAt(0, Floor - 1, -6), 4));
-        _world.Settle();
-        Assert.Equal("", _world.Dig(new BlockAt(1, Floor - 1, 1)));
-        _world.Settle();
-        _world.Pass(40_000);
-        Assert.Contains(Enumerable.Range(0, 9).Select(i => _world.Throw((ushort)(i * 7000), 60)).ToArray(), text =>
-            text.Length > 0
-        );
-        var report = _world.Replay();
-        Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
-        Assert.True(report.Transactions > 20);
-        Assert.Null(report.Damage);
     }
 
     [Fact]

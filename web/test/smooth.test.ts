@@ -30,6 +30,19 @@ describe('smoothed fields', () => {
     expect([10_100, 10_500, 20_000, 20_001].map(draw)).toEqual([50, 50, 50, 50]);
   });
 
+  it("can be parts of a struct, such as a body's pose, whose other parts are current", () => {
+    const smoother = new Smoother(['body.at']);
+    const table = new Table('id', smoother);
+    const put = (atMs: number, x: number, shape: string) =>
+      table.change({ id: 1, body: { at: { x }, shape } }, true, atMs, DELAY_MS);
+    put(0, 0, 'Box');
+    put(10_000, 30, 'Box');
+    put(10_050, 30, 'Sphere');
+    put(10_100, 50, 'Sphere');
+    smoother.draw(10_050);
+    expect(table.get(1)).toEqual({ id: 1, body: { at: { x: 40 }, shape: 'Sphere' } });
+  });
+
   it('go on when only another field changes', () => {
     const { put, draw } = monsters();
     put(0, 0);

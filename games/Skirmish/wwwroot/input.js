@@ -19,6 +19,7 @@ addEventListener('keydown', (event) => {
   if (event.target.closest('form')) return;
   if (event.code === 'Tab' || event.code === 'Space') event.preventDefault();
   if (event.code === 'Space') tapped.rocket = true;
+  if (event.code === 'KeyG') tapped.grenade = true;
   keys.add(event.code);
 });
 addEventListener('keyup', (event) => keys.delete(event.code));
@@ -28,6 +29,7 @@ addEventListener('blur', () => {
 });
 canvas.oncontextmenu = (event) => event.preventDefault();
 document.querySelector('#rocket').onpointerdown = () => (tapped.rocket = true);
+document.querySelector('#grenade').onpointerdown = () => (tapped.grenade = true);
 document.querySelector('header').onclick = () => (isScoreboardOpen = !isScoreboardOpen);
 
 for (const type of ['pointerdown', 'pointermove', 'pointerup', 'pointercancel']) {
@@ -73,7 +75,8 @@ export function readInput(me) {
     angle,
     hasMouse,
     rifle: tapped.rifle || mouse.buttons & 1 || stickAim || sticks.aim || pressed(0),
-    rocket: tapped.rocket || pressed(4, 5, 6, 7),
+    rocket: tapped.rocket || pressed(6, 7),
+    grenade: tapped.grenade || pressed(4, 5),
     scoreboard: isScoreboardOpen || held('Tab') || pressed(8, 9),
   };
   tapped = {};

@@ -6,7 +6,7 @@ import { COLOURS, View } from './view.js';
 // As in Skirmish.Weapons.cs. The server enforces them; the page uses them to show a shot at once.
 const RIFLE_RANGE = 10;
 const HIT_RADIUS = 0.55;
-const RELOAD_MS = { shoot: 220, launch: 600 };
+const RELOAD_MS = { shoot: 220, launch: 600, lob: 220 };
 const BOTS = ['Bolt', 'Fang', 'Echo', 'Grit', 'Nova', 'Hex', 'Pip', 'Rust'];
 
 const $ = (selector) => document.querySelector(selector);
@@ -17,6 +17,7 @@ const poses = new Map(); // by seat: what the page remembers of a fighter betwee
 let lastFrameMs = performance.now();
 let reloadedAtMs = 0;
 let wantsRocket = false;
+let wantsGrenade = false;
 let briefingUntilMs = 0;
 let killer = '';
 
@@ -101,9 +102,10 @@ function assist(angle, enemies) {
 function fire(input, mine, enemies, now) {
   // A rocket that is asked for while the rifle reloads waits for it.
   wantsRocket = mine.ammo > 0 && (wantsRocket || (input.rocket && reloadedAtMs - now <= RELOAD_MS.shoot));
-  if (now < reloadedAtMs || !(wantsRocket || input.rifle)) return;
-  const reducer = wantsRocket ? 'launch' : 'shoot';
-  [reloadedAtMs, wantsRocket] = [now + RELOAD_MS[reducer], false];
+  wantsGrenade = mine.grenadeAtMs <= world.timeMs && (wantsGrenade || input.grenade);
+  if (now < reloadedAtMs || !(wantsRocket || wantsGrenade || input.rifle)) return;
+  const reducer = wantsRocket ? 'launch' : wantsGrenade ? 'lob' : 'shoot';
+  [reloadedAtMs, wantsRocket, wantsGrenade] = [now + RELOAD_MS[reducer], false, false];
   // The server rejects a shot by a player who has just died, which needs no message.
   world[reducer](Math.round((mine.angle / (2 * Math.PI)) * 65536) & 0xffff).catch(() => {});
   play(reducer === 'shoot' ? 'shot' : 'launch');
@@ -134,6 +136,11 @@ world.onBlast(({ at }) => {
   view.sparks(at, '#ffe9a8', 30, 2.2);
   view.shake(0.8 - Math.hypot(at.x - world.me.x, at.y - world.me.y) / 12);
   playAt('blast', at);
+});
+
+world.onClank(({ at }) => {
+  view.sparks(at, 'white', 3, 0.4);
+  playAt('hit', at);
 });
 
 world.onHit(({ by, seat, at, damage, isKill }) => {
@@ -198,6 +205,9 @@ function showStatus(me, round, input, now) {
   setText('#goal', `first to ${goal} kills`);
   setText('#ammo', me.ammo);
   $('#rocket').classList.toggle('empty', me.ammo === 0);
+  const grenadeInS = Math.ceil((Number(me.grenadeAtMs) - world.timeMs) / 1000);
+  setText('#fuse', grenadeInS > 0 ? `${grenadeInS} s` : 1);
+  $('#grenade').classList.toggle('empty', grenadeInS > 0);
   Object.assign($('#health i').style, { width: `${me.health}%`, background: me.health > 40 ? '' : COLOURS.Red });
 
   if (me.health > 0) killer = '';

@@ -12,6 +12,9 @@ export const COLOURS = {
 const DARK = '#0a0e1a';
 const TURN = 2 * Math.PI;
 
+/** A body's angle in radians. The engine interpolates its rotation and its position in every frame. */
+const angleOf = ({ rotation }) => 2 * Math.atan2(rotation.z, rotation.w);
+
 const canvas = document.querySelector('#field');
 const pen = canvas.getContext('2d');
 const isCalm = matchMedia('(prefers-reduced-motion)').matches;
@@ -43,10 +46,20 @@ export class View {
     return tile === '#' || (tile === '+' && !(this.#world.doors.get((y << 16) | x)?.openUntilMs > this.#world.timeMs));
   }
 
-  /** The point at which a ray ends: at a wall, or after `range`. */
+  #isInCrate(x, y) {
+    return [...this.#world.crates].some(({ body }) => {
+      const [dx, dy] = [x - body.at.x, y - body.at.y];
+      if (Math.hypot(dx, dy) > body.size.x) return false;
+      const [cos, sin] = [Math.cos(angleOf(body)), Math.sin(angleOf(body))];
+      return Math.max(Math.abs(dx * cos + dy * sin), Math.abs(dy * cos - dx * sin)) < body.size.x / 2;
+    });
+  }
+
+  /** The point at which a ray ends: at a wall or a crate, or after `range`. */
   trace({ x, y }, angle, range) {
     const [dx, dy] = [Math.cos(angle) / 8, Math.sin(angle) / 8];
-    for (let i = 0; i < range * 8 && !this.blocks(x + dx, y + dy); i++) [x, y] = [x + dx, y + dy];
+    const isFree = () => !this.blocks(x + dx, y + dy) && !this.#isInCrate(x + dx, y + dy);
+    for (let i = 0; i < range * 8 && isFree(); i++) [x, y] = [x + dx, y + dy];
     return { x, y };
   }
 
@@ -106,6 +119,8 @@ export class View {
     pen.scale(this.#scale, this.#scale);
     this.#drawLevel(seconds);
     for (const pickup of this.#world.pickups) this.#drawPickup(pickup);
+    for (const crate of this.#world.crates) this.#drawCrate(crate);
+    for (const grenade of this.#world.grenades) this.#drawGrenade(grenade);
     for (const rocket of this.#world.rockets) this.#drawRocket(rocket);
     const isMe = (figure) => figure.seat === me.seat;
     for (const figure of [...figures].sort((a, b) => isMe(a) - isMe(b))) this.#drawFigure(figure, isMe(figure));
@@ -188,6 +203,26 @@ export class View {
       missile(-0.8);
     }
     pen.restore();
+  }
+
+  #drawCrate({ body }) {
+    const half = body.size.x / 2;
+    pen.save();
+    pen.translate(body.at.x, body.at.y);
+    pen.rotate(angleOf(body));
+    box(-half, -half, 2 * half, 2 * half, '#c8965a');
+    box(0.1 - half, 0.1 - half, 2 * half - 0.2, 2 * half - 0.2, '#7d5630');
+    for (const side of [-1, 1])
+      line(0.12 - half, side * (0.12 - half), half - 0.12, side * (half - 0.12), 0.09, '#c8965a');
+    pen.restore();
+  }
+
+  #drawGrenade({ seat, explodesAtMs, body: { at, size } }) {
+    const leftMs = Number(explodesAtMs) - this.#world.timeMs;
+    const colour = COLOURS[seat % 2 ? 'Red' : 'Blue'];
+    ring(at.x, at.y, 0.3 + Math.max(0, leftMs) / 3000, 0.04, `${colour}99`);
+    disc(at.x, at.y, size.x / 2, colour);
+    disc(at.x, at.y, size.x / 4, leftMs % 200 < 100 ? 'white' : DARK);
   }
 
   #drawRocket({ from, velocity, firedAtMs }) {

@@ -44,6 +44,9 @@ public sealed partial class Database
     /// <summary>While a visibility rule runs: marks the tables that it reads, by ordinal. Otherwise null.</summary>
     internal bool[]? RuleReads { get; set; }
 
+    /// <summary>Null in a game without rigid bodies.</summary>
+    internal IObstacles? Obstacles { get; }
+
     /// <summary>The world time of the reducer that runs.</summary>
     internal long ReducerTimeMs { get; set; }
 
@@ -63,6 +66,10 @@ public sealed partial class Database
             _byName.Add(table.Definition.Name, table);
             _byId.Add(table.Definition.Id, table);
             _byRow.TryAdd(table.GetType(), table);
+        }
+        foreach (var table in _tables)
+        {
+            Obstacles ??= table.Definition.Bodies?.CreateIndex(this);
         }
     }
 

@@ -63,6 +63,9 @@ public sealed class PeerStates
     /// <summary>The peer's newest state; empty: not known.</summary>
     public ReadOnlySpan<byte> Find(PeerId peer) => _states.GetValueOrDefault(peer);
 
+    /// <summary>All states, in no fixed order.</summary>
+    internal Dictionary<PeerId, byte[]> All => _states;
+
     internal Position PositionOf(ReadOnlySpan<byte> state) => _rules!.Position(state);
 
     /// <summary>Those at most <paramref name="distance"/> away, in 1/256 unit, by rising id.</summary>

@@ -421,6 +421,10 @@ public sealed class Table<TRow, TKey> : Table
         {
             throw new ReducerRejectedException($"{Typed.Name}: a key must not contain half of a surrogate pair");
         }
+        if (after is not null)
+        {
+            Typed.Bodies?.Check(after);
+        }
         if (Database.Guard is { } guard)
         {
             guard(this, before ?? after!);
@@ -457,5 +461,6 @@ public sealed class Table<TRow, TKey> : Table
         }
         _cells?.Change(key, before, after);
         _byOwner?.Change(key, before, after);
+        Database.Obstacles?.OnChange(this, before, after);
     }
 }

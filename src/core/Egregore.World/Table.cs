@@ -34,6 +34,9 @@ public abstract class Table
     /// <summary>In a replay: the rows that <see cref="Rewind"/> has returned on the server, in order.</summary>
     internal Queue<object>? SeenRows { get; set; }
 
+    /// <summary>Whether a <see cref="StepContext"/> has opened the table, so that walls may depend on it.</summary>
+    internal bool IsReadBySteps { get; set; }
+
     /// <summary>Where a client's copy is complete; null on truth: everywhere.</summary>
     internal KnownArea[]? Known { get; set; }
 

@@ -51,6 +51,9 @@ public abstract class TableDefinition
 
     internal abstract Mirroring Mirroring { get; }
 
+    /// <summary>Null unless the rows are rigid bodies.</summary>
+    internal IBodyTable? Bodies { get; set; }
+
     /// <summary>The ranked fields, in the order of their registration.</summary>
     internal List<RankDefinition> Rankings { get; } = [];
 

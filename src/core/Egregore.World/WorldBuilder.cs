@@ -190,6 +190,12 @@ public sealed class WorldBuilder
         _motion = rules;
     }
 
+    /// <summary>Completes the tables of rigid bodies. Call it after <see cref="Motion"/>.</summary>
+    internal void CompleteBodies(IReadOnlyList<object>? modules) =>
+        _tables.ForEach(table => table.Bodies?.Complete(this, _motion!, modules));
+
+    internal bool HasZones => _zoneCells > 0;
+
     /// <summary>
     /// Cuts the world into square zones, each with a truth of its own, so that several machines can carry it.
     /// </summary>

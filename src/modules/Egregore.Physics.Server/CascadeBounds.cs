@@ -25,8 +25,9 @@ internal static class CascadeBounds
             (nameof(options.TouchBlocks), options.TouchBlocks, 0.01f, 0.5f),
             (nameof(options.Damping), options.Damping, 0.5f, 1f),
             (nameof(options.SpinDamping), options.SpinDamping, 0f, 1f),
-            (nameof(options.Gravity), options.Gravity, 0f, 100f),
             (nameof(options.SpeedMax), options.SpeedMax, 1f, 200f),
+            (nameof(options.IslandContactsMax), options.IslandContactsMax, 1, 1_024),
+            (nameof(options.FallMax), options.FallMax, 1, 100_000),
         ];
 
     /// <summary>Describes the first invalid option; null if there is none.</summary>

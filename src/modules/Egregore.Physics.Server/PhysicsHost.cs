@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
-using Egregore.Helpers;
 using Egregore.Modules;
 using Egregore.Tasks;
 using Egregore.Work;
-using Egregore.World;
 
 namespace Egregore.Physics.Server;
 
@@ -11,7 +9,7 @@ namespace Egregore.Physics.Server;
 /// The cascade on truth's thread: its tasks go to the coordinator, its answers come back through a queue that wakes the
 /// thread, so that the next frame is asked for without waiting for a tick.
 /// </summary>
-internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlements
+internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
 {
     private const int TriesMax = 5,
         RetryMs = 200,
@@ -28,11 +26,10 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
     // Fewer bodies than this say less of what a body's step takes.
     private const int TellingBodies = 32;
 
-    private readonly WorkHost _work;
-    private readonly IIslandKernel _kernel;
+    private readonly IWorkHost _work;
     private readonly IWorldHost _world;
     private readonly ulong _tag;
-    private readonly ILogger _log;
+    private readonly BodyWorld _bodies;
     private readonly Cascade _cascade;
     private readonly Dictionary<ulong, Pending> _pending = [];
     private readonly ConcurrentQueue<Answer> _answers = new();
@@ -41,21 +38,13 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
     private double _bodyStepFuel = 80_000;
     private long _byHelpers;
     private long _byTruth;
+    private string? _failure;
 
-    public PhysicsHost(
-        IBodies bodies,
-        CascadeOptions options,
-        IIslandKernel kernel,
-        WorkHost work,
-        IWorldHost world,
-        ILogger log
-    )
+    public PhysicsHost(PhysicsModule module, CascadeOptions options, IWorkHost work, IWorldHost world)
     {
-        _world = world;
-        _work = work;
-        _kernel = kernel;
-        _log = log;
-        _cascade = new Cascade(bodies, this, options);
+        (_world, _work) = (world, work);
+        _bodies = new BodyWorld(module, options, world.Truth, this);
+        _cascade = _bodies.Cascade;
         _tag = work.Listen(this);
     }
 
@@ -79,6 +68,7 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
                 Velocity = new((i % 5) - 2, -2, 1),
                 Half = new(0.45f),
                 Density = 1,
+                Friction = 0.8f,
             })
             .ToArray();
         return new IslandTask(
@@ -95,7 +85,7 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
         );
     }
 
-    public override bool IsIdle => _cascade.IsResting && _answers.IsEmpty;
+    public override bool IsIdle => _bodies.IsIdle && _answers.IsEmpty;
 
     public override object Report(long nowMs)
     {
@@ -117,14 +107,22 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
 
     public override void Poll(long nowMs)
     {
-        if (!_answers.IsEmpty)
-            Tick(nowMs);
+        if (_answers.IsEmpty)
+            return;
+        Drain(nowMs);
+        _bodies.Poll(nowMs);
     }
 
     public override void Tick(long nowMs)
     {
-        Drain(_world.Truth, nowMs);
-        _cascade.Tick(_world.Truth, nowMs);
+        Drain(nowMs);
+        _bodies.Tick(nowMs);
+        // The world logs it, at a limited rate, and goes on.
+        if (_failure is { } failure)
+        {
+            _failure = null;
+            throw new InvalidOperationException(failure);
+        }
     }
 
     public override void Stop()
@@ -139,7 +137,7 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
         byte[] input;
         try
         {
-            input = _kernel.Write(task);
+            input = RapierIslands.Write(task);
         }
         catch (ArgumentException)
         {
@@ -166,7 +164,7 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
     {
         _answers.Enqueue(
             new Answer(
-                settlement.Tag & WorkHost.KeyMask,
+                settlement.Tag & IWorkHost.KeyMask,
                 settlement.Outcome,
                 settlement.Failure,
                 settlement.Level,
@@ -182,14 +180,17 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
         var result = _work.Submit(
             new WorkTask
             {
-                Kernel = _kernel.Hash,
-                World = WorkHost.World,
+                Kernel = RapierIslands.Hash,
+                World = IWorkHost.World,
                 Input = pending.Input,
                 DeadlineUs = _work.DeadlineUs(deadlineMs),
                 // All that follows waits for it: late is better than never, and better than truth computing again what
                 // a helper is about to answer.
                 LateUs = LateMs * 1_000,
                 Priority = TaskPriority.Urgent,
+                IsLocalIfCheaper = true,
+                // A contact method cannot be undone, so it never runs on a helper's word alone.
+                Class = pending.Task.ImpactsMax > 0 ? VerificationClass.Critical : null,
                 FuelExpected = (ulong)(
                     FixedFuel(pending.Task) + (_bodyStepFuel * pending.Task.Moving * pending.Task.Steps)
                 ),
@@ -205,22 +206,23 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
         }
     }
 
-    private void Drain(Truth truth, long nowMs)
+    private void Drain(long nowMs)
     {
+        _bodies.Observe(nowMs);
         // What a try that is refused adds waits for the next turn.
         for (var left = _answers.Count; left > 0 && _answers.TryDequeue(out var answer); left--)
         {
             if (_pending.TryGetValue(answer.Key, out var pending))
-                Take(truth, pending, answer, nowMs);
+                Take(pending, answer, nowMs);
         }
     }
 
-    private void Take(Truth truth, Pending pending, Answer answer, long nowMs)
+    private void Take(Pending pending, Answer answer, long nowMs)
     {
         switch (answer.Outcome)
         {
             case TaskOutcome.Provisional or TaskOutcome.Verified when answer.Output.Length > 0:
-                if (_kernel.Read(pending.Task, answer.Output) is { } bodies)
+                if (RapierIslands.Read(pending.Task, answer.Output) is { } bodies)
                 {
                     Complete(pending, bodies);
                     Measure(pending.Task, answer.Fuel);
@@ -235,8 +237,8 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
                 break;
             case TaskOutcome.RolledBack:
                 if (
-                    _kernel.Read(pending.Task, answer.Output) is { } right
-                    && !_cascade.Correct(truth, pending.Task.Key, right, nowMs)
+                    RapierIslands.Read(pending.Task, answer.Output) is { } right
+                    && !_cascade.Correct(pending.Task.Key, right.Bodies, nowMs)
                 )
                 {
                     Complete(pending, right);
@@ -267,22 +269,19 @@ internal sealed partial class PhysicsHost : WorldModule, IIslandWork, ISettlemen
     private static double FixedFuel(IslandTask task) =>
         TaskFuel + (BoxFuel * task.Solids.Count) + (HeldFuel * (task.Bodies.Count - task.Moving));
 
-    private void Complete(Pending pending, BodyState[] bodies)
+    private void Complete(Pending pending, (BodyState[] Bodies, Impact[] Impacts) answer)
     {
         pending.Completed = true;
-        _cascade.Complete(pending.Task.Key, bodies);
+        _cascade.Complete(pending.Task.Key, answer.Bodies, answer.Impacts);
     }
 
     // Better bodies that stand still than a world that waits for them.
     private void Freeze(Pending pending, string why)
     {
-        LogFrozen(_log, pending.Task.Moving, why);
+        _failure = $"An island of {pending.Task.Moving} bodies stands still: {why}.";
         pending.Completed = true;
         _cascade.Freeze(pending.Task.Key);
     }
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "an island of {Bodies} bodies stands still: {Why}")]
-    private static partial void LogFrozen(ILogger log, int bodies, string why);
 
     private readonly record struct Answer(
         ulong Key,

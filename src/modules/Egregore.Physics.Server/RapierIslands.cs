@@ -10,18 +10,22 @@ namespace Egregore.Physics.Server;
 /// Islands as tasks of the physics kernel. What leaves is relative to a corner of the island and has no names: bodies
 /// are their place in a list, blocks are boxes.
 /// </summary>
-internal sealed class RapierIslands : IIslandKernel
+internal static class RapierIslands
 {
     private const float BlockUnits = BodyState.BlockUnits;
 
     // Pairs that touch are of no use here: who may meet is parted by reach.
     private const int PairsMax = 0;
 
-    private const float Friction = 0.8f;
+    // A contact has the lesser friction, which is then the body's own.
+    private const float WallFriction = 10;
 
-    public KernelHash Hash { get; } = KernelModules.HashOf(PhysicsTask.KernelName);
+    // In 2D, boxes and walls are so deep to each side that the shortest way out of one is always within the plane.
+    private const short HalfDepth = 8;
 
-    public byte[] Write(IslandTask task)
+    public static KernelHash Hash { get; } = KernelModules.HashOf(PhysicsTask.KernelName);
+
+    public static byte[] Write(IslandTask task)
     {
         var boxes = new PhysicsBox[task.Solids.Count];
         for (var i = 0; i < boxes.Length; i++)
@@ -30,22 +34,28 @@ internal sealed class RapierIslands : IIslandKernel
             boxes[i] = new PhysicsBox(
                 (short)(solid.MinX - task.Bounds.MinX),
                 (short)(solid.MinY - task.Bounds.MinY),
-                (short)(solid.MinZ - task.Bounds.MinZ),
+                (short)(task.IsFlat ? -HalfDepth : solid.MinZ - task.Bounds.MinZ),
                 (short)(solid.MaxX - task.Bounds.MinX + 1),
                 (short)(solid.MaxY - task.Bounds.MinY + 1),
-                (short)(solid.MaxZ - task.Bounds.MinZ + 1)
+                (short)(task.IsFlat ? HalfDepth : solid.MaxZ - task.Bounds.MinZ + 1)
             );
         }
 
+        var players = task.Bodies.Where(body => body.IsPlayer).ToArray();
         var bodies = new PhysicsBody[task.Bodies.Count];
         for (var i = 0; i < bodies.Length; i++)
         {
             var body = task.Bodies[i];
+            var half = task.IsFlat && body.Shape == BodyShape.Box ? body.Half with { Z = HalfDepth } : body.Half;
             bodies[i] = new PhysicsBody
             {
                 IsImmovable = i >= task.Moving,
-                IsBall = body.Shape == BodyShape.Ball,
-                HalfExtents = body.Half,
+                IsBall = body.Shape == BodyShape.Sphere,
+                IsCapsule = body.Shape == BodyShape.Capsule,
+                IsPlayer = body.IsPlayer,
+                IgnoresPlayers = body.IgnoresPlayers || Array.Exists(players, player => HasCentreIn(body, player)),
+                ReportsImpacts = body.ReportsImpacts,
+                HalfExtents = half,
                 Position = new Vector3(
                     Relative(body.X, task.Bounds.MinX),
                     Relative(body.Y, task.Bounds.MinY),
@@ -54,8 +64,9 @@ internal sealed class RapierIslands : IIslandKernel
                 Rotation = body.Rotation,
                 LinearVelocity = body.Velocity,
                 AngularVelocity = body.Spin,
-                Density = body.Density,
-                Friction = Friction,
+                Density = body.Density * body.Half.Z / half.Z,
+                Friction = body.Friction,
+                Restitution = body.Bounce,
             };
         }
 
@@ -64,7 +75,10 @@ internal sealed class RapierIslands : IIslandKernel
             Steps = task.Steps,
             StepSeconds = task.StepSeconds,
             Gravity = new Vector3(0, -task.Gravity, 0),
-            StaticFriction = Friction,
+            StaticFriction = WallFriction,
+            HasOwnMaterials = true,
+            IsPlanar = task.IsFlat,
+            ImpactsMax = task.ImpactsMax,
             PairsMax = PairsMax,
         };
         var input = new byte[PhysicsTask.SizeOf(boxes.Length, bodies.Length, 0, 0)];
@@ -72,7 +86,8 @@ internal sealed class RapierIslands : IIslandKernel
         return input;
     }
 
-    public BodyState[]? Read(IslandTask task, ReadOnlySpan<byte> output)
+    /// <summary>The bodies in the order asked, and their impacts; null if the output is not one of this task.</summary>
+    public static (BodyState[] Bodies, Impact[] Impacts)? Read(IslandTask task, ReadOnlySpan<byte> output)
     {
         if (PhysicsOutput.Read(output, out var answer) is not null || answer.BodyCount != task.Bodies.Count)
             return null;
@@ -91,8 +106,25 @@ internal sealed class RapierIslands : IIslandKernel
             };
         }
 
-        return states;
+        var impacts = new Impact[answer.ImpactCount];
+        for (var i = 0; i < impacts.Length; i++)
+        {
+            var (body, other, speed, normal) = answer.Impact(i);
+            impacts[i] = new Impact(
+                states[body].Id,
+                states[body].Touched,
+                other < 0 ? 0 : states[other].Id,
+                speed,
+                normal
+            );
+        }
+
+        return (states, impacts);
     }
+
+    // Such a body, as a thrown one at first, passes through the player instead of being shot out.
+    private static bool HasCentreIn(in BodyState body, in BodyState player) =>
+        BodyGap.IsWithin(body with { Shape = BodyShape.Sphere, Half = default }, player, 0);
 
     // The difference first, in whole numbers: what leaves says nothing of where in the world this is.
     private static float Relative(int units, int block) => (units - (block * BodyState.BlockUnits)) / BlockUnits;

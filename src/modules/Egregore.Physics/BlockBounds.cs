@@ -7,7 +7,7 @@ namespace Egregore.Physics;
 /// <param name="MaxX">The greatest x.</param>
 /// <param name="MaxY">The greatest y.</param>
 /// <param name="MaxZ">The greatest z.</param>
-public readonly record struct BlockBounds(int MinX, int MinY, int MinZ, int MaxX, int MaxY, int MaxZ)
+internal readonly record struct BlockBounds(int MinX, int MinY, int MinZ, int MaxX, int MaxY, int MaxZ)
 {
     /// <summary>Whether the two share a block.</summary>
     public bool Meets(in BlockBounds other) =>
@@ -17,6 +17,12 @@ public readonly record struct BlockBounds(int MinX, int MinY, int MinZ, int MaxX
         && other.MinY <= MaxY
         && MinZ <= other.MaxZ
         && other.MinZ <= MaxZ;
+
+    public bool Contains(int x, int y, int z) =>
+        x >= MinX && x <= MaxX && y >= MinY && y <= MaxY && z >= MinZ && z <= MaxZ;
+
+    /// <summary>The same with so many more blocks on each side.</summary>
+    public BlockBounds Grown(int by) => new(MinX - by, MinY - by, MinZ - by, MaxX + by, MaxY + by, MaxZ + by);
 
     /// <summary>The least box that holds both.</summary>
     public BlockBounds With(in BlockBounds other) =>

@@ -9,7 +9,8 @@ internal static class BodyGap
     private const float ParallelSquare = 1e-4f;
 
     /// <summary>
-    /// Whether two bodies overlap, or less than so many blocks are between them; at corners a little more.
+    /// Whether two bodies overlap, or less than so many blocks are between them; at corners a little more. A
+    /// capsule counts as its box.
     /// </summary>
     public static bool IsWithin(in BodyState a, in BodyState b, float blocks)
     {
@@ -17,9 +18,9 @@ internal static class BodyGap
         var way = new Vector3(b.X - a.X, b.Y - a.Y, b.Z - a.Z) / BodyState.BlockUnits;
         return (a.Shape, b.Shape) switch
         {
-            (BodyShape.Ball, BodyShape.Ball) => way.LengthSquared() <= Square(a.Half.X + b.Half.X + blocks),
-            (BodyShape.Ball, _) => IsBallWithin(b, a.Half.X + blocks, -way),
-            (_, BodyShape.Ball) => IsBallWithin(a, b.Half.X + blocks, way),
+            (BodyShape.Sphere, BodyShape.Sphere) => way.LengthSquared() <= Square(a.Half.X + b.Half.X + blocks),
+            (BodyShape.Sphere, _) => IsBallWithin(b, a.Half.X + blocks, -way),
+            (_, BodyShape.Sphere) => IsBallWithin(a, b.Half.X + blocks, way),
             _ => AreBoxesWithin(a, b, way, blocks),
         };
     }

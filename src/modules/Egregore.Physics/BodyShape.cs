@@ -1,11 +1,16 @@
 namespace Egregore.Physics;
 
-/// <summary>What a body is to the others.</summary>
+/// <summary>The shape of a <see cref="RigidBody"/>.</summary>
 public enum BodyShape : byte
 {
-    /// <summary>A box with three half extents.</summary>
+    /// <summary>A box; in 2D, a rectangle.</summary>
     Box = 0,
 
-    /// <summary>A ball; its radius is the first half extent.</summary>
-    Ball = 1,
+    /// <summary>A sphere; in 2D, a circle. Its diameter is the x of its size.</summary>
+    Sphere = 1,
+
+    /// <summary>
+    /// A capsule along its own y axis. Its diameter is the x of its size, and its whole height the y.
+    /// </summary>
+    Capsule = 2,
 }

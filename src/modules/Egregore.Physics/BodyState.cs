@@ -6,17 +6,17 @@ namespace Egregore.Physics;
 /// A rigid body at one moment. Places are whole numbers, so that every host means the same place; the rest is what the
 /// kernel takes.
 /// </summary>
-public readonly record struct BodyState
+internal readonly record struct BodyState
 {
     /// <summary>Units of a place in a block.</summary>
     public const int BlockUnits = 4096;
 
-    /// <summary>The game's own key of it, never sent to a helper.</summary>
+    /// <summary>Identifies it while its world runs. Never sent to a helper.</summary>
     public ulong Id { get; init; }
 
     /// <summary>
-    /// Rises with each change that did not come from physics: a throw, a blast, a push. Physics starts over from such a
-    /// state.
+    /// Rises with each change that did not come from physics: a teleport, or a push while it sleeps. Physics starts
+    /// over from such a state.
     /// </summary>
     public uint Touched { get; init; }
 
@@ -50,10 +50,28 @@ public readonly record struct BodyState
     /// <summary>Mass of a cubic block.</summary>
     public float Density { get; init; }
 
-    /// <summary>Radius of the ball around it that holds it whatever its rotation, blocks.</summary>
-    public float Reach => Shape == BodyShape.Ball ? Half.X : Half.Length();
+    /// <summary>See <see cref="RigidBody.Friction"/>.</summary>
+    public float Friction { get; init; }
 
-    /// <summary>Its volume times its density.</summary>
-    internal float Mass =>
-        Density * (Shape == BodyShape.Ball ? 4.18879f * Half.X * Half.X * Half.X : 8 * Half.X * Half.Y * Half.Z);
+    /// <summary>See <see cref="RigidBody.Bounce"/>.</summary>
+    public float Bounce { get; init; }
+
+    /// <summary>Whether its table has a contact method.</summary>
+    public bool ReportsImpacts { get; init; }
+
+    /// <summary>Whether it passes through players.</summary>
+    public bool IgnoresPlayers { get; init; }
+
+    /// <summary>Whether it stands for a player, which is a sleeper that never wakes.</summary>
+    public bool IsPlayer { get; init; }
+
+    /// <summary>Radius of the ball around it that holds it whatever its rotation, blocks.</summary>
+    public float Reach => Shape == BodyShape.Box ? Half.Length() : Half.Y;
+
+    public float Volume =>
+        Shape == BodyShape.Box
+            ? 8 * Half.X * Half.Y * Half.Z
+            : MathF.PI * Half.X * Half.X * ((2 * Half.Y) - (2 * Half.X / 3));
+
+    public float Mass => Density * Volume;
 }

@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
-using Egregore.World;
 
 namespace Egregore.Physics;
 
@@ -15,7 +14,7 @@ namespace Egregore.Physics;
 /// A core: one thread, time from outside. A frame is a barrier: the next one is parted into islands when all answers of
 /// this one are there.
 /// </remarks>
-public sealed class Cascade
+internal sealed class Cascade
 {
     private readonly IBodies _bodies;
     private readonly CascadeOptions _options;
@@ -30,6 +29,8 @@ public sealed class Cascade
     private readonly Queue<(long AtMs, IslandTask Task)> _committed = [];
     private readonly List<BodyState> _now = [];
     private readonly List<BodyState> _commit = [];
+    private readonly List<Impact> _impacts = [];
+    private bool _isKicked;
     private uint _frame;
     private ulong _key;
     private long _dueMs;
@@ -65,17 +66,15 @@ public sealed class Cascade
     }
 
     /// <summary>
-    /// One turn: commits what is due, takes up what was touched, and asks for the next frames. Call it each tick, and
-    /// after answers.
+    /// Takes up what was touched or kicked, and asks for the next frames. Call it each tick and after answers, after
+    /// <see cref="CommitDue"/>: what it discards is then a whole frame from being due.
     /// </summary>
-    public void Tick(Truth truth, long nowMs)
+    public void Tick(long nowMs)
     {
         _now.Clear();
-        _bodies.ReadAwake(truth.Db, _now);
-        if (IsTouched())
+        _bodies.ReadAwake(_now);
+        if (_isKicked || IsTouched())
             TakeUp(nowMs);
-        while (_frames.TryPeek(out var frame) && nowMs >= frame.DueMs && frame.Missing == 0)
-            Commit(truth, frame, nowMs);
         if (_frames.TryPeek(out var late) && nowMs > late.PlannedMs)
         {
             _lateMs = Math.Max(_lateMs, nowMs - late.PlannedMs);
@@ -88,15 +87,38 @@ public sealed class Cascade
             && IsAnyAwake()
         )
         {
-            Start(truth.Db, nowMs);
+            Start(nowMs);
         }
     }
 
+    /// <summary>Commits the complete frames that are due by a time.</summary>
+    public void CommitDue(long dueMs, long nowMs)
+    {
+        while (_frames.TryPeek(out var frame) && dueMs >= frame.DueMs && frame.Missing == 0)
+            Commit(frame, nowMs);
+    }
+
+    /// <summary>Whether the frame that is due next moves an awake body from this state.</summary>
+    public bool IsMoving(ulong id, uint touched) =>
+        _frames.TryPeek(out var next) && next.Moving.TryGetValue(id, out var from) && from == touched;
+
+    /// <summary>
+    /// Changes the velocity with which a body ends the frame that is due next; see <see cref="IsMoving"/>. Unlike a
+    /// touch, it keeps that frame, so a body moves on although it is pushed at every tick.
+    /// </summary>
+    public void Kick(ulong id, Func<BodyState, BodyState> kick)
+    {
+        var kicks = _frames.Peek().Kicks;
+        kicks[id] = kicks.TryGetValue(id, out var earlier) ? state => kick(earlier(state)) : kick;
+        _isKicked = true;
+    }
+
     /// <summary>The answer to a task: its bodies in the order asked. False when nobody waits for it any more.</summary>
-    public bool Complete(ulong key, ReadOnlySpan<BodyState> bodies)
+    public bool Complete(ulong key, ReadOnlySpan<BodyState> bodies, Impact[]? impacts = null)
     {
         if (!_waiting.Remove(key, out var waiting))
             return false;
+        waiting.Frame.Impacts[waiting.Island] = impacts;
         waiting.Frame.Answers[waiting.Island] = Rested(waiting.Frame, waiting.Frame.Tasks[waiting.Island], bodies);
         if (--waiting.Frame.Missing == 0)
             Advance(waiting.Frame);
@@ -127,7 +149,7 @@ public sealed class Cascade
     /// touched them since.
     /// </summary>
     /// <returns>Whether it changed anything.</returns>
-    public bool Correct(Truth truth, ulong key, ReadOnlySpan<BodyState> bodies, long nowMs)
+    public bool Correct(ulong key, ReadOnlySpan<BodyState> bodies, long nowMs)
     {
         foreach (var frame in _frames)
         {
@@ -152,15 +174,15 @@ public sealed class Cascade
             _commit.Clear();
             foreach (var body in bodies[..task.Moving])
             {
-                if (_bodies.TryRead(truth.Db, body.Id, out var known) && known.Touched == body.Touched)
+                if (_bodies.TryRead(body.Id, out var known) && known.Touched == body.Touched)
                     _commit.Add(body with { Awake = true });
             }
 
             DropBehind(null);
-            _bodies.Commit(truth, _frame, CollectionsMarshal.AsSpan(_commit), nowMs);
+            _bodies.Commit(_frame, CollectionsMarshal.AsSpan(_commit), [], nowMs);
             _rest.Clear();
             _now.Clear();
-            _bodies.ReadAwake(truth.Db, _now);
+            _bodies.ReadAwake(_now);
             TakeUp(nowMs);
             _figures = _figures with { Corrections = _figures.Corrections + 1 };
             return true;
@@ -187,6 +209,7 @@ public sealed class Cascade
     // touched bodies join after that frame.
     private void TakeUp(long nowMs)
     {
+        _isKicked = false;
         if (_frames.Count == 0)
         {
             _dueMs =
@@ -240,7 +263,7 @@ public sealed class Cascade
         return false;
     }
 
-    private void Start(Database world, long nowMs)
+    private void Start(long nowMs)
     {
         var planned = _frames.Count == 0 ? _dueMs : _frames.Last().DueMs + _options.FrameMs;
         // Answers that came too late for this one to be in time make the world wait: a frame that nobody could compute
@@ -248,17 +271,16 @@ public sealed class Cascade
         var due = planned - nowMs >= _options.FrameMs ? planned : nowMs + _options.LateFrameMs;
         var roused = new HashSet<ulong>();
         var left = _head
-            .Values.Where(head => head.Calm.Left is not null)
+            .Values.Where(head => head.Calm.Left is not null && _options.Gravity > 0)
             .Select(head => head.Calm.Left!.Value)
             .ToArray();
-        var islands = _islands.Find(world, [.. _head.Values.Select(head => head.State)], left, roused);
+        var islands = _islands.Find([.. _head.Values.Select(head => head.State)], left, roused);
         var frame = new Frame(_frame + (uint)_frames.Count + 1, planned, due, islands.Count, roused);
-        var voxels = _bodies.Voxels(world);
         foreach (var island in islands)
         {
             var bounds = Bounds(island);
             var solids = new List<BlockBounds>();
-            if (!SolidBoxes.Collect(voxels, bounds, _options.IslandBoxesMax, solids))
+            if (!SolidBoxes.Collect(_bodies.IsSolid, bounds, _options.IslandBoxesMax, solids))
                 _figures = _figures with { SolidsCut = _figures.SolidsCut + 1 };
             var task = new IslandTask(
                 ++_key,
@@ -269,9 +291,15 @@ public sealed class Cascade
                 solids,
                 _options.StepsPerFrame,
                 _options.FrameMs / 1000f / _options.StepsPerFrame,
-                _options.Gravity,
+                _options.IsFlat ? -_options.Gravity : _options.Gravity,
                 due
-            );
+            )
+            {
+                IsFlat = _options.IsFlat,
+                ImpactsMax = island.Bodies.Exists(body => body.ReportsImpacts) ? _options.IslandContactsMax : 0,
+            };
+            foreach (var body in island.Bodies.Take(island.Moving).Where(body => body.Awake))
+                frame.Moving.Add(body.Id, body.Touched);
             _waiting.Add(task.Key, (frame, frame.Tasks.Count));
             frame.Tasks.Add(task);
         }
@@ -289,6 +317,8 @@ public sealed class Cascade
         foreach (var body in island.Bodies.Take(island.Moving))
             bounds = bounds.With(_islands.Reach(body));
         var most = _options.IslandBlocksMax - 1;
+        if (_options.IsFlat)
+            bounds = bounds with { MinZ = 0, MaxZ = 0 };
         return bounds with
         {
             MaxX = Math.Min(bounds.MaxX, bounds.MinX + most),
@@ -312,6 +342,7 @@ public sealed class Cascade
                     !before.Awake
                     && !frame.Roused.Contains(before.Id)
                     && IsNear(states[i], before, Math.Clamp(MostUnits(calm), StillUnits, FallUnits))
+                    && (_options.Gravity > 0 || states[i].Velocity.Length() < SlowSpeed)
                 )
             )
             {
@@ -326,8 +357,8 @@ public sealed class Cascade
                 states[i] = states[i] with
                 {
                     Awake = true,
-                    Velocity = Cut(states[i].Velocity) * _options.Damping,
-                    Spin = states[i].Spin * _options.SpinDamping,
+                    Velocity = Slowed(Cut(states[i].Velocity) * _options.Damping, before.Friction),
+                    Spin = Slowed(states[i].Spin * _options.SpinDamping, before.Friction / before.Reach),
                 };
             }
         }
@@ -357,6 +388,15 @@ public sealed class Cascade
     private static bool IsNear(in BodyState a, in BodyState b, int units) =>
         Math.Abs(a.X - b.X) <= units && Math.Abs(a.Y - b.Y) <= units && Math.Abs(a.Z - b.Z) <= units;
 
+    // Seen from above, bodies slide on a floor that the kernel does not have.
+    private Vector3 Slowed(Vector3 velocity, float friction)
+    {
+        if (!_options.IsFlat || _options.Gravity > 0)
+            return velocity;
+        var (speed, loss) = (velocity.Length(), friction * FloorGravity * _options.FrameMs / 1000);
+        return speed > loss ? velocity * ((speed - loss) / speed) : Vector3.Zero;
+    }
+
     private Vector3 Cut(Vector3 velocity)
     {
         var speed = velocity.Length();
@@ -371,7 +411,7 @@ public sealed class Cascade
         {
             for (var j = 0; j < frame.Tasks[i].Moving; j++)
             {
-                var state = frame.Answers[i]![j];
+                var state = frame.Result(i, j);
                 var wasAwake = frame.Tasks[i].Bodies[j].Awake;
                 if (!wasAwake && !state.Awake)
                     continue;
@@ -387,25 +427,27 @@ public sealed class Cascade
         }
     }
 
-    private void Commit(Truth truth, Frame frame, long nowMs)
+    private void Commit(Frame frame, long nowMs)
     {
         _frames.Dequeue();
         _frame = frame.Number;
         _commit.Clear();
+        _impacts.Clear();
         for (var i = 0; i < frame.Tasks.Count; i++)
         {
             for (var j = 0; j < frame.Tasks[i].Moving; j++)
             {
-                if (frame.Answers[i]![j] != frame.Tasks[i].Bodies[j])
-                    _commit.Add(frame.Answers[i]![j]);
+                if (frame.Result(i, j) is var state && state != frame.Tasks[i].Bodies[j])
+                    _commit.Add(state);
             }
 
+            _impacts.AddRange(frame.Impacts[i] ?? []);
             _committed.Enqueue((nowMs, frame.Tasks[i]));
         }
 
         while (_committed.TryPeek(out var old) && old.AtMs + KeepCommittedMs < nowMs)
             _committed.Dequeue();
-        _bodies.Commit(truth, frame.Number, CollectionsMarshal.AsSpan(_commit), nowMs);
+        _bodies.Commit(frame.Number, CollectionsMarshal.AsSpan(_commit), CollectionsMarshal.AsSpan(_impacts), nowMs);
         foreach (var state in _commit)
         {
             // The tables have it now; what they have asleep needs no place here.
@@ -414,7 +456,7 @@ public sealed class Cascade
         }
 
         _now.Clear();
-        _bodies.ReadAwake(truth.Db, _now);
+        _bodies.ReadAwake(_now);
         Settle(frame);
         if (_now.Count == 0)
             _rest.Clear();
@@ -436,7 +478,7 @@ public sealed class Cascade
         {
             for (var j = 0; j < frame.Tasks[i].Moving; j++)
             {
-                var (before, state) = (frame.Tasks[i].Bodies[j], frame.Answers[i]![j]);
+                var (before, state) = (frame.Tasks[i].Bodies[j], frame.Result(i, j));
                 if (!state.Awake)
                 {
                     if (before.Awake)
@@ -487,6 +529,12 @@ public sealed class Cascade
     // The gravity for which RestBlocks is given, in blocks a second squared.
     private const float RestGravity = 20;
 
+    // What presses bodies onto the floor of a view from above, in blocks a second squared.
+    private const float FloorGravity = 10;
+
+    // Without gravity, a sleeper that is hit at the end of a frame has not moved yet, but is faster than this.
+    private const float SlowSpeed = 0.1f;
+
     // Audits come within a second; what is older stays.
     private const int KeepCommittedMs = 2_000;
 
@@ -519,6 +567,20 @@ public sealed class Cascade
 
         public BodyState[]?[] Answers { get; } = new BodyState[islands][];
 
+        public Impact[]?[] Impacts { get; } = new Impact[islands][];
+
+        /// <summary>The <see cref="BodyState.Touched"/> of the bodies that were awake when it began.</summary>
+        public Dictionary<ulong, uint> Moving { get; } = [];
+
+        public Dictionary<ulong, Func<BodyState, BodyState>> Kicks { get; } = [];
+
         public int Missing { get; set; } = islands;
+
+        /// <summary>An answer's body, with the kicks that it has got meanwhile.</summary>
+        public BodyState Result(int island, int body)
+        {
+            var state = Answers[island]![body];
+            return Kicks.Count > 0 && Kicks.TryGetValue(state.Id, out var kick) ? kick(state) : state;
+        }
     }
 }

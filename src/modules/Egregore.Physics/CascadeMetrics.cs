@@ -10,7 +10,7 @@ namespace Egregore.Physics;
 /// <param name="TasksDiscarded">Of them, those whose answer was of no use any more: the world had changed.</param>
 /// <param name="Corrections">Answers that were wrong and were put right after their commit.</param>
 /// <param name="SolidsCut">Islands whose solid blocks were over the bound.</param>
-public readonly record struct CascadeMetrics(
+internal readonly record struct CascadeMetrics(
     int Awake,
     int Islands,
     long Frames,

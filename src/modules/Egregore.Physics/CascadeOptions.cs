@@ -3,6 +3,22 @@ namespace Egregore.Physics;
 /// <summary>The options of a <see cref="PhysicsModule"/>. An invalid value ends the server's start.</summary>
 public sealed record CascadeOptions
 {
+    /// <summary>
+    /// The defaults of a 2D game. Its groups of bodies are small, so its frames are shorter and come sooner.
+    /// </summary>
+    public static CascadeOptions For2D { get; } =
+        new()
+        {
+            FrameMs = 50,
+            StepsPerFrame = 3,
+            FirstFrameMs = 50,
+            LateFrameMs = 75,
+            RestBlocks = 0.008f,
+            StirSpeed = 0.3f,
+            Damping = 0.995f,
+            SpinDamping = 0.97f,
+        };
+
     /// <summary>The time that one frame covers, in milliseconds. 20 to 250; default 100.</summary>
     public int FrameMs { get; init; } = 100;
 
@@ -34,17 +50,17 @@ public sealed record CascadeOptions
     /// </summary>
     public int IslandBoxesMax { get; init; } = 2_048;
 
-    /// <summary>The side length of an island's terrain, in blocks. 32 to 256; default 96.</summary>
+    /// <summary>The side length of an island's terrain, in units. 32 to 256; default 96.</summary>
     public int IslandBlocksMax { get; init; } = 96;
 
     /// <summary>
-    /// How far a resting body may move in a frame along each axis, in blocks. It doubles after 20 frames awake, and
+    /// How far a resting body may move in a frame along each axis, in units. It doubles after 20 frames awake, and
     /// shrinks in proportion to a gravity below 20. 0.001 to 0.05; default 0.015.
     /// </summary>
     public float RestBlocks { get; init; } = 0.015f;
 
     /// <summary>
-    /// The speed that a resting body may have at the end of a frame, in blocks a second. 0.1 to 10; default 1.
+    /// The speed that a resting body may have at the end of a frame, in units a second. 0.1 to 10; default 1.
     /// </summary>
     public float RestSpeed { get; init; } = 1f;
 
@@ -52,17 +68,17 @@ public sealed record CascadeOptions
     public int RestFrames { get; init; } = 6;
 
     /// <summary>
-    /// The speed that an impact must add to move a sleeping body, in blocks a second. 0.1 to 10; default 1.
+    /// The speed that an impact must add to move a sleeping body, in units a second. 0.1 to 10; default 1.
     /// </summary>
     public float StirSpeed { get; init; } = 1f;
 
     /// <summary>
-    /// How far a body must move to wake the bodies that lay on it, in blocks. 0.01 to 0.5; default 0.05.
+    /// How far a body must move to wake the bodies that lay on it, in units. 0.01 to 0.5; default 0.05.
     /// </summary>
     public float SupportBlocks { get; init; } = 0.05f;
 
     /// <summary>
-    /// The largest gap that counts as contact with a sleeping body, in blocks. 0.01 to 0.5; default 0.1.
+    /// The largest gap that counts as contact with a sleeping body, in units. 0.01 to 0.5; default 0.1.
     /// </summary>
     public float TouchBlocks { get; init; } = 0.1f;
 
@@ -72,9 +88,21 @@ public sealed record CascadeOptions
     /// <summary>The fraction of the spin that is left after a frame. 0 to 1; default 0.92.</summary>
     public float SpinDamping { get; init; } = 0.92f;
 
-    /// <summary>The downward acceleration, in blocks a second squared. 0 to 100; default 20.</summary>
-    public float Gravity { get; init; } = 20f;
-
-    /// <summary>The speed limit of bodies, in blocks a second. 1 to 200; default 60.</summary>
+    /// <summary>The speed limit of bodies, in units a second. 1 to 200; default 60.</summary>
     public float SpeedMax { get; init; } = 60f;
+
+    /// <summary>The contacts of one island in a frame. The rest are left out. 1 to 1,024; default 256.</summary>
+    public int IslandContactsMax { get; init; } = 256;
+
+    /// <summary>
+    /// How far below y = 0 a body may fall before its row is deleted, in units. It does not apply in a tile map.
+    /// 1 to 100,000; default 1,000.
+    /// </summary>
+    public int FallMax { get; init; } = 1_000;
+
+    /// <summary>See <see cref="PhysicsModule.Gravity"/>.</summary>
+    internal float Gravity { get; init; } = 20f;
+
+    /// <summary>Whether bodies move in 2D, where down is +y.</summary>
+    internal bool IsFlat { get; init; }
 }

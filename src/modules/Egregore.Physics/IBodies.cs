@@ -1,33 +1,37 @@
-using Egregore.Voxels;
-using Egregore.World;
+using System.Numerics;
 
 namespace Egregore.Physics;
 
-/// <summary>
-/// A game's rigid bodies, as its tables hold them. Truth calls it on its own thread; an implementation reads and writes
-/// tables and nothing else.
-/// </summary>
-public interface IBodies
+/// <summary>A world's bodies and walls, as a <see cref="Cascade"/> reads and writes them.</summary>
+internal interface IBodies
 {
     /// <summary>Adds every body that is awake, by rising id.</summary>
-    void ReadAwake(Database world, IList<BodyState> bodies);
+    void ReadAwake(List<BodyState> bodies);
 
-    /// <summary>Adds every sleeping body whose centre is in these bounds, by rising id.</summary>
-    void ReadAsleep(Database world, in BlockBounds bounds, IList<BodyState> bodies);
+    /// <summary>Adds every sleeping body and every player that may reach into these blocks.</summary>
+    void ReadAsleep(in BlockBounds bounds, List<BodyState> bodies);
 
     /// <summary>A body as the tables have it now; false when it is gone.</summary>
-    bool TryRead(Database world, ulong id, out BodyState body);
+    bool TryRead(ulong id, out BodyState body);
 
-    /// <summary>What is solid.</summary>
-    IVoxelSource Voxels(Database world);
+    /// <summary>Whether a block stops bodies.</summary>
+    bool IsSolid(int x, int y, int z);
 
     /// <summary>
-    /// Writes where physics brought them, in one transaction or several. A body that is gone, or whose
-    /// <see cref="BodyState.Touched"/> is another by now, is left as it is.
+    /// Writes where physics brought them. A body that is gone, or whose <see cref="BodyState.Touched"/> is another by
+    /// now, is left as it is.
     /// </summary>
-    /// <param name="truth">The world.</param>
     /// <param name="frame">Physics' frame, rising by one.</param>
     /// <param name="bodies">Their new states.</param>
-    /// <param name="nowMs">World time.</param>
-    void Commit(Truth truth, uint frame, ReadOnlySpan<BodyState> bodies, long nowMs);
+    /// <param name="impacts">What they have hit in this frame.</param>
+    /// <param name="nowMs">The server's time.</param>
+    void Commit(uint frame, ReadOnlySpan<BodyState> bodies, ReadOnlySpan<Impact> impacts, long nowMs);
 }
+
+/// <summary>A body has hit something.</summary>
+/// <param name="Body">Its id.</param>
+/// <param name="Touched">Its <see cref="BodyState.Touched"/> when the frame began.</param>
+/// <param name="Other">The id of the other body or of a player; 0 for a wall.</param>
+/// <param name="Speed">Of the approach, in blocks a second.</param>
+/// <param name="Normal">Points from the other to the body.</param>
+internal readonly record struct Impact(ulong Body, uint Touched, ulong Other, float Speed, Vector3 Normal);

@@ -4,7 +4,7 @@ namespace Egregore.Physics;
 /// Where a cascade's tasks go. Answers come back through <see cref="Cascade.Complete"/> and
 /// <see cref="Cascade.Correct"/>.
 /// </summary>
-public interface IIslandWork
+internal interface IIslandWork
 {
     /// <summary>Takes a task; it is answered by its deadline, by whatever level of failover that takes.</summary>
     void Submit(IslandTask task);

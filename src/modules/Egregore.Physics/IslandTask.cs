@@ -13,9 +13,9 @@ namespace Egregore.Physics;
 /// <param name="Solids">Solid blocks within the bounds, as boxes that do not overlap.</param>
 /// <param name="Steps">Steps of the solver.</param>
 /// <param name="StepSeconds">Time of one.</param>
-/// <param name="Gravity">Downward acceleration, blocks a second squared.</param>
+/// <param name="Gravity">The acceleration along -y, in blocks a second squared.</param>
 /// <param name="DeadlineMs">World time by which the answer is needed.</param>
-public sealed record IslandTask(
+internal sealed record IslandTask(
     ulong Key,
     uint Frame,
     BlockBounds Bounds,
@@ -26,4 +26,11 @@ public sealed record IslandTask(
     float StepSeconds,
     float Gravity,
     long DeadlineMs
-);
+)
+{
+    /// <summary>Whether bodies stay in the plane z = 0.</summary>
+    public bool IsFlat { get; init; }
+
+    /// <summary>The impacts that the answer lists at most; 0 if no body reports them.</summary>
+    public int ImpactsMax { get; init; }
+}

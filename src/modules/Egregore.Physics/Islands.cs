@@ -1,5 +1,4 @@
 using System.Numerics;
-using Egregore.World;
 
 namespace Egregore.Physics;
 
@@ -9,9 +8,6 @@ namespace Egregore.Physics;
 /// </summary>
 internal sealed class Islands(IBodies bodies, CascadeOptions options)
 {
-    // A sleeping body is at most this much farther than where another one reaches: its own half.
-    private const int SleeperReachBlocks = 2;
-
     // Blows go through so many sleepers, which are a block large.
     private const int BlowReachBlocks = 3;
 
@@ -36,14 +32,12 @@ internal sealed class Islands(IBodies bodies, CascadeOptions options)
         BodySphere.Of(body, Way(body.Awake ? body.Velocity.Length() : options.StirSpeed)).Bounds(0);
 
     /// <summary>Parts the awake bodies, and the sleeping ones that they may move, into islands.</summary>
-    /// <param name="world">Where the other sleeping ones are.</param>
     /// <param name="head">What the cascade has computed last, by rising id: awake bodies, and those that it has put to
     /// sleep since the tables were written.</param>
     /// <param name="left">Bodies as they lay where they have gone from.</param>
     /// <param name="roused">Takes the sleepers that lay on these.</param>
     /// <returns>The islands by the least id of each.</returns>
     public List<Island> Find(
-        Database world,
         IReadOnlyCollection<BodyState> head,
         IReadOnlyCollection<BodyState> left,
         HashSet<ulong> roused
@@ -60,7 +54,7 @@ internal sealed class Islands(IBodies bodies, CascadeOptions options)
                 Take(state, state.Velocity.Length());
         }
 
-        ReadSleepers(world, left);
+        ReadSleepers(left);
         Rouse(left, roused);
         Stir();
         return Part();
@@ -75,20 +69,20 @@ internal sealed class Islands(IBodies bodies, CascadeOptions options)
         _spheres.Add(BodySphere.Of(state, Way(speed)));
     }
 
-    private void ReadSleepers(Database world, IReadOnlyCollection<BodyState> left)
+    private void ReadSleepers(IReadOnlyCollection<BodyState> left)
     {
         Join();
         var groups = new SortedDictionary<int, BlockBounds>();
         for (var i = 0; i < _members.Count; i++)
         {
-            var bounds = _spheres[i].Bounds(SleeperReachBlocks + BlowReachBlocks);
+            var bounds = _spheres[i].Bounds(BlowReachBlocks);
             groups[Root(i)] = groups.TryGetValue(Root(i), out var group) ? group.With(bounds) : bounds;
         }
 
         foreach (var bounds in groups.Values)
-            _sleepers.Read(bodies, world, bounds);
+            _sleepers.Read(bodies, bounds);
         foreach (var state in left)
-            _sleepers.Read(bodies, world, BodySphere.Of(state, options.TouchBlocks).Bounds(SleeperReachBlocks));
+            _sleepers.Read(bodies, BodySphere.Of(state, options.TouchBlocks).Bounds(0));
         _sleepers.Order();
         if (_isMember.Length < _sleepers.Count)
             _isMember = new bool[_sleepers.Count * 2];
@@ -106,7 +100,8 @@ internal sealed class Islands(IBodies bodies, CascadeOptions options)
                 if (
                     _isMember[i]
                     || sleeper.Id == state.Id
-                    || sleeper.Y < state.Y - BelowUnits
+                    || sleeper.IsPlayer
+                    || (options.IsFlat ? sleeper.Y - state.Y : state.Y - sleeper.Y) > BelowUnits
                     || !BodyGap.IsWithin(state, sleeper, options.TouchBlocks)
                 )
                 {
@@ -136,7 +131,7 @@ internal sealed class Islands(IBodies bodies, CascadeOptions options)
             var (body, speed) = (_members[_order[i]], _speeds[_order[i]]);
             foreach (var near in _sleepers.Near(_spheres[_order[i]]))
             {
-                if (_isMember[near])
+                if (_isMember[near] || _sleepers[near].IsPlayer)
                     continue;
                 var sleeper = _sleepers[near];
                 var given = Towards(body, sleeper, speed) * body.Mass / (body.Mass + sleeper.Mass);

@@ -1,25 +1,69 @@
 using Egregore.Modules;
+using Egregore.World;
 
 namespace Egregore.Physics;
 
-/// <summary>Rigid bodies, which the server moves through tasks that helpers compute.</summary>
+/// <summary>Says whether a block stops bodies, usually by reading rows. In 2D, z is 0.</summary>
+/// <param name="step">The public tables.</param>
+/// <param name="x">The block's lower corner.</param>
+/// <param name="y">The block's lower corner.</param>
+/// <param name="z">The block's lower corner.</param>
+public delegate bool SolidRule(in StepContext step, int x, int y, int z);
+
+/// <summary>
+/// Simulates the rows that have a <see cref="RigidBody"/>, in the main world, in rooms and in zones. Helpers compute
+/// the large groups of bodies, and the server the rest.
+/// </summary>
 /// <remarks>
-/// It works in the main world and in rooms, but not in a game with zones. A <c>TestWorld</c> has no sandbox, so bodies
-/// stand still there.
+/// With <see cref="TopDown"/>, <see cref="Platformer"/> or a voxel motion, it needs no settings: it takes the walls and
+/// the gravity from the motion. An invalid setting stops the server from starting.
 /// </remarks>
-/// <param name="bodies">Reads and writes the game's bodies in its tables.</param>
-/// <param name="options">Gravity, timing and limits; null for the defaults.</param>
 [ServerModule("Egregore.Helpers.HelpersServer, Egregore.Helpers")]
 [ServerModule("Egregore.Physics.Server.PhysicsServer, Egregore.Physics.Server")]
-public sealed class PhysicsModule(IBodies bodies, CascadeOptions? options = null) : Module
+public sealed class PhysicsModule : Module
 {
+    /// <summary>
+    /// The downward acceleration in units a second squared, 0 to 100. Down is +y in 2D, and -y in 3D. Default null:
+    /// that of a <see cref="Platformer"/>, 0 for other 2D games, and 20 in 3D.
+    /// </summary>
+    public float? Gravity { get; init; }
+
+    /// <summary>
+    /// Makes bodies move in 3D although the game has no motion. Such a game cannot have zones. Default false: the
+    /// motion decides.
+    /// </summary>
+    public bool Is3D { get; init; }
+
+    /// <summary>
+    /// The walls of a 2D game, in place of the motion's. Its walls, closed doors and edges stop bodies, and with
+    /// gravity its platforms too. Default null.
+    /// </summary>
+    public TileMap? Map { get; init; }
+
+    /// <summary>The solid blocks, in place of the motion's and the <see cref="Map"/>. Default null.</summary>
+    public SolidRule? IsSolid { get; init; }
+
+    /// <summary>Timing and limits. Default null: <see cref="CascadeOptions.For2D"/> in 2D, else the defaults.</summary>
+    public CascadeOptions? Options { get; init; }
+
     /// <inheritdoc/>
     public override WorldModule? CreateWorld(IWorldHost world) =>
-        (world.Services.GetService(typeof(IPhysicsService)) as IPhysicsService)?.Open(bodies, options ?? new(), world);
+        (world.Services.GetService(typeof(IPhysicsService)) as IPhysicsService)?.Open(this, world);
+
+    internal CascadeOptions OptionsFor(IMotionRules motion)
+    {
+        var isFlat = motion.IsFlat && !Is3D;
+        return (Options ?? (isFlat ? CascadeOptions.For2D : new())) with
+        {
+            IsFlat = isFlat,
+            Gravity = Gravity ?? (motion as IPhysicalMotion)?.BodyGravity ?? (isFlat ? 0 : 20),
+        };
+    }
 }
 
 /// <summary>Implemented by the module's server part, which clients do not load.</summary>
+[TestService("Egregore.Physics.Server.PhysicsService, Egregore.Physics.Server")]
 internal interface IPhysicsService
 {
-    WorldModule Open(IBodies bodies, CascadeOptions options, IWorldHost world);
+    WorldModule Open(PhysicsModule module, IWorldHost world);
 }

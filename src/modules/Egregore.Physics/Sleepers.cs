@@ -1,5 +1,3 @@
-using Egregore.World;
-
 namespace Egregore.Physics;
 
 /// <summary>Sleeping bodies around those that move, to be found by place.</summary>
@@ -33,10 +31,10 @@ internal sealed class Sleepers
     }
 
     /// <summary>Takes what tables have there.</summary>
-    public void Read(IBodies bodies, Database world, in BlockBounds bounds)
+    public void Read(IBodies bodies, in BlockBounds bounds)
     {
         _read.Clear();
-        bodies.ReadAsleep(world, bounds, _read);
+        bodies.ReadAsleep(bounds, _read);
         foreach (var body in _read)
             Take(body);
     }

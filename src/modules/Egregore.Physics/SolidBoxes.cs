@@ -1,17 +1,20 @@
-using Egregore.Voxels;
-
 namespace Egregore.Physics;
 
 /// <summary>Solid voxels as few boxes: runs along x, grown along z, then along y.</summary>
 internal static class SolidBoxes
 {
     /// <summary>Adds boxes that cover every solid block within the bounds, none twice.</summary>
-    /// <param name="voxels">The world.</param>
+    /// <param name="isSolid">The world.</param>
     /// <param name="bounds">Where to look.</param>
     /// <param name="max">Boxes at most.</param>
     /// <param name="boxes">Takes them, from below.</param>
     /// <returns>Whether all of them found room.</returns>
-    public static bool Collect(IVoxelSource voxels, in BlockBounds bounds, int max, List<BlockBounds> boxes)
+    public static bool Collect(
+        Func<int, int, int, bool> isSolid,
+        in BlockBounds bounds,
+        int max,
+        List<BlockBounds> boxes
+    )
     {
         var (width, height, depth) = (
             bounds.MaxX - bounds.MinX + 1,
@@ -25,10 +28,7 @@ internal static class SolidBoxes
             {
                 for (var x = 0; x < width; x++)
                 {
-                    open[At(x, y, z)] =
-                        voxels.At(bounds.MinX + x, bounds.MinY + y, bounds.MinZ + z)
-                            is VoxelClass.Solid
-                                or VoxelClass.Unknown;
+                    open[At(x, y, z)] = isSolid(bounds.MinX + x, bounds.MinY + y, bounds.MinZ + z);
                 }
             }
         }

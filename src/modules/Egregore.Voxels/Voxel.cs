@@ -11,11 +11,12 @@ namespace Egregore.Voxels;
 /// the blocks.
 /// </summary>
 /// <typeparam name="TVoxels">Looks up blocks. Use a struct, because a new one is created for each step.</typeparam>
-public abstract class Voxel<TVoxels> : IMotion, IStateCompression
+public abstract class Voxel<TVoxels> : IMotion, IStateCompression, IPhysicalMotion
     where TVoxels : IVoxelSource
 {
     private const int FlagsOffset = 22;
     private const int ButtonsOffset = 3;
+    private const int NearBodyBlocks = 3;
 
     /// <inheritdoc/>
     public int TickRateHz => Limits.TickRateHz;
@@ -52,6 +53,8 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     /// <inheritdoc/>
     public int RewindMs { get; init; }
 
+    int IPhysicalMotion.BodyGravity => 20;
+
     /// <summary>The tick rate, and the speeds that follow from it. It must not change. Default: 20 Hz.</summary>
     protected virtual MovementLimits Limits => MovementLimits.Default;
 
@@ -81,16 +84,20 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
     }
 
     /// <inheritdoc/>
-    public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world) =>
-        MoveState.TryRead(previous, out var before) && MoveState.TryRead(next, out var after)
-            ? VoxelMovement.Check(
-                before,
-                after,
-                ticks,
-                Voxels(new StepContext(world, default, NowMs), ticks * 1000L / TickRateHz),
-                Limits
-            )
-            : Verdict.Reject("not a state");
+    public Verdict Check(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks, Database world)
+    {
+        if (!MoveState.TryRead(previous, out var before) || !MoveState.TryRead(next, out var after))
+            return Verdict.Reject("not a state");
+        var voxels = Voxels(new StepContext(world, default, NowMs), ticks * 1000L / TickRateHz);
+        var verdict = VoxelMovement.Check(before, after, ticks, voxels, Limits);
+        // A rigid body may have stopped or carried the player, at a tick that the check does not know.
+        return
+            verdict.Kind == VerdictKind.Reject
+            && VoxelMovement.CheckAnywhere(before, after, ticks, Limits).Kind != VerdictKind.Reject
+            && world.Obstacles?.IsNear(VoxelMovement.BoxAt(after.X, after.Y, after.Z, Limits), NearBodyBlocks) == true
+            ? Verdict.Ignore
+            : verdict;
+    }
 
     /// <inheritdoc/>
     public Verdict CheckAnywhere(ReadOnlySpan<byte> previous, ReadOnlySpan<byte> next, int ticks) =>
@@ -111,7 +118,23 @@ public abstract class Voxel<TVoxels> : IMotion, IStateCompression
             held.Yaw,
             Math.Max(held.Pitch, (sbyte)-sbyte.MaxValue)
         );
-        VoxelMovement.Step(body, wish, Voxels(step, 0), Limits).Write(next);
+        VoxelMovement.StepAmongBodies(body, wish, Voxels(step, 0), Limits, step).Write(next);
+    }
+
+    bool IPhysicalMotion.IsSolid(in StepContext step, int x, int y, int z) =>
+        (Voxels(step, 0).At(x, y, z) & VoxelClass.Solid) != 0;
+
+    Extent IPhysicalMotion.BoxOf(ReadOnlySpan<byte> state)
+    {
+        MoveState.TryRead(state, out var body);
+        return VoxelMovement.BoxAt(body.X, body.Y, body.Z, Limits);
+    }
+
+    Position IPhysicalMotion.WishOf(ReadOnlySpan<byte> state)
+    {
+        MoveState.TryRead(state, out var body);
+        var (x, z) = VoxelMovement.Wish(body.Input, body.Flags.HasFlag(MoveFlags.Swimming), Limits);
+        return Egregore.Position.FromRaw(x * TickRateHz / 16, 0, z * TickRateHz / 16);
     }
 
     /// <summary>Releases the buttons, and keeps the direction of view.</summary>

@@ -46,7 +46,8 @@ public static partial class VoxelMovement
             && z >= Low(_z) >> Shift
             && z <= High(_z) >> Shift;
 
-        public bool Grounded() => _vy <= 0 && (_y & (MoveState.BlockUnits - 1)) == 0 && Layer(1, (_y - 1) >> Shift);
+        public bool Grounded() =>
+            _vy <= 0 && (((_y & (MoveState.BlockUnits - 1)) == 0 && Layer(1, (_y - 1) >> Shift)) || Free(1, -1) == 0);
 
         public bool Swimming() =>
             At(_x >> Shift, (_y + (_limits.Height / 2)) >> Shift, _z >> Shift) == VoxelClass.Liquid;
@@ -55,36 +56,42 @@ public static partial class VoxelMovement
 
         private bool MoveX(int by)
         {
-            var to = Math.Clamp(_x + by, -_limits.BorderUnits, _limits.BorderUnits);
+            var free = Free(0, by);
+            var to = Math.Clamp(_x + free, -_limits.BorderUnits, _limits.BorderUnits);
             var layer = Sweep(0, Low(_x), High(_x), Low(to), High(to), out var blocked);
             _x =
                 !blocked ? to
                 : by > 0 ? (layer << Shift) - _limits.HalfWidth
                 : ((layer + 1) << Shift) + _limits.HalfWidth;
-            return blocked;
+            return blocked || free != by;
         }
 
         private bool MoveZ(int by)
         {
-            var to = Math.Clamp(_z + by, -_limits.BorderUnits, _limits.BorderUnits);
+            var free = Free(2, by);
+            var to = Math.Clamp(_z + free, -_limits.BorderUnits, _limits.BorderUnits);
             var layer = Sweep(2, Low(_z), High(_z), Low(to), High(to), out var blocked);
             _z =
                 !blocked ? to
                 : by > 0 ? (layer << Shift) - _limits.HalfWidth
                 : ((layer + 1) << Shift) + _limits.HalfWidth;
-            return blocked;
+            return blocked || free != by;
         }
 
         private bool MoveY(int by)
         {
-            var to = Math.Clamp(_y + by, -_limits.HeightUnitsMax, _limits.HeightUnitsMax);
+            var free = Free(1, by);
+            var to = Math.Clamp(_y + free, -_limits.HeightUnitsMax, _limits.HeightUnitsMax);
             var layer = Sweep(1, _y, Top(), to, to + _limits.Height - 1, out var blocked);
             _y =
                 !blocked ? to
                 : by > 0 ? (layer << Shift) - _limits.Height
                 : (layer + 1) << Shift;
-            return blocked;
+            return blocked || free != by;
         }
+
+        /// <summary>How far rigid bodies let it move along an axis.</summary>
+        private readonly int Free(int axis, int by) => _step.SweepBodies(BoxAt(_x, _y, _z, _limits), axis, by);
 
         /// <summary>The first solid layer that the leading face enters on its way.</summary>
         private int Sweep(int axis, int low, int high, int lowTo, int highTo, out bool blocked)

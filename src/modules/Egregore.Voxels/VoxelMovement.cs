@@ -1,3 +1,5 @@
+using Egregore.World;
+
 namespace Egregore.Voxels;
 
 /// <summary>
@@ -15,11 +17,55 @@ public static partial class VoxelMovement
     /// <param name="voxels">The world.</param>
     /// <param name="limits">The world's rules.</param>
     public static MoveState Step<TVoxels>(in MoveState state, MoveInput input, TVoxels voxels, MovementLimits limits)
+        where TVoxels : IVoxelSource => StepAmongBodies(state, input, voxels, limits, default);
+
+    /// <summary>The same among the rigid bodies of a step's world.</summary>
+    internal static MoveState StepAmongBodies<TVoxels>(
+        in MoveState state,
+        MoveInput input,
+        TVoxels voxels,
+        MovementLimits limits,
+        StepContext step
+    )
         where TVoxels : IVoxelSource
     {
-        var body = new Body<TVoxels>(state, voxels, limits);
+        var body = new Body<TVoxels>(state, voxels, limits, step);
         return body.Step(input);
     }
+
+    /// <summary>The space that a player takes.</summary>
+    internal static Extent BoxAt(int x, int y, int z, MovementLimits limits) =>
+        new(
+            x - limits.HalfWidth,
+            y,
+            z - limits.HalfWidth,
+            x + limits.HalfWidth,
+            y + limits.Height,
+            z + limits.HalfWidth
+        );
+
+    /// <summary>The velocity that an input asks for, per tick.</summary>
+    internal static (int X, int Z) Wish(MoveInput input, bool swimming, MovementLimits limits)
+    {
+        var forward = Axis(input.Buttons, MoveButtons.Forward, MoveButtons.Back);
+        var right = Axis(input.Buttons, MoveButtons.Right, MoveButtons.Left);
+        var speed =
+            swimming ? limits.Swim
+            : (input.Buttons & MoveButtons.Crouch) != 0 ? limits.Crouch
+            : (input.Buttons & MoveButtons.Sprint) != 0 && forward > 0 ? limits.Sprint
+            : limits.Walk;
+        if (forward != 0 && right != 0)
+            speed = speed * 46_340 >> 16; // 1 / sqrt(2)
+        var sin = IntegerMath.Sin(input.Yaw);
+        var cos = IntegerMath.Cos(input.Yaw);
+        return (
+            ((-forward * sin) + (right * cos)) * speed / IntegerMath.One,
+            ((-forward * cos) - (right * sin)) * speed / IntegerMath.One
+        );
+    }
+
+    private static int Axis(MoveButtons buttons, MoveButtons positive, MoveButtons negative) =>
+        ((buttons & positive) != 0 ? 1 : 0) - ((buttons & negative) != 0 ? 1 : 0);
 
     /// <summary>A body in the middle of a step.</summary>
     private ref partial struct Body<TVoxels>
@@ -27,6 +73,7 @@ public static partial class VoxelMovement
     {
         private readonly TVoxels _voxels;
         private readonly MovementLimits _limits;
+        private readonly StepContext _step;
         private int _x;
         private int _y;
         private int _z;
@@ -34,8 +81,9 @@ public static partial class VoxelMovement
         private int _vy;
         private int _vz;
 
-        public Body(in MoveState state, TVoxels voxels, MovementLimits limits)
+        public Body(in MoveState state, TVoxels voxels, MovementLimits limits, StepContext step = default)
         {
+            _step = step;
             _voxels = voxels;
             _limits = limits;
             _x = Math.Clamp(state.X, -limits.BorderUnits, limits.BorderUnits);
@@ -115,19 +163,8 @@ public static partial class VoxelMovement
         /// </summary>
         private void Accelerate(MoveInput input, int acceleration, bool swimming)
         {
-            var forward = Axis(input.Buttons, MoveButtons.Forward, MoveButtons.Back);
-            var right = Axis(input.Buttons, MoveButtons.Right, MoveButtons.Left);
-            var speed =
-                swimming ? _limits.Swim
-                : (input.Buttons & MoveButtons.Crouch) != 0 ? _limits.Crouch
-                : (input.Buttons & MoveButtons.Sprint) != 0 && forward > 0 ? _limits.Sprint
-                : _limits.Walk;
-            if (forward != 0 && right != 0)
-                speed = speed * 46_340 >> 16; // 1 / sqrt(2)
-            var sin = IntegerMath.Sin(input.Yaw);
-            var cos = IntegerMath.Cos(input.Yaw);
-            var dx = (((-forward * sin) + (right * cos)) * speed / IntegerMath.One) - _vx;
-            var dz = (((-forward * cos) - (right * sin)) * speed / IntegerMath.One) - _vz;
+            var (dx, dz) = Wish(input, swimming, _limits);
+            (dx, dz) = (dx - _vx, dz - _vz);
             var length = (int)IntegerMath.Sqrt((ulong)(((long)dx * dx) + ((long)dz * dz)));
             if (length > acceleration)
             {
@@ -137,8 +174,5 @@ public static partial class VoxelMovement
             _vx += dx;
             _vz += dz;
         }
-
-        private static int Axis(MoveButtons buttons, MoveButtons positive, MoveButtons negative) =>
-            ((buttons & positive) != 0 ? 1 : 0) - ((buttons & negative) != 0 ? 1 : 0);
     }
 }

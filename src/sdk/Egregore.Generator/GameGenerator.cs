@@ -41,6 +41,7 @@ public sealed class GameGenerator : IIncrementalGenerator
         ),
         [GameErrorKind.Scope] = Describe("EGGAME073", "A table that cannot be shared"),
         [GameErrorKind.Ranked] = Describe("EGGAME074", "A field that cannot be ranked"),
+        [GameErrorKind.Body] = Describe("EGGAME086", "A rigid body or a contact method that cannot work"),
     };
 
     /// <inheritdoc/>
@@ -66,6 +67,7 @@ public sealed class GameGenerator : IIncrementalGenerator
             Check(attribute, symbol => Misplaced(symbol, attribute));
         }
         Check("Owner", GameReader.MisplacedOwner);
+        Check(GameReader.OnContact, symbol => Misplaced(symbol, "OnContact"));
 
         void Check(string attribute, Func<ISymbol, GameError?> find) =>
             context.RegisterSourceOutput(

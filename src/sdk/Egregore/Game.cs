@@ -197,6 +197,7 @@ public abstract partial class Game
             Presence.Forget(ctx);
         });
         world.Motion(_motion ??= Motion);
+        world.CompleteBodies(AreModulesDeferred ? null : ActiveModules);
         (_motion as IValidatedMotion)?.Prepare(world.Budget);
     }
 

@@ -196,7 +196,7 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
         {
             if (MemoryMarshal.AsBytes(new ReadOnlySpan<TState>(in expected)).SequenceEqual(next[..StateBytes]))
                 return Verdict.Accept;
-            if (!wasRead[0])
+            if (!wasRead[0] && !MayHaveBeenStopped(from, MemoryMarshal.Read<TInput>(next[StateBytes..]), to))
                 return Verdict.Reject("does not follow from its input");
         }
 
@@ -213,6 +213,9 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     /// <inheritdoc/>
     void IMotionStore.Keep(Truth truth, PeerId peer, ReadOnlySpan<byte> state, long timeMs) =>
         StoredPositions.Keep(this, truth, peer, state, timeMs);
+
+    /// <summary>Whether rigid bodies can explain a state that differs from the result of its step.</summary>
+    private protected virtual bool MayHaveBeenStopped(in TState from, TInput input, in TState to) => false;
 
     private static TState Read(ReadOnlySpan<byte> state) => MemoryMarshal.Read<TState>(state);
 

@@ -1,3 +1,5 @@
+using Egregore.World;
+
 namespace Egregore;
 
 /// <summary>Pushes, stuns and boosts, as the built-in motions apply them.</summary>
@@ -8,6 +10,9 @@ internal static class MotionEffects
 
     private const int BoostPercentMax = 400;
 
+    // In 2D, a player reaches through every body's depth.
+    private const int Depth = 16 * Extent.PerUnit;
+
     // A push loses this many times its velocity per second, and ends below a quarter unit per second.
     private const int Drag = 6;
     private const int PushMin = 64;
@@ -15,6 +20,14 @@ internal static class MotionEffects
     /// <summary>The speed after a boost, in 1/256 unit per second.</summary>
     public static int Boosted(int speed, short boostPercent) =>
         speed * 256 * (100 + Math.Clamp((int)boostPercent, -100, BoostPercentMax)) / 100;
+
+    /// <summary>A player's box from its centre's x and its upper and lower edges, in 1/256 unit.</summary>
+    public static Extent Box(int x, int top, int bottom) =>
+        new((x - HalfWidth) << 4, top << 4, -Depth, (x + HalfWidth) << 4, bottom << 4, Depth);
+
+    /// <summary>How far rigid bodies let a box move along x (0) or y (1), in 1/256 unit.</summary>
+    public static int SweepBodies(in StepContext step, in Extent box, int axis, int distance) =>
+        step.SweepBodies(box, axis, distance << 4) / 16;
 
     public static short Added(int push, int velocity) =>
         (short)Math.Clamp((long)push + velocity, -short.MaxValue, short.MaxValue);

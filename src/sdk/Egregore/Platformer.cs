@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Egregore.Wire;
+using Egregore.World;
 using static Egregore.MotionEffects;
 
 namespace Egregore;
@@ -8,11 +10,13 @@ namespace Egregore;
 /// Players run and jump in a world seen from the side. They stand on the ground and on platforms, which they can jump
 /// onto from below.
 /// </summary>
-public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
+public sealed class Platformer : Motion<PlatformerState, PlatformerInput>, IPhysicalMotion
 {
     private const int Unit = 256;
     private const int FallSecondsMax = 1;
     private const int BodyHeight = 224;
+
+    private bool _hasBodies;
 
     /// <summary>The horizontal speed in units per second, 1 to 100. Default 8.</summary>
     public int Speed { get; init; } = 8;
@@ -52,7 +56,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     {
         get
         {
-            int hash = base.Fingerprint;
+            var hash = base.Fingerprint + (_hasBodies ? 1 : 0);
             foreach (var (x, y, width) in Platforms)
                 hash = (((((hash * 251) + x) * 251) + y) * 251) + width;
             return Map?.Hash(hash) ?? (ushort)hash;
@@ -61,6 +65,8 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
 
     /// <inheritdoc/>
     protected override double ReachPerTick => Reach(default);
+
+    int IPhysicalMotion.BodyGravity => Math.Min(Gravity, 100);
 
     // All speeds are in 1/256 unit a tick.
     private int GravityPerTick => Math.Max(1, Gravity * Unit / (TickRateHz * TickRateHz));
@@ -108,7 +114,7 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
         var wish = Math.Max(input.X, (sbyte)-sbyte.MaxValue);
         var dx = (wish * Boosted(Speed, state.BoostPercent) / (sbyte.MaxValue * TickRateHz)) + (push / TickRateHz);
         dx = Map?.Sweep(step, (x - HalfWidth, x + HalfWidth), (y - BodyHeight, y), dx, isVertical: false) ?? dx;
-        x = Math.Clamp(x + dx, 0, Width * Unit);
+        x = Math.Clamp(x + SweepBodies(step, Box(x, y - BodyHeight, y), 0, dx), 0, Width * Unit);
         var dy = MoveVertically(step, x, y, fall);
         var isStopped = dy != fall || (fall > 0 && MoveVertically(step, x, y + dy, 1) == 0);
         return state with
@@ -154,10 +160,44 @@ public sealed class Platformer : Motion<PlatformerState, PlatformerInput>
     protected override Position Position(in PlatformerState state) =>
         Egregore.Position.FromRaw(state.RawX, state.RawY, 0);
 
+    /// <summary>A player can stand on a body anywhere, so neighbours check only how far it moves.</summary>
+    private protected override bool MayHaveBeenStopped(
+        in PlatformerState from,
+        PlatformerInput input,
+        in PlatformerState to
+    ) => _hasBodies;
+
+    void IPhysicalMotion.ExpectBodies() => _hasBodies = true;
+
+    bool IPhysicalMotion.IsSolid(in StepContext step, int x, int y, int z)
+    {
+        foreach (var platform in Platforms)
+        {
+            if (y == platform.Y && x >= platform.X && x < platform.X + platform.Width)
+                return true;
+        }
+
+        return (uint)x >= Width || y >= Height || Map?.StopsBodies(step, x, y, hasPlatforms: true) == true;
+    }
+
+    Extent IPhysicalMotion.BoxOf(ReadOnlySpan<byte> state)
+    {
+        var own = MemoryMarshal.Read<PlatformerState>(state);
+        return Box(own.RawX, own.RawY - BodyHeight, own.RawY);
+    }
+
+    Position IPhysicalMotion.WishOf(ReadOnlySpan<byte> state)
+    {
+        var own = MemoryMarshal.Read<PlatformerState>(state);
+        var wish = own.StunMs > 0 ? 0 : MemoryMarshal.Read<PlatformerInput>(state[^InputSizeBytes..]).X;
+        return Egregore.Position.FromRaw(wish * Boosted(Speed, own.BoostPercent) / sbyte.MaxValue, 0, 0);
+    }
+
     /// <summary>How far feet at a position can rise (negative) or fall, at most that distance.</summary>
     private int MoveVertically(in StepContext step, int x, int y, int distance)
     {
         distance = Math.Clamp(distance, -y, Ground(x, y) - y);
+        distance = SweepBodies(step, Box(x, y - BodyHeight, y), 1, distance);
         return Map?.Sweep(
             step,
             (y - BodyHeight, y),

@@ -182,6 +182,16 @@ public sealed class TileMap
         return distance;
     }
 
+    /// <summary>Whether a tile stops rigid bodies: a wall, a closed door, or a platform if those count.</summary>
+    internal bool StopsBodies(in StepContext step, int x, int y, bool hasPlatforms) =>
+        this[x, y] switch
+        {
+            '#' => true,
+            '+' => IsOpen?.Invoke(step, x, y) != true,
+            '-' => hasPlatforms,
+            _ => false,
+        };
+
     private List<Position> Find(Func<char, bool> isWanted)
     {
         List<Position> found = [];

@@ -1,13 +1,17 @@
+using System.Runtime.InteropServices;
 using Egregore.Wire;
+using Egregore.World;
 using static Egregore.MotionEffects;
 
 namespace Egregore;
 
 /// <summary>Players walk on a plane seen from above, in any direction, at one speed.</summary>
 /// <remarks>A push carries a player about a sixth of its velocity per second.</remarks>
-public sealed class TopDown : Motion<TopDownState, TopDownInput>
+public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotion
 {
     private const int Unit = 256;
+
+    private bool _hasBodies;
 
     /// <summary>The speed in units per second, 1 to 100. Default 6.</summary>
     public int Speed { get; init; } = 6;
@@ -30,7 +34,10 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
     public TileMap? Map { get; init; }
 
     /// <inheritdoc/>
-    public override ushort Fingerprint => Map?.Hash(base.Fingerprint) ?? base.Fingerprint;
+    public override ushort Fingerprint =>
+        (ushort)((Map?.Hash(base.Fingerprint) ?? base.Fingerprint) + (_hasBodies ? 1 : 0));
+
+    int IPhysicalMotion.BodyGravity => 0;
 
     /// <inheritdoc/>
     protected override double ReachPerTick => Reach(default);
@@ -54,17 +61,57 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
             : new(Middle(Width, (uint)peer.Low), Middle(Height, (uint)(peer.Low >> 32)));
 
     /// <inheritdoc/>
-    protected override TopDownState Step(TopDownState state, TopDownInput input, in StepContext step)
+    protected override TopDownState Step(TopDownState state, TopDownInput input, in StepContext step) =>
+        Move(state, input, step, claimed: null);
+
+    /// <summary>
+    /// A body can only shorten a move, so the step is repeated with bodies wherever the player stopped.
+    /// </summary>
+    private protected override bool MayHaveBeenStopped(in TopDownState from, TopDownInput input, in TopDownState to)
+    {
+        Span<bool> wasRead = [false];
+        return _hasBodies && (Move(from, input, new StepContext(wasRead), to) == to || wasRead[0]);
+    }
+
+    void IPhysicalMotion.ExpectBodies() => _hasBodies = true;
+
+    bool IPhysicalMotion.IsSolid(in StepContext step, int x, int y, int z) =>
+        (uint)x >= Width || (uint)y >= Height || Map?.StopsBodies(step, x, y, hasPlatforms: false) == true;
+
+    Extent IPhysicalMotion.BoxOf(ReadOnlySpan<byte> state)
+    {
+        var own = MemoryMarshal.Read<TopDownState>(state);
+        return BoxAt(own.RawX, own.RawY);
+    }
+
+    Position IPhysicalMotion.WishOf(ReadOnlySpan<byte> state)
+    {
+        var input = MemoryMarshal.Read<TopDownInput>(state[^InputSizeBytes..]);
+        var (x, y) = Wish(MemoryMarshal.Read<TopDownState>(state), input, ticksPerSecond: 1);
+        return Egregore.Position.FromRaw(x, y, 0);
+    }
+
+    private static Extent BoxAt(int x, int y) => Box(x, y - HalfWidth, y + HalfWidth);
+
+    private (int X, int Y) Wish(in TopDownState state, TopDownInput input, int ticksPerSecond)
     {
         // A key gives 127 in one direction; two keys are no faster than one.
         var length = (int)IntegerMath.Sqrt((ulong)((input.X * input.X) + (input.Y * input.Y)));
-        var full = Math.Max(length, sbyte.MaxValue) * TickRateHz;
+        var full = Math.Max(length, sbyte.MaxValue) * ticksPerSecond;
         var speed = state.StunMs > 0 ? 0 : Boosted(Speed, state.BoostPercent);
+        return (input.X * speed / full, input.Y * speed / full);
+    }
+
+    private TopDownState Move(TopDownState state, TopDownInput input, in StepContext step, TopDownState? claimed)
+    {
         var (x, y) = Within(state.RawX, state.RawY);
-        var dx = (input.X * speed / full) + (state.RawPushX / TickRateHz);
-        var dy = (input.Y * speed / full) + (state.RawPushY / TickRateHz);
-        x += Map?.Sweep(step, Around(x), Around(y), dx, isVertical: false) ?? dx;
-        y += Map?.Sweep(step, Around(y), Around(Within(x, y).X), dy, isVertical: true) ?? dy;
+        var (dx, dy) = Wish(state, input, TickRateHz);
+        (dx, dy) = (dx + (state.RawPushX / TickRateHz), dy + (state.RawPushY / TickRateHz));
+        dx = Map?.Sweep(step, Around(x), Around(y), dx, isVertical: false) ?? dx;
+        x += claimed is null ? SweepBodies(step, BoxAt(x, y), 0, dx) : Shortened(dx, (long)claimed.Value.RawX - x);
+        x = Within(x, y).X;
+        dy = Map?.Sweep(step, Around(y), Around(x), dy, isVertical: true) ?? dy;
+        y += claimed is null ? SweepBodies(step, BoxAt(x, y), 1, dy) : Shortened(dy, (long)claimed.Value.RawY - y);
         (x, y) = Within(x, y);
         return state with
         {
@@ -76,6 +123,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>
         };
 
         static (int, int) Around(int centre) => (centre - HalfWidth, centre + HalfWidth);
+        static int Shortened(int move, long to) => (int)Math.Clamp(to, Math.Min(move, 0), Math.Max(move, 0));
     }
 
     /// <summary>Ends a push; a stun and a boost continue.</summary>

@@ -78,6 +78,7 @@ public sealed class PhysicsInvariantTests
         Caught("header", _ => []);
         Caught("count", lie => With(lie, 4, 0));
         Caught("count", lie => With(lie, 8, 100_000));
+        Caught("more impacts", lie => With([.. lie, .. new byte[20]], 20, 1));
         Caught("as many bodies", lie => PhysicsRun.Of(PhysicsScene.Pile(29).Task()).Output);
         Caught("flag", lie => With(lie, 16, 2));
         Caught("all rest", lie => With(lie, 16, 1 - rest));

@@ -12,11 +12,12 @@ interface Track {
 
 /** Interpolates the `[Smooth]` fields of one table, as SmoothRows.cs does for native clients. */
 export class Smoother {
-  readonly #fields: readonly string[];
+  /** Each is a field's name, or a struct's and one of its parts', as for the pose of a rigid body. */
+  readonly #fields: readonly (readonly [string, string?])[];
   readonly #tracks = new Map<unknown, Track>();
 
   constructor(fields: readonly string[]) {
-    this.#fields = fields;
+    this.#fields = fields.map((field) => field.split('.') as [string, string?]);
   }
 
   /** `atMs` is the server time of the new values; with 0, they apply at once. */
@@ -45,15 +46,16 @@ export class Smoother {
       const to = versions.at(next)!;
       const from = next > 0 ? versions[next - 1]! : to;
       const fraction = (timeMs - from.atMs) / (to.atMs - from.atMs);
-      this.#fields.forEach((field, i) => {
-        row[field] = from === to ? to.values[i] : blend(from.values[i], to.values[i], fraction);
+      this.#fields.forEach(([field, part], i) => {
+        const holder = part ? (row[field] as Row) : row;
+        holder[part ?? field] = from === to ? to.values[i] : blend(from.values[i], to.values[i], fraction);
       });
       if (to.atMs < timeMs - SLACK_MS) this.#tracks.delete(key);
     }
   }
 
   #valuesOf(row: Row): unknown[] {
-    return this.#fields.map((field) => row[field]);
+    return this.#fields.map(([field, part]) => (part ? (row[field] as Row)[part] : row[field]));
   }
 }
 

@@ -1,9 +1,5 @@
 import { BodyFlag, BodyKind, type Body } from './body';
 
-/** Bodies are played back this far behind what is known, so that there is a state on both sides of the moment. */
-export const BODY_DELAY_MS = 120;
-/** Physics' frames are this far apart. */
-export const BODY_FRAME_MS = 100;
 /** A body shown ahead of the server flies by itself for at most so long. */
 export const AHEAD_MS_MAX = 800;
 /** Blocks a second; below it a body does not fly ahead. */
@@ -12,59 +8,15 @@ const AHEAD_SPEED_MIN = 0.5;
 export const BODIES_MAX = 2048;
 /** As in the rules of physics, blocks a second squared. */
 const GRAVITY = 20;
-/** Past the newest state a body goes on along its velocity for so long. */
-const EXTRAPOLATE_MS_MAX = 100;
 /** How long a difference between what was shown and what is true takes to fade to a third. */
 const FADE_MS = 260;
-const SAMPLES_MAX = 4;
-/** How fast the estimate of physics' clock follows a path that became slower, ms a frame. */
-const CREEP_MS = 2;
-const LATE_MS = 60;
-const RESET_MS = 500;
-
-/**
- * Physics' clock as this page hears it: the fastest arrival sets the moment of frame 0. Frames stop while everything
- * sleeps, and the clock begins anew.
- */
-export class FrameClock {
-  private offsetMs = NaN;
-  private newest = -1;
-  private late = 0;
-
-  /** The moment of a frame of which a state arrived at `nowMs`. */
-  at(frame: number, nowMs: number): number {
-    if (frame !== this.newest) {
-      const offset = nowMs - frame * BODY_FRAME_MS;
-      const behind = offset - this.offsetMs;
-      this.late = behind > LATE_MS ? this.late + 1 : 0;
-      if (frame < this.newest || !(Math.abs(behind) <= RESET_MS) || this.late > 1) {
-        this.offsetMs = offset;
-        this.late = 0;
-      } else this.offsetMs = Math.min(offset, this.offsetMs + CREEP_MS);
-      this.newest = frame;
-    }
-    return this.offsetMs + frame * BODY_FRAME_MS;
-  }
-}
-
-interface Sample {
-  atMs: number;
-  x: number;
-  y: number;
-  z: number;
-  qx: number;
-  qy: number;
-  qz: number;
-  qw: number;
-  vx: number;
-  vy: number;
-  vz: number;
-}
+/** A body that sleeps has reached its last pose after so long. */
+const SETTLE_MS = 600;
 
 /** Whether a place is inside something solid; the picture's own blocks answer. */
 export type Solid = (x: number, y: number, z: number) => boolean;
 
-/** One body: its last states, and where it is drawn. */
+/** Where one body is drawn: at its row's pose, or ahead of the server if this player has just thrown it. */
 export class BodyTrack {
   readonly body: Body;
   /** Where it is drawn, as of the last {@link play}. */
@@ -77,7 +29,7 @@ export class BodyTrack {
   qw: number;
   /** It stands where it is drawn until the next state. */
   still = false;
-  private samples: Sample[];
+  private receivedMs: number;
   private aheadFromMs: number;
   private playedMs: number;
   // What is shown minus what is true, fading.
@@ -87,7 +39,7 @@ export class BodyTrack {
 
   constructor(body: Body, nowMs: number) {
     this.body = { ...body };
-    this.samples = [sampleOf(body, nowMs)];
+    this.receivedMs = nowMs;
     // What was put down stays where it was put until the server says otherwise.
     this.aheadFromMs =
       body.flags & BodyFlag.Ahead && Math.hypot(body.vx, body.vy, body.vz) > AHEAD_SPEED_MIN ? nowMs : NaN;
@@ -96,24 +48,15 @@ export class BodyTrack {
   }
 
   /** A new state of it, which arrived at `nowMs`. */
-  receive(body: Body, clock: FrameClock, nowMs: number): void {
-    const moved = body.frame !== this.body.frame && body.frame !== 0;
-    const touched = body.touched !== this.body.touched;
+  receive(body: Body, nowMs: number): void {
     Object.assign(this.body, body);
     this.still = false;
-    if (!moved && !touched && !Number.isNaN(this.aheadFromMs)) return;
-    const atMs = moved ? clock.at(body.frame, nowMs) : nowMs;
-    while (this.samples.length > 0 && this.samples[this.samples.length - 1]!.atMs >= atMs) this.samples.pop();
-    // It lay still until a frame ago: what is old is no beginning of this movement.
-    const last = this.samples[this.samples.length - 1];
-    if (last && atMs - last.atMs > 2 * BODY_FRAME_MS) last.atMs = atMs - BODY_FRAME_MS;
-    this.samples.push(sampleOf(body, atMs));
-    if (this.samples.length > SAMPLES_MAX) this.samples.shift();
-    if (Number.isNaN(this.aheadFromMs)) return;
+    this.receivedMs = nowMs;
+    if (Number.isNaN(this.aheadFromMs) || body.movedAtMs === 0) return;
     // The server's own states have come: what was flown ahead of them fades away.
     this.aheadFromMs = NaN;
     const { x, y, z } = this;
-    this.sample(nowMs - BODY_DELAY_MS, 0);
+    this.follow(0);
     this.dx = x - this.x;
     this.dy = y - this.y;
     this.dz = z - this.z;
@@ -133,17 +76,17 @@ export class BodyTrack {
     this.dz *= fade;
     const away = Math.abs(this.dx) + Math.abs(this.dy) + Math.abs(this.dz);
     // A turn that was shown ahead is turned back as softly as the place is moved back.
-    this.sample(nowMs - BODY_DELAY_MS, away > 0.01 ? 1 - fade : 1);
+    this.follow(away > 0.01 ? 1 - fade : 1);
     this.x += this.dx;
     this.y += this.dy;
     this.z += this.dz;
     const asleep = (this.body.flags & BodyFlag.Awake) === 0;
-    this.still = asleep && away < 0.002 && nowMs - BODY_DELAY_MS >= this.samples[this.samples.length - 1]!.atMs;
+    this.still = asleep && away < 0.002 && nowMs - this.receivedMs > SETTLE_MS;
   }
 
   /** In free fall from the first state, and no farther than into a wall. */
   private fly(nowMs: number, deltaMs: number, solid: Solid): void {
-    const from = this.samples[this.samples.length - 1]!;
+    const from = this.body;
     const t = Math.min(nowMs - this.aheadFromMs, AHEAD_MS_MAX) / 1000;
     const x = from.x + from.vx * t;
     const y = from.y + (from.vy - (GRAVITY * t) / 2) * t;
@@ -164,28 +107,10 @@ export class BodyTrack {
     );
   }
 
-  /** Takes the place at a moment, and so much of the turn there, 0 to 1. */
-  private sample(atMs: number, turned: number): void {
-    const { samples } = this;
-    let after = samples.length - 1;
-    while (after > 0 && samples[after - 1]!.atMs >= atMs) after--;
-    const to = samples[after]!;
-    const from = samples[after - 1] ?? to;
-    const span = to.atMs - from.atMs;
-    const t = span > 0 ? Math.max(0, Math.min(1, (atMs - from.atMs) / span)) : 1;
-    // Past the newest one: a frame is late.
-    const past =
-      this.body.flags & BodyFlag.Awake && after === samples.length - 1 && this.body.frame !== 0
-        ? Math.max(0, Math.min(EXTRAPOLATE_MS_MAX, atMs - to.atMs)) / 1000
-        : 0;
-    this.x = from.x + (to.x - from.x) * t + to.vx * past;
-    this.y = from.y + (to.y - from.y) * t + to.vy * past;
-    this.z = from.z + (to.z - from.z) * t + to.vz * past;
-    const near = from.qx * to.qx + from.qy * to.qy + from.qz * to.qz + from.qw * to.qw < 0 ? -t : t;
-    const qx = from.qx * (1 - t) + to.qx * near;
-    const qy = from.qy * (1 - t) + to.qy * near;
-    const qz = from.qz * (1 - t) + to.qz * near;
-    const qw = from.qw * (1 - t) + to.qw * near;
+  /** Takes the row's position, and so much of its rotation, 0 to 1. */
+  private follow(turned: number): void {
+    ({ x: this.x, y: this.y, z: this.z } = this.body.pose.at);
+    const { x: qx, y: qy, z: qz, w: qw } = this.body.pose.rotation;
     if (turned === 1) {
       this.turn(qx, qy, qz, qw);
       return;
@@ -212,7 +137,6 @@ export class BodyTrack {
 /** All bodies that the picture was told of, by handle. */
 export class BodyTracks {
   readonly tracks = new Map<number, BodyTrack>();
-  private readonly clock = new FrameClock();
 
   /**
    * Takes the bodies that changed. Gives the middle of a blast that has just made rubble, or null: the mean place of
@@ -223,10 +147,10 @@ export class BodyTracks {
     for (const body of bodies) {
       const known = this.tracks.get(body.handle);
       if (body.flags & BodyFlag.Gone) this.tracks.delete(body.handle);
-      else if (known) known.receive(body, this.clock, nowMs);
+      else if (known) known.receive(body, nowMs);
       else if (this.tracks.size < BODIES_MAX) {
         this.tracks.set(body.handle, new BodyTrack(body, nowMs));
-        if (body.kind !== BodyKind.Rubble || body.frame !== 0 || (body.flags & BodyFlag.Awake) === 0) continue;
+        if (body.kind !== BodyKind.Rubble || body.movedAtMs !== 0 || (body.flags & BodyFlag.Awake) === 0) continue;
         blast.x += body.x;
         blast.y += body.y;
         blast.z += body.z;
@@ -239,20 +163,4 @@ export class BodyTracks {
     blast.z /= blast.count;
     return blast;
   }
-}
-
-function sampleOf(body: Body, atMs: number): Sample {
-  return {
-    atMs,
-    x: body.x,
-    y: body.y,
-    z: body.z,
-    qx: body.qx,
-    qy: body.qy,
-    qz: body.qz,
-    qw: body.qw,
-    vx: body.vx,
-    vy: body.vy,
-    vz: body.vz,
-  };
 }

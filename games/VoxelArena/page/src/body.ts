@@ -21,11 +21,11 @@ export interface Body {
   /** Kind of the block that it is made of. */
   block: number;
   flags: number;
-  /** Physics' frame of this state, 100 ms to a frame; 0: physics has not moved it yet. */
-  frame: number;
-  /** Rises with each change that did not come from physics. */
-  touched: number;
-  /** The centre, in blocks. */
+  /** The server's time when physics last moved it, in milliseconds; 0: not yet. */
+  movedAtMs: number;
+  /** The row's own pose, which the engine interpolates in every frame. */
+  pose: Pick<Game.RigidBody, 'at' | 'rotation'>;
+  /** The centre when the row came, in blocks. */
   x: number;
   y: number;
   z: number;
@@ -51,12 +51,9 @@ export interface Body {
 export function emptyBody(): Body {
   const place = { x: 0, y: 0, z: 0, qx: 0, qy: 0, qz: 0, qw: 0 };
   const motion = { vx: 0, vy: 0, vz: 0, wx: 0, wy: 0, wz: 0, hx: 0, hy: 0, hz: 0 };
-  return { handle: 0, kind: 0, block: 0, flags: 0, frame: 0, touched: 0, ...place, ...motion };
+  const pose = { at: { x: 0, y: 0, z: 0 }, rotation: { x: 0, y: 0, z: 0, w: 1 } };
+  return { handle: 0, kind: 0, block: 0, flags: 0, movedAtMs: 0, pose, ...place, ...motion };
 }
-
-/** Rows have places and speeds in so many parts of a block, and quaternions in parts of one. */
-const UNIT = 1 / 4096;
-const TURN = 1 / 32767;
 
 /** A prediction's ids lie above all of the server's. */
 const isAhead = (id: bigint) => id >> 63n !== 0n;
@@ -111,8 +108,8 @@ export class BodyRows {
     for (const shown of this.takenBack) {
       const handle = this.handles.get(shown.id);
       if (handle === undefined) continue;
-      const isSame = ({ kind, at }: Game.Body) =>
-        kind === shown.kind && at.x === shown.at.x && at.y === shown.at.y && at.z === shown.at.z;
+      const isSame = ({ kind, rigid: { at } }: Game.Body) =>
+        kind === shown.kind && at.x === shown.rigid.at.x && at.y === shown.rigid.at.y && at.z === shown.rigid.at.z;
       let index = this.told.findIndex(isSame);
       if (index < 0) index = this.told.findIndex(({ kind, block }) => kind === shown.kind && block === shown.block);
       if (index < 0) continue;
@@ -126,29 +123,29 @@ export class BodyRows {
 }
 
 function read(row: Game.Body, handle: number): Body {
-  const { at, rotation, velocity, spin, half } = row;
+  const { at, rotation, velocity, spin, size, isAsleep, movedAtMs } = row.rigid;
   return {
     handle,
     kind: BodyKind[row.kind],
     block: kindOf(row.block),
-    flags: (row.awake ? BodyFlag.Awake : 0) | (isAhead(row.id) ? BodyFlag.Ahead : 0),
-    frame: row.frame,
-    touched: row.touched,
-    x: at.x * UNIT,
-    y: at.y * UNIT,
-    z: at.z * UNIT,
-    qx: rotation.x * TURN,
-    qy: rotation.y * TURN,
-    qz: rotation.z * TURN,
-    qw: rotation.w * TURN,
-    vx: velocity.x * UNIT,
-    vy: velocity.y * UNIT,
-    vz: velocity.z * UNIT,
-    wx: spin.x * UNIT,
-    wy: spin.y * UNIT,
-    wz: spin.z * UNIT,
-    hx: half.x * UNIT,
-    hy: half.y * UNIT,
-    hz: half.z * UNIT,
+    flags: (isAsleep ? 0 : BodyFlag.Awake) | (isAhead(row.id) ? BodyFlag.Ahead : 0),
+    movedAtMs: Number(movedAtMs),
+    pose: row.rigid,
+    x: at.x,
+    y: at.y,
+    z: at.z,
+    qx: rotation.x,
+    qy: rotation.y,
+    qz: rotation.z,
+    qw: rotation.w,
+    vx: velocity.x,
+    vy: velocity.y,
+    vz: velocity.z,
+    wx: spin.x,
+    wy: spin.y,
+    wz: spin.z,
+    hx: size.x / 2,
+    hy: size.y / 2,
+    hz: size.z / 2,
   };
 }

@@ -49,7 +49,6 @@ export interface DebugHandle {
     block: number;
     awake: boolean;
     ahead: boolean;
-    frame: number;
     x: number;
     y: number;
     z: number;
@@ -152,7 +151,6 @@ export function debugHandle(game: VoxelArena): DebugHandle {
         block: body.block,
         awake: (body.flags & BodyFlag.Awake) !== 0,
         ahead: (body.flags & BodyFlag.Ahead) !== 0,
-        frame: body.frame,
         x,
         y,
         z,

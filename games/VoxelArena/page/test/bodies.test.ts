@@ -1,14 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { BodyFlag, BodyKind, BodyRows, emptyBody, type Body } from '../src/body';
-import {
-  AHEAD_MS_MAX,
-  BODY_DELAY_MS,
-  BODY_FRAME_MS,
-  BodyTrack,
-  BodyTracks,
-  FrameClock,
-  type Solid,
-} from '../src/bodies';
+import { AHEAD_MS_MAX, BodyTrack, BodyTracks, type Solid } from '../src/bodies';
 
 const body = (more: Partial<Body>): Body => ({
   ...emptyBody(),
@@ -18,6 +10,7 @@ const body = (more: Partial<Body>): Body => ({
   hx: 0.45,
   hy: 0.45,
   hz: 0.45,
+  pose: { ...emptyBody().pose, at: { x: more.x ?? 0, y: more.y ?? 0, z: 0 } },
   ...more,
 });
 const air: Solid = () => false;
@@ -26,77 +19,14 @@ const at = (track: BodyTrack, nowMs: number, solid = air) => {
   return track;
 };
 
-describe('FrameClock', () => {
-  it('takes the fastest arrival, and follows a path that became slower', () => {
-    const clock = new FrameClock();
-    expect(clock.at(10, 2000)).toBe(2000);
-    expect(clock.at(11, 2140)).toBeCloseTo(2102, 5);
-    expect(clock.at(12, 2190)).toBe(2190);
-    expect(clock.at(12, 2400)).toBe(2190);
-  });
-
-  it('begins anew after a pause, a restart, and when frames stay late', () => {
-    const clock = new FrameClock();
-    clock.at(10, 2000);
-    expect(clock.at(11, 9000)).toBe(9000);
-    expect(clock.at(3, 9050)).toBe(9050);
-    clock.at(4, 9250);
-    expect(clock.at(5, 9350)).toBe(9350);
-  });
-});
-
 describe('BodyTrack', () => {
-  const rolling = () => {
-    const clock = new FrameClock();
-    const track = new BodyTrack(body({ x: 0, frame: 1 }), 1000);
-    for (let f = 2; f <= 6; f++)
-      track.receive(
-        body({ x: f - 1, frame: f, vx: 10, qx: Math.sin((f - 1) / 20), qw: Math.cos((f - 1) / 20) }),
-        clock,
-        1000 + (f - 1) * BODY_FRAME_MS,
-      );
-    return { track, clock };
-  };
-
-  it('plays the moment 120 ms ago, between the states around it', () => {
-    const { track } = rolling();
-    expect(at(track, 1500).x).toBeCloseTo(5 - BODY_DELAY_MS / BODY_FRAME_MS, 5);
-    expect(track.qx).toBeCloseTo(Math.sin((5 - BODY_DELAY_MS / BODY_FRAME_MS) / 20), 3);
-    expect(Math.hypot(track.qx, track.qy, track.qz, track.qw)).toBeCloseTo(1, 6);
-    expect(track.still).toBe(false);
-  });
-
-  it('moves evenly when arrivals do not', () => {
-    const clock = new FrameClock();
-    const track = new BodyTrack(body({ x: 0, frame: 1 }), 1000);
-    const seen: number[] = [];
-    for (let now = 1000; now < 3000; now += 10) {
-      const f = Math.floor((now - 1000) / BODY_FRAME_MS);
-      const late = (f % 3) * 20;
-      if ((now - 1000) % BODY_FRAME_MS === late && f > 0)
-        track.receive(body({ x: f, frame: f + 1, vx: 10 }), clock, now);
-      if (now > 1600) seen.push(at(track, now).x);
-    }
-    const steps = seen.slice(1).map((x, i) => x - seen[i]!);
-    expect(Math.min(...steps)).toBeGreaterThan(0.05);
-    expect(Math.max(...steps)).toBeLessThan(0.16);
-  });
-
-  it('goes on a tenth of a second past the newest state, then waits; asleep it lies still at once', () => {
-    const { track, clock } = rolling();
-    expect(at(track, 1500 + BODY_DELAY_MS + 50).x).toBeCloseTo(5.5, 5);
-    expect(at(track, 1500 + BODY_DELAY_MS + 5000).x).toBeCloseTo(6, 5);
-    track.receive(body({ x: 5.2, frame: 7, flags: 0 }), clock, 1600);
-    expect(at(track, 1600 + BODY_DELAY_MS).x).toBeCloseTo(5.2, 5);
-    expect(track.still).toBe(true);
-  });
-
-  it('begins a movement where it lay, however long it lay there', () => {
-    const { track, clock } = rolling();
-    track.receive(body({ x: 5, frame: 7, flags: 0 }), clock, 1600);
-    at(track, 60_000);
-    track.receive(body({ x: 6, frame: 8, vx: 10 }), clock, 60_000);
-    expect(at(track, 60_000 + BODY_DELAY_MS - 50).x).toBeCloseTo(5.5, 5);
+  it("follows its row's interpolated pose, until it has slept for a while", () => {
+    const lying = body({ movedAtMs: 5, flags: 0 });
+    const track = new BodyTrack(lying, 1000);
+    Object.assign(lying.pose, { at: { x: 3, y: 2, z: 1 }, rotation: { x: 0.6, y: 0, z: 0, w: 0.6 } });
+    expect(at(track, 1100)).toMatchObject({ x: 3, y: 2, z: 1, still: false });
+    expect(track.qx).toBeCloseTo(Math.SQRT1_2, 6);
+    expect(at(track, 2000).still).toBe(true);
   });
 
   it('flies ahead of the server at once, stops at walls, and after a while', () => {
@@ -117,24 +47,25 @@ describe('BodyTrack', () => {
   });
 
   it('keeps flying when the server confirms, and fades into its states without a jump', () => {
-    const clock = new FrameClock();
     const thrown = body({ y: 10, vx: 12, flags: BodyFlag.Awake | BodyFlag.Ahead });
     const track = new BodyTrack(thrown, 1000);
     at(track, 1080);
-    track.receive({ ...thrown, flags: BodyFlag.Awake }, clock, 1080);
+    track.receive({ ...thrown, flags: BodyFlag.Awake }, 1080);
     expect(at(track, 1300).x).toBeCloseTo(3.6, 5);
     let before = track.x;
     let now = 1300;
     for (let f = 1; f <= 12; f++) {
-      track.receive(body({ x: 1.2 * f, y: 10, vx: 12, frame: f }), clock, now);
+      const next = body({ movedAtMs: now });
       for (let i = 0; i < 10; i++, now += 10) {
+        Object.assign(next.pose, { at: { x: 1.2 * (f - 1 + i / 10), y: 10, z: 0 } });
+        if (i === 0) track.receive(next, now);
         const { x } = at(track, now);
         expect(Math.abs(x - before)).toBeLessThan(0.3);
         before = x;
       }
     }
     // Two time constants and more: what is shown is what is true.
-    expect(track.x).toBeCloseTo(1.2 * 12 - (1.2 * (BODY_DELAY_MS - 90)) / BODY_FRAME_MS, 0);
+    expect(track.x).toBeCloseTo(1.2 * 11.9, 0);
   });
 });
 
@@ -159,14 +90,14 @@ describe('BodyTracks', () => {
       count: 2,
     });
     expect(tracks.receive(frame(rubble(1, 2), rubble(2, 4)), 1100)).toBeNull();
-    expect(tracks.receive(frame(rubble(4, 2, { flags: 0 }), rubble(5, 2, { frame: 9 })), 1200)).toBeNull();
+    expect(tracks.receive(frame(rubble(4, 2, { flags: 0 }), rubble(5, 2, { movedAtMs: 9 })), 1200)).toBeNull();
   });
 
   it('plays two hundred bodies in well under a millisecond a frame', () => {
     const tracks = new BodyTracks();
     for (let f = 1; f <= 3; f++)
       tracks.receive(
-        frame(...Array.from({ length: 200 }, (_, i) => body({ handle: i + 1, x: i, frame: f, vx: 1 }))),
+        frame(...Array.from({ length: 200 }, (_, i) => body({ handle: i + 1, x: i, movedAtMs: f, vx: 1 }))),
         900 + f * 100,
       );
     const rounds = 300;
@@ -183,16 +114,22 @@ describe('BodyRows', () => {
     id,
     kind: 'Crate',
     block: 'Planks',
-    awake: true,
-    at: { x: x * 4096, y: 0, z: 0 },
-    half: { x: 1843, y: 1843, z: 1843 },
-    rotation: { x: 0, y: 0, z: 0, w: 32767 },
-    velocity: { x: 4096, y: 0, z: 0 },
-    spin: { x: 0, y: 0, z: 0 },
-    touched: 0,
-    frame: 0,
+    rigid: {
+      at: { x, y: 0, z: 0 },
+      rotation: { x: 0, y: 0, z: 0, w: 1 },
+      velocity: { x: 1, y: 0, z: 0 },
+      spin: { x: 0, y: 0, z: 0 },
+      size: { x: 0.9, y: 0.9, z: 0.9 },
+      mass: 1,
+      friction: 0.8,
+      bounce: 0,
+      shape: 'Box',
+      ignoresPlayers: false,
+      isAsleep: false,
+      revision: 0,
+      movedAtMs: 0n,
+    },
     born: 0n,
-    rested: 0n,
     by: 'me',
   });
   const AHEAD = 1n << 63n;

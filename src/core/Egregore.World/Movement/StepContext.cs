@@ -32,6 +32,13 @@ public readonly ref struct StepContext
 
     internal World.StepMeter? Meter => _world?.Meter;
 
+    /// <summary>How far rigid bodies let a player move along an axis; see <see cref="World.IObstacles"/>.</summary>
+    internal int SweepBodies(in World.Extent player, int axis, int distance) =>
+        distance == 0 ? 0 : _world?.Obstacles?.Sweep(_timeMs, player, axis, distance) ?? distance;
+
+    /// <summary>Says that the step's result depends on rows.</summary>
+    internal void NoteRead() => _wasRead.Fill(true);
+
     /// <summary>The player who moves.</summary>
     public PeerId Player => Read(_player);
 
@@ -49,6 +56,7 @@ public readonly ref struct StepContext
         where TKey : notnull, IComparable<TKey>
     {
         var table = Read(_world)?.OwnTable<TRow, TKey>();
+        table?.IsReadBySteps = true;
         return table is not { Definition.IsPrivate: true }
             ? new StepTable<TRow, TKey>(table, _player, _rowsAsOfMs)
             : throw new InvalidOperationException(
@@ -59,7 +67,7 @@ public readonly ref struct StepContext
 
     private T Read<T>(T value)
     {
-        _wasRead.Fill(true);
+        NoteRead();
         return value;
     }
 }

@@ -22,6 +22,9 @@ public readonly ref struct PhysicsInput
             StaticFriction = Float(_bytes[28..]),
             StaticRestitution = Float(_bytes[32..]),
             PairsMax = (int)Int(_bytes[52..]),
+            ImpactsMax = (int)Int(_bytes[56..]),
+            IsPlanar = (Int(_bytes[60..]) & 1) != 0,
+            HasOwnMaterials = (Int(_bytes[60..]) & 2) != 0,
         };
 
     /// <summary>Boxes of voxels.</summary>
@@ -50,6 +53,7 @@ public readonly ref struct PhysicsInput
             || Int(bytes[44..]) > ImpulsesMax
             || Int(bytes[48..]) > BlastsMax
             || Int(bytes[52..]) > PairsMax
+            || Int(bytes[56..]) > ImpactsMax
         )
         {
             return "A count is out of bounds";
@@ -57,8 +61,8 @@ public readonly ref struct PhysicsInput
 
         if (bytes.Length != PhysicsTask.SizeOf(read.BoxCount, read.BodyCount, read.ImpulseCount, read.BlastCount))
             return "The length is not what the counts say";
-        if (BinaryPrimitives.ReadUInt64LittleEndian(bytes[56..]) != 0)
-            return "Reserved bytes are not 0";
+        if (Int(bytes[60..]) > 3)
+            return "The mode is not known";
         if (!IsValid(read.Settings))
             return "A setting is out of bounds";
         for (var i = 0; i < read.BoxCount; i++)
@@ -70,7 +74,7 @@ public readonly ref struct PhysicsInput
 
         for (var i = 0; i < read.BodyCount; i++)
         {
-            if (Int(read.BodyBytes(i)) > 7 || !IsValid(read.Body(i)))
+            if (Int(read.BodyBytes(i)) > 127 || !IsValid(read.Body(i)))
                 return "A body is out of bounds";
         }
 
@@ -128,6 +132,10 @@ public readonly ref struct PhysicsInput
             IsAsleep = (flags & 1) != 0,
             IsBall = (flags & 2) != 0,
             IsImmovable = (flags & 4) != 0,
+            IsCapsule = (flags & 8) != 0,
+            ReportsImpacts = (flags & 16) != 0,
+            IsPlayer = (flags & 32) != 0,
+            IgnoresPlayers = (flags & 64) != 0,
             HalfExtents = Vector(body[4..]),
             Position = Vector(body[16..]),
             Rotation = Rotation(body[28..]),
@@ -173,13 +181,14 @@ public readonly ref struct PhysicsInput
             && Within(half.Y, 0.01f, 64)
             && Within(half.Z, 0.01f, 64)
             && (!body.IsBall || (half.X == half.Y && half.X == half.Z))
+            && (!body.IsCapsule || (!body.IsBall && half.X == half.Z && half.Y > half.X))
             && Within(body.Position, CoordinateMax)
             && Within(new Vector3(turned.X, turned.Y, turned.Z), 1.01f)
             && Within(turned.W, -1.01f, 1.01f)
             && Within(turned.LengthSquared(), 0.98f, 1.02f)
             && Within(body.LinearVelocity, SpeedMax)
             && Within(body.AngularVelocity, SpeedMax)
-            && Within(body.Density, 0.001f, 100_000)
+            && Within(body.Density, 0.000001f, 10_000_000)
             && Within(body.Friction, 0, 10)
             && Within(body.Restitution, 0, 1);
     }

@@ -42,7 +42,10 @@ public sealed class PhysicsInvariant : IInvariant
             return InvariantVerdict.Broken(malformed);
         if (answer.BodyCount != task.BodyCount)
             return InvariantVerdict.Broken("There are not as many bodies as in the task");
-        return CheckForm(task, answer) ?? CheckMotion(task, answer) ?? InvariantVerdict.Held;
+        return CheckForm(task, answer)
+            ?? CheckImpacts(task, answer)
+            ?? CheckMotion(task, answer)
+            ?? InvariantVerdict.Held;
     }
 
     private static InvariantVerdict? CheckForm(in PhysicsInput task, in PhysicsOutput answer)
@@ -108,6 +111,22 @@ public sealed class PhysicsInvariant : IInvariant
             if (first < last.First || (first == last.First && second <= last.Second))
                 return InvariantVerdict.Broken("Pairs are not in order");
             last = (first, second);
+        }
+
+        return null;
+    }
+
+    private static InvariantVerdict? CheckImpacts(in PhysicsInput task, in PhysicsOutput answer)
+    {
+        if (answer.ImpactCount > task.Settings.ImpactsMax)
+            return InvariantVerdict.Broken("There are more impacts than the task allows");
+        for (var i = 0; i < answer.ImpactCount; i++)
+        {
+            var (body, other, speed, normal) = answer.Impact(i);
+            if (body >= task.BodyCount || other >= task.BodyCount || body == other || !task.Body(body).ReportsImpacts)
+                return InvariantVerdict.Broken("An impact is not of a body that reports them");
+            if (!float.IsFinite(speed) || speed <= 0 || !(MathF.Abs(normal.Length() - 1) < 0.1f))
+                return Broken(body, "has an impact without a speed or a normal");
         }
 
         return null;

@@ -15,6 +15,7 @@ internal static class PhysicsLayout
     public const int OutHeader = 32;
     public const int OutBody = 56;
     public const int Pair = 4;
+    public const int Impact = 20;
 
     public const int StepsMax = 16;
     public const int StaticsMax = 8192;
@@ -22,6 +23,7 @@ internal static class PhysicsLayout
     public const int ImpulsesMax = 1024;
     public const int BlastsMax = 64;
     public const int PairsMax = 8192;
+    public const int ImpactsMax = 1024;
 
     public const float CoordinateMax = 8192;
     public const float SpeedMax = 1000;

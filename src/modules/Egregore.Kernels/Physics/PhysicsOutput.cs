@@ -11,7 +11,8 @@ public readonly ref struct PhysicsOutput
     private PhysicsOutput(ReadOnlySpan<byte> bytes) => _bytes = bytes;
 
     /// <summary>Bytes of the largest answer.</summary>
-    public static int BytesMax => OutHeader + (BodiesMax * OutBody) + (PairsMax * PhysicsLayout.Pair);
+    public static int BytesMax =>
+        OutHeader + (BodiesMax * OutBody) + (PairsMax * PhysicsLayout.Pair) + (ImpactsMax * PhysicsLayout.Impact);
 
     /// <summary>Bodies, in the task's order.</summary>
     public int BodyCount => (int)Int(_bytes[4..]);
@@ -21,6 +22,9 @@ public readonly ref struct PhysicsOutput
 
     /// <summary>Pairs that touch, listed or not.</summary>
     public int PairsFound => (int)Int(_bytes[12..]);
+
+    /// <summary>Impacts listed.</summary>
+    public int ImpactCount => (int)Int(_bytes[20..]);
 
     /// <summary>Every body slept, or was slow after each step.</summary>
     public bool AllAtRest => Int(_bytes[16..]) == 1;
@@ -36,9 +40,11 @@ public readonly ref struct PhysicsOutput
             return "The header is not one of version 1";
         var bodies = Int(bytes[4..]);
         var pairs = Int(bytes[8..]);
+        var impacts = Int(bytes[20..]);
         if (
             bodies is 0 or > BodiesMax
             || pairs > PairsMax
+            || impacts > ImpactsMax
             || Int(bytes[12..]) < pairs
             || Int(bytes[12..]) > BodiesMax * BodiesMax / 2
         )
@@ -46,9 +52,15 @@ public readonly ref struct PhysicsOutput
             return "A count is out of bounds";
         }
 
-        if (bytes.Length != OutHeader + (bodies * OutBody) + (pairs * PhysicsLayout.Pair))
+        if (
+            bytes.Length
+            != OutHeader + (bodies * OutBody) + (pairs * PhysicsLayout.Pair) + (impacts * PhysicsLayout.Impact)
+        )
+        {
             return "The length is not what the counts say";
-        if (Int(bytes[16..]) > 1 || bytes[20..OutHeader].ContainsAnyExcept((byte)0))
+        }
+
+        if (Int(bytes[16..]) > 1 || bytes[24..OutHeader].ContainsAnyExcept((byte)0))
             return "A header's flag is not known";
         output = new PhysicsOutput(bytes);
         return null;
@@ -64,6 +76,19 @@ public readonly ref struct PhysicsOutput
             Vector(body[28..]),
             Vector(body[40..]),
             (PhysicsBodyState)Int(body[52..])
+        );
+    }
+
+    /// <summary>An impact.</summary>
+    public PhysicsImpact Impact(int index)
+    {
+        var impact = _bytes[^((ImpactCount - index) * PhysicsLayout.Impact)..];
+        int other = BinaryPrimitives.ReadUInt16LittleEndian(impact[2..]);
+        return new PhysicsImpact(
+            BinaryPrimitives.ReadUInt16LittleEndian(impact),
+            other == ushort.MaxValue ? -1 : other,
+            Float(impact[4..]),
+            Vector(impact[8..])
         );
     }
 

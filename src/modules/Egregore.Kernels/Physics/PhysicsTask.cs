@@ -75,8 +75,8 @@ public static class PhysicsTask
         writer.Int((uint)impulses.Length);
         writer.Int((uint)blasts.Length);
         writer.Int((uint)settings.PairsMax);
-        writer.Int(0);
-        writer.Int(0);
+        writer.Int((uint)settings.ImpactsMax);
+        writer.Int((settings.IsPlanar ? 1u : 0) | (settings.HasOwnMaterials ? 2u : 0));
         foreach (ref readonly var box in boxes)
             writer.Box(box);
         foreach (ref readonly var body in bodies)
@@ -136,7 +136,15 @@ public static class PhysicsTask
 
         public void Body(in PhysicsBody body)
         {
-            Int((body.IsAsleep ? 1u : 0) | (body.IsBall ? 2u : 0) | (body.IsImmovable ? 4u : 0));
+            Int(
+                (body.IsAsleep ? 1u : 0)
+                    | (body.IsBall ? 2u : 0)
+                    | (body.IsImmovable ? 4u : 0)
+                    | (body.IsCapsule ? 8u : 0)
+                    | (body.ReportsImpacts ? 16u : 0)
+                    | (body.IsPlayer ? 32u : 0)
+                    | (body.IgnoresPlayers ? 64u : 0)
+            );
             Vector(body.HalfExtents);
             Vector(body.Position);
             Float(body.Rotation.X);

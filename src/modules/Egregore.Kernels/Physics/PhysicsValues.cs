@@ -28,6 +28,15 @@ public readonly record struct PhysicsSettings()
 
     /// <summary>Pairs of touching bodies that the output lists at most: 0 to 8192.</summary>
     public int PairsMax { get; init; } = 4096;
+
+    /// <summary>Impacts that the output lists at most: 0 to 1024.</summary>
+    public int ImpactsMax { get; init; }
+
+    /// <summary>Whether bodies move only along x and y, and turn only about z.</summary>
+    public bool IsPlanar { get; init; }
+
+    /// <summary>Whether a contact has the lesser friction and the greater restitution, and not the means.</summary>
+    public bool HasOwnMaterials { get; init; }
 }
 
 /// <summary>Voxels that do not move, merged to a box: its corners in voxels, the upper ones not within it.</summary>
@@ -44,8 +53,23 @@ public readonly record struct PhysicsBody()
     /// </summary>
     public bool IsImmovable { get; init; }
 
-    /// <summary>It is a ball, whose radius is each of <see cref="HalfExtents"/>; otherwise a cuboid.</summary>
+    /// <summary>It is a ball, whose radius is each of <see cref="HalfExtents"/>.</summary>
     public bool IsBall { get; init; }
+
+    /// <summary>
+    /// It is a capsule along y, whose radius is the x and the z of <see cref="HalfExtents"/>, and less than their y. A
+    /// body that is neither this nor a ball is a cuboid.
+    /// </summary>
+    public bool IsCapsule { get; init; }
+
+    /// <summary>The output lists its impacts.</summary>
+    public bool ReportsImpacts { get; init; }
+
+    /// <summary>It stands for a player, and does not stop bodies with <see cref="IgnoresPlayers"/>.</summary>
+    public bool IsPlayer { get; init; }
+
+    /// <summary>It passes through bodies with <see cref="IsPlayer"/>.</summary>
+    public bool IgnoresPlayers { get; init; }
 
     /// <summary>Half of its edges, 0.01 to 64 m.</summary>
     public Vector3 HalfExtents { get; init; } = new(0.5f);
@@ -62,7 +86,7 @@ public readonly record struct PhysicsBody()
     /// <summary>Within 1000 rad/s.</summary>
     public Vector3 AngularVelocity { get; init; }
 
-    /// <summary>Mass of a cubic metre, 0.001 to 100,000 kg.</summary>
+    /// <summary>Mass of a cubic metre, 0.000001 to 10,000,000 kg.</summary>
     public float Density { get; init; } = 1;
 
     /// <summary>0 to 10.</summary>
@@ -75,21 +99,37 @@ public readonly record struct PhysicsBody()
     public double Mass =>
         Density
         * (
-            IsBall
-                ? 4.0 / 3 * Math.PI * HalfExtents.X * HalfExtents.X * HalfExtents.X
+            IsBall || IsCapsule
+                ? Math.PI * HalfExtents.X * HalfExtents.X * ((2.0 * HalfExtents.Y) - (2.0 / 3 * HalfExtents.X))
                 : 8.0 * HalfExtents.X * HalfExtents.Y * HalfExtents.Z
         );
 
     /// <summary>Its inertia about the axes of its own, for a mass of 1.</summary>
     internal Vector3 UnitInertia =>
-        IsBall
-            ? new Vector3(0.4f * HalfExtents.X * HalfExtents.X)
-            : new Vector3(
-                (HalfExtents.Y * HalfExtents.Y) + (HalfExtents.Z * HalfExtents.Z),
-                (HalfExtents.X * HalfExtents.X) + (HalfExtents.Z * HalfExtents.Z),
-                (HalfExtents.X * HalfExtents.X) + (HalfExtents.Y * HalfExtents.Y)
-            ) / 3;
+        IsBall ? new Vector3(0.4f * HalfExtents.X * HalfExtents.X)
+        : IsCapsule ? CapsuleInertia(HalfExtents.X, HalfExtents.Y - HalfExtents.X)
+        : new Vector3(
+            (HalfExtents.Y * HalfExtents.Y) + (HalfExtents.Z * HalfExtents.Z),
+            (HalfExtents.X * HalfExtents.X) + (HalfExtents.Z * HalfExtents.Z),
+            (HalfExtents.X * HalfExtents.X) + (HalfExtents.Y * HalfExtents.Y)
+        ) / 3;
+
+    // A cylinder of half height h, and the two halves of a ball.
+    private static Vector3 CapsuleInertia(float r, float h)
+    {
+        var cylinder = h / (h + (2 * r / 3));
+        var across =
+            (cylinder * ((r * r / 4) + (h * h / 3))) + ((1 - cylinder) * ((0.4f * r * r) + (h * h) + (0.75f * h * r)));
+        return new Vector3(across, r * r * (0.4f + (0.1f * cylinder)), across);
+    }
 }
+
+/// <summary>A contact that stopped at least a fifth of an approach of 0.5 m/s or more.</summary>
+/// <param name="Body">The index of a body with <see cref="PhysicsBody.ReportsImpacts"/>.</param>
+/// <param name="Other">The index of the other body; -1 for voxels.</param>
+/// <param name="Speed">The speed of the approach along the normal, in m/s.</param>
+/// <param name="Normal">Of length 1. It points from the other to the body.</param>
+public readonly record struct PhysicsImpact(int Body, int Other, float Speed, Vector3 Normal);
 
 /// <summary>A push on one body before the first step.</summary>
 /// <param name="Body">Its index.</param>

@@ -198,6 +198,14 @@ internal static partial class GameEmitter
                     + (table.Visibility.Length > 0 ? $".VisibleTo((v, r, _) => @{table.Visibility}(v, r))" : "")
                     + $"{(table.IsPrivate ? ".Hidden()" : "")}{(table.WasPrivate ? ".WasPrivate()" : "")};"
             );
+            if (table.Body.Length > 0)
+            {
+                var onContact = table.OnContact.Length > 0 ? $"(ctx, r, c) => @{table.OnContact}(ctx, r, c)" : "null";
+                code.Line(
+                    $"{GameReader.BodyTables}.Add(_tableOf{table.Property}, static row => row.{table.Body}, "
+                        + $"static (row, body) => row with {{ {table.Body} = body }}, {onContact});"
+                );
+            }
         }
         foreach (var declared in game.Events.Where(declared => tables.ContainsKey(declared.Record)))
         {

@@ -76,6 +76,11 @@ internal enum GameErrorKind
 
     /// <summary>EGGAME074: a field that cannot be ranked.</summary>
     Ranked = 74,
+
+    /// <summary>
+    /// EGGAME086: a table that cannot hold rigid bodies, or a method that cannot take their contacts.
+    /// </summary>
+    Body = 86,
 }
 
 /// <summary>An error with its place; equal by value.</summary>

@@ -116,6 +116,12 @@ internal sealed record TableModel(
 
     /// <summary>The arguments of <c>TableDefinition.Smooth</c> as code; empty if no field is smoothed.</summary>
     public string Smoothing { get; init; } = "";
+
+    /// <summary>The name of its field of type <c>RigidBody</c>; empty if it has none.</summary>
+    public string Body { get; init; } = "";
+
+    /// <summary>The name of its contact method; empty if it has none.</summary>
+    public string OnContact { get; init; } = "";
 }
 
 /// <param name="Record">The record's name, in C# and in the schema.</param>

@@ -55,11 +55,21 @@ internal sealed partial class GameReader
     private string SmoothingOf(ImmutableArray<IParameterSymbol> fields)
     {
         List<(string Name, string Blend)> smooth = [];
-        foreach (var field in fields.Where(field => Find(field, "Smooth") is not null))
+        List<string> paths = [];
+        foreach (var field in fields.Where(field => Find(field, "Smooth") is not null || IsBody(field)))
         {
+            if (IsBody(field))
+            {
+                // Only the pose: a change of velocity between two frames must not hold the drawn body back.
+                var name = field.Name;
+                smooth.Add((name, $"{BodyTables}.Blend(a.{name}, b.{name}, t, row.{name})"));
+                paths.AddRange([$"{name}.At", $"{name}.Rotation"]);
+                continue;
+            }
             if (Find(field, "Key") is null && Blend(field.Type, field.Name) is { } blend)
             {
                 smooth.Add((field.Name, blend));
+                paths.Add(field.Name);
                 continue;
             }
             Fail(
@@ -73,8 +83,11 @@ internal sealed partial class GameReader
         {
             return "";
         }
-        var names = string.Join(", ", smooth.Select(field => $"\"{GameNames.Snake(field.Name)}\""));
-        var differs = string.Join(" || ", smooth.Select(field => $"!a.{field.Name}.Equals(b.{field.Name})"));
+        var names = string.Join(
+            ", ",
+            paths.Select(path => $"\"{string.Join(".", path.Split('.').Select(GameNames.Snake))}\"")
+        );
+        var differs = string.Join(" || ", paths.Select(path => $"!a.{path}.Equals(b.{path})"));
         var values = string.Join(", ", smooth.Select(field => $"{field.Name} = {field.Blend}"));
         return $"new[] {{ {names} }}, static (a, b) => {differs}, static (a, b, t, row) => row with {{ {values} }}";
     }

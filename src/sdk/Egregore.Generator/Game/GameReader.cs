@@ -159,6 +159,7 @@ internal sealed partial class GameReader
             }
         }
         ReadVisibilityMethods();
+        ReadContactMethods();
         ReadMigrations();
         var room = ReadRoom();
         var schema = new GameSchemaText();

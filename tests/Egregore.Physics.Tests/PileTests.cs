@@ -1,13 +1,12 @@
 using System.Globalization;
 using System.Numerics;
+using System.Reflection;
 using Egregore.Kernels;
 using Egregore.Kernels.Physics;
-using Egregore.Physics;
 using Egregore.Physics.Server;
-using Egregore.Physics.Tests;
 using Egregore.Sandbox;
 
-namespace Egregore.Server.Tests.Work;
+namespace Egregore.Physics.Tests;
 
 /// <summary>
 /// Piles through the cascade and the real kernel: they rest, they fall when what they lie on goes, and nothing else
@@ -18,7 +17,6 @@ public sealed class PileTests : IDisposable
     private const int Unit = BodyState.BlockUnits;
     private const ulong Plenty = 1UL << 50;
 
-    private static readonly RapierIslands Kernel = new();
     private static readonly PhysicsInvariant Invariant = new();
 
     private readonly KernelSandbox _sandbox = new(null, TimeProvider.System);
@@ -27,7 +25,7 @@ public sealed class PileTests : IDisposable
 
     public PileTests()
     {
-        _sandbox.Load(Kernel.Hash, KernelModules.Get(PhysicsTask.KernelName).Span);
+        _sandbox.Load(RapierIslands.Hash, KernelModules.Get(PhysicsTask.KernelName).Span);
         _bench = new Bench { Solver = Solve };
         _bench.Ground.Fill(new BlockBounds(-40, 0, -40, 40, 0, 40));
     }
@@ -36,13 +34,13 @@ public sealed class PileTests : IDisposable
 
     private BodyState[] Solve(IslandTask task, bool mayBeDoubted)
     {
-        var input = Kernel.Write(task);
-        var run = _sandbox.Run(Kernel.Hash, [], input, Plenty, PhysicsOutput.BytesMax);
+        var input = RapierIslands.Write(task);
+        var run = _sandbox.Run(RapierIslands.Hash, [], input, Plenty, PhysicsOutput.BytesMax);
         Assert.Null(run.Text);
         var verdict = Invariant.Check([], input, run.Output);
         Assert.True(verdict.Holds || (mayBeDoubted && !verdict.IsProof), verdict.Reason);
         _fuel += run.Fuel;
-        return Kernel.Read(task, run.Output)!;
+        return RapierIslands.Read(task, run.Output)!.Value.Bodies;
     }
 
     [Fact]
@@ -51,7 +49,7 @@ public sealed class PileTests : IDisposable
     {
         var failures = new List<string>();
         var ranges = CascadeBounds.Of(new CascadeOptions());
-        var properties = typeof(CascadeOptions).GetProperties();
+        var properties = typeof(CascadeOptions).GetProperties(BindingFlags.Instance | BindingFlags.Public);
         Assert.Equal(properties.Select(property => property.Name), ranges.Select(range => range.Name));
         foreach (var (property, range) in properties.Zip(ranges))
         {
@@ -72,7 +70,7 @@ public sealed class PileTests : IDisposable
                 var failure = Record.Exception(() =>
                 {
                     var height = Throw(options, speed: 3);
-                    Assert.True(options.Gravity == 0 ? height > 10 : height is > 1.3f and < 1.6f, $"height {height}");
+                    Assert.True(height is > 1.3f and < 1.6f, $"height {height}");
                 });
                 if (failure is not null)
                     failures.Add($"{range.Name} = {value}: {failure.Message}");
@@ -95,6 +93,7 @@ public sealed class PileTests : IDisposable
     [Theory]
     [InlineData(0.1f, 1)]
     [InlineData(1, 10)]
+    [InlineData(100, 3)]
     public void In_weak_gravity_a_body_does_not_sleep_at_the_top_of_its_arc(float gravity, float speed) =>
         Assert.Equal(1.45f, Throw(new CascadeOptions { Gravity = gravity }, speed), 0.1f);
 

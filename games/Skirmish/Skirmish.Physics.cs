@@ -1,0 +1,85 @@
+using Egregore;
+using Egregore.Physics;
+
+// Crates and grenades are rigid bodies. The physics module moves them, and lets players push them.
+public sealed partial class Skirmish
+{
+    private const int GrenadeReloadMs = 4_000;
+    private const int GrenadeFuseMs = 1_200;
+    private const int GrenadeSpeed = 11;
+
+    /// <summary>Cover that can be pushed. Its key is new in each round, so that pages do not slide it back.</summary>
+    [Table(Durable = false)]
+    public partial record Crate([Key(Auto = true)] int Id, RigidBody Body);
+
+    /// <summary>It bounces off walls and crates, and explodes when its time is up or it hits an enemy player.</summary>
+    [Table(Durable = false)]
+    public partial record Grenade([Key(Auto = true)] int Id, int Seat, long ExplodesAtMs, RigidBody Body);
+
+    /// <summary>A grenade has bounced.</summary>
+    [Event]
+    public partial record Clank(Vec At);
+
+    [Reducer]
+    private void Lob(ReducerContext ctx, ushort angle)
+    {
+        var thrower = Shooter(ctx);
+        if (ctx.WorldTimeMs < thrower.GrenadeAtMs - JitterMs)
+            throw ctx.Reject("Your next grenade is not ready.");
+        var readyAtMs = Math.Max(thrower.GrenadeAtMs, ctx.WorldTimeMs) + GrenadeReloadMs;
+        Reload(ctx, thrower with { GrenadeAtMs = readyAtMs }, RifleReloadMs);
+        var body = RigidBody.Sphere(ctx.Here, radius: 0.2) with
+        {
+            Velocity = (Vec.OfAngle(angle) * GrenadeSpeed).ToPosition(),
+            Mass = 0.2f,
+            Bounce = 0.6f,
+        };
+        Grenades.Insert(new Grenade(0, thrower.Seat, ctx.WorldTimeMs + GrenadeFuseMs, body));
+    }
+
+    [OnContact]
+    private void Bounce(ReducerContext ctx, Grenade grenade, Contact contact)
+    {
+        if (contact.Player is { } player && Members.Find(player) is { } hit && TeamOf(hit.Seat) != TeamOf(grenade.Seat))
+            Explode(ctx, grenade, Living(ctx));
+        else
+            ctx.Emit(new Clank(Vec.Of(grenade.Body.At)));
+    }
+
+    private void Explode(ReducerContext ctx, Grenade grenade, List<Target> living)
+    {
+        Grenades.Delete(grenade.Id);
+        Explode(ctx, grenade.Seat, Vec.Of(grenade.Body.At), Vec.Of(grenade.Body.At), living);
+    }
+
+    private void PlaceCrates()
+    {
+        foreach (var crate in Crates.Rows)
+            Crates.Delete(crate.Id);
+        foreach (var at in _level.Find('c'))
+            Crates.Insert(new Crate(0, RigidBody.Box(at, width: 0.9, height: 0.9) with { IsAsleep = true }));
+    }
+
+    /// <summary>Gives the crates near a point an impulse, which depends on a crate's centre.</summary>
+    private void PushCrates(Vec at, float radius, Func<Vec, Vec> impulse)
+    {
+        foreach (var crate in Crates.Rows.Where(crate => crate.Body.DistanceTo(at.ToPosition()) < radius))
+            Crates.Put(crate with { Body = crate.Body.Push(impulse(Vec.Of(crate.Body.At)).ToPosition()) });
+    }
+
+    /// <summary>Bots are rows and not players, so physics does not stop them. They turn aside at a crate.</summary>
+    private Vec AroundCrates(Vec at, Vec velocity)
+    {
+        foreach (var crate in Crates.Rows)
+        {
+            var toward = (Vec.Of(crate.Body.At) - at).Unit();
+            if (velocity.Dot(toward) > 0 && crate.Body.DistanceTo(at.ToPosition()) < 0.55)
+            {
+                velocity =
+                    toward.Sideways() * (velocity.Dot(toward.Sideways()) < 0 ? -velocity.Length() : velocity.Length());
+            }
+        }
+
+        return velocity;
+    }
+}

@@ -1,0 +1,196 @@
+using Egregore.Physics.Journal;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Physics;
+
+/// <summary>A table whose rows are rigid bodies, for code that does not know their type.</summary>
+/// <remarks>
+/// A browser may join before it has created the game's modules. So all that clients need comes from the tables and the
+/// motion, and nothing from the <see cref="PhysicsModule"/>.
+/// </remarks>
+internal abstract class BodyTable : IBodyTable
+{
+    public const string MoveReducer = "$move_bodies";
+    public const string ContactReducer = "$body_contact";
+    public const float RotationOne = 16_384;
+
+    public abstract string Name { get; }
+
+    public abstract bool HasContactMethod { get; }
+
+    public abstract RigidBody BodyOf(object row);
+
+    public abstract object With(object row, in RigidBody body);
+
+    public abstract byte[] KeyOf(object row);
+
+    public abstract byte[] BytesOf(object row);
+
+    /// <summary>Creates a map from this table's rows, by their keys, to their bodies.</summary>
+    public abstract IRowMap CreateMap();
+
+    public IObstacles CreateIndex(Database db) => new BodyIndex(db);
+
+    public void Check(object row)
+    {
+        if (BodyOf(row).FindProblem() is { } problem)
+            throw new ArgumentException($"A body in the table {Name} is invalid: {problem}.");
+    }
+
+    public void Complete(WorldBuilder world, IMotionRules motion, IReadOnlyList<object>? modules)
+    {
+        if (modules?.Any(module => module is PhysicsModule) == false)
+            throw new ArgumentException($"The table {Name} has a RigidBody: add new PhysicsModule() to Game.Modules.");
+        // Players who cannot move would only ever get the bodies near the origin.
+        if (world.HasZones || motion is not Still)
+            AddCells(motion.IsFlat);
+        if (world.HasReducer(MoveReducer))
+            return;
+        (motion as IPhysicalMotion)?.ExpectBodies();
+        world.SystemReducer<BodyMoves>(MoveReducer, static (ctx, moves) =>
+        {
+            Find(ctx, moves.TableName).Move(ctx, moves);
+            return null;
+        });
+        world.SystemReducer<BodyContact>(ContactReducer, static (ctx, contact) =>
+        {
+            var name = contact.OtherTableName;
+            var other = string.IsNullOrEmpty(name) ? null : Find(ctx, name).Newest(ctx, contact.OtherRow.Span);
+            var player = new PeerId(contact.PlayerHigh, contact.PlayerLow);
+            Find(ctx, contact.TableName)
+                .Notify(
+                    ctx,
+                    contact.Key.Span,
+                    new Contact(other, player.IsNone ? null : player, contact.Speed, Read(contact.Normal))
+                );
+            return null;
+        });
+    }
+
+    /// <summary>A body after a move.</summary>
+    public static RigidBody Moved(in RigidBody body, in BodyMove move, long atMs)
+    {
+        var rotation = new Rotation(
+            move.RotationX / RotationOne,
+            move.RotationY / RotationOne,
+            move.RotationZ / RotationOne,
+            move.RotationW / RotationOne
+        );
+        if (move.Kind == MoveKind.Woken)
+            return body.With(body.At, body.Rotation, Read(move.Velocity), Read(move.Spin), isAsleep: false);
+        // Frames that catch up are written in the same millisecond, and each needs a later time.
+        var sinceMs = Math.Max(atMs, Math.Min(body.MovedAtMs, atMs + 1_000) + 1);
+        return body.With(
+            Read(move.At),
+            rotation,
+            Read(move.Velocity),
+            Read(move.Spin),
+            move.Kind == MoveKind.Slept
+        ) with
+        {
+            MovedAtMs = sinceMs,
+        };
+    }
+
+    /// <summary>Puts each row into the cell of its body, unless the game has given rows a cell.</summary>
+    protected abstract void AddCells(bool isFlat);
+
+    protected abstract void Move(ReducerContext ctx, BodyMoves moves);
+
+    protected abstract object? Newest(ReducerContext ctx, ReadOnlySpan<byte> row);
+
+    protected abstract void Notify(ReducerContext ctx, ReadOnlySpan<byte> key, Contact contact);
+
+    private static Position Read(RawVector raw) => Position.FromRaw(raw.X, raw.Y, raw.Z);
+
+    private static BodyTable Find(ReducerContext ctx, string name) =>
+        ctx.Db.Find(name)?.Definition.Bodies as BodyTable ?? throw ctx.Reject($"The table {name} has no bodies.");
+}
+
+/// <summary>Finds the <see cref="TrackedBody"/> of a row.</summary>
+internal interface IRowMap
+{
+    TrackedBody? Find(object row);
+
+    /// <summary>With null, it removes the row's entry.</summary>
+    void Set(object row, TrackedBody? body);
+}
+
+internal sealed class BodyTable<TRow, TKey>(
+    TableDefinition<TRow, TKey> table,
+    Func<TRow, RigidBody> bodyOf,
+    Func<TRow, RigidBody, TRow> with,
+    Action<ReducerContext, TRow, Contact>? onContact
+) : BodyTable
+    where TRow : class, IFlatTable<TRow>
+    where TKey : notnull, IComparable<TKey>
+{
+    public override string Name => table.Name;
+
+    public override bool HasContactMethod => onContact is not null;
+
+    public override RigidBody BodyOf(object row) => bodyOf((TRow)row);
+
+    public override object With(object row, in RigidBody body) => with((TRow)row, body);
+
+    public override byte[] KeyOf(object row)
+    {
+        var key = table.Key((TRow)row);
+        var bytes = new byte[table.Codec.SizeBytes(key)];
+        Array.Resize(ref bytes, table.Codec.Write(key, bytes));
+        return bytes;
+    }
+
+    public override byte[] BytesOf(object row) => ((TRow)row).ToArray();
+
+    public override IRowMap CreateMap() => new RowMap(table.Key);
+
+    protected override void AddCells(bool isFlat)
+    {
+        if (!table.HasCells)
+            table.Cell(row => Cell.Of(bodyOf(row).At, isFlat));
+    }
+
+    protected override void Move(ReducerContext ctx, BodyMoves moves)
+    {
+        var rows = ctx.Table(table);
+        var keys = moves.Keys.Span;
+        foreach (var move in moves.Moves)
+        {
+            if (table.Codec.TryRead(keys[..move.KeyBytes], out var key) && rows.Find(key) is { } row)
+            {
+                if (move.Kind == MoveKind.Removed)
+                    rows.Delete(key);
+                else
+                    rows.Put(with(row, Moved(bodyOf(row), move, moves.AtMs)));
+            }
+
+            keys = keys[move.KeyBytes..];
+        }
+    }
+
+    protected override object? Newest(ReducerContext ctx, ReadOnlySpan<byte> row) =>
+        TRow.TryRead(row, out var last) == VerifyError.None ? ctx.Table(table).Find(table.Key(last!)) ?? last : null;
+
+    protected override void Notify(ReducerContext ctx, ReadOnlySpan<byte> key, Contact contact)
+    {
+        if (table.Codec.TryRead(key, out var read) && ctx.Table(table).Find(read) is { } row)
+            onContact?.Invoke(ctx, row, contact);
+    }
+
+    private sealed class RowMap(Func<TRow, TKey> keyOf) : IRowMap
+    {
+        private readonly Dictionary<TKey, TrackedBody> _bodies = [];
+
+        public TrackedBody? Find(object row) => _bodies.TryGetValue(keyOf((TRow)row), out var body) ? body : null;
+
+        public void Set(object row, TrackedBody? body)
+        {
+            if (body is null)
+                _bodies.Remove(keyOf((TRow)row));
+            else
+                _bodies[keyOf((TRow)row)] = body;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using System.ComponentModel;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Physics;
+
+/// <summary>What generated code calls for a table with a <see cref="RigidBody"/> field.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class BodyTables
+{
+    /// <summary>Makes the rows of a table rigid bodies.</summary>
+    /// <param name="table">The table, which is still being registered.</param>
+    /// <param name="bodyOf">Reads the field.</param>
+    /// <param name="with">Copies a row with another body.</param>
+    /// <param name="onContact">The game's contact method, or null.</param>
+    public static void Add<TRow, TKey>(
+        TableDefinition<TRow, TKey> table,
+        Func<TRow, RigidBody> bodyOf,
+        Func<TRow, RigidBody, TRow> with,
+        Action<ReducerContext, TRow, Contact>? onContact
+    )
+        where TRow : class, IFlatTable<TRow>
+        where TKey : notnull, IComparable<TKey> =>
+        table.Bodies = new BodyTable<TRow, TKey>(table, bodyOf, with, onContact);
+
+    /// <summary>The current body, with the pose that lies a fraction of the way between two earlier ones.</summary>
+    public static RigidBody Blend(RigidBody from, RigidBody to, double fraction, RigidBody current)
+    {
+        var (at, rotation) = new Pose(from).Towards(new Pose(to), fraction);
+        return current.With(at, rotation, current.Velocity, current.Spin, current.IsAsleep);
+    }
+}
+
+/// <summary>Where a body was from a server time on.</summary>
+internal readonly struct Pose(in RigidBody body)
+{
+    public Position At { get; } = body.At;
+
+    public Rotation Rotation { get; } = body.Rotation;
+
+    public long SinceMs { get; } = body.MovedAtMs;
+
+    /// <summary>Physics keeps a quaternion's sign from frame to frame, so its parts can be interpolated.</summary>
+    public (Position At, Rotation Rotation) Towards(in Pose to, double fraction)
+    {
+        var (a, b) = (Rotation, to.Rotation);
+        return (
+            Position.At(Mix(At.X, to.At.X), Mix(At.Y, to.At.Y), Mix(At.Z, to.At.Z)),
+            new((float)Mix(a.X, b.X), (float)Mix(a.Y, b.Y), (float)Mix(a.Z, b.Z), (float)Mix(a.W, b.W))
+        );
+
+        double Mix(double from, double to) => from + ((to - from) * fraction);
+    }
+}

@@ -1,0 +1,433 @@
+using System.Numerics;
+using Egregore.Physics.Journal;
+using Egregore.World;
+
+namespace Egregore.Physics;
+
+/// <summary>
+/// Connects one world's tables to its <see cref="Physics.Cascade"/>. It notices what reducers do to bodies and walls,
+/// writes the frames, lets players push, and runs the contact methods.
+/// </summary>
+/// <remarks>
+/// Changes are compared at the next tick, so a reducer that was rolled back has no effect. Belongs to the world's loop.
+/// </remarks>
+internal sealed class BodyWorld : IBodies
+{
+    // Ticks jitter. A frame that is due a moment after a tick would wait a whole one, and pages would show that.
+    private const int EarlyMs = 10;
+
+    // Two contacts with one player within this time are one.
+    private const int ContactGapMs = 400;
+
+    // Below this speed, a body may be about to fall asleep on what is around it. In units a second.
+    private const double SlowSpeed = 1.5;
+
+    // A player cannot move a body that it would push more slowly than this.
+    private const float PushSpeedMin = 0.2f;
+
+    private readonly Truth _truth;
+    private readonly BodyIndex _index;
+    private readonly CascadeOptions _options;
+    private readonly Walls _walls;
+    private readonly NearPlayers _players;
+    private readonly MoveWriter _writer;
+    private readonly Dictionary<TrackedBody, BodyRecord> _records = [];
+    private readonly Dictionary<ulong, BodyRecord> _byId = [];
+    private readonly SortedSet<ulong> _awake = [];
+    private readonly SortedSet<ulong> _changed = [];
+    private readonly SortedSet<ulong> _toWake = [];
+    private readonly HashSet<Cell?> _changedWalls = [];
+    private readonly List<BodyRecord> _kicked = [];
+    private readonly List<TrackedBody> _found = [];
+    private readonly List<BodyContact> _contacts = [];
+    private readonly List<(PeerId Player, TrackedBody Body, Vector3 Velocity)> _pushes = [];
+    private readonly Dictionary<(ulong Body, PeerId Player), long> _touchedPlayers = [];
+    private HashSet<TrackedBody> _carried = [];
+    private HashSet<TrackedBody> _carriedBefore = [];
+    private ulong _lastId;
+    private long _tickMs;
+
+    public BodyWorld(PhysicsModule module, CascadeOptions options, Truth truth, IIslandWork work)
+    {
+        var index = (BodyIndex)truth.Db.Obstacles!;
+        (_truth, _index, _options) = (truth, index, options);
+        _walls = new Walls(module, truth, options);
+        _players = new NearPlayers(truth, index, options);
+        _writer = new MoveWriter(truth);
+        Cascade = new Cascade(this, work, options);
+        index.BodyChanged = OnChanged;
+        if (options.Gravity > 0)
+            index.WallsChanged = cell => _changedWalls.Add(cell);
+        foreach (var table in truth.Db.Tables)
+        {
+            foreach (var row in table.Definition.Bodies is null ? [] : table.Objects)
+                OnChanged(index.Find(table, row)!);
+        }
+
+        // Notes the blocks around sleepers before a reducer can change them.
+        Observe(truth.WorldTimeMs);
+    }
+
+    public Cascade Cascade { get; }
+
+    public bool IsIdle =>
+        Cascade.IsResting && _changed.Count + _changedWalls.Count + _carried.Count == 0 && !_players.IsAny;
+
+    public static bool HasBodies(Truth truth) => truth.Db.Obstacles is not null;
+
+    /// <summary>Once in each tick of the world.</summary>
+    public void Tick(long nowMs)
+    {
+        _tickMs = nowMs;
+        _players.Update();
+        CommitDue(nowMs);
+        Push(nowMs);
+        Continue(nowMs);
+    }
+
+    /// <summary>After answers. It commits only a frame that the last tick had to leave.</summary>
+    public void Poll(long nowMs)
+    {
+        CommitDue(nowMs);
+        Continue(nowMs);
+    }
+
+    /// <summary>Takes note of the rows that have changed, and wakes the bodies that this concerns.</summary>
+    public void Observe(long nowMs)
+    {
+        if (_changedWalls.Count > 0)
+            CheckGround();
+        // The rows of woken bodies make a second round.
+        while (_changed.Count + _toWake.Count > 0)
+        {
+            foreach (var id in _changed)
+                Observe(_byId[id]);
+            _changed.Clear();
+            foreach (var id in _toWake)
+            {
+                if (!_byId.TryGetValue(id, out var body) || !body.IsLocal)
+                    continue;
+                body.Touched++;
+                if (body.Tracked.Body.IsAsleep)
+                    _writer.Add(body, body.State(_options), MoveKind.Woken);
+            }
+
+            _toWake.Clear();
+            _writer.Flush(nowMs);
+        }
+    }
+
+    void IBodies.ReadAwake(List<BodyState> bodies)
+    {
+        foreach (var id in _awake)
+        {
+            if (_byId[id] is { IsLocal: true, Tracked.IsDeleted: false } body)
+                bodies.Add(body.State(_options));
+        }
+    }
+
+    void IBodies.ReadAsleep(in BlockBounds bounds, List<BodyState> bodies)
+    {
+        _found.Clear();
+        _index.Collect(bounds, _found);
+        foreach (var tracked in _found)
+        {
+            if (tracked.Body.IsAsleep && _records[tracked] is { IsLocal: true } body)
+                bodies.Add(body.State(_options));
+        }
+
+        _players.AddAsBodies(bounds, bodies);
+    }
+
+    bool IBodies.TryRead(ulong id, out BodyState body)
+    {
+        var record = Find(id);
+        body = record?.State(_options) ?? default;
+        return record is not null;
+    }
+
+    bool IBodies.IsSolid(int x, int y, int z) => _walls.IsSolid(x, y, z);
+
+    void IBodies.Commit(uint frame, ReadOnlySpan<BodyState> bodies, ReadOnlySpan<Impact> impacts, long nowMs)
+    {
+        foreach (var state in bodies)
+        {
+            if (Find(state.Id) is not { } body || body.Touched != state.Touched)
+                continue;
+            // The row keeps what the game has done to it, until the next frame has that too.
+            var written = body.Kick?.Invoke(state) ?? state;
+            _writer.Add(
+                body,
+                written,
+                IsLost(state) ? MoveKind.Removed
+                    : written.Awake ? MoveKind.Moved
+                    : MoveKind.Slept
+            );
+        }
+
+        _writer.Flush(nowMs);
+        foreach (var state in bodies)
+        {
+            if (Find(state.Id) is { } body)
+                NoteAwake(body);
+        }
+
+        foreach (var (id, touched, otherId, speed, normal) in impacts)
+        {
+            if (Find(id) is not { } body || body.Touched != touched)
+                continue;
+            var (other, player) = (Find(otherId), _players.Find(otherId));
+            if (otherId == 0 || other is not null || player is not null)
+                AddContact(body, other?.Tracked, player ?? default, speed, normal, nowMs);
+        }
+    }
+
+    private BodyRecord? Find(ulong id) =>
+        _byId.TryGetValue(id, out var body) && body is { Tracked.IsDeleted: false, IsLocal: true } ? body : null;
+
+    private void OnChanged(TrackedBody tracked)
+    {
+        if (!_records.TryGetValue(tracked, out var body))
+        {
+            _records[tracked] = body = new BodyRecord(++_lastId, tracked);
+            _byId[body.Id] = body;
+        }
+
+        _changed.Add(body.Id);
+    }
+
+    private void CommitDue(long nowMs)
+    {
+        Observe(nowMs);
+        Cascade.CommitDue(_tickMs + EarlyMs, nowMs);
+    }
+
+    private void Continue(long nowMs)
+    {
+        BodyContact[] contacts = [.. _contacts];
+        _contacts.Clear();
+        foreach (var contact in contacts)
+            _truth.Run(BodyTable.ContactReducer, contact, sender: default, nowMs);
+        Observe(nowMs);
+        foreach (var body in _kicked)
+        {
+            if (Cascade.IsMoving(body.Id, body.Touched))
+                Cascade.Kick(body.Id, body.Kick!);
+            else
+                body.Touched++;
+            body.Kick = null;
+        }
+
+        _kicked.Clear();
+        Cascade.Tick(nowMs);
+    }
+
+    private void Observe(BodyRecord body)
+    {
+        var (known, now) = (body.Known, body.Tracked.Body);
+        if (body.Tracked.IsDeleted)
+        {
+            _records.Remove(body.Tracked);
+            _byId.Remove(body.Id);
+            _awake.Remove(body.Id);
+            WakeAround(known, body);
+            return;
+        }
+
+        body.Known = now;
+        NoteAwake(body);
+        if (!body.IsLocal)
+            return;
+        if (now != known)
+            OnChangedByGame(body, known, now);
+        if (_options.Gravity > 0 && now.Velocity.DistanceTo(0, 0) < SlowSpeed)
+        {
+            var blocks = BodyRecord.BlocksOf(now, _options.IsFlat);
+            if (body.Ground?.Blocks != blocks)
+                body.Ground = (blocks, _walls.Hash(blocks));
+        }
+        else
+        {
+            body.Ground = null;
+        }
+    }
+
+    private void OnChangedByGame(BodyRecord body, in RigidBody known, in RigidBody now)
+    {
+        if (known.At != now.At || known.Rotation != now.Rotation || known.Size != now.Size)
+            WakeAround(known, body);
+        var isOnlyMotion =
+            !known.IsAsleep
+            && !now.IsAsleep
+            && (known.At, known.Rotation, known.Size, known.Shape) == (now.At, now.Rotation, now.Size, now.Shape)
+            && (known.Mass, known.Friction, known.Bounce, known.IgnoresPlayers)
+                == (now.Mass, now.Friction, now.Bounce, now.IgnoresPlayers);
+        if (!isOnlyMotion || !Cascade.IsMoving(body.Id, body.Touched))
+        {
+            body.Touched++;
+            return;
+        }
+
+        var (velocity, spin) = (BodyRecord.Vector(now.Velocity), BodyRecord.Vector(now.Spin));
+        var added = velocity - BodyRecord.Vector(known.Velocity);
+        AddKick(
+            body,
+            now.Revision != known.Revision
+                ? state => BodyRecord.Moving(state, velocity, spin, _options)
+                : state => BodyRecord.Moving(state, state.Velocity + added, state.Spin, _options)
+        );
+    }
+
+    private void AddKick(BodyRecord body, Func<BodyState, BodyState> kick)
+    {
+        if (body.Kick is null)
+            _kicked.Add(body);
+        body.Kick = body.Kick is { } earlier ? state => kick(earlier(state)) : kick;
+    }
+
+    private void NoteAwake(BodyRecord body)
+    {
+        if (body.Tracked.Body.IsAsleep)
+            _awake.Remove(body.Id);
+        else
+            _awake.Add(body.Id);
+    }
+
+    /// <summary>Wakes what may have lain on a body that is no longer there.</summary>
+    private void WakeAround(in RigidBody gone, BodyRecord except)
+    {
+        const double Margin = 0.1;
+        if (_options.Gravity == 0)
+            return;
+        var (min, max) = gone.Bounds;
+        _found.Clear();
+        _index.Collect(BodyRecord.BlocksOf(gone, _options.IsFlat), _found);
+        foreach (var tracked in _found)
+        {
+            var (least, most) = tracked.Body.Bounds;
+            var isBelow = _options.IsFlat ? least.Y > max.Y - Margin : most.Y < min.Y + Margin;
+            var isNear =
+                Math.Max(least.X - max.X, min.X - most.X) < Margin
+                && Math.Max(least.Y - max.Y, min.Y - most.Y) < Margin
+                && Math.Max(least.Z - max.Z, min.Z - most.Z) < Margin;
+            if (isNear && !isBelow && _records[tracked] is { Ground: not null } body && body != except)
+                _toWake.Add(body.Id);
+        }
+    }
+
+    private void CheckGround()
+    {
+        var isEverywhere = _changedWalls.Contains(null);
+        foreach (var body in _byId.Values)
+        {
+            if (body.Ground is not var (blocks, hash) || !(isEverywhere || IsInChangedCell(blocks)))
+                continue;
+            body.Ground = (blocks, _walls.Hash(blocks));
+            if (body.Ground.Value.Hash != hash)
+                _toWake.Add(body.Id);
+        }
+
+        _changedWalls.Clear();
+    }
+
+    // These blocks are narrower than a cell, so their corners reach all of their cells.
+    private bool IsInChangedCell(in BlockBounds blocks)
+    {
+        var (least, most) = _options.IsFlat ? (blocks.MinY, blocks.MaxY) : (blocks.MinZ, blocks.MaxZ);
+        for (var i = 0; i < 4; i++)
+        {
+            if (
+                _changedWalls.Contains(
+                    new Cell((i < 2 ? blocks.MinX : blocks.MaxX) >> 4, (i % 2 == 0 ? least : most) >> 4)
+                )
+            )
+            {
+                return true;
+            }
+
+        }
+
+        return false;
+    }
+
+    private void Push(long nowMs)
+    {
+        _pushes.Clear();
+        _players.FindPushes(nowMs, _pushes);
+        foreach (var (player, tracked, velocity) in _pushes)
+        {
+            if (!_records.TryGetValue(tracked, out var body) || !body.IsLocal)
+                continue;
+            var (direction, speed) = (Vector3.Normalize(velocity), velocity.Length() / (1 + tracked.Body.Mass));
+            AddContact(body, null, player, velocity.Length(), direction, nowMs);
+            if (speed < PushSpeedMin)
+                continue;
+            if (Cascade.IsMoving(body.Id, body.Touched))
+                AddKick(body, AtLeast);
+            else if (body.State(_options) is var state && Vector3.Dot(state.Velocity, direction) < speed * 0.9f)
+                _writer.Add(body, AtLeast(state), MoveKind.Woken);
+
+            BodyState AtLeast(BodyState state) =>
+                BodyRecord.Moving(
+                    state,
+                    state.Velocity + (direction * Math.Max(0, speed - Vector3.Dot(state.Velocity, direction))),
+                    state.Spin,
+                    _options
+                );
+        }
+
+        _writer.Flush(nowMs);
+        foreach (var (pair, atMs) in _touchedPlayers)
+        {
+            if (nowMs - atMs > ContactGapMs)
+                _touchedPlayers.Remove(pair);
+        }
+
+        if (_options.Gravity > 0)
+            DropCarried();
+    }
+
+    private void DropCarried()
+    {
+        (_carriedBefore, _carried) = (_carried, _carriedBefore);
+        _carried.Clear();
+        _players.FindCarried(_carried);
+        foreach (var tracked in _carriedBefore)
+        {
+            if (!_carried.Contains(tracked) && _records.GetValueOrDefault(tracked) is { Ground: not null } body)
+                _toWake.Add(body.Id);
+        }
+    }
+
+    private void AddContact(BodyRecord body, TrackedBody? other, PeerId player, float speed, Vector3 normal, long nowMs)
+    {
+        if (!body.Tracked.Kind.HasContactMethod)
+            return;
+        if (!player.IsNone && !_touchedPlayers.TryAdd((body.Id, player), nowMs))
+        {
+            _touchedPlayers[(body.Id, player)] = nowMs;
+            return;
+        }
+
+        _contacts.Add(
+            new BodyContact
+            {
+                TableName = body.Tracked.Kind.Name,
+                Key = body.Tracked.Kind.KeyOf(body.Tracked.Row),
+                OtherTableName = other?.Kind.Name ?? "",
+                OtherRow = other?.Kind.BytesOf(other.Row),
+                PlayerHigh = player.High,
+                PlayerLow = player.Low,
+                Speed = speed,
+                Normal = BodyRecord.Raw(normal),
+            }
+        );
+    }
+
+    /// <summary>
+    /// Whether a body has fallen out of the world, or is about to leave the range of its coordinates.
+    /// </summary>
+    private bool IsLost(in BodyState body) =>
+        (_options.Gravity > 0 && !_walls.HaveFloor && (_options.IsFlat ? body.Y : -body.Y) >> 12 >= _options.FallMax)
+        || Math.Max(Math.Abs(body.X), Math.Max(Math.Abs(body.Y), Math.Abs(body.Z))) >> 12 >= RigidBody.CoordinateMax;
+}

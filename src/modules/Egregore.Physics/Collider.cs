@@ -1,0 +1,173 @@
+using Egregore.World;
+
+namespace Egregore.Physics;
+
+/// <summary>
+/// A body's shape at one pose, in units. It uses only + - * / and square roots of doubles, which round alike on every
+/// machine, so steps and reducers may depend on it.
+/// </summary>
+internal readonly struct Collider
+{
+    private const double PerUnit = Extent.PerUnit;
+
+    private readonly BodyShape _shape;
+    private readonly Vec _centre;
+    private readonly Vec _half;
+    private readonly Vec _u;
+    private readonly Vec _v;
+    private readonly Vec _w;
+
+    public Collider(in RigidBody body)
+        : this(body, body.At, body.Rotation) { }
+
+    public Collider(in RigidBody body, Position at, Rotation rotation)
+    {
+        (_shape, _centre) = (body.Shape, new Vec(at.X, at.Y, at.Z));
+        _half = new Vec(body.Size.X / 2, body.Size.Y / 2, body.Size.Z / 2);
+        (double x, double y, double z, double w) = (rotation.X, rotation.Y, rotation.Z, rotation.W);
+        var s = rotation.LengthSquared > 0 ? 2 / rotation.LengthSquared : 0;
+        _u = new Vec(1 - (s * ((y * y) + (z * z))), s * ((x * y) + (z * w)), s * ((x * z) - (y * w)));
+        _v = new Vec(s * ((x * y) - (z * w)), 1 - (s * ((x * x) + (z * z))), s * ((y * z) + (x * w)));
+        _w = new Vec(s * ((x * z) + (y * w)), s * ((y * z) - (x * w)), 1 - (s * ((x * x) + (y * y))));
+    }
+
+    /// <summary>How far it reaches from its centre along each axis.</summary>
+    public (double X, double Y, double Z) Reach =>
+        (ReachAlong(Vec.Axis(0)), ReachAlong(Vec.Axis(1)), ReachAlong(Vec.Axis(2)));
+
+    /// <summary>Half the line between the centres of a capsule's caps; 0 for a sphere.</summary>
+    private double HalfSegment => _shape == BodyShape.Capsule ? _half.Y - _half.X : 0;
+
+    public double DistanceTo(double x, double y, double z)
+    {
+        var way = new Vec(x, y, z) - _centre;
+        var local = new Vec(way.Dot(_u), way.Dot(_v), way.Dot(_w));
+        return _shape == BodyShape.Box
+            ? local.DistanceToBox(_half)
+            : Math.Max(0, local.DistanceToBox(new Vec(0, HalfSegment, 0)) - _half.X);
+    }
+
+    /// <summary>
+    /// How far a player's box can move along an axis, at most that distance. Both are in 1/4096 unit.
+    /// </summary>
+    public int Sweep(in Extent box, int axis, int distance)
+    {
+        var (min, max) = (new Vec(box.MinX, box.MinY, box.MinZ), new Vec(box.MaxX, box.MaxY, box.MaxZ));
+        var (way, half) = (((min + max) * (0.5 / PerUnit)) - _centre, (max - min) * (0.5 / PerUnit));
+        if (!OverlapsOnTheWay(way, half, axis, distance))
+            return distance;
+        if (Overlaps(way, half))
+            return IsInwards(way, half, axis, distance) ? 0 : distance;
+        var (free, blocked) = (0, distance);
+        while (Math.Abs(blocked - free) > 1)
+        {
+            var middle = free + ((blocked - free) / 2);
+            if (OverlapsOnTheWay(way, half, axis, middle))
+                blocked = middle;
+            else
+                free = middle;
+        }
+
+        return free;
+    }
+
+    /// <summary>
+    /// A body that has moved into a player does not trap it. It stops only the move that undoes the shortest way out.
+    /// </summary>
+    private bool IsInwards(Vec way, Vec half, int axis, int distance)
+    {
+        var (shortest, least) = (0, double.MaxValue);
+        for (var i = 0; i < 3; i++)
+        {
+            var depth = ReachAlong(Vec.Axis(i)) + half.Dot(Vec.Axis(i)) - Math.Abs(way.Dot(Vec.Axis(i)));
+            if (depth < least)
+                (shortest, least) = (i, depth);
+        }
+
+        return axis == shortest && way.Dot(Vec.Axis(axis)) * distance < 0;
+    }
+
+    private bool OverlapsOnTheWay(Vec way, Vec half, int axis, int distance) =>
+        Overlaps(
+            way + (Vec.Axis(axis) * (distance / PerUnit / 2)),
+            half + (Vec.Axis(axis) * (Math.Abs(distance) / PerUnit / 2))
+        );
+
+    /// <summary>Whether it overlaps a box along the axes, whose centre is that way from its own.</summary>
+    private bool Overlaps(Vec way, Vec half)
+    {
+        for (var i = 0; i < 3; i++)
+        {
+            if (IsApart(Vec.Axis(i), way, half))
+                return false;
+        }
+
+        if (_shape != BodyShape.Box)
+        {
+            // A row of spheres, half a radius apart.
+            var steps = (int)Math.Min(32, Math.Ceiling(2 * HalfSegment / _half.X));
+            for (var i = -steps; i <= steps; i++)
+            {
+                if ((way + (_v * (steps == 0 ? 0 : HalfSegment * i / steps))).DistanceToBox(half) < _half.X)
+                    return true;
+            }
+
+            return false;
+        }
+
+        // The remaining separating axes: its faces' normals, and the cross products of the edges.
+        for (var i = 0; i < 12; i++)
+        {
+            var own =
+                i % 3 == 0 ? _u
+                : i % 3 == 1 ? _v
+                : _w;
+            var along = i < 3 ? own : own.Cross(Vec.Axis((i / 3) - 1));
+            if (along.Dot(along) > 1e-6 && IsApart(along, way, half))
+                return false;
+        }
+
+        return true;
+    }
+
+    private bool IsApart(Vec along, Vec way, Vec half) =>
+        Math.Abs(way.Dot(along)) >= ReachAlong(along) + half.Dot(along.Abs());
+
+    /// <summary>For a sphere or a capsule, the direction must have the length 1.</summary>
+    private double ReachAlong(Vec direction) =>
+        _shape == BodyShape.Box
+            ? _half.Dot(new Vec(direction.Dot(_u), direction.Dot(_v), direction.Dot(_w)).Abs())
+            : _half.X + (HalfSegment * Math.Abs(direction.Dot(_v)));
+
+    private readonly struct Vec(double x, double y, double z)
+    {
+        public double X => x;
+
+        public double Y => y;
+
+        public double Z => z;
+
+        public static Vec operator +(Vec a, Vec b) => new(a.X + b.X, a.Y + b.Y, a.Z + b.Z);
+
+        public static Vec operator -(Vec a, Vec b) => new(a.X - b.X, a.Y - b.Y, a.Z - b.Z);
+
+        public static Vec operator *(Vec a, double factor) => new(a.X * factor, a.Y * factor, a.Z * factor);
+
+        public static Vec Axis(int axis) => new(axis == 0 ? 1 : 0, axis == 1 ? 1 : 0, axis == 2 ? 1 : 0);
+
+        public double Dot(Vec other) => (x * other.X) + (y * other.Y) + (z * other.Z);
+
+        public Vec Cross(Vec other) =>
+            new((y * other.Z) - (z * other.Y), (z * other.X) - (x * other.Z), (x * other.Y) - (y * other.X));
+
+        public Vec Abs() => new(Math.Abs(x), Math.Abs(y), Math.Abs(z));
+
+        /// <summary>The distance to a box around the origin.</summary>
+        public double DistanceToBox(Vec half)
+        {
+            var beyond = Abs() - half;
+            beyond = new Vec(Math.Max(0, beyond.X), Math.Max(0, beyond.Y), Math.Max(0, beyond.Z));
+            return Math.Sqrt(beyond.Dot(beyond));
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using System.Numerics;
+using Egregore.World;
+
+namespace Egregore.Physics;
+
+/// <summary>The players who are near bodies: they stop them, and push them.</summary>
+internal sealed class NearPlayers(Truth truth, BodyIndex index, CascadeOptions options)
+{
+    // A player who is this near a body sends its inputs at every tick, so that its push comes in time.
+    private const int NearUnits = 4;
+
+    // A player's state is up to a tick old, and the body that it follows has moved on meanwhile.
+    private const int PushReach = Extent.PerUnit / 4;
+
+    // Bodies meet a slightly smaller player, so that one who pushes or stands on a body does not press on it.
+    private const float Skin = 0.06f;
+
+    private readonly IPhysicalMotion? _motion = truth.Definition.Motion as IPhysicalMotion;
+    private readonly List<Player> _near = [];
+
+    public bool IsAny => _near.Count > 0;
+
+    /// <summary>Finds the players anew.</summary>
+    public void Update()
+    {
+        _near.Clear();
+        if (_motion is null || index.SolidCount == 0)
+            return;
+        foreach (var (peer, state) in truth.States.All)
+        {
+            if (index.IsNear(_motion.BoxOf(state), NearUnits))
+                _near.Add(new Player(peer, default, default));
+        }
+
+        _near.Sort(static (a, b) => a.Peer.CompareTo(b.Peer));
+        for (var i = 0; i < _near.Count; i++)
+        {
+            var peer = _near[i].Peer;
+            truth.States.Simulation?.OnRead(peer);
+            _near[i] = new Player(
+                peer,
+                _motion.BoxOf(truth.States.Find(peer)),
+                _motion.WishOf(truth.States.Find(peer))
+            );
+        }
+    }
+
+    /// <summary>The player with an id of <see cref="AddAsBodies"/>; null if it is no longer near.</summary>
+    public PeerId? Find(ulong id) =>
+        _near.FindIndex(player => IdOf(player.Peer) == id) is >= 0 and var at ? _near[at].Peer : null;
+
+    /// <summary>Adds the players in these blocks, as boxes that nothing moves.</summary>
+    public void AddAsBodies(in BlockBounds blocks, List<BodyState> bodies)
+    {
+        foreach (var player in _near)
+        {
+            if (AsBody(player) is var body && blocks.Grown(1).Contains(body.X >> 12, body.Y >> 12, body.Z >> 12))
+                bodies.Add(body);
+        }
+    }
+
+    /// <summary>
+    /// Adds each body that a player walks into, with the part of the player's velocity that it stops.
+    /// </summary>
+    public void FindPushes(long nowMs, List<(PeerId Player, TrackedBody Body, Vector3 Velocity)> pushes)
+    {
+        foreach (var (peer, box, wish) in _near)
+        {
+            if (wish == default)
+                continue;
+            var (front, seenMs) = (
+                index.AboveEdges(box),
+                nowMs - index.DelayMs - (truth.States.Simulation?.DelayMsOf(peer) ?? 0)
+            );
+            foreach (var body in index.SolidsNear(box, 1))
+            {
+                var velocity = new Vector3(Stopped(0, wish.X), Stopped(1, wish.Y), Stopped(2, wish.Z));
+                if (velocity != default)
+                    pushes.Add((peer, body, velocity));
+
+                float Stopped(int axis, double speed) =>
+                    Math.Sign(speed) * PushReach is not 0 and var reach
+                    && body.Sweep(seenMs, front, axis, reach) != reach
+                        ? (float)speed
+                        : 0;
+            }
+        }
+    }
+
+    /// <summary>Adds the bodies that may lie on a player's head.</summary>
+    public void FindCarried(HashSet<TrackedBody> carried)
+    {
+        var up = options.IsFlat ? -PushReach : PushReach;
+        foreach (var player in _near)
+        {
+            foreach (var body in index.SolidsNear(player.Box, 1))
+            {
+                if (new Collider(body.Body).Sweep(player.Box, 1, up) != up)
+                    carried.Add(body);
+            }
+        }
+    }
+
+    /// <summary>Above the ids of all bodies.</summary>
+    public static ulong IdOf(PeerId peer) => (1UL << 63) | (peer.High ^ peer.Low);
+
+    private BodyState AsBody(in Player player)
+    {
+        var box = player.Box;
+        var half =
+            (new Vector3(box.MaxX - box.MinX, box.MaxY - box.MinY, box.MaxZ - box.MinZ) / (2 * Extent.PerUnit))
+            - new Vector3(Skin);
+        return new BodyState
+        {
+            Id = IdOf(player.Peer),
+            IsPlayer = true,
+            X = box.MinX + ((box.MaxX - box.MinX) / 2),
+            Y = box.MinY + ((box.MaxY - box.MinY) / 2),
+            Z = box.MinZ + ((box.MaxZ - box.MinZ) / 2),
+            Rotation = Quaternion.Identity,
+            Half = options.IsFlat ? half with { Z = half.X } : half,
+            Density = 1,
+        };
+    }
+
+    private readonly record struct Player(PeerId Peer, Extent Box, Position Wish);
+}

@@ -1,0 +1,78 @@
+using Egregore.World;
+
+namespace Egregore.Physics;
+
+/// <summary>One row's body in a <see cref="BodyIndex"/>, with the poses of its last frames.</summary>
+internal sealed class TrackedBody(Table table, object row)
+{
+    // A step is computed or replayed for up to two seconds after its tick.
+    private const int KeptMs = 2_500;
+    private const int PosesMax = 128;
+
+    // A body that has rested starts to move so long before its new pose.
+    private const int GlideMs = 100;
+
+    /// <summary>Oldest first. Empty while the body has had only its current pose, or does not stop players.</summary>
+    private readonly List<Pose> _poses = [];
+
+    /// <summary>
+    /// A thrown body stops players from its first frame on, so that it does not hang in its thrower's way.
+    /// </summary>
+    private long _solidSinceMs = long.MaxValue;
+
+    public Table Table => table;
+
+    public BodyTable Kind { get; } = (BodyTable)table.Definition.Bodies!;
+
+    public object Row { get; private set; } = row;
+
+    public RigidBody Body { get; private set; }
+
+    public bool IsDeleted { get; set; }
+
+    /// <summary>Clients lack hidden rows, so they could not predict being stopped by one.</summary>
+    public bool StopsPlayers => !Body.IgnoresPlayers && !table.Definition.IsPrivate;
+
+    /// <summary>The list of the index that it is in, and that list's key.</summary>
+    public (List<TrackedBody>? Bodies, long Key) Square { get; set; }
+
+    public void Update(object row)
+    {
+        var before = Body;
+        (Row, Body) = (row, Kind.BodyOf(row));
+        if (_solidSinceMs == long.MaxValue && (Body.IsAsleep || Body.MovedAtMs > 0))
+            _solidSinceMs = before.Mass > 0 ? Body.MovedAtMs : 0;
+        if (StopsPlayers && Body.MovedAtMs > before.MovedAtMs && before.Mass > 0)
+        {
+            if (_poses.Count == 0)
+                _poses.Add(new Pose(before));
+            _poses.Add(new Pose(Body));
+            while (_poses.Count > PosesMax || _poses[1].SinceMs < Body.MovedAtMs - KeptMs)
+                _poses.RemoveAt(0);
+        }
+        else if (Body.At != before.At || Body.Rotation != before.Rotation || Body.MovedAtMs != before.MovedAtMs)
+        {
+            _poses.Clear();
+        }
+    }
+
+    /// <summary>
+    /// How far the body, as it was at a server time, lets a box move. The rows carry their own times, so all machines
+    /// that have them agree.
+    /// </summary>
+    public int Sweep(long timeMs, in Extent box, int axis, int distance) =>
+        distance == 0 || timeMs < _solidSinceMs ? distance : ColliderAt(timeMs).Sweep(box, axis, distance);
+
+    private Collider ColliderAt(long timeMs)
+    {
+        if (_poses.Count == 0 || timeMs >= Body.MovedAtMs)
+            return new Collider(Body);
+        var next = _poses.Count - 1;
+        while (next > 1 && _poses[next - 1].SinceMs > timeMs)
+            next--;
+        var (from, to) = (_poses[next - 1], _poses[next]);
+        var startMs = Math.Max(from.SinceMs, to.SinceMs - GlideMs);
+        var (at, rotation) = from.Towards(to, Math.Max(0, (timeMs - startMs) / (double)(to.SinceMs - startMs)));
+        return new Collider(Body, at, rotation);
+    }
+}

@@ -1,0 +1,50 @@
+using Egregore.World;
+
+namespace Egregore.Physics;
+
+/// <summary>The blocks that stop bodies: the game's, and all that belong to another zone.</summary>
+internal sealed class Walls(PhysicsModule module, Truth truth, CascadeOptions options)
+{
+    private readonly IPhysicalMotion? _motion = truth.Definition.Motion as IPhysicalMotion;
+    private (Cell Cell, long Version, bool IsForeign)? _last;
+
+    /// <summary>Whether no body can fall out of the world.</summary>
+    public bool HaveFloor =>
+        options.IsFlat && module.IsSolid is null && (module.Map is not null || _motion is not null);
+
+    public bool IsSolid(int x, int y, int z)
+    {
+        if (truth.Db.IsLocal is not null && IsForeign(new Cell(x >> 4, (options.IsFlat ? y : z) >> 4)))
+            return true;
+        var step = new StepContext(truth.Db, default, truth.WorldTimeMs + truth.LagMs);
+        if (module.IsSolid is { } rule)
+            return rule(step, x, y, z);
+        if (module.Map is { } map)
+            return (uint)x >= map.Width || (uint)y >= map.Height || map.StopsBodies(step, x, y, options.Gravity > 0);
+        return _motion?.IsSolid(step, x, y, z) == true;
+    }
+
+    /// <summary>Changes when one of these blocks does.</summary>
+    public int Hash(in BlockBounds blocks)
+    {
+        var hash = 0;
+        for (var x = blocks.MinX; x <= blocks.MaxX; x++)
+        {
+            for (var z = blocks.MinZ; z <= blocks.MaxZ; z++)
+            {
+                for (var y = blocks.MinY; y <= blocks.MaxY; y++)
+                    hash = (hash * 16_777_619) + (IsSolid(x, y, z) ? 1 : 0);
+            }
+        }
+
+        return hash;
+    }
+
+    private bool IsForeign(Cell cell)
+    {
+        var map = truth.Map;
+        if (_last is not { } last || last.Cell != cell || last.Version != map.Version)
+            _last = last = (cell, map.Version, map.Of(cell) != map.Here);
+        return last.IsForeign;
+    }
+}
