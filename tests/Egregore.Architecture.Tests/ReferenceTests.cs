@@ -45,7 +45,7 @@ public sealed class ReferenceTests
             "Egregore.Kernels",
             "Egregore.Sandbox",
         ],
-        ["Egregore.Physics"] = ["Egregore", "Egregore.Wire", "Egregore.World"],
+        ["Egregore.Physics"] = ["Egregore", "Egregore.Generator", "Egregore.Wire", "Egregore.World"],
         ["Egregore.Peer"] =
         [
             "Egregore",

@@ -1,13 +1,12 @@
 using Egregore.Storage.Sqlite;
 using Egregore.World;
 using Egregore.World.Journal;
-using VoxelArena;
 
 namespace Egregore.Tests;
 
 /// <summary>
 /// Journals from the version that had <c>PeerId</c> and <c>Cell</c> in other namespaces. In each, one player plays
-/// before a snapshot and another after it. Never write these files again.
+/// before a snapshot and another after it. Never write these files again. The arena's is in its <c>KeptWorldTests</c>.
 /// </summary>
 public sealed class StoredWorldTests : IDisposable
 {
@@ -17,7 +16,6 @@ public sealed class StoredWorldTests : IDisposable
 
     [Theory]
     [InlineData(typeof(CoinRush), 9, "99987c5f602e23415dca95cb3c2e05f87c8f9c36725754564acce37818643894")]
-    [InlineData(typeof(VoxelArenaGame), 15, "1ba8b4323dd2717938f7fa0f475918c733803b202a1c6240153e5708774dff15")]
     public void It_replays_and_opens_with_the_same_rows(Type type, ulong transactions, string stateHash)
     {
         var game = (Game)Activator.CreateInstance(type)!;

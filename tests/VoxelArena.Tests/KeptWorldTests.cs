@@ -1,3 +1,4 @@
+using System.Reflection;
 using Egregore;
 using Egregore.Storage.Sqlite;
 using Egregore.Wire;
@@ -7,41 +8,76 @@ using Egregore.World.Journal;
 namespace VoxelArena.Tests;
 
 /// <summary>
-/// A world that the arena kept when its rows still stood in a schema of their own (kept-world.db): players, blocks,
-/// crates and rubble, by every reducer that there was.
+/// Journals of earlier versions. Never write these files again. kept-world.db is from when the arena's rows had a
+/// schema file, and has players, blocks, crates and rubble, by every reducer that there was. stored-world.db is from
+/// when <c>PeerId</c> and <c>Cell</c> were in other namespaces.
 /// </summary>
 public sealed class KeptWorldTests : ITruthOutput, IDisposable
 {
-    private const string StateHash = "4c1526cbbfd6209ad19c3cd7ea3224a3ae5731ac004ea56174a7f731852351f2";
-
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("arena-kept-");
     private readonly WorldDefinition _arena = WorldDefinition.Of(new VoxelArenaGame(), new WorldOptions { Seed = 7 });
 
-    private string Journal => Path.Combine(_folder.FullName, "world.db");
-
-    public KeptWorldTests() => File.Copy(Path.Combine(AppContext.BaseDirectory, "kept-world.db"), Journal);
-
-    [Fact]
-    public void It_replays_to_the_same_rows()
+    [Theory]
+    [InlineData("kept-world.db", "4c1526cbbfd6209ad19c3cd7ea3224a3ae5731ac004ea56174a7f731852351f2")]
+    [InlineData("stored-world.db", "1ba8b4323dd2717938f7fa0f475918c733803b202a1c6240153e5708774dff15")]
+    public void Every_stored_row_is_kept_and_every_body_is_where_it_was(string file, string stateHash)
     {
-        using var store = new SqliteJournalStore(Journal, new SqliteJournalOptions { ReadOnly = true });
-        var report = JournalReplay.Run(_arena, store);
-        Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
-        Assert.Equal((StateHash, null), (report.StateHash, report.Damage));
-        Assert.True(report.Transactions > 20);
+        using var original = Copy(file);
+        var before = WorldRecovery.Open(WorldDefinition.Of(new FirstArena()), original, this).Truth;
+        Assert.Equal(stateHash, Convert.ToHexStringLower(before.Db.StateHash()));
+
+        using var store = Copy(file);
+        var after = WorldRecovery.Open(_arena, store, this).Truth;
+
+        Assert.Equal(before.Transaction, after.Transaction);
+        foreach (var name in before.Definition.Tables.Select(table => table.Name).Except(["bodies"]))
+            AssertSame(before.Db.Find(name)!, after.Db.Find(name)!);
+        var (old, bodies) = (before.Db.Table<FirstArena.Body, ulong>().Rows, after.Db.Table<Body, ulong>().Rows);
+        Assert.Equal(
+            old.Select(body => (body.Id, body.Kind, body.Block, body.Born, body.By)),
+            bodies.Select(body => (body.Id, body.Kind, body.Block, body.Born, body.By))
+        );
+        foreach (var (was, rigid) in old.Zip(bodies.Select(body => body.Rigid)))
+        {
+            Assert.Equal(Position.FromRaw(was.At.X >> 4, was.At.Y >> 4, was.At.Z >> 4), rigid.At);
+            Assert.Equal(was.Half.X / 2048.0, rigid.Size.X, 0.005);
+            Assert.Equal(was.Rotation.Y / (double)short.MaxValue, rigid.Rotation.Y, 0.001);
+        }
+
+        // The arena's rows also have computed properties, and may have more fields.
+        static void AssertSame(Table was, Table now)
+        {
+            Assert.Equal(was.Count, now.Count);
+            foreach (var (row, kept) in was.Objects.Zip(now.Objects))
+            {
+                foreach (var field in row.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))
+                    Assert.Equal(field.GetValue(row), kept.GetType().GetProperty(field.Name)!.GetValue(kept));
+            }
+        }
     }
 
     [Fact]
-    public void It_opens_and_everything_is_where_it_was()
+    public void A_migrated_world_goes_on_and_replays()
     {
-        using var store = new SqliteJournalStore(Journal);
+        using var store = Copy("kept-world.db");
         var changed = SchemaPlan.Preview(_arena, store).Steps.Where(step => step.Kind != SchemaStepKind.AddTable);
-        Assert.Equal(["building_until: long"], changed.Select(step => step.Text));
+        Assert.Equal(["bodies", "paces"], changed.Select(step => step.Table).Order(StringComparer.Ordinal));
         var world = WorldRecovery.Open(_arena, store, this).Truth;
-        Assert.Equal(StateHash, Convert.ToHexStringLower(world.Db.StateHash()));
         var bob = world.Db.Table<Player, PeerId>().Find(new PeerId(2, 0xABCDEF0123456789))!;
         Assert.Equal(("Bob", true, 50_000, 90_112, -3), (bob.Name, bob.Online, bob.X, bob.Y, bob.Z));
         Assert.Equal(BlockKind.Planks, world.Db.Table<Block, ulong>().Find(new BlockAt(1, 21, 1).Packed)!.Kind);
+        var kinds = world.Db.Table<Body, ulong>().Rows.Select(body => body.Kind).Distinct().Order();
+        Assert.Equal(Enum.GetValues<BodyKind>(), kinds);
+
+        // The sweep that the earlier version has scheduled.
+        world.Tick(world.WorldTimeMs + 60_000);
+        var group = world.TakeGroup()!;
+        store.Append(group.Number, group.Bytes.Span);
+
+        var report = JournalReplay.Run(_arena, store);
+        Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
+        Assert.Equal((Convert.ToHexStringLower(world.Db.StateHash()), null), (report.StateHash, report.Damage));
+        Assert.True(report.Transactions > 0);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
@@ -49,4 +85,11 @@ public sealed class KeptWorldTests : ITruthOutput, IDisposable
     void ITruthOutput.Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 
     void ITruthOutput.ReducerFailed(string reducer, Exception exception) => Assert.Fail($"{reducer}: {exception}");
+
+    private SqliteJournalStore Copy(string file)
+    {
+        var path = Path.Combine(_folder.FullName, $"{_folder.GetFiles().Length}.db");
+        File.Copy(Path.Combine(AppContext.BaseDirectory, file), path);
+        return new SqliteJournalStore(path);
+    }
 }

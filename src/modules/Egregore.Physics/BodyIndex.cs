@@ -14,7 +14,7 @@ internal sealed class BodyIndex : IObstacles
     // How far a body may have come since the pose that a step meets. A faster one may be mispredicted.
     private const int TravelUnits = 4;
 
-    // Players step over an edge of this height, such as that of a crate that is not quite level.
+    // Players step over an edge of this height, such as that of a box that is not quite level.
     private const int EdgeHeight = Extent.PerUnit / 16;
 
     private readonly IRowMap?[] _rows;

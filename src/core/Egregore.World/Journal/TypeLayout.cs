@@ -42,6 +42,25 @@ internal sealed record TypeLayout(string Kind, string Name, string Note, Diction
         return types[schema.Name];
     }
 
+    /// <summary>
+    /// For a snapshot that has only the names of its types: the fields that a migration's parameters take, with the
+    /// parameters' types of those names.
+    /// </summary>
+    public TypeLayout WithTypesOf(TypeLayout parameters)
+    {
+        var layout = new TypeLayout(Kind, parameters.Name, Note, parameters.Types);
+        foreach (var field in Members)
+        {
+            if (parameters.Members.Find(one => one.Name == field.Name || one.WasNamed(field.Name)) is not { } taker)
+            {
+                continue;
+            }
+            var isSame = SchemaWording.WithoutNamespace(field.Type) == SchemaWording.WithoutNamespace(taker.Type);
+            layout.Members.Add(isSame ? field with { Type = taker.Type, Marks = field.Marks + taker.Marks } : field);
+        }
+        return layout;
+    }
+
     public MemberLayout? At(Int128 number) => Members.Find(member => member.Number == number);
 
     public MemberLayout? Named(string name) => Members.Find(member => !member.IsGone && member.Name == name);

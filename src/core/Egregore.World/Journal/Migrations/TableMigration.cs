@@ -44,6 +44,10 @@ internal sealed class TableMigration
         }
         _hook = table.Migrations.Find(hook => hook.From == stored.Version);
         var layout = TypeLayout.Of(stored.Schema);
+        if (_hook is not null && stored.Schema.Layout.Length == 0)
+        {
+            layout = layout.WithTypesOf(TypeLayout.Of(_hook.Parameters));
+        }
         if (stored.Version > table.Version)
         {
             // Also without rows: a node that runs the newer game may share the journal.
