@@ -13,7 +13,7 @@ public partial class VoxelArenaGame
         BodyKind kind,
         BlockKind block,
         Triple at,
-        Stored.Rotation rotation,
+        StoredRotation rotation,
         long born,
         PeerRef by
     )
@@ -25,4 +25,6 @@ public partial class VoxelArenaGame
         };
         return new Body(id, kind, block, rigid, born, by);
     }
+
+    internal readonly record struct StoredRotation(short X, short Y, short Z, short W);
 }

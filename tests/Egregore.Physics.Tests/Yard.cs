@@ -1,3 +1,4 @@
+using Egregore.Npcs;
 using Egregore.Testing;
 using Egregore.Voxels;
 using Egregore.World;
@@ -37,11 +38,16 @@ public sealed partial class Yard : Game
 
     public PhysicsModule? Physics { get; init; } = new();
 
+    public bool HasNpcs { get; init; }
+
     public int Zones { get; init; }
 
     public override int ZoneCells => Zones;
 
-    public override IReadOnlyList<Module> Modules => Physics is null ? [] : [Physics];
+    public override IReadOnlyList<Module> Modules =>
+        Physics is null ? []
+        : HasNpcs ? [Physics, new NpcsModule(new Runner())]
+        : [Physics];
 
     protected override IMotion Motion => Moves;
 
@@ -79,6 +85,13 @@ public sealed partial class Yard : Game
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Performance", "CA1822", Justification = "It is a reducer.")]
     private void Go(ReducerContext ctx, Position to) => ctx.Teleport(ctx.Sender, to);
 
+    [Reducer]
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Performance", "CA1822", Justification = "It is a reducer.")]
+    private void Spawn(ReducerContext ctx, Position at) => ctx.Spawn<Runner>("Runner", at);
+
+    [Reducer]
+    private void Catch(ReducerContext ctx, string name) => Balls.Delete(name);
+
     [OnContact]
     private void Note(ReducerContext ctx, Ball ball, Contact contact) =>
         Hits.Put(
@@ -91,6 +104,12 @@ public sealed partial class Yard : Game
                 contact.Normal
             )
         );
+
+    /// <summary>Walks 20 units along x.</summary>
+    public sealed class Runner : NpcKind
+    {
+        public Runner() => Goal("run", npc => npc.WalkTo(npc.Home with { X = npc.Home.X + 20 }) && npc.Wait(600));
+    }
 
     /// <summary>Solid ground below y = 10. A hole is one block deep.</summary>
     public sealed class Blocks : Voxel<Blocks.Ground>

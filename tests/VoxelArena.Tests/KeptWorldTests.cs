@@ -51,9 +51,16 @@ public sealed class KeptWorldTests : ITruthOutput, IDisposable
             foreach (var (row, kept) in was.Objects.Zip(now.Objects))
             {
                 foreach (var field in row.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))
-                    Assert.Equal(field.GetValue(row), kept.GetType().GetProperty(field.Name)!.GetValue(kept));
+                    Assert.Equal(Value(row, field.Name), Value(kept, field.Name));
             }
         }
+
+        static object? Value(object row, string name) =>
+            row.GetType().GetProperty(name)!.GetValue(row) switch
+            {
+                ReadOnlyMemory<byte> bytes => bytes.ToArray(),
+                var value => value,
+            };
     }
 
     [Fact]

@@ -423,7 +423,7 @@ public sealed class Table<TRow, TKey> : Table
         }
         if (after is not null)
         {
-            Typed.Bodies?.Check(after);
+            Typed.Bodies?.Check(Database, after, isNew: before is null);
         }
         if (Database.Guard is { } guard)
         {

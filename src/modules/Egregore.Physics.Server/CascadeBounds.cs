@@ -28,6 +28,7 @@ internal static class CascadeBounds
             (nameof(options.SpeedMax), options.SpeedMax, 1f, 200f),
             (nameof(options.IslandContactsMax), options.IslandContactsMax, 1, 1_024),
             (nameof(options.FallMax), options.FallMax, 1, 100_000),
+            (nameof(options.BodiesMax), options.BodiesMax, 1, 100_000),
         ];
 
     /// <summary>Describes the first invalid option; null if there is none.</summary>

@@ -36,6 +36,11 @@ internal sealed class BodyIndex : IObstacles
 
     public int DelayMs { get; }
 
+    public int Count { get; private set; }
+
+    /// <summary>On the server: <see cref="CascadeOptions.BodiesMax"/>.</summary>
+    public int CountMax { get; set; } = int.MaxValue;
+
     /// <summary>The bodies that stop players.</summary>
     public int SolidCount { get; private set; }
 
@@ -59,11 +64,16 @@ internal sealed class BodyIndex : IObstacles
         }
 
         if (rows.Find(row) is not { } body)
+        {
             rows.Set(row, body = new TrackedBody(table, row));
+            Count++;
+        }
+
         if (after is null)
         {
             rows.Set(row, null);
             body.IsDeleted = true;
+            Count--;
         }
         else
         {

@@ -32,8 +32,16 @@ internal abstract class BodyTable : IBodyTable
 
     public IObstacles CreateIndex(Database db) => new BodyIndex(db);
 
-    public void Check(object row)
+    public void Check(Database db, object row, bool isNew)
     {
+        if (isNew && db.Obstacles is BodyIndex index && index.Count >= index.CountMax)
+        {
+            throw new InvalidOperationException(
+                $"The table {Name} cannot take a body, because the world has {index.Count} already. Delete the bodies "
+                    + "that are no longer needed, or raise CascadeOptions.BodiesMax."
+            );
+        }
+
         if (BodyOf(row).FindProblem() is { } problem)
             throw new ArgumentException($"A body in the table {Name} is invalid: {problem}.");
     }

@@ -46,16 +46,17 @@ internal sealed class BodyWorld : IBodies
     private HashSet<TrackedBody> _carriedBefore = [];
     private ulong _lastId;
     private long _tickMs;
+    private bool _arePlayersStale;
 
     public BodyWorld(PhysicsModule module, CascadeOptions options, Truth truth, IIslandWork work)
     {
         var index = (BodyIndex)truth.Db.Obstacles!;
         (_truth, _index, _options) = (truth, index, options);
         _walls = new Walls(module, truth, options);
-        _players = new NearPlayers(truth, index, options);
+        _players = new NearPlayers(truth, index, _walls, options);
         _writer = new MoveWriter(truth);
         Cascade = new Cascade(this, work, options);
-        index.BodyChanged = OnChanged;
+        (index.BodyChanged, index.CountMax) = (OnChanged, options.BodiesMax);
         if (options.Gravity > 0)
             index.WallsChanged = cell => _changedWalls.Add(cell);
         foreach (var table in truth.Db.Tables)
@@ -79,8 +80,8 @@ internal sealed class BodyWorld : IBodies
     public void Tick(long nowMs)
     {
         _tickMs = nowMs;
-        _players.Update();
         CommitDue(nowMs);
+        FindPlayers();
         Push(nowMs);
         Continue(nowMs);
     }
@@ -136,7 +137,7 @@ internal sealed class BodyWorld : IBodies
                 bodies.Add(body.State(_options));
         }
 
-        _players.AddAsBodies(bounds, bodies);
+        _players.AddAsBodies(bounds, _tickMs, Cascade.StartingAtMs, bodies);
     }
 
     bool IBodies.TryRead(ulong id, out BodyState body)
@@ -219,7 +220,24 @@ internal sealed class BodyWorld : IBodies
         }
 
         _kicked.Clear();
+        if (_arePlayersStale)
+            FindPlayers();
         Cascade.Tick(nowMs);
+    }
+
+    // Frames are computed ahead, so the fastest body decides how far away a player may be hit.
+    private void FindPlayers()
+    {
+        var speed = 0.0;
+        foreach (var id in _awake)
+        {
+            if (_byId[id].Tracked is { StopsPlayers: true } tracked)
+                speed = Math.Max(speed, tracked.Body.Velocity.DistanceTo(0, 0));
+        }
+
+        var aheadMs = (_options.FramesInFlightMax + 1) * _options.FrameMs;
+        _players.Update((int)(Math.Min(speed, _options.SpeedMax) * aheadMs / 1_000));
+        _arePlayersStale = false;
     }
 
     private void Observe(BodyRecord body)
@@ -238,6 +256,7 @@ internal sealed class BodyWorld : IBodies
         NoteAwake(body);
         if (!body.IsLocal)
             return;
+        _arePlayersStale |= body.Tracked.StopsPlayers && (now != known || now.MovedAtMs == 0);
         if (now != known)
             OnChangedByGame(body, known, now);
         if (_options.Gravity > 0 && now.Velocity.DistanceTo(0, 0) < SlowSpeed)
@@ -344,7 +363,6 @@ internal sealed class BodyWorld : IBodies
             {
                 return true;
             }
-
         }
 
         return false;

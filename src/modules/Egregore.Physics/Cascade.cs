@@ -32,6 +32,8 @@ internal sealed class Cascade
     private readonly List<Impact> _impacts = [];
     private bool _isKicked;
     private uint _frame;
+    private uint _touchedFrame;
+    private uint _restlessUntil;
     private ulong _key;
     private long _dueMs;
     private long _lateMs;
@@ -57,6 +59,9 @@ internal sealed class Cascade
     /// <summary>Whether no body was awake at the last turn, and no frame is under way.</summary>
     public bool IsResting => _now.Count == 0 && _frames.Count == 0;
 
+    /// <summary>While a frame's bodies are read: the middle of the time that the frame covers.</summary>
+    public long StartingAtMs { get; private set; }
+
     /// <summary>The longest that a frame was late since this was last called, ms.</summary>
     public long TakeLateMs()
     {
@@ -81,11 +86,8 @@ internal sealed class Cascade
             _figures = _figures with { LateMsMax = Math.Max(_figures.LateMsMax, nowMs - late.PlannedMs) };
         }
 
-        while (
-            _frames.Count < _options.FramesInFlightMax
-            && (_frames.Count == 0 || _frames.Last().Missing == 0)
-            && IsAnyAwake()
-        )
+        var framesMax = _frame < _restlessUntil ? Math.Min(2, _options.FramesInFlightMax) : _options.FramesInFlightMax;
+        while (_frames.Count < framesMax && (_frames.Count == 0 || _frames.Last().Missing == 0) && IsAnyAwake())
         {
             Start(nowMs);
         }
@@ -216,6 +218,10 @@ internal sealed class Cascade
                 _touched.Count == 0 ? nowMs + _options.FirstFrameMs : Math.Max(_dueMs, nowMs + _options.FirstFrameMs);
         }
 
+        // A game that changes bodies in frame after frame would have each of them computed twice.
+        if (_frames.Count > 0 && _frame - _touchedFrame is > 0 and <= RestlessFrames)
+            _restlessUntil = _frame + RestlessFrames;
+        _touchedFrame = _frame;
         _frames.TryPeek(out var next);
         DropBehind(next);
         foreach (var body in _now)
@@ -269,6 +275,7 @@ internal sealed class Cascade
         // Answers that came too late for this one to be in time make the world wait: a frame that nobody could compute
         // by its time would only bring the next one down as well.
         var due = planned - nowMs >= _options.FrameMs ? planned : nowMs + _options.LateFrameMs;
+        StartingAtMs = due - (_options.FrameMs / 2);
         var roused = new HashSet<ulong>();
         var left = _head
             .Values.Where(head => head.Calm.Left is not null && _options.Gravity > 0)
@@ -300,10 +307,12 @@ internal sealed class Cascade
             };
             foreach (var body in island.Bodies.Take(island.Moving).Where(body => body.Awake))
                 frame.Moving.Add(body.Id, body.Touched);
-            _waiting.Add(task.Key, (frame, frame.Tasks.Count));
             frame.Tasks.Add(task);
         }
 
+        // Only now, because the game's rule for walls may throw.
+        foreach (var (index, task) in frame.Tasks.Index())
+            _waiting.Add(task.Key, (frame, index));
         _frames.Enqueue(frame);
         _figures = _figures with { Islands = islands.Count, Tasks = _figures.Tasks + islands.Count };
         // The largest first: what is long and begins last is what a frame waits for.
@@ -525,6 +534,9 @@ internal sealed class Cascade
 
     // Bodies of which more is known than the tables have; over it only those that are awake.
     private const int CalmMax = 8_192;
+
+    // Changes that follow each other within so many frames are expected to go on.
+    private const uint RestlessFrames = 3;
 
     // The gravity for which RestBlocks is given, in blocks a second squared.
     private const float RestGravity = 20;

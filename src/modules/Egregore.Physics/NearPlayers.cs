@@ -4,10 +4,15 @@ using Egregore.World;
 namespace Egregore.Physics;
 
 /// <summary>The players who are near bodies: they stop them, and push them.</summary>
-internal sealed class NearPlayers(Truth truth, BodyIndex index, CascadeOptions options)
+internal sealed class NearPlayers(Truth truth, BodyIndex index, Walls walls, CascadeOptions options)
 {
     // A player who is this near a body sends its inputs at every tick, so that its push comes in time.
     private const int NearUnits = 4;
+
+    private const int FlightUnitsMax = 32;
+
+    // The farthest that a player is expected to walk on, in 1/4096 unit.
+    private const int LeadMax = Extent.PerUnit;
 
     // A player's state is up to a tick old, and the body that it follows has moved on meanwhile.
     private const int PushReach = Extent.PerUnit / 4;
@@ -20,15 +25,15 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, CascadeOptions o
 
     public bool IsAny => _near.Count > 0;
 
-    /// <summary>Finds the players anew.</summary>
-    public void Update()
+    /// <summary>Finds the players anew, including those that a body reaches by flying so many units.</summary>
+    public void Update(int flightUnits)
     {
         _near.Clear();
         if (_motion is null || index.SolidCount == 0)
             return;
         foreach (var (peer, state) in truth.States.All)
         {
-            if (index.IsNear(_motion.BoxOf(state), NearUnits))
+            if (index.IsNear(_motion.BoxOf(state), Math.Max(NearUnits, Math.Min(flightUnits, FlightUnitsMax))))
                 _near.Add(new Player(peer, default, default));
         }
 
@@ -49,13 +54,27 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, CascadeOptions o
     public PeerId? Find(ulong id) =>
         _near.FindIndex(player => IdOf(player.Peer) == id) is >= 0 and var at ? _near[at].Peer : null;
 
-    /// <summary>Adds the players in these blocks, as boxes that nothing moves.</summary>
-    public void AddAsBodies(in BlockBounds blocks, List<BodyState> bodies)
+    /// <summary>
+    /// Adds the players in these blocks as boxes that nothing moves, where they will be at a later time if they walk
+    /// on.
+    /// </summary>
+    public void AddAsBodies(in BlockBounds blocks, long nowMs, long atMs, List<BodyState> bodies)
     {
+        var around = blocks.Grown(2);
         foreach (var player in _near)
         {
-            if (AsBody(player) is var body && blocks.Grown(1).Contains(body.X >> 12, body.Y >> 12, body.Z >> 12))
-                bodies.Add(body);
+            var body = AsBody(player);
+            if (!around.Contains(body.X >> 12, body.Y >> 12, body.Z >> 12))
+                continue;
+            var seconds = Math.Max(0, atMs - nowMs) / 1000.0;
+            bodies.Add(
+                body with
+                {
+                    X = body.X + Lead(player, body, 0, player.Wish.X * seconds, nowMs),
+                    Y = body.Y + Lead(player, body, 1, player.Wish.Y * seconds, nowMs),
+                    Z = body.Z + Lead(player, body, 2, player.Wish.Z * seconds, nowMs),
+                }
+            );
         }
     }
 
@@ -103,6 +122,19 @@ internal sealed class NearPlayers(Truth truth, BodyIndex index, CascadeOptions o
 
     /// <summary>Above the ids of all bodies.</summary>
     public static ulong IdOf(PeerId peer) => (1UL << 63) | (peer.High ^ peer.Low);
+
+    /// <summary>How much of a way along an axis the walls and the bodies leave a player, in 1/4096 unit.</summary>
+    private int Lead(in Player player, in BodyState body, int axis, double units, long nowMs)
+    {
+        var way = (int)Math.Clamp(units * Extent.PerUnit, -LeadMax, LeadMax);
+        if (way == 0)
+            return 0;
+        var front = Math.Sign(way) * (int)((body.Half[axis] + (2 * Skin)) * Extent.PerUnit);
+        var (x, y, z) = (axis == 0 ? front : 0, axis == 1 ? front : 0, axis == 2 ? front : 0);
+        return walls.IsSolid((body.X + x) >> 12, (body.Y + y) >> 12, (body.Z + z) >> 12)
+            ? 0
+            : index.Sweep(nowMs + index.DelayMs, player.Box, axis, way);
+    }
 
     private BodyState AsBody(in Player player)
     {

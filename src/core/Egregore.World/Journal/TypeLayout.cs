@@ -44,7 +44,7 @@ internal sealed record TypeLayout(string Kind, string Name, string Note, Diction
 
     /// <summary>
     /// For a snapshot that has only the names of its types: the fields that a migration's parameters take, with the
-    /// parameters' types of those names.
+    /// parameters' structs and enums in place of those names.
     /// </summary>
     public TypeLayout WithTypesOf(TypeLayout parameters)
     {
@@ -55,8 +55,11 @@ internal sealed record TypeLayout(string Kind, string Name, string Note, Diction
             {
                 continue;
             }
-            var isSame = SchemaWording.WithoutNamespace(field.Type) == SchemaWording.WithoutNamespace(taker.Type);
-            layout.Members.Add(isSame ? field with { Type = taker.Type, Marks = field.Marks + taker.Marks } : field);
+            var isNamed =
+                parameters.Types.ContainsKey(taker.Type)
+                && field.Type is not ("string" or ['[', ..])
+                && FieldShape.Of(field.Type, this) is null;
+            layout.Members.Add(isNamed ? field with { Type = taker.Type, Marks = field.Marks + taker.Marks } : field);
         }
         return layout;
     }

@@ -41,7 +41,7 @@ internal interface IBodyTable
     IObstacles CreateIndex(Database db);
 
     /// <summary>Throws if a reducer may not write the row.</summary>
-    void Check(object row);
+    void Check(Database db, object row, bool isNew);
 
     /// <summary>Called when the game and its modules have registered everything.</summary>
     /// <param name="world">The game's definition.</param>
