@@ -326,7 +326,14 @@ function addStatic(colliders: i32, at: i32, unit: f32, friction: f32, restitutio
   );
 }
 
-function addBody(colliders: i32, at: i32, index: i32): void {
+/** Whether a body moves farther in a step than its least half extent, and so could pass through another one. */
+function isBullet(at: i32, dt: f32): bool {
+  const half = min(f(at + 4), min(f(at + 8), f(at + 12)));
+  const speed = f(at + 44) * f(at + 44) + f(at + 48) * f(at + 48) + f(at + 52) * f(at + 52);
+  return (mode & OWN_MATERIALS) != 0 && speed * dt * dt > half * half;
+}
+
+function addBody(colliders: i32, at: i32, index: i32, dt: f32): void {
   const flags = load<u32>(at);
   const translation = vector(f(at + 16), f(at + 20), f(at + 24));
   const turned = rotation(f(at + 28), f(at + 32), f(at + 36), f(at + 40));
@@ -359,7 +366,7 @@ function addBody(colliders: i32, at: i32, index: i32): void {
     1,
     0,
     0,
-    0,
+    i32(isBullet(at, dt)),
     0,
     0,
     0,
@@ -579,7 +586,7 @@ export function run(ptr: i32, len: i32): i64 {
     pipeline = newPipeline();
   for (let i: u32 = 0; i < staticCount; i++)
     addStatic(colliders, staticsAt + i32(i) * STATIC, unit, f(ptr + 28), f(ptr + 32));
-  for (let i: u32 = 0; i < bodyCount; i++) addBody(colliders, bodiesAt + i32(i) * BODY, i32(i));
+  for (let i: u32 = 0; i < bodyCount; i++) addBody(colliders, bodiesAt + i32(i) * BODY, i32(i), dt);
   const gravity = vector(f(ptr + 12), f(ptr + 16), f(ptr + 20));
   if (hasSleepers(bodiesAt, i32(bodyCount))) {
     // A contact that begins wakes, and in a new world all contacts begin: they do in a step that is next to nothing,

@@ -58,6 +58,32 @@ public sealed class TowerTests
     }
 
     [Fact]
+    public void The_fastest_shot_passes_through_no_wall_and_no_crate()
+    {
+        var map = new TileMap(string.Join('\n', Enumerable.Repeat("..........#.........", 40)));
+        _world = new(() =>
+            new Yard
+            {
+                Moves = new Still(),
+                Physics = new() { Map = map },
+            }
+        );
+        for (var i = 0; i < 10; i++)
+        {
+            var (x, y) = (2 + (i / 10.0), 1.5 + (4 * i));
+            _world.Call(Calls.Throw($"wall {i}", Shot(x, y, Position.At(60, 0))));
+            _world.Call(Calls.Put(i + 1, RigidBody.Box(Position.At(7, y + 2), 0.5, 0.5) with { IsAsleep = true }));
+            _world.Call(Calls.Throw($"crate {i}", Shot(x, y + 2, Position.At(60, 0))));
+        }
+
+        _world.Advance(seconds: 0.5);
+
+        Assert.All(_world.Rows<Ball>(), ball => Assert.InRange(ball.Body.At.X, 0, 10));
+        var first = _world.Rows<Hit>().DistinctBy(hit => hit.Ball).OrderBy(hit => hit.Ball, StringComparer.Ordinal);
+        Assert.Equal([.. Enumerable.Range(1, 10), .. new int[10]], first.Select(hit => hit.Crate));
+    }
+
+    [Fact]
     public void Shots_that_come_and_go_at_every_tick_fly_at_their_speed_and_are_computed_once()
     {
         const int Shots = 20;
