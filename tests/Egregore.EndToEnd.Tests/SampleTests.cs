@@ -28,6 +28,8 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
         await BuildPageAsync(maker);
 
         maker.Variables["EGREGORE_API_KEYS"] = "tests=" + Key;
+        // A village would protect the plaza from blasts.
+        maker.Variables["Egregore__Config__Village"] = "off";
         using var server = Run(maker, "--url", maker.Address);
         await server.SaysAsync("Open it in two windows");
         using var lend = Run(maker, "lend", maker.Address, "--cores", "1", "--busy", "100", "--json");

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Egregore.Generator;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
@@ -35,6 +36,18 @@ public sealed class BrowserWarningTests
             (id, DiagnosticSeverity.Warning, code.IndexOf('|', StringComparison.Ordinal)),
             (warning.Id, warning.Severity, warning.Location.SourceSpan.Start)
         );
+    }
+
+    [Fact]
+    public async Task A_grid_for_tasks_in_a_field_of_the_game_gets_a_warning_that_says_where_to_put_it()
+    {
+        const string Grid = "public static readonly Egregore.Tasks.PathGrid Grid = new(1, 1, [1]);";
+        Assert.Equal(
+            "Grid is sent to browsers and uses PathGrid, which is server-only: it fails there, so move Grid into a "
+                + "static class with [ServerOnly]",
+            Assert.Single(await AnalyzeAsync(InGame(Grid))).GetMessage(CultureInfo.InvariantCulture)
+        );
+        Assert.Empty(await AnalyzeAsync(InGame($"[ServerOnly] static class Level {{ {Grid} }}")));
     }
 
     [Fact]

@@ -31,6 +31,7 @@ internal static class GameCompilation
                         or "Egregore.Game"
                         or "Egregore.Effects"
                         or "Egregore.Physics"
+                        or "Egregore.Tasks"
                         or "Egregore.Wire"
                         or "Egregore.World"
             )

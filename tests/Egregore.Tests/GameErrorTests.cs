@@ -332,15 +332,11 @@ public sealed class GameErrorTests
     public void A_method_is_no_effect(string id, string says, string code) => Check(id, says, InGame(code));
 
     [Theory]
-    [InlineData("[Reducer(Predicted = true)] void |A(ReducerContext c, Egregore.Tasks.TaskResult<int> r) { }")]
-    [InlineData("[Reducer] void |A(ReducerContext c, Egregore.Tasks.TaskResult<int> r, int id) { }")]
-    [InlineData("[Reducer] int |A(ReducerContext c, Egregore.Tasks.TaskResult<int> r) => 1;")]
+    [InlineData("[Reducer(Predicted = true)] void |A(ReducerContext c, TaskResult<GridPath> r) { }")]
+    [InlineData("[Reducer] void |A(ReducerContext c, TaskResult<GridPath> r, int id) { }")]
+    [InlineData("[Reducer] int |A(ReducerContext c, TaskResult<GridPath> r) => 1;")]
     public void A_reducer_cannot_take_a_result(string code) =>
-        Check(
-            "EGGAME031",
-            "only ctx.Compute runs it",
-            InGame(code) + "namespace Egregore.Tasks { struct TaskResult<T>; }"
-        );
+        Check("EGGAME031", "only ctx.Compute runs it", "using Egregore.Tasks; " + InGame(code));
 
     private static string InGame(string code) => $"public partial class G : Game {{ {code} }}";
 

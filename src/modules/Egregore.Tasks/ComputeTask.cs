@@ -21,6 +21,7 @@ public interface ITaskResult<TSelf>
 /// Bytes that many tasks have in common, such as a map. A helper receives them once, and caches them.
 /// </summary>
 /// <param name="bytes">The kernel finds them before the task's input. Do not change them afterwards.</param>
+[ServerOnly]
 public sealed class SharedBlock(ReadOnlyMemory<byte> bytes)
 {
     private readonly Lazy<KernelHash> _hash = new(() => KernelHash.Of(bytes.Span));

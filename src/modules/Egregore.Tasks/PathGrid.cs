@@ -6,6 +6,8 @@ namespace Egregore.Tasks;
 /// A map for <see cref="GridPath"/>, <see cref="GridPaths"/> and <see cref="FlowField"/>. It is immutable, and helpers
 /// cache it. In a 3D game, a cell's y is the world's z.
 /// </summary>
+/// <remarks>Browsers cannot create one, so keep a static grid in a <c>[ServerOnly]</c> class.</remarks>
+[ServerOnly]
 public sealed class PathGrid
 {
     /// <param name="width">The number of columns, 1 to 1,024.</param>

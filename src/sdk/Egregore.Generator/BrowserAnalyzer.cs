@@ -173,7 +173,10 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
                 }
                 else if (IsServerOnly(used) && !isGuarded)
                 {
-                    Warn(ServerOnlyUsed, location, name, used.Name, "it fails there, so check ctx.IsPrediction first");
+                    var remedy = body.HasInitializer
+                        ? $"move {name} into a static class with [ServerOnly]"
+                        : "check ctx.IsPrediction first";
+                    Warn(ServerOnlyUsed, location, name, NameOf(used), $"it fails there, so {remedy}");
                 }
                 else if (IsInternal(used) && !IsServerOnly(used) && !IsInternal(body.Owner))
                 {
@@ -215,6 +218,9 @@ public sealed class BrowserAnalyzer : DiagnosticAnalyzer
             return reached;
         }
     }
+
+    private static string NameOf(ISymbol member) =>
+        member is IMethodSymbol { MethodKind: MethodKind.Constructor } ? member.ContainingType.Name : member.Name;
 
     /// <summary>An accessor stands for its property.</summary>
     private static ISymbol Member(ISymbol symbol) =>

@@ -8,13 +8,6 @@ namespace Egregore.Authority.Tests.Tasks;
 /// <summary>A game that computes paths, fields and a kernel of its own.</summary>
 public sealed partial class Maze : Game
 {
-    /// <summary>A wall across the map, with a gap at the bottom.</summary>
-    public static readonly PathGrid Grid = new(
-        128,
-        128,
-        [.. Enumerable.Range(0, 128 * 128).Select(cell => (byte)(cell % 128 == 64 && cell < 126 * 128 ? 0 : 1))]
-    );
-
     [Table]
     public partial record Note([Key(Auto = true)] int Id, int Number, string Text, PeerId Sender, bool IsFromHelper);
 
@@ -25,7 +18,7 @@ public sealed partial class Maze : Game
     [Reducer]
     private void Route(ReducerContext ctx, int number, int toX = 127, bool isCritical = false)
     {
-        ctx.Compute(GridPath.Find(Grid, (0, 0), (toX, 0)) with { IsCritical = isCritical }, Calls.Routed(number));
+        ctx.Compute(GridPath.Find(Level.Grid, (0, 0), (toX, 0)) with { IsCritical = isCritical }, Calls.Routed(number));
         if (number == 0)
             throw ctx.Reject("No.");
     }
@@ -93,6 +86,17 @@ public sealed partial class Maze : Game
         public static Missing Read(ReadOnlySpan<byte> block, ReadOnlySpan<byte> input, ReadOnlyMemory<byte> output) =>
             new();
     }
+}
+
+[ServerOnly]
+internal static class Level
+{
+    /// <summary>A wall across the map, with a gap at the bottom.</summary>
+    public static readonly PathGrid Grid = new(
+        128,
+        128,
+        [.. Enumerable.Range(0, 128 * 128).Select(cell => (byte)(cell % 128 == 64 && cell < 126 * 128 ? 0 : 1))]
+    );
 }
 
 /// <summary>A module that lends its queue to the test.</summary>

@@ -5,6 +5,7 @@ using Egregore.Testing;
 namespace Egregore.Authority.Tests.Tasks;
 
 /// <summary>A module's tasks, and the typed tasks of the standard kernels.</summary>
+[ServerOnly]
 public sealed class TaskQueueTests
 {
     private readonly TestWorld _world;
@@ -42,7 +43,7 @@ public sealed class TaskQueueTests
     [Fact]
     public void A_cancelled_task_is_not_reported_and_a_callback_that_throws_holds_up_no_other()
     {
-        var (task, done) = (GridPath.Find(Maze.Grid, (0, 0), (1, 0)), 0);
+        var (task, done) = (GridPath.Find(Level.Grid, (0, 0), (1, 0)), 0);
         _tasks.Cancel(_tasks.Submit(task, _ => done += 10));
         _tasks.Submit(task, _ => throw new InvalidOperationException("a bug"));
         _tasks.Submit(task, _ => done++);
