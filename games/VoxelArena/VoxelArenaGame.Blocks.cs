@@ -63,7 +63,7 @@ public partial class VoxelArenaGame
             Blocks.Put(new Block(at.Packed, kind, ctx.Sender, ctx.WorldTimeMs));
     }
 
-    /// <summary>The body of whoever acts, where truth has it: not where the caller says.</summary>
+    /// <summary>The caller's body, at the server's position and not at one that it claims.</summary>
     private static MoveState BodyOf(ReducerContext ctx)
     {
         if (!MoveState.TryRead(ctx.State(ctx.Sender), out var body))

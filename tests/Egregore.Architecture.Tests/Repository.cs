@@ -17,7 +17,7 @@ internal static class Repository
             .Where(path =>
                 !path.Contains("/obj/", StringComparison.Ordinal)
                 && !path.Contains("/node_modules/", StringComparison.Ordinal)
-                // Built by those who publish a game.
+                // Built when a game is published.
                 && !path.EndsWith("/Egregore.GameTab.csproj", StringComparison.Ordinal)
             )
             .Order(StringComparer.Ordinal);

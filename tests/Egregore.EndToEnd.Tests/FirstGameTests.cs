@@ -31,7 +31,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         var project = await File.ReadAllTextAsync(Path.Combine(maker.Game, "MyGame.csproj"));
         await maker.AddPackagesAsync("Egregore.Content");
 
-        // Whoever is there first has the coin.
+        // The first player there gets the coin.
         using var first = maker.Start("run", "--", "--url", maker.Address);
         await first.SaysAsync("Open it in two windows");
         await using var ada = await browser.PlayAsync(maker.Address, "Ada");

@@ -43,7 +43,7 @@ public sealed class FourInARowTests(BrowserFixture browser) : IClassFixture<Brow
         await bob.Page.ClickAsync("text=Play again");
         await SeesAsync(bob, "Your turn: you are yellow.", discs: 0);
 
-        // Whoever takes the place of one who left begins a new match.
+        // A player who replaces one who left begins a new match.
         await DropAsync(bob, 3);
         await SeesAsync(ada, "Your turn: you are red.", discs: 1);
         await bob.Page.EvaluateAsync("async () => (await (await import('/egregore.js')).join()).leave()");

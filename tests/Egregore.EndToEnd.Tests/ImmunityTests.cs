@@ -175,12 +175,12 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
                 const [me, other] = [e.position(), e.others().find((o) => o.name === '{{name}}')];
                 return [me.x - other.x, me.z - other.z];
               };
-              // Players begin at one place: nobody sees whom they stand in.
+              // Players begin at one place: overlapping players do not see each other.
               while (Math.hypot(...away()) < 1.5) {
                 e.press(['forward'], 100);
                 await new Promise((walked) => setTimeout(walked, 100));
               }
-              // Whoever still slides would aim past them.
+              // A player who still slides would aim past them.
               for (let before; before !== JSON.stringify(e.position()); ) {
                 before = JSON.stringify(e.position());
                 for (const tick = e.stats().tick; e.stats().tick < tick + 4; )
@@ -199,7 +199,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     {
         using var server = await ServerProcess.StartAsync();
         using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
-        // They do not build: whoever runs into a block that truth then refuses gets an incident, too.
+        // They do not build: a player who runs into a block that truth then refuses gets an incident, too.
         using var bots = new BotsProcess(server.Address, "--count", "5", "--cheat", "teleport", "--walk-only");
         var steps = await UntilAsync(http, "Removed");
         Assert.Contains(steps, step => step.Type == "Corrected");

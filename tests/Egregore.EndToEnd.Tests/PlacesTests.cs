@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Truth knows where players are when it judges what they do, whoever decides movement.</summary>
+/// <summary>Truth knows where players are when it judges what they do, under any authority mode.</summary>
 [Trait("Suite", "Full")]
 public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -168,7 +168,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
             $"(p => Math.hypot(p.x - {start[0]}, p.z - {start[1]}) > 25)(window.egregore.position())"
         );
         await keys.UpAsync("Shift");
-        // Whoever still slides looks at another block a moment later.
+        // A player who still slides looks at another block a moment later.
         const string Place = "JSON.stringify(window.egregore.position())";
         await runner.UntilAsync(
             $"(async (place) => (await new Promise((wait) => setTimeout(wait, 250)), place === {Place}))({Place})"
@@ -212,7 +212,7 @@ public sealed class PlacesTests(BrowserFixture browser) : IClassFixture<BrowserF
         return player;
     }
 
-    /// <summary>Until a few steps later: whoever ran stands, and the page shows what came from truth.</summary>
+    /// <summary>Until a few steps later: the player has stopped, and the page shows what came from truth.</summary>
     private static async Task StepsAsync(Player player)
     {
         var tick = await player.EvaluateAsync<double>("window.egregore.stats().tick");

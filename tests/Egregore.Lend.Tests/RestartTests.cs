@@ -9,7 +9,7 @@ using Egregore.Work;
 namespace Egregore.Lend.Tests;
 
 /// <summary>
-/// A real server process, killed and started again: whom it trusted it trusts, whom it banned stays banned, and
+/// A real server process, killed and started again: trusted helpers stay trusted, banned ones stay banned, and
 /// nobody's credits are gone or made of nothing.
 /// </summary>
 [Trait("Suite", "Full")]

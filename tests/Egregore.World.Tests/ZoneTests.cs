@@ -70,7 +70,7 @@ public sealed partial class ZoneTests
         }
     }
 
-    /// <summary>Coins lie in three zones in a row; whoever takes one has it. Each is polished once, later.</summary>
+    /// <summary>Coins lie in three zones in a row, for players to take. Each is polished once, later.</summary>
     private sealed class CoinGame
     {
         public TableDefinition<Block, long> Coins { get; private set; } = null!;
@@ -511,7 +511,7 @@ public sealed partial class ZoneTests
                 zone.Truth.Hear(next.Truth.Ownerships, _now);
                 if (!zone.Watches.TryGetValue(next, out var watch))
                     zone.Watches.Add(next, watch = zone.Truth.Watch(next.At, Sight));
-                // Whoever begins has to be told all.
+                // A new neighbour needs everything.
                 if (next.Asked.Add(zone))
                     watch.Restart();
                 // News is under way until the next time, while land may change hands.

@@ -142,7 +142,7 @@ public sealed class Court(TrustBook trust, PenaltyBook penalties, CourtOptions o
             return;
 
         Forgive(round.Votes.Voted(yes: true));
-        Convict(accused, offence, "Two thirds of those who could see you agree.", nowMs);
+        Convict(accused, offence, "Two thirds of the players who could see you agree.", nowMs);
     }
 
     /// <summary>An accusation that proved right does not count against the accuser's number of them.</summary>

@@ -15,6 +15,6 @@ public sealed record TrustOptions
     /// </summary>
     public int PeriodSeconds { get; init; } = 60;
 
-    /// <summary>Weight of somebody of whom nothing is known, millionths. Default 200.</summary>
+    /// <summary>The weight of an unknown player, in millionths. Default 200.</summary>
     public int NewcomerWeight { get; init; } = 200;
 }

@@ -115,7 +115,7 @@ public sealed class ContentKernelTests : IDisposable
         town.Run(1_000);
         Assert.All(villagers, villager => Assert.Equal(1, villager.Part.Count));
 
-        // Whoever changes their machine to skip the rule is refused by the others.
+        // A client that is modified to skip the rule is refused by the others.
         villagers[0].Kernels = (_, _) => [];
         Assert.Null(villagers[0].Part.Share(LongName().ToArray()));
         town.Run(15_000);

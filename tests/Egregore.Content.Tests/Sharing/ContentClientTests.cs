@@ -119,7 +119,7 @@ public sealed class ContentClientTests
         _town.Run(1_000);
         Assert.All(honest, villager => Assert.Equal(1, villager.Part.Count));
 
-        // By now everybody knows whom not to ask.
+        // By now everybody knows which peer not to ask.
         _town.Run(2_000);
         Assert.Null(honest[1].Part.Share(Make(ThingType.Item, 8)));
         _town.Run((2 * Town.WayMs) + 20);
@@ -333,7 +333,7 @@ public sealed class ContentClientTests
         Assert.Contains("item:shield", Ask(later, Request.MyTaste(new MyTaste())).Wishes);
         Assert.Equal(1, MemoriesOf(later));
 
-        // Whoever wants to be forgotten is, also after the page was loaded again.
+        // A player who asks to be forgotten is, also after the page was loaded again.
         Assert.Empty(Ask(ada, Request.MyTaste(new MyTaste { Erase = true })).Wishes);
         ada.Part.Restore(ada.Kept);
         Assert.Empty(Ask(ada, Request.MyTaste(new MyTaste())).Wishes);

@@ -84,7 +84,7 @@ internal sealed class Villager(Town town, string name, ContentOptions? options) 
     /// <summary>Null: as its part votes. Else it says this, or nothing at all.</summary>
     public Func<bool, bool?>? Vote { get; set; }
 
-    /// <summary>What it says to those who look for something; null: as its part does.</summary>
+    /// <summary>Its answer to a search; null: as its part does.</summary>
     public Func<Seek, Found>? Lie { get; set; }
 
     /// <summary>Runs a kernel on an input; null: the machine runs none.</summary>

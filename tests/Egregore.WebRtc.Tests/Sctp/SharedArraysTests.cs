@@ -65,7 +65,7 @@ public sealed class SharedArraysTests
     [Fact]
     public void What_nobody_wants_is_let_go()
     {
-        // A collection of any generation, whoever causes it, would trim as well.
+        // A collection of any generation, for any reason, would trim as well.
         Assert.True(GC.TryStartNoGCRegion(100 << 20));
         for (var i = 0; i < 3; i++)
             SharedArrays<Unwanted>.Return(new Unwanted[64]);

@@ -1,4 +1,4 @@
-// The official Rapier package, loaded by rapier-loader.mjs, and what those who measure it share.
+// The official Rapier package, loaded by rapier-loader.mjs, and what its benchmarks share.
 import { register } from 'node:module';
 
 register('./rapier-loader.mjs', import.meta.url);

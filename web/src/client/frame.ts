@@ -57,7 +57,7 @@ export interface LinkMetrics {
   tick: number;
   /** Who decides movement. */
   authority: 'Server' | 'Hybrid';
-  /** Players with a direct link, and those whom the server relays. */
+  /** Players with a direct link, and players that the server relays. */
   direct: number;
   relayed: number;
   /** Round trip to them over direct links, and by way of the server, median; null: unknown. */

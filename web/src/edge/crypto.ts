@@ -7,7 +7,7 @@ import { readValue, tabValue, writeValue } from './store';
  * key object.
  *
  * Which identity: `?identity=NAME` names one that every tab with that name shares. Otherwise a browser has numbered
- * players, and a new tab is the first one whom no open tab plays. So two windows are two players, and whoever comes
+ * players, and a new tab is the first one that no open tab plays. Two windows are two players, and a visitor who comes
  * back tomorrow is the same one. A reload finds its number in `sessionStorage`. A duplicated tab copies that; the first
  * tab then tells it that the identity is taken.
  */

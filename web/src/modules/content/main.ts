@@ -380,7 +380,7 @@ function fill(card: HTMLElement, thing: Thing): void {
   state.dataset['standing'] = String(thing.standing);
   state.textContent = standing(thing);
   const actions = part('.actions');
-  // Whoever holds one of these by the keyboard keeps it.
+  // Keyboard focus stays on these elements.
   const focus = [...actions.querySelectorAll('button')].indexOf(document.activeElement as HTMLButtonElement);
   // A refused thing can be changed, or shared again when more players answer.
   const isDraft = thing.standing === DRAFT || thing.standing === REFUSED;

@@ -16,7 +16,7 @@ export function beginMeeting(world: World, panel: HTMLDetailsElement): void {
     event.preventDefault();
     if (world.meet(bytesOf(theirs.value))) theirs.value = '';
     else {
-      theirs.setCustomValidity('Paste the whole code of a friend with whom you are not linked yet.');
+      theirs.setCustomValidity('Paste the whole code of a friend who is not linked with you yet.');
       theirs.reportValidity();
     }
   });

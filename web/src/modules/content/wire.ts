@@ -37,7 +37,7 @@ export interface Thing {
   /** What players read, the name first. */
   texts: string[];
   standing: number;
-  /** Weight of those who say yes and no, and of all who may vote. */
+  /** The weights of the yes votes, the no votes and all eligible voters. */
   yes: number;
   no: number;
   weight: number;

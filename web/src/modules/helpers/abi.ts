@@ -22,7 +22,7 @@ const NOTHING = new Uint8Array();
 
 /**
  * Runs a kernel on a task's bytes in an instance of its own, so that a run sees nothing of the one before it. What
- * bounds its time is fuel, and whoever holds the worker.
+ * bounds its time is fuel, and the worker's owner.
  * @param memoryPagesMax Pages of 64 KiB that its memory may have grown to; over it the answer is not taken.
  */
 export function runKernel(
