@@ -311,8 +311,8 @@ internal sealed class Cascade
         }
 
         // Only now, because the game's rule for walls may throw.
-        foreach (var (index, task) in frame.Tasks.Index())
-            _waiting.Add(task.Key, (frame, index));
+        for (var i = 0; i < frame.Tasks.Count; i++)
+            _waiting.Add(frame.Tasks[i].Key, (frame, i));
         _frames.Enqueue(frame);
         _figures = _figures with { Islands = islands.Count, Tasks = _figures.Tasks + islands.Count };
         // The largest first: what is long and begins last is what a frame waits for.
