@@ -33,6 +33,8 @@ internal sealed class Photo
 
     public long StartedMs { get; }
 
+    public required TilePace Pace { get; init; }
+
     /// <summary>What its tiles have in common, and its hash.</summary>
     public ReadOnlySpan<byte> Shared => _scene.Shared;
 
@@ -77,9 +79,9 @@ internal sealed class Photo
         };
 
     /// <summary>A tile's task was taken.</summary>
-    public void Asked(int tile, TaskId task)
+    public void Asked(int tile, TaskId task, long nowMs)
     {
-        (_tiles[tile].Task, _tiles[tile].Final) = (task, false);
+        (_tiles[tile].Task, _tiles[tile].Final, _tiles[tile].AskedMs) = (task, false, nowMs);
         InFlight++;
     }
 
@@ -87,7 +89,7 @@ internal sealed class Photo
     public void AskAgain(int tile) => _toAsk.Enqueue(tile);
 
     /// <summary>An answer; the first one of a tile counts.</summary>
-    public void Answered(int tile, byte[] pixels)
+    public void Answered(int tile, byte[] pixels, long nowMs)
     {
         _toSend.Enqueue((tile, pixels));
         if (_tiles[tile].Done)
@@ -95,14 +97,15 @@ internal sealed class Photo
         _tiles[tile].Done = true;
         Done++;
         InFlight--;
+        Pace.Answered(_tiles[tile].AskedMs, nowMs);
     }
 
     /// <summary>The last word on a tile.</summary>
     public void Settled(int tile) => _tiles[tile].Final = true;
 
     /// <summary>Nobody answered, or what was shown cannot be kept: it is asked for again.</summary>
-    /// <returns>False: it was asked for too often.</returns>
-    public bool Failed(int tile, int triesMax)
+    /// <returns>False if the photo is to be given up.</returns>
+    public bool Failed(int tile, long nowMs, bool hasHelpers)
     {
         ref var failed = ref _tiles[tile];
         if (failed.Done)
@@ -111,10 +114,8 @@ internal sealed class Photo
             InFlight--;
         (failed.Done, failed.Final) = (false, false);
         failed.Task = default;
-        if (++failed.Tries >= triesMax)
-            return false;
         _toAsk.Enqueue(tile);
-        return true;
+        return Pace.Failed(failed.AskedMs, nowMs, hasHelpers);
     }
 
     /// <summary>The next tile to send; false: none.</summary>
@@ -151,7 +152,7 @@ internal sealed class Photo
     {
         public (int Left, int Top, int Width, int Height) Place;
         public TaskId Task;
-        public int Tries;
+        public long AskedMs;
 
         /// <summary>It has an answer.</summary>
         public bool Done;

@@ -27,7 +27,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
     /// <summary>
     /// What may wait in an asker's outbox, bytes, before tiles wait here: far below what closes a slow consumer.
     /// </summary>
-    private const int OutboxBytesMax = 256 * 1024;
+    public const int OutboxBytesMax = 256 * 1024;
 
     /// <summary>Fuel of a ray, before this world's were measured: about what a land of blocks takes.</summary>
     private const double RayFuel = 12_000,
@@ -37,7 +37,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
     private readonly IPhotoSource _source;
     private readonly IWorldHost _world;
     private readonly ulong _tag;
-    private readonly WorkHost _work;
+    private readonly IWorkHost _work;
     private readonly KernelHash _kernel = KernelModules.HashOf("ray-tile");
     private readonly Dictionary<uint, Photo> _photos = [];
     private readonly Dictionary<PeerId, long> _startedMs = [];
@@ -47,7 +47,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
     private long _forgotMs;
     private uint _serial;
 
-    public PhotoHost(PhotoOptions options, IPhotoSource source, WorkHost work, IWorldHost world)
+    public PhotoHost(PhotoOptions options, IPhotoSource source, IWorkHost work, IWorldHost world)
     {
         (_options, _source, _work, _world) = (options, source, work, world);
         _tag = work.Listen(this);
@@ -90,7 +90,10 @@ internal sealed class PhotoHost : WorldModule, ISettlements
             player,
             scene,
             nowMs
-        );
+        )
+        {
+            Pace = new TilePace(_options),
+        };
         _photos.Add(photo.Serial, photo);
         Advance(photo, nowMs);
         Tell(photo, PhotoEnd.None, "", nowMs);
@@ -116,7 +119,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         for (var left = _answers.Count; left > 0 && _answers.TryDequeue(out var answer); left--)
         {
             if (_photos.TryGetValue((uint)(answer.Key >> TileBits), out var photo))
-                Apply(photo, (int)(answer.Key & ((1 << TileBits) - 1)), answer);
+                Apply(photo, (int)(answer.Key & ((1 << TileBits) - 1)), answer, nowMs);
         }
 
         foreach (var photo in _photos.Values.ToArray())
@@ -230,11 +233,11 @@ internal sealed class PhotoHost : WorldModule, ISettlements
             : null;
     }
 
-    private void Apply(Photo photo, int tile, in Answer answer)
+    private void Apply(Photo photo, int tile, in Answer answer, long nowMs)
     {
         if (answer.Outcome == TaskOutcome.Failed)
         {
-            if (!photo.Failed(tile, _options.TriesMax))
+            if (!photo.Failed(tile, nowMs, hasHelpers: _work.HelperCount > 0))
             {
                 End(
                     photo,
@@ -252,7 +255,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
             && RayTile.TryRead(answer.Output, view.Tile.Width, view.Tile.Height, out var pixels)
         )
         {
-            photo.Answered(tile, PhotoPixels.Pack(pixels, view.Tile.Width, view.Tile.Height));
+            photo.Answered(tile, PhotoPixels.Pack(pixels, view.Tile.Width, view.Tile.Height), nowMs);
             _rayFuel +=
                 ((answer.Fuel / (double)(view.Tile.Width * view.Tile.Height * view.Samples)) - _rayFuel) * FuelWeight;
         }
@@ -290,12 +293,12 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         }
 
         while (
-            photo.InFlight < _options.TilesInFlight
+            photo.InFlight < photo.Pace.Window
             && photo.Waiting < _options.TilesInFlight
             && photo.TryAsk(out var next)
         )
         {
-            if (Submit(photo, next))
+            if (Submit(photo, next, nowMs))
                 continue;
             // The queue is full, and will not be at the next tick.
             photo.AskAgain(next);
@@ -303,7 +306,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         }
     }
 
-    private bool Submit(Photo photo, int tile)
+    private bool Submit(Photo photo, int tile, long nowMs)
     {
         photo.ViewOf(tile).Write(_input);
         var result = Submit(photo, tile, _input);
@@ -311,7 +314,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         if (result.Status == SubmitStatus.UnknownBlock && _work.AddBlock(photo.Shared, out _))
             result = Submit(photo, tile, _input);
         if (result.Taken)
-            photo.Asked(tile, result.Task);
+            photo.Asked(tile, result.Task, nowMs);
         return result.Taken;
     }
 
@@ -325,7 +328,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
                 World = WorkHost.World,
                 Shared = photo.Block,
                 Input = input,
-                DeadlineUs = _work.DeadlineUs(_work.NowMs + _options.TileMs),
+                DeadlineUs = _work.DeadlineUs(_work.NowMs + photo.Pace.DeadlineMs),
                 Priority = TaskPriority.Background,
                 // Nobody is paid by the world for a picture of their own.
                 Beneficiary = photo.Player,

@@ -30,19 +30,19 @@ public sealed record PhotoOptions
     [Range(1, 64)]
     public int EyeBlocksMax { get; init; } = 8;
 
-    /// <summary>The limit of one photo's tiles that are waiting or being computed.</summary>
+    /// <summary>The limit of one photo's tiles that are waiting or being computed. Slow helpers get fewer.</summary>
     [Range(1, 1_024)]
     public int TilesInFlight { get; init; } = 48;
 
-    /// <summary>The deadline of one tile, in milliseconds.</summary>
+    /// <summary>The first deadline of a tile, in milliseconds. For slow helpers it doubles, up to a minute.</summary>
     [Range(100, 60_000)]
     public int TileMs { get; init; } = 6_000;
 
-    /// <summary>The number of attempts for one tile. After that, the photo stays unfinished.</summary>
+    /// <summary>How many deadlines in a row may pass without any answer. Then the photo stays unfinished.</summary>
     [Range(1, 16)]
-    public int TriesMax { get; init; } = 3;
+    public int TriesMax { get; init; } = 4;
 
     /// <summary>The timeout of a photo, in seconds.</summary>
-    [Range(1, 3_600)]
-    public int PhotoSeconds { get; init; } = 300;
+    [Range(1, 86_400)]
+    public int PhotoSeconds { get; init; } = 3_600;
 }

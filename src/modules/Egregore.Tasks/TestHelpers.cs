@@ -29,6 +29,13 @@ public sealed class TestHelper
     /// <summary>How it answers from now on.</summary>
     public TestHelperKind Kind { get; set; }
 
+    /// <summary>How many times as long as the server it takes for a run. Default 1.</summary>
+    public int Slowdown
+    {
+        get;
+        set => field = value >= 1 ? value : throw Kernel.OutOfRange(nameof(Slowdown), value, "1 or more");
+    } = 1;
+
     /// <summary>The number of tasks that it was sent.</summary>
     public int Tasks { get; internal set; }
 
@@ -152,7 +159,7 @@ public sealed class TestHelpers : IWorkHost, IWorkSink
         var run = Run(assignment.Kernel, shared, assignment.Input, assignment.Fuel, (int)assignment.OutputMax);
         if (target.Kind == TestHelperKind.Lying && run.Output.Length > 0)
             run.Output[^1] ^= 1;
-        var (lease, runUs) = (assignment.Lease, (uint)(run.Fuel / FuelPerUs));
+        var (lease, runUs) = (assignment.Lease, (uint)(run.Fuel * (ulong)target.Slowdown / FuelPerUs));
         After(RoundTripUs + runUs, () =>
         {
             if (run.Fault == WorkFault.None)

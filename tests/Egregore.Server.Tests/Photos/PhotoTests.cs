@@ -34,7 +34,7 @@ public sealed class PhotoTests
         await server.WaitAsync(report => report.Work().Stats.Tasks == 0);
         await player.PingAsync(9, received => Show(shown.Tiles, received));
 
-        var photo = new Photo(1, 1, default, PhotoScene.Cut(new PhotoGame(), null!, request)!, 0);
+        var photo = new Photo(1, 1, default, PhotoScene.Cut(new PhotoGame(), null!, request)!, 0) { Pace = new(new()) };
         Assert.Equal(photo.Tiles, shown.Tiles.Count);
         using var sandbox = new KernelSandbox(null, TimeProvider.System);
         sandbox.Load(Kernel, KernelModules.Get("ray-tile").Span);
