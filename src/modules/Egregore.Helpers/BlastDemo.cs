@@ -13,9 +13,11 @@ internal sealed class BlastDemo(WorkHost work, ApiTasks tasks, HelpersOptions op
 {
     private const int Piles = 12,
         PileSide = 3,
-        StepsPerFrame = 6,
-        FramesPerBlast = 20,
-        DeadlineMs = 1_000;
+        StepsPerFrame = 3,
+        FramesPerBlast = 20;
+
+    /// <summary>The server takes over a task that has found no helper in 15 % of this time.</summary>
+    private const int DeadlineMs = 2_000;
 
     private static readonly TimeSpan FrameTime = TimeSpan.FromMilliseconds(100);
     private static readonly PhysicsSettings Settings = new() { Steps = StepsPerFrame, PairsMax = 0 };

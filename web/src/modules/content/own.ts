@@ -74,7 +74,7 @@ export class OwnKernels {
       fuel: FUEL_MAX,
       outputMax: OUTPUT_BYTES_MAX,
       share: 1,
-      speed: 1,
+      fuelPerMs: Infinity,
       memoryPagesMax: MEMORY_PAGES_MAX,
     };
     const ran = await new Promise<Ran | null>((resolve) => {

@@ -6,8 +6,8 @@ import { spawn } from './spawn';
 export interface Throttle {
   /** The share of that worker's time, 0.1 to 1. */
   share: number;
-  /** Below 1, results are held back as if the machine were that much slower. */
-  speed: number;
+  /** Results are held back as if the machine were no faster than this. */
+  fuelPerMs: number;
   /** A pause also gives up the tasks that are running. */
   isPaused: boolean;
 }

@@ -46,9 +46,9 @@ async function logIn(): Promise<string> {
   return answer.login.ticket;
 }
 
-function setThrottle({ share, speed, isPaused }: Throttle): void {
+function setThrottle({ share, fuelPerMs, isPaused }: Throttle): void {
   lender.asked = isPaused;
-  pool.speed = speed;
+  pool.fuelPerMs = fuelPerMs;
   lender.set({ ...SETTINGS, share });
   tick();
   if (isPaused) lender.leave();

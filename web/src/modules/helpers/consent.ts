@@ -103,7 +103,7 @@ export class PlayerHelper implements Omit<Helping, 'showControl'> {
     // A short pause keeps the connection and the compiled kernels. The others must not use the network at all.
     if (this.isAgreed && (pause === null || (pause === 'frames' && this.helper))) {
       this.helper ??= this.around.start((activity) => this.onActivity(activity));
-      this.helper.set({ share: this.share, speed: 1, isPaused: pause !== null });
+      this.helper.set({ share: this.share, fuelPerMs: Infinity, isPaused: pause !== null });
     } else {
       this.helper?.stop();
       this.helper = this.activity = null;

@@ -24,7 +24,7 @@ class DemoHelper {
     this.machine = machine;
     this.row = element<HTMLTemplateElement>('demo-machine').content.firstElementChild!.cloneNode(true) as HTMLElement;
     set(this.part('name'), machine.name);
-    set(this.part('speed'), `${formatPercent(machine.speed / MACHINES[0]!.speed)} speed`);
+    set(this.part('speed'), `${formatPercent(machine.fuelPerMs / MACHINES[0]!.fuelPerMs)} speed`);
     this.slider = this.row.querySelector('input')!;
     this.slider.ariaLabel = `Other load of the ${machine.name}`;
     this.slider.oninput = () => this.applyLoad();

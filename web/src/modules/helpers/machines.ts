@@ -1,17 +1,20 @@
 import type { Throttle } from './background';
 
-/** A machine of the dashboard's demonstration. Its speed is a share of one real core's. */
+/** A machine of the dashboard's demonstration. */
 export interface Machine {
   name: string;
-  speed: number;
+  fuelPerMs: number;
 }
 
-/** Together they use about one real core, so that they do not slow each other down. */
+/**
+ * The speeds are fixed, and well below a real core's, so that the demonstration is the same on any computer. A blast
+ * fills a third of these machines, and fits into the other three if the first one pauses.
+ */
 export const MACHINES: readonly Machine[] = [
-  { name: 'High-end PC', speed: 0.5 },
-  { name: 'Mid-range PC', speed: 0.3 },
-  { name: 'Laptop', speed: 0.2 },
-  { name: 'Old PC', speed: 0.1 },
+  { name: 'High-end PC', fuelPerMs: 1_000_000 },
+  { name: 'Mid-range PC', fuelPerMs: 700_000 },
+  { name: 'Laptop', fuelPerMs: 450_000 },
+  { name: 'Old PC', fuelPerMs: 200_000 },
 ];
 
 /** Tasks and other load together stay below this share of a machine's time. */
@@ -20,9 +23,9 @@ const SHARE_MIN = 0.1;
 const WINDOW_MS = 2_000;
 
 /** A helper gets the time that its machine's other load leaves, and pauses if that is next to nothing. */
-export function throttleOf({ speed }: Machine, otherLoad: number): Throttle {
+export function throttleOf({ fuelPerMs }: Machine, otherLoad: number): Throttle {
   const left = Math.round(100 * (LOAD_MAX - otherLoad)) / 100;
-  return { share: Math.max(SHARE_MIN, left), speed, isPaused: left < SHARE_MIN };
+  return { share: Math.max(SHARE_MIN, left), fuelPerMs, isPaused: left < SHARE_MIN };
 }
 
 /** The growth of a total over the last two seconds. */

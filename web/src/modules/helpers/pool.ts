@@ -10,7 +10,7 @@ export interface Task {
   outputMax: number;
 }
 
-export type ToRunner = Task & { share: number; speed: number; memoryPagesMax: number };
+export type ToRunner = Task & { share: number; fuelPerMs: number; memoryPagesMax: number };
 export interface Ran {
   id: number;
   fault: Fault;
@@ -52,8 +52,8 @@ export class RunnerPool {
   /** A worker is free again after its rest. */
   onFree: () => void = () => {};
   share = 1;
-  /** Below 1, workers hold results back as if the machine were that much slower. */
-  speed = 1;
+  /** Workers hold results back as if the machine were no faster than this. */
+  fuelPerMs = Infinity;
 
   private readonly runners: Runner[] = [];
   private readonly make: () => RunnerPort;
@@ -88,7 +88,7 @@ export class RunnerPool {
     const runner = this.free > 0 ? this.runners.find(({ state }) => state === 'free') : undefined;
     if (!runner) return false;
     Object.assign(runner, { state: 'busy', task: task.id, deadlineMs } satisfies Partial<Runner>);
-    runner.port.postMessage({ ...task, share: this.share, speed: this.speed, memoryPagesMax: MEMORY_PAGES_MAX });
+    runner.port.postMessage({ ...task, share: this.share, fuelPerMs: this.fuelPerMs, memoryPagesMax: MEMORY_PAGES_MAX });
     return true;
   }
 

@@ -20,10 +20,8 @@ async function run(task: ToRunner): Promise<void> {
     task.outputMax,
     task.memoryPagesMax,
   );
-  if (task.speed < 1) {
-    const delayMs = (performance.now() - started) * (1 / task.speed - 1);
-    await new Promise((resolve) => setTimeout(resolve, delayMs));
-  }
+  const delayMs = started + Number(fuel) / task.fuelPerMs - performance.now();
+  if (delayMs >= 1) await new Promise((resolve) => setTimeout(resolve, delayMs));
   const runMs = performance.now() - started;
   const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', output));
   const restMs = duty.ran(runMs);
