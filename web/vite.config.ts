@@ -38,7 +38,7 @@ const MODULES: Record<string, Entries> = {
   accounts: { account: 'account.html', 'modules/accounts': 'session.ts' },
   content: { studio: 'studio.html', content: 'content.ts', 'studio-worker': 'worker.ts' },
   helpers: { lend: 'lend.html', 'modules/helpers': 'play.ts', 'modules/helpers/panel': 'panel.ts' },
-  npcs: { 'modules/dialogs': 'dialogs.ts', 'modules/npcs/panel': 'panel.ts' },
+  npcs: { 'modules/dialogs': 'dialogs.ts', 'modules/npcs': 'host.ts', 'modules/npcs/panel': 'panel.ts' },
   photos: { 'modules/photos': 'main.ts' },
   physics: { 'modules/physics/panel': 'panel.ts' },
 };

@@ -1,0 +1,99 @@
+using System.Text.Json;
+using Microsoft.Playwright;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>Helpers that run behind a page: a player's, and the four of the dashboard's demonstration.</summary>
+[Trait("Suite", "Full")]
+public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+{
+    private const string Battery = """
+        window.battery = { charging: true };
+        navigator.getBattery = async () => window.battery;
+        """;
+
+    private const string Status = "document.querySelector('egregore-help')?.dataset.status";
+    private const string Helpers = "fetch('/api/work').then(r => r.json()).then(work => work.helpers)";
+
+    [Fact]
+    public async Task A_player_computes_tasks_after_agreeing_and_disconnects_on_battery()
+    {
+        using var server = await ServerProcess.StartAsync();
+        await using var ada = await browser.OpenAsync(server.Address, "Ada", Battery);
+        await ada.UntilAsync($"{Status} === 'unasked'");
+        Assert.Equal(0, await ada.EvaluateAsync<int>($"{Helpers}.then(all => all.length)"));
+
+        await ada.Page.Keyboard.PressAsync("Escape");
+        await ada.Page.Locator("#menu-helping summary").ClickAsync();
+        await ada.PictureAsync("helping-asked");
+        await ada.Page.Locator("#menu-helping #agree").ClickAsync();
+        await ada.UntilAsync($"{Helpers}.then(all => all[0]?.name === 'player')");
+        await ada.EvaluateAsync<object?>(
+            $"void fetch('/api/demo/blast', {{ method: 'POST', ...{Authorized(server)} }})"
+        );
+        await ada.UntilAsync($"{Helpers}.then(all => all[0]?.accepted > 0)");
+        await ada.UntilAsync(
+            "document.querySelector('egregore-help').shadowRoot.textContent.match(/\\d task/) !== null"
+        );
+
+        await ada.EvaluateAsync<object?>("void (window.battery.charging = false)");
+        await ada.UntilAsync($"{Helpers}.then(all => all.length === 0)");
+        await Assertions.Expect(ada.Page.Locator("#helping #status")).ToHaveTextAsync("Paused on battery power");
+        Assert.Empty(ada.Errors);
+    }
+
+    [Fact]
+    public async Task A_tab_runs_an_NPCs_mind_only_while_its_player_agrees_and_is_plugged_in()
+    {
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("Meadow", "tests"));
+        await using var ada = await browser.VisitAsync(server.Address + "/health", Battery);
+        await ada.Page.EvaluateAsync(
+            """
+            async () => {
+              const { join, helping } = await import('/egregore.js');
+              const { hostNpcs } = await import('/modules/npcs.js');
+              hostNpcs((window.world = await join()), (window.help = await helping()));
+            }
+            """
+        );
+        var host = $"fetch('/api/npcs/minds', {Authorized(server)}).then(r => r.json()).then(all => all.npcs[0]?.host)";
+        await ada.UntilAsync("world.meals.size > 0");
+        Assert.Equal("server", await ada.EvaluateAsync<string>(host));
+
+        await ada.EvaluateAsync<object?>("help.agree()");
+        await ada.UntilAsync($"{host}.then(host => host === `player ${{world.self}}`)");
+        // The server would take the mind back if the tab did not answer, or answered wrongly.
+        await ada.UntilAsync($"world.meals.size > {await ada.EvaluateAsync<int>("world.meals.size + 5")}");
+        Assert.StartsWith("player ", await ada.EvaluateAsync<string>(host), StringComparison.Ordinal);
+
+        await ada.EvaluateAsync<object?>("void (window.battery.charging = false)");
+        await ada.UntilAsync($"{host}.then(host => host === 'server' && world.npcVolunteers.size === 0)");
+        Assert.Empty(ada.Errors);
+    }
+
+    [Fact]
+    public async Task The_dashboards_blast_moves_away_from_a_machine_with_other_load()
+    {
+        using var server = await ServerProcess.StartAsync();
+        await using var dashboard = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
+        const string rows = "[...document.querySelectorAll('#demo-machines li')].map(row => row.dataset)";
+        await dashboard.Page.ClickAsync("#demo-start");
+        await dashboard.UntilAsync("fetch('/api/work').then(r => r.json()).then(work => work.stats.parked === 4)");
+        await dashboard.Page.ClickAsync("#demo-blast");
+        await dashboard.UntilAsync($"{rows}.every(row => row.tasks > 0)");
+
+        await dashboard.Page.GetByLabel("Other load of the High-end PC").FillAsync("90");
+        await dashboard.UntilAsync($"{rows}[0].load === '0.90'");
+        var before = await dashboard.EvaluateAsync<JsonElement>($"{rows}.map(row => +row.tasks)");
+        await dashboard.UntilAsync($"{rows}[1].tasks > {before[1]}");
+        await dashboard.PictureAsync("load-balancing", "#demo");
+        Assert.Equal(before[0].GetInt32(), await dashboard.EvaluateAsync<int>($"+{rows}[0].tasks"));
+
+        await dashboard.Page.ClickAsync("#demo-start");
+        await dashboard.UntilAsync($"{Helpers}.then(all => all.length === 0)");
+        Assert.Empty(dashboard.Errors);
+    }
+
+    private static string Authorized(ServerProcess server) =>
+        $"{{ headers: {{ authorization: 'Bearer {server.KeyFragment["#key=".Length..].Trim()}' }} }}";
+}
