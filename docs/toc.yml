@@ -49,6 +49,8 @@
       href: guides/dialogs.md
     - name: Photos
       href: guides/photo.md
+    - name: Help for weak devices
+      href: guides/scenery.md
     - name: Player-made content
       href: guides/content.md
     - name: Content generators and validators

@@ -112,7 +112,7 @@ public sealed class ArenaPhotos : IPhotoSource
         Solid(BlockKind.Dirt, 66, 33, 15, 80);
         looks[(int)BlockKind.Grass] = new PhotoLook(PhotoForm.Solid, 60, 48, 15) { Top = (52, 116, 21), Grain = 80 };
         Solid(BlockKind.Sand, 184, 153, 78, 45);
-        looks[(int)BlockKind.Water] = new PhotoLook(PhotoForm.Clear, 70, 140, 200) { Gloss = 6 };
+        looks[(int)BlockKind.Water] = new PhotoLook(PhotoForm.Clear, 70, 140, 200) { Gloss = 6, DimsSky = true };
         looks[(int)BlockKind.Snow] = new PhotoLook(PhotoForm.Solid, 116, 100, 94) { Top = (214, 228, 243), Grain = 14 };
         looks[(int)BlockKind.Wood] = new PhotoLook(PhotoForm.Solid, 39, 21, 9) { Top = (75, 44, 17), Grain = 110 };
         Solid(BlockKind.Leaves, 24, 72, 12, 130);
@@ -120,7 +120,12 @@ public sealed class ArenaPhotos : IPhotoSource
         Solid(BlockKind.Bricks, 116, 38, 25, 110);
         Solid(BlockKind.Cobble, 54, 54, 56, 130);
         looks[(int)BlockKind.Glass] = new PhotoLook(PhotoForm.Clear, 236, 246, 250) { Gloss = 14 };
-        looks[(int)BlockKind.Lamp] = new PhotoLook(PhotoForm.Solid, 206, 155, 75) { Glow = (26, 17, 8), Grain = 40 };
+        looks[(int)BlockKind.Lamp] = new PhotoLook(PhotoForm.Solid, 206, 155, 75)
+        {
+            Glow = (26, 17, 8),
+            Grain = 40,
+            Lamp = 14,
+        };
         looks[CrateKind] = new PhotoLook(PhotoForm.Solid, 100, 52, 18) { Grain = 110 };
         return looks;
 

@@ -29,6 +29,7 @@ public partial class VoxelArenaGame : Game
         [
             new PhysicsModule(),
             new PhotosModule(Photos),
+            new SceneryModule(new ArenaScenery(Photos)),
             new ContentModule(new ContentOptions { Generators = [Spoon], Validators = [ShortNames] }),
             new JudgesModule(),
         ];

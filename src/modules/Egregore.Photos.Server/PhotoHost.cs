@@ -293,9 +293,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         }
 
         while (
-            photo.InFlight < photo.Pace.Window
-            && photo.Waiting < _options.TilesInFlight
-            && photo.TryAsk(out var next)
+            photo.InFlight < photo.Pace.Window && photo.Waiting < _options.TilesInFlight && photo.TryAsk(out var next)
         )
         {
             if (Submit(photo, next, nowMs))

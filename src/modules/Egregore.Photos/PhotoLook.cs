@@ -33,4 +33,10 @@ public readonly record struct PhotoLook(PhotoForm Form, byte Red, byte Green, by
 
     /// <summary>How much darker a spot of it can be than another, of 256.</summary>
     public byte Grain { get; init; }
+
+    /// <summary>Its lamp light in the chunks of <see cref="SceneryModule"/>, 0 to 15.</summary>
+    public byte Lamp { get; init; }
+
+    /// <summary>Whether, in those chunks, sky light loses a level as it falls through the block, as in water.</summary>
+    public bool DimsSky { get; init; }
 }

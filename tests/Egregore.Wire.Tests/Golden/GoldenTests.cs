@@ -210,7 +210,7 @@ public sealed class GoldenTests
         Assert.False(Enum.IsDefined((AuthorityMode)2));
 
     private static IEnumerable<string> Enums() =>
-        from type in typeof(Envelope).Assembly.GetTypes().Append(typeof(PhotoEnd))
+        from type in typeof(Envelope).Assembly.GetTypes().Concat([typeof(PhotoEnd), typeof(SceneryKind)])
         where
             type.IsEnum
             && type != typeof(VerifyError)
@@ -232,7 +232,13 @@ public sealed class GoldenTests
     private static IEnumerable<string> Tables() =>
         from type in Hostile
             .Corpus.TypesOf(typeof(Envelope))
-            .Concat([typeof(PhotoRequest), typeof(PhotoTile), typeof(PhotoState)])
+            .Concat([
+                typeof(PhotoRequest),
+                typeof(PhotoTile),
+                typeof(PhotoState),
+                typeof(SceneryRequest),
+                typeof(SceneryPart),
+            ])
         let schema = (TableSchema)type.GetProperty("Schema")!.GetValue(null)!
         from field in schema.Fields
         let required = field.Required ? "required" : ""

@@ -10,8 +10,9 @@ import {
   Vector3,
   type Material,
 } from 'three';
-import { lookTable, type BlockKind } from './blocks';
-import { fillRegion, HEIGHT, MARGIN, REGION_BYTES, SIZE, VERTEX_BYTES, type ChunkMesh } from './mesher';
+import type { Scenery, SceneryChunk } from '/modules/photos.js';
+import { lookTable, type BlockKind, type LookTable } from './blocks';
+import { fillRegion, HEIGHT, MARGIN, meshFaces, REGION_BYTES, SIZE, VERTEX_BYTES, type ChunkMesh } from './mesher';
 import type { MeshReply, MeshRequest } from './mesher.worker';
 import { tileNumber } from './tiles';
 import { KEPT_BEYOND_VIEW, WantedChunks } from './wanted';
@@ -42,6 +43,8 @@ const FETCHED_MIN = 2;
 const FETCHED_MIN_AT_FIRST = 25;
 /** Regions under way, for each worker. */
 const IN_FLIGHT_MAX = 4;
+/** Chunks that helpers are building at one time: the server's `Scenery:ChunksPerPlayerMax`. */
+const ORDERS_MAX = 16;
 /** Sky light reaches so far under a roof, and fades by this for each block: as the mesher has it. */
 const SKY_REACH = 6;
 const SKY_FADE = 2 / 15;
@@ -49,6 +52,13 @@ const SKY_FADE = 2 / 15;
 /** The chunks around the player: keeps their blocks, has them meshed in workers, and holds the meshes. */
 export class ChunkField {
   readonly group = new Group();
+  /** While set, helpers build the chunks just beyond the view. The device builds only those that are not in time. */
+  helpers: Pick<Scenery, 'chunk'> | null = null;
+  /** How many chunks helpers have built. */
+  helped = 0;
+  /** The chunks that helpers are building, and whether a block in or beside them has changed since. */
+  private readonly orders = new Map<string, { isStale: boolean }>();
+  private readonly looks: LookTable;
   private readonly chunks = new Map<string, Chunk>();
   private readonly workers: Worker[];
   private readonly source: ChunkSource;
@@ -59,8 +69,6 @@ export class ChunkField {
   /** Whose rows have changed. */
   private readonly touched = new Set<string>();
   private nextId = 1;
-  private readonly opaque: Uint8Array;
-  private readonly liquid: Uint8Array;
   private indices = quadIndices(QUADS_AT_FIRST);
 
   constructor(
@@ -71,9 +79,7 @@ export class ChunkField {
   ) {
     this.source = source;
     this.materials = materials;
-    const looks = lookTable(kinds, tileNumber);
-    this.opaque = looks.opaque;
-    this.liquid = looks.liquid;
+    const looks = (this.looks = lookTable(kinds, tileNumber));
     this.workers = Array.from({ length: workers }, () => {
       const worker = new Worker(new URL('./mesher.worker.ts', import.meta.url), { type: 'module', name: 'mesher' });
       worker.postMessage({ looks } satisfies MeshRequest);
@@ -88,7 +94,7 @@ export class ChunkField {
 
   /** Chunks that are still to be fetched, and those whose mesh is missing or out of date and could be made now. */
   get pending(): number {
-    let count = this.wanted.left + this.touched.size;
+    let count = this.wanted.left + this.touched.size + this.orders.size;
     for (const chunk of this.chunks.values()) if ((chunk.dirty || chunk.meshing) && this.surrounded(chunk)) count++;
     return count;
   }
@@ -103,7 +109,7 @@ export class ChunkField {
   /** Whether a place is inside a block that holds things up; false where nothing is loaded. */
   readonly solid = (x: number, y: number, z: number): boolean => {
     const kind = this.block(x, y, z);
-    return kind !== 0 && this.liquid[kind] === 0;
+    return kind !== 0 && this.looks.liquid[kind] === 0;
   };
 
   /**
@@ -123,7 +129,7 @@ export class ChunkField {
     if (!chunk) return true;
     const column = (Math.floor(z) & 15) * SIZE + (Math.floor(x) & 15);
     for (let at = Math.max(0, Math.floor(y) + 1); at < HEIGHT; at++)
-      if (this.opaque[chunk.blocks[at * SIZE * SIZE + column]!] === 1) return false;
+      if (this.looks.opaque[chunk.blocks[at * SIZE * SIZE + column]!] === 1) return false;
     return true;
   }
 
@@ -138,27 +144,24 @@ export class ChunkField {
   /** A row of a block in it changed. */
   touch(x: number, z: number): void {
     const key = keyOf(x, z);
-    if (this.chunks.has(key)) this.touched.add(key);
+    const isKnown = this.chunks.has(key);
+    if (isKnown) this.touched.add(key);
+    for (let dz = -1; dz <= 1; dz++) {
+      for (let dx = -1; dx <= 1; dx++) {
+        const order = this.orders.get(keyOf(x + dx, z + dz));
+        if (order) order.isStale = true;
+        // Helpers build a chunk without its neighbours being here, and it may show a side of this one.
+        const neighbour = isKnown ? undefined : this.chunks.get(keyOf(x + dx, z + dz));
+        if (neighbour) neighbour.dirty = true;
+      }
+    }
   }
 
   /** A chunk came or changed: its blocks are read anew, and it and the neighbours that see the change are meshed. */
   private fetch(x: number, z: number): void {
     const blocks = this.source.chunk(x, z);
-    const key = keyOf(x, z);
-    const known = this.chunks.get(key);
-    if (!known) {
-      this.chunks.set(key, {
-        x,
-        z,
-        blocks,
-        opaque: null,
-        translucent: null,
-        dirty: true,
-        meshing: false,
-        meshed: false,
-      });
-      return;
-    }
+    const known = this.chunks.get(keyOf(x, z));
+    if (!known) return void this.add(x, z, blocks);
     const reach = changedReach(known.blocks, blocks);
     known.blocks = blocks;
     for (let dz = -1; dz <= 1; dz++) {
@@ -217,8 +220,34 @@ export class ChunkField {
     for (let fetched = 0; fetched < least || performance.now() < until; fetched++) {
       const next = this.wanted.take();
       if (!next) return;
-      this.fetch(...next);
+      const isBeyondView = Math.max(Math.abs(next[0] - cx), Math.abs(next[1] - cz)) > viewDistance;
+      if (!isBeyondView || !this.order(...next)) this.fetch(...next);
     }
+  }
+
+  /** Returns false if the device has to build the chunk. */
+  private order(x: number, z: number): boolean {
+    const key = keyOf(x, z);
+    if (this.orders.has(key) || this.chunks.has(key)) return true;
+    if (!this.helpers || this.orders.size >= ORDERS_MAX) return false;
+    const order = { isStale: false };
+    this.orders.set(key, order);
+    const finish = (built?: SceneryChunk) => {
+      this.orders.delete(key);
+      if (this.chunks.has(key)) return;
+      if (!built || order.isStale) return this.fetch(x, z);
+      const chunk = Object.assign(this.add(x, z, built.blocks), { dirty: false, meshed: true });
+      this.show(chunk, meshFaces(built.blocks, built.faces, this.looks));
+      this.helped++;
+    };
+    this.helpers.chunk(x, z).then(finish, () => finish());
+    return true;
+  }
+
+  private add(x: number, z: number, blocks: Uint8Array): Chunk {
+    const chunk = { x, z, blocks, opaque: null, translucent: null, dirty: true, meshing: false, meshed: false };
+    this.chunks.set(keyOf(x, z), chunk);
+    return chunk;
   }
 
   private surrounded(chunk: Chunk): boolean {

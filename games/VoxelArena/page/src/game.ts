@@ -1,5 +1,5 @@
 import { helping, join, load, type Input as Held, type Player, type StatusChange, type World } from '/egregore.js';
-import { Photos } from '/modules/photos.js';
+import { Photos, Scenery } from '/modules/photos.js';
 import { besideFace } from './aim';
 import { KINDS, type BlockKind } from './blocks';
 import { BodyRows } from './body';
@@ -8,7 +8,7 @@ import { probeGraphics } from './graphics';
 import { element, Hud } from './hud';
 import { Action, Button, Input } from './input';
 import { PhotoMode } from './photo';
-import { AutoQuality, FIRST, LEVELS, SOFTWARE_MAX } from './quality';
+import { AutoQuality, FIRST, helpedDistance, LEVELS, SOFTWARE_MAX } from './quality';
 import { WorldScene } from './scene';
 import { Screens } from './screens';
 import { loadSettings, type Settings } from './settings';
@@ -123,7 +123,8 @@ export class VoxelArena {
     this.input = input;
     this.settings = settings;
     const isDrawn = new URLSearchParams(location.search).get('draw') !== 'off';
-    this.scene = new WorldScene(element('world') as HTMLCanvasElement, world, KINDS, isDrawn);
+    const scenery = new Scenery(world.module('scenery'));
+    this.scene = new WorldScene(element('world') as HTMLCanvasElement, world, scenery, KINDS, isDrawn);
     this.quality = this.scene.software
       ? new AutoQuality(FIRST.software, SOFTWARE_MAX)
       : new AutoQuality(FIRST.graphics);
@@ -307,6 +308,7 @@ export class VoxelArena {
 
   private applyQuality(): void {
     this.scene.setQuality(this.level, this.viewDistance);
+    this.scene.helpedDistance = helpedDistance(this.level, this.settings);
     this.world.view = this.viewDistance;
   }
 

@@ -119,12 +119,25 @@ const AROUND = CORNERS.map((corners, face) =>
   }),
 );
 
-/** Reused between calls: a worker meshes one chunk at a time. */
+/** Bytes of a face of a `SceneryChunk`. */
+const FACE_BYTES = 14;
+
+// For each face and vertex: the number of that corner in a `SceneryChunk`.
+const CORNER_NUMBERS = CORNERS.map((corners, face) =>
+  corners.map((corner) => {
+    const [u, v] = corner.filter((_, axis) => axis !== face >> 1);
+    return u! + 2 * v!;
+  }),
+);
+
+/** Reused between calls: a thread meshes one chunk at a time. */
 const sky = new Uint8Array(REGION_BYTES);
 const lamp = new Uint8Array(REGION_BYTES);
 let queue = new Int32Array(1 << 16);
-let opaqueOut = new Uint8Array(1 << 16);
-let translucentOut = new Uint8Array(1 << 14);
+const opaqueOut = { bytes: new Uint8Array(1 << 16), used: 0 };
+const translucentOut = { bytes: new Uint8Array(1 << 14), used: 0 };
+let minY = HEIGHT;
+let maxY = 0;
 const occlusion = [0, 0, 0, 0];
 const skyAt = [0, 0, 0, 0];
 const lampAt = [0, 0, 0, 0];
@@ -133,12 +146,8 @@ let lampSum = 0;
 let cells = 0;
 
 export function meshChunk(region: Uint8Array, looks: LookTable): ChunkMesh {
-  const { opaque, liquid, tiles } = looks;
+  const { opaque, liquid } = looks;
   light(region, looks);
-  let opaqueUsed = 0;
-  let translucentUsed = 0;
-  let minY = HEIGHT;
-  let maxY = 0;
   for (let y = 0; y < HEIGHT; y++) {
     for (let z = 0; z < SIZE; z++) {
       for (let x = 0; x < SIZE; x++) {
@@ -175,47 +184,65 @@ export function meshChunk(region: Uint8Array, looks: LookTable): ChunkMesh {
             lampAt[v] = Math.round((lampSum / cells / LIGHT_MAX) * 255);
           }
 
-          const tile = tiles[kind * 3 + (face === 2 ? 0 : face === 3 ? 2 : 1)]!;
-          // The diagonal goes where it joins the brighter pair, or occlusion shows as a crease.
-          const first = occlusion[0]! + occlusion[2]! < occlusion[1]! + occlusion[3]! ? 1 : 0;
-          let out: Uint8Array;
-          let at: number;
-          if (isOpaque) {
-            if (opaqueUsed + 4 * VERTEX_BYTES > opaqueOut.length) opaqueOut = grown(opaqueOut);
-            out = opaqueOut;
-            at = opaqueUsed;
-            opaqueUsed += 4 * VERTEX_BYTES;
-          } else {
-            if (translucentUsed + 4 * VERTEX_BYTES > translucentOut.length) translucentOut = grown(translucentOut);
-            out = translucentOut;
-            at = translucentUsed;
-            translucentUsed += 4 * VERTEX_BYTES;
-          }
-          for (let i = 0; i < 4; i++) {
-            const v = (i + first) & 3;
-            const corner = CORNERS[face]![v]!;
-            out[at] = x + corner[0];
-            out[at + 1] = y + corner[1];
-            out[at + 2] = z + corner[2];
-            out[at + 3] = face | (corner[1] === 1 ? surface : 0);
-            out[at + 4] = tile;
-            out[at + 5] = occlusion[v]! * 85;
-            out[at + 6] = skyAt[v]!;
-            out[at + 7] = lampAt[v]!;
-            at += VERTEX_BYTES;
-          }
-          if (y < minY) minY = y;
-          if (y > maxY) maxY = y;
+          addQuad(x, y, z, face, kind, surface, looks);
         }
       }
     }
   }
-  return {
-    opaque: opaqueOut.slice(0, opaqueUsed),
-    translucent: translucentOut.slice(0, translucentUsed),
+  return takeMesh();
+}
+
+/** The same mesh from the faces that helpers have found and lit, laid out as `SceneryChunk` says. */
+export function meshFaces(chunk: Uint8Array, faces: Uint8Array, looks: LookTable): ChunkMesh {
+  for (let at = 0; at < faces.length; at += FACE_BYTES) {
+    const [x, y, z, face, kind] = [faces[at]!, faces[at + 1]!, faces[at + 2]!, faces[at + 3]!, faces[at + 4]!];
+    for (let v = 0; v < 4; v++) {
+      const corner = CORNER_NUMBERS[face]![v]!;
+      occlusion[v] = (faces[at + 5]! >> (2 * corner)) & 3;
+      skyAt[v] = faces[at + 6 + corner]!;
+      lampAt[v] = faces[at + 10 + corner]!;
+    }
+    const isSurface = looks.liquid[kind]! && chunk[((y + 1) * SIZE + z) * SIZE + x] !== kind;
+    addQuad(x, y, z, face, kind, isSurface ? SURFACE_BIT : 0, looks);
+  }
+  return takeMesh();
+}
+
+/** Writes a face whose vertices have {@link occlusion}, {@link skyAt} and {@link lampAt}. */
+function addQuad(x: number, y: number, z: number, face: number, kind: number, surface: number, looks: LookTable): void {
+  const tile = looks.tiles[kind * 3 + (face === 2 ? 0 : face === 3 ? 2 : 1)]!;
+  // The diagonal goes where it joins the brighter pair, or occlusion shows as a crease.
+  const first = occlusion[0]! + occlusion[2]! < occlusion[1]! + occlusion[3]! ? 1 : 0;
+  const output = looks.opaque[kind] ? opaqueOut : translucentOut;
+  if (output.used + 4 * VERTEX_BYTES > output.bytes.length) output.bytes = grown(output.bytes);
+  const out = output.bytes;
+  for (let i = 0, at = output.used; i < 4; i++, at += VERTEX_BYTES) {
+    const v = (i + first) & 3;
+    const corner = CORNERS[face]![v]!;
+    out[at] = x + corner[0];
+    out[at + 1] = y + corner[1];
+    out[at + 2] = z + corner[2];
+    out[at + 3] = face | (corner[1] === 1 ? surface : 0);
+    out[at + 4] = tile;
+    out[at + 5] = occlusion[v]! * 85;
+    out[at + 6] = skyAt[v]!;
+    out[at + 7] = lampAt[v]!;
+  }
+  output.used += 4 * VERTEX_BYTES;
+  if (y < minY) minY = y;
+  if (y > maxY) maxY = y;
+}
+
+/** The quads that were added since the last call. */
+function takeMesh(): ChunkMesh {
+  const mesh = {
+    opaque: opaqueOut.bytes.slice(0, opaqueOut.used),
+    translucent: translucentOut.bytes.slice(0, translucentOut.used),
     minY: Math.min(minY, maxY),
     maxY: maxY + 1,
   };
+  [opaqueOut.used, translucentOut.used, minY, maxY] = [0, 0, HEIGHT, 0];
+  return mesh;
 }
 
 /** Below the world is solid, above it is sky. */

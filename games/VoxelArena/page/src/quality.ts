@@ -1,3 +1,5 @@
+import type { Settings } from './settings';
+
 export interface QualityLevel {
   name: 'Lowest' | 'Low' | 'Medium' | 'High';
   /** Pixels drawn for a CSS pixel, at most. */
@@ -18,6 +20,16 @@ export const LEVELS: readonly QualityLevel[] = [
 /** Where a browser begins: a processor that draws gets half of the pixels, and 'Low' at most. */
 export const FIRST = { software: 0, graphics: 2 } as const;
 export const SOFTWARE_MAX = 1;
+
+/**
+ * The view distance with help, in chunks, or 0 for no help. By default, a device gets help at the two lowest levels,
+ * and then sees as far as the best one.
+ */
+export function helpedDistance(level: QualityLevel, settings: Pick<Settings, 'drawingHelp' | 'viewDistance'>): number {
+  const isWeak = level.name === 'Lowest' || level.name === 'Low';
+  const isWanted = settings.drawingHelp === 'auto' ? isWeak : settings.drawingHelp === 'on';
+  return isWanted ? settings.viewDistance || LEVELS.at(-1)!.viewDistance : 0;
+}
 
 const WINDOW_FRAMES = 90;
 const SLOW_MS = 24;

@@ -14,12 +14,14 @@ import {
   WebGLRenderer,
 } from 'three';
 import type { Player } from '/egregore.js';
+import type { Scenery } from '/modules/photos.js';
 import { AIM_BLOCKS, aimedBlock, aimedBody, type AimedBlock, type Ray } from './aim';
 import { LOOKS, type BlockKind } from './blocks';
 import type { BodyTrack } from './bodies';
 import type { Body } from './body';
 import { BodyMesh } from './bodyMesh';
 import { ChunkField, type ChunkSource } from './chunks';
+import { DistantView, NEAR_CHUNKS } from './distant';
 import { probeGraphics } from './graphics';
 import { terrainMaterial, tileTexture } from './material';
 import { People } from './people';
@@ -52,6 +54,9 @@ export class WorldScene {
   readonly camera = new PerspectiveCamera(FIELD_OF_VIEW, 1, 0.08, 400);
   readonly people = new People();
   readonly chunks: ChunkField;
+  readonly distant: DistantView;
+  /** The view distance in chunks while helpers trace the distant view; 0: the device wants no help. */
+  helpedDistance = 0;
   readonly bodies: BodyMesh;
   /** What the bodies cost in the last frames, ms. */
   bodiesMs = 0;
@@ -61,6 +66,7 @@ export class WorldScene {
   target: AimedBlock | null = null;
   readonly software: boolean;
   private readonly renderer: WebGLRenderer;
+  private readonly scenery: Scenery;
   private readonly scene = new Scene();
   private readonly sky = new Sky();
   private readonly sun = new DirectionalLight(0xfff1d6, 2.5);
@@ -82,7 +88,15 @@ export class WorldScene {
    * Throws where WebGL 2 is missing. Not `drawn`: everything but the drawing itself is done, for measuring where the
    * processor draws.
    */
-  constructor(canvas: HTMLCanvasElement, source: ChunkSource, kinds: readonly BlockKind[], drawn = true) {
+  constructor(
+    canvas: HTMLCanvasElement,
+    source: ChunkSource,
+    scenery: Scenery,
+    kinds: readonly BlockKind[],
+    drawn = true,
+  ) {
+    this.scenery = scenery;
+    this.distant = new DistantView(scenery);
     this.drawn = drawn;
     this.software = probeGraphics().software;
     this.renderer = new WebGLRenderer({ canvas, antialias: !this.software, powerPreference: 'high-performance' });
@@ -115,6 +129,7 @@ export class WorldScene {
       this.sun,
       this.sun.target,
       this.sky.mesh,
+      this.distant.mesh,
       this.chunks.group,
       this.people.group,
       this.bodies.mesh,
@@ -183,14 +198,18 @@ export class WorldScene {
       this.sky.time = this.time.value;
     }
 
-    const far = this.viewDistance * 16;
+    const helped = this.distant.update(this.eye, EYE_HEIGHT, this.drawn ? this.helpedDistance : 0, nowMs);
+    const far = (helped || this.viewDistance) * 16;
     const under =
       (me.flags & SWIMMING) !== 0 && this.liquids.has(this.chunks.block(this.eye.x, this.eye.y, this.eye.z));
     this.fog.color.copy(under ? WATER_FOG : HORIZON);
     this.fog.near = under ? 1 : far * 0.5;
     this.fog.far = under ? 18 : far * 0.98;
     this.followSun();
-    this.chunks.update(this.eye.x, this.eye.z, this.viewDistance);
+    this.distant.matchFog(this.fog.color);
+    if (under) this.distant.mesh.visible = false;
+    this.chunks.helpers = helped ? this.scenery : null;
+    this.chunks.update(this.eye.x, this.eye.z, helped ? NEAR_CHUNKS : this.viewDistance);
     this.people.draw(others, deltaS, this.eye);
     const before = performance.now();
     this.bodies.draw(nowMs);

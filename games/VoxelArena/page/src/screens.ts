@@ -1,7 +1,7 @@
 import { element } from './hud';
 import type { Input } from './input';
 import { LEVELS } from './quality';
-import { cutName, saveSettings, type Settings } from './settings';
+import { cutName, parseDrawingHelp, saveSettings, type Settings } from './settings';
 
 const VIEW_DISTANCES = [3, 4, 5, 6, 8, 10, 12];
 
@@ -146,6 +146,7 @@ export class Screens {
     const sensitivity = element('set-sensitivity') as HTMLInputElement;
     const view = element('set-view') as HTMLSelectElement;
     const quality = element('set-quality') as HTMLSelectElement;
+    const drawingHelp = element('set-drawing-help') as HTMLSelectElement;
     const invert = element('set-invert') as HTMLInputElement;
     view.append(
       new Option('As the quality says', '0'),
@@ -154,12 +155,14 @@ export class Screens {
     sensitivity.value = String(settings.sensitivity);
     view.value = String(settings.viewDistance);
     quality.value = settings.quality;
+    drawingHelp.value = settings.drawingHelp;
     invert.checked = settings.invertY;
-    for (const control of [sensitivity, view, quality, invert]) {
+    for (const control of [sensitivity, view, quality, drawingHelp, invert]) {
       control.addEventListener('input', () => {
         settings.sensitivity = Number(sensitivity.value);
         settings.viewDistance = Number(view.value);
         settings.quality = LEVELS.find((l) => l.name === quality.value)?.name ?? 'auto';
+        settings.drawingHelp = parseDrawingHelp(drawingHelp.value);
         settings.invertY = invert.checked;
         saveSettings(settings);
         this.onSettings();

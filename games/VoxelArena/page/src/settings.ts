@@ -6,6 +6,8 @@ export interface Settings {
   /** In chunks; 0: as the quality says. */
   viewDistance: number;
   quality: 'auto' | QualityLevel['name'];
+  /** Whether helpers build chunks and trace the distant view; `auto`: at low quality. */
+  drawingHelp: 'auto' | 'on' | 'off';
   invertY: boolean;
   name: string;
 }
@@ -18,6 +20,7 @@ export const DEFAULTS: Readonly<Settings> = {
   sensitivity: 1,
   viewDistance: 0,
   quality: 'auto',
+  drawingHelp: 'auto',
   invertY: false,
   name: '',
 };
@@ -36,9 +39,14 @@ export function parseSettings(text: string | null): Settings {
     sensitivity: number(kept.sensitivity, 0.1, 4, DEFAULTS.sensitivity),
     viewDistance: Math.round(number(kept.viewDistance, 0, 12, DEFAULTS.viewDistance)),
     quality: LEVELS.find((level) => level.name === kept.quality)?.name ?? 'auto',
+    drawingHelp: parseDrawingHelp(kept.drawingHelp),
     invertY: kept.invertY === true,
     name: typeof kept.name === 'string' ? cutName(kept.name) : '',
   };
+}
+
+export function parseDrawingHelp(value: unknown): Settings['drawingHelp'] {
+  return value === 'on' || value === 'off' ? value : 'auto';
 }
 
 /** A name that the server takes by its length; no character is cut in two. */

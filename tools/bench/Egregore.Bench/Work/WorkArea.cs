@@ -36,8 +36,8 @@ public sealed class WorkArea : IBenchArea
     public AreaHelp Help =>
         new(
             "tasks a second through the coordinator, beside bullmq; what helpers save; physics, beside Rapier",
-            "Node, redis-server",
-            Seconds: 300
+            "Node, redis-server, Chromium, built pages",
+            Seconds: 360
         );
 
     /// <inheritdoc/>
@@ -93,6 +93,7 @@ public sealed class WorkArea : IBenchArea
         }
         await foreach (var measure in PhysicsMeasures.RunAsync(context, cancellation).ConfigureAwait(false))
             yield return measure;
+        yield return await WeakFrame.RunAsync(context, cancellation).ConfigureAwait(false);
     }
 
     private static async IAsyncEnumerable<Measure> DispatchAsync(

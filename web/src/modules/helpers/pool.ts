@@ -88,7 +88,12 @@ export class RunnerPool {
     const runner = this.free > 0 ? this.runners.find(({ state }) => state === 'free') : undefined;
     if (!runner) return false;
     Object.assign(runner, { state: 'busy', task: task.id, deadlineMs } satisfies Partial<Runner>);
-    runner.port.postMessage({ ...task, share: this.share, fuelPerMs: this.fuelPerMs, memoryPagesMax: MEMORY_PAGES_MAX });
+    runner.port.postMessage({
+      ...task,
+      share: this.share,
+      fuelPerMs: this.fuelPerMs,
+      memoryPagesMax: MEMORY_PAGES_MAX,
+    });
     return true;
   }
 

@@ -3,6 +3,8 @@ import type * as api from './public/modules/photos';
 import type { PhotoChannel, PhotoListener, PhotoView } from './public/modules/photos';
 import { PhotoEnd, PhotoRequest, PhotoState, PhotoTile } from './photos_generated';
 
+export { Scenery } from './scenery';
+
 /** A unit of the game has so many of the wire. */
 const UNITS = 4096;
 

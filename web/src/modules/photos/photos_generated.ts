@@ -12,6 +12,11 @@ export enum PhotoEnd {
   Unfinished = 4
 }
 
+export enum SceneryKind {
+  Chunk = 0,
+  Panorama = 1
+}
+
 export class PhotoRequest {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
@@ -362,6 +367,276 @@ static createPhotoState(builder:flatbuffers.Builder, photo:number, tiles:number,
   PhotoState.addEnd(builder, end);
   PhotoState.addText(builder, textOffset);
   return PhotoState.endPhotoState(builder);
+}
+}
+
+export class SceneryRequest {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):SceneryRequest {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsSceneryRequest(bb:flatbuffers.ByteBuffer, obj?:SceneryRequest):SceneryRequest {
+  return (obj || new SceneryRequest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsSceneryRequest(bb:flatbuffers.ByteBuffer, obj?:SceneryRequest):SceneryRequest {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new SceneryRequest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+request():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+kind():SceneryKind {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : SceneryKind.Chunk;
+}
+
+chunkX():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+chunkZ():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+eyeHeight():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readFloat32(this.bb_pos + offset) : 0.0;
+}
+
+near():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
+far():number {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
+width():number {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
+static startSceneryRequest(builder:flatbuffers.Builder) {
+  builder.startObject(8);
+}
+
+static addRequest(builder:flatbuffers.Builder, request:number) {
+  builder.addFieldInt32(0, request, 0);
+}
+
+static addKind(builder:flatbuffers.Builder, kind:SceneryKind) {
+  builder.addFieldInt8(1, kind, SceneryKind.Chunk);
+}
+
+static addChunkX(builder:flatbuffers.Builder, chunkX:number) {
+  builder.addFieldInt32(2, chunkX, 0);
+}
+
+static addChunkZ(builder:flatbuffers.Builder, chunkZ:number) {
+  builder.addFieldInt32(3, chunkZ, 0);
+}
+
+static addEyeHeight(builder:flatbuffers.Builder, eyeHeight:number) {
+  builder.addFieldFloat32(4, eyeHeight, 0.0);
+}
+
+static addNear(builder:flatbuffers.Builder, near:number) {
+  builder.addFieldInt16(5, near, 0);
+}
+
+static addFar(builder:flatbuffers.Builder, far:number) {
+  builder.addFieldInt16(6, far, 0);
+}
+
+static addWidth(builder:flatbuffers.Builder, width:number) {
+  builder.addFieldInt16(7, width, 0);
+}
+
+static endSceneryRequest(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createSceneryRequest(builder:flatbuffers.Builder, request:number, kind:SceneryKind, chunkX:number, chunkZ:number, eyeHeight:number, near:number, far:number, width:number):flatbuffers.Offset {
+  SceneryRequest.startSceneryRequest(builder);
+  SceneryRequest.addRequest(builder, request);
+  SceneryRequest.addKind(builder, kind);
+  SceneryRequest.addChunkX(builder, chunkX);
+  SceneryRequest.addChunkZ(builder, chunkZ);
+  SceneryRequest.addEyeHeight(builder, eyeHeight);
+  SceneryRequest.addNear(builder, near);
+  SceneryRequest.addFar(builder, far);
+  SceneryRequest.addWidth(builder, width);
+  return SceneryRequest.endSceneryRequest(builder);
+}
+}
+
+export class SceneryPart {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):SceneryPart {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsSceneryPart(bb:flatbuffers.ByteBuffer, obj?:SceneryPart):SceneryPart {
+  return (obj || new SceneryPart()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsSceneryPart(bb:flatbuffers.ByteBuffer, obj?:SceneryPart):SceneryPart {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new SceneryPart()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+request():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+problem():string|null
+problem(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+problem(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+data(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+dataLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+dataArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+isLast():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+height():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint16(this.bb_pos + offset) : 0;
+}
+
+x():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+y():number {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+z():number {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+up():number {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? this.bb!.readFloat32(this.bb_pos + offset) : 0.0;
+}
+
+down():number {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? this.bb!.readFloat32(this.bb_pos + offset) : 0.0;
+}
+
+static startSceneryPart(builder:flatbuffers.Builder) {
+  builder.startObject(10);
+}
+
+static addRequest(builder:flatbuffers.Builder, request:number) {
+  builder.addFieldInt32(0, request, 0);
+}
+
+static addProblem(builder:flatbuffers.Builder, problemOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, problemOffset, 0);
+}
+
+static addData(builder:flatbuffers.Builder, dataOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, dataOffset, 0);
+}
+
+static createDataVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startDataVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addIsLast(builder:flatbuffers.Builder, isLast:boolean) {
+  builder.addFieldInt8(3, +isLast, +false);
+}
+
+static addHeight(builder:flatbuffers.Builder, height:number) {
+  builder.addFieldInt16(4, height, 0);
+}
+
+static addX(builder:flatbuffers.Builder, x:number) {
+  builder.addFieldInt32(5, x, 0);
+}
+
+static addY(builder:flatbuffers.Builder, y:number) {
+  builder.addFieldInt32(6, y, 0);
+}
+
+static addZ(builder:flatbuffers.Builder, z:number) {
+  builder.addFieldInt32(7, z, 0);
+}
+
+static addUp(builder:flatbuffers.Builder, up:number) {
+  builder.addFieldFloat32(8, up, 0.0);
+}
+
+static addDown(builder:flatbuffers.Builder, down:number) {
+  builder.addFieldFloat32(9, down, 0.0);
+}
+
+static endSceneryPart(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createSceneryPart(builder:flatbuffers.Builder, request:number, problemOffset:flatbuffers.Offset, dataOffset:flatbuffers.Offset, isLast:boolean, height:number, x:number, y:number, z:number, up:number, down:number):flatbuffers.Offset {
+  SceneryPart.startSceneryPart(builder);
+  SceneryPart.addRequest(builder, request);
+  SceneryPart.addProblem(builder, problemOffset);
+  SceneryPart.addData(builder, dataOffset);
+  SceneryPart.addIsLast(builder, isLast);
+  SceneryPart.addHeight(builder, height);
+  SceneryPart.addX(builder, x);
+  SceneryPart.addY(builder, y);
+  SceneryPart.addZ(builder, z);
+  SceneryPart.addUp(builder, up);
+  SceneryPart.addDown(builder, down);
+  return SceneryPart.endSceneryPart(builder);
 }
 }
 

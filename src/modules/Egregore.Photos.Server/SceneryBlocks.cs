@@ -1,0 +1,43 @@
+using Egregore.Kernels.Meshes;
+using Egregore.Modules;
+using Egregore.Tasks;
+
+namespace Egregore.Photos.Server;
+
+/// <summary>One world's blocks, and their looks in the forms that the kernels take.</summary>
+internal sealed class SceneryBlocks(IPhotoSource source, IWorldHost world)
+{
+    public const int ChunkSide = 16;
+
+    private byte[] _buffer = [];
+
+    public IPhotoSource Source => source;
+
+    /// <summary>By kind, all 256.</summary>
+    public PhotoLook[] Looks => field ??= [.. Enumerable.Range(0, 256).Select(source.Looks.ElementAtOrDefault)];
+
+    public BlockLight[] Lights =>
+        field ??= [.. Looks.Select(look => new BlockLight(look.Form == PhotoForm.Solid, look.Lamp, look.DimsSky))];
+
+    /// <summary>The forms have the numbers of the mesher's looks.</summary>
+    public MeshLook[] MeshLooks => field ??= [.. Looks.Select(look => (MeshLook)look.Form)];
+
+    /// <summary>The kinds in a box, valid until the next call.</summary>
+    public ReadOnlySpan<byte> Read(in PhotoBounds bounds)
+    {
+        var size = bounds.Width * bounds.Height * bounds.Depth;
+        if (_buffer.Length < size)
+            _buffer = new byte[size];
+        source.Copy(world.Truth.Db, bounds, _buffer.AsSpan(0, size));
+        return _buffer.AsSpan(0, size);
+    }
+
+    /// <summary>Whether all of these blocks have the form.</summary>
+    public bool AreAll(ReadOnlySpan<byte> kinds, PhotoForm form)
+    {
+        // Most layers are long runs of one kind.
+        while (!kinds.IsEmpty && Looks[kinds[0]].Form == form)
+            kinds = kinds.IndexOfAnyExcept(kinds[0]) is var next and >= 0 ? kinds[next..] : [];
+        return kinds.IsEmpty;
+    }
+}
