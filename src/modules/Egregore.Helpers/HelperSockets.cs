@@ -120,7 +120,7 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
         }
 
         // An output may be as long as its message: the limits of players' messages do not hold here, the socket's do.
-        var error = EnvelopeCodec.TryRead(message, out var envelope);
+        var error = EnvelopeCodec.TryRead(message, VerifyLimits.OfSize(_options.MessageBytesMax), out var envelope);
         if (error != VerifyError.None)
         {
             Refuse(connection, RefusalCode.Malformed, Texts.Of(error));

@@ -80,8 +80,10 @@ public static class WorkWire
                     work.Park(helper, park.Slots, nowUs);
                 return ReceiveStatus.Taken;
             case Kind.WorkResult:
+                // The host bounds the message, and the lease bounds the output.
                 if (
-                    WorkResultView.TryRead(payload, out var result) != VerifyError.None
+                    WorkResultView.TryRead(payload, VerifyLimits.OfSize(payload.Length), out var result)
+                        != VerifyError.None
                     || result.Hash.Length != KernelHash.Size
                 )
                 {

@@ -59,6 +59,20 @@ public sealed class HelperTests
     }
 
     [Fact]
+    public async Task A_helpers_result_may_be_larger_than_a_players_message()
+    {
+        await using var server = await StartAsync();
+        var echo = Sandbox.Tests.Kernels.Writer(Sandbox.Tests.Kernels.EchoBody, pages: 4);
+        var kernel = await UploadAsync(server, echo.Build());
+        await using var helper = (await TestHelper.JoinAsync(server)).Start();
+        await server.WaitAsync(report => report.Work().Stats.Parked == 1);
+
+        var answer = await RunAsync(server, kernel, new byte[200_000]);
+        Assert.Equal(200_000, Convert.FromBase64String(answer.Output!).Length);
+        await server.WaitAsync(report => report.Work().Helpers is [{ Accepted: >= 1 }]);
+    }
+
+    [Fact]
     public async Task Without_helpers_truth_computes()
     {
         await using var server = await StartAsync();
