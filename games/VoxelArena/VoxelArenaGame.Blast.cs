@@ -47,7 +47,7 @@ public partial class VoxelArenaGame
             if (at.Y is < 1 or >= VoxelArena.Terrain.TerrainGenerator.Height)
                 continue;
             var kind = KindAt(at);
-            if (kind == BlockKind.Bedrock || VoxelWorld.Class(kind) != VoxelClass.Solid)
+            if (kind == BlockKind.Bedrock || VoxelWorld.Class(kind) != VoxelClass.Solid || IsBlastProof(at))
                 continue;
             if (broken == BlastBodiesMax)
                 break;
@@ -61,6 +61,7 @@ public partial class VoxelArenaGame
             };
             Insert(ctx, id + (ulong)broken++, BodyKind.Rubble, kind, rubble);
         }
+        Witness(ctx, middle, broken);
         if (broken == 0)
             ctx.Reject("There is nothing to blast.");
     }

@@ -52,12 +52,16 @@ public partial class VoxelArenaGame
     {
         var pace = PaceOf(ctx);
         Keep(ctx, pace with { BusyUntil = BusyUntil(ctx, pace.BusyUntil, ChangeTakesMs, BurstMs) });
+        CheckLand(ctx, at, kind);
+        if (!ctx.IsPrediction)
+            CountWork(ctx, at, kind);
         SetBlock(ctx, at, kind);
     }
 
     private void SetBlock(ReducerContext ctx, BlockAt at, BlockKind kind)
     {
-        if (kind == Terrain.At(at.X, at.Y, at.Z))
+        // Stone that is put back keeps its row, or it could be mined again.
+        if (kind == Terrain.At(at.X, at.Y, at.Z) && (kind != BlockKind.Stone || Villages.Count == 0))
             Blocks.Delete(at.Packed);
         else
             Blocks.Put(new Block(at.Packed, kind, ctx.Sender, ctx.WorldTimeMs));

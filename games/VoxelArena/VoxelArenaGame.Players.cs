@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Npcs;
 
 namespace VoxelArena;
 
@@ -10,23 +11,15 @@ public partial class VoxelArenaGame
     /// <inheritdoc/>
     protected override void OnJoin(ReducerContext ctx)
     {
-        if (Players.Find(ctx.Sender) is { } known)
-        {
-            Players.Put(known with { Online = true });
+        if (ctx.IsNpc(ctx.Sender))
             return;
-        }
         var spawn = Spawn(ctx.Sender);
-        Players.Put(
-            new Player(
-                ctx.Sender,
-                "Guest " + ctx.Sender.ToString()[..4],
-                ColourOf(ctx.Sender.Low),
-                Online: true,
-                spawn.X,
-                spawn.Y,
-                spawn.Z
-            )
-        );
+        var name = "Guest " + ctx.Sender.ToString()[..4];
+        var player = Players.Find(ctx.Sender)
+            ?? new Player(ctx.Sender, name, ColourOf(ctx.Sender.Low), Online: true, spawn.X, spawn.Y, spawn.Z);
+        Players.Put(player with { Online = true });
+        if (Villages.Count > 0)
+            Save(AdventurerOf(ctx.Sender));
     }
 
     /// <inheritdoc/>
@@ -44,6 +37,9 @@ public partial class VoxelArenaGame
     {
         OnDrop(ctx);
         Paces.Delete(ctx.Sender);
+        Objectives.Delete(ctx.Sender);
+        if (Errands.Find(ctx.Sender) is { } errand)
+            EndQuest(ctx, errand);
 #pragma warning disable EGGAME105 // A rate limit that has to survive rejections.
         _looksUntil.Remove(ctx.Sender);
 #pragma warning restore EGGAME105

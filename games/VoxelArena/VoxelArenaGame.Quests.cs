@@ -1,109 +1,275 @@
 using System.Collections.Immutable;
 using Egregore;
 using Egregore.Content;
-using Egregore.Voxels;
-using VoxelArena.Terrain;
+using Egregore.Npcs;
+using VoxelArena.Minds;
 
 namespace VoxelArena;
 
-// Quests: a character gives them, each step is done at a place around the character, and truth keeps how far one is.
+// Quests. A player takes one and is paid in a dialog. No call says that a step is done: the server sees the deed.
 public partial class VoxelArenaGame
 {
-    private const int GoalBlocksMin = 12;
-    private const int GoalBlocksMax = 28;
-    private const int GoalTries = 12;
+    /// <summary>How far from its site a step can be done, in blocks.</summary>
+    public const int SiteBlocks = 5;
 
-    /// <summary>A player's quest, and what earlier ones have brought.</summary>
-    /// <param name="Player">Who.</param>
-    /// <param name="Quest">The thing that is the quest; 0: none.</param>
-    /// <param name="Step">The step that comes next.</param>
-    /// <param name="Items">The quest's own items that the player has, a bit for each.</param>
-    /// <param name="Gold">Earned so far.</param>
-    /// <param name="Experience">The same.</param>
-    [Table]
-    public partial record Adventurer(
+    private const int AmbushBlocks = 9;
+    private const int AmbushMs = 45_000;
+    private const int PilgrimsMax = 32;
+    private const int StudioGoldMax = 25;
+
+    // A reducer may read 256 positions, so the quests of a crowd take turns.
+    private const int WatchedMax = 64;
+
+    /// <summary>A step of a player's quest.</summary>
+    internal readonly record struct ErrandStep(Deed Deed, int Count, Position At);
+
+    /// <summary>A player's current quest. It ends when the player leaves.</summary>
+    /// <param name="Player">The player.</param>
+    /// <param name="Giver">The NPC that gave it. Any traveller pays for a traveller's quest.</param>
+    /// <param name="Thing">The studio's quest; 0 for a traveller's.</param>
+    /// <param name="Title">Its name.</param>
+    /// <param name="Gold">Its reward.</param>
+    /// <param name="Steps">All steps.</param>
+    /// <param name="Texts">The instruction of each.</param>
+    /// <param name="Stories">What the player reads after each.</param>
+    /// <param name="Counted">The blocks that count for the current step, so that none counts twice.</param>
+    /// <param name="Step">The index of the current step.</param>
+    /// <param name="Progress">The blocks or goblins of the current step.</param>
+    /// <param name="Pilgrim">The NPC that follows the player, if any.</param>
+    /// <param name="AmbushAtMs">When the next ambush may come.</param>
+    [Table(Private = true)]
+    internal partial record Errand(
         [Key] PeerId Player,
-        ulong Quest,
-        byte Step,
-        byte Items,
-        uint Gold,
-        uint Experience
-    );
+        PeerId Giver,
+        ulong Thing,
+        string Title,
+        int Gold,
+        ImmutableArray<ErrandStep> Steps,
+        ImmutableArray<string> Texts,
+        ImmutableArray<string> Stories,
+        ImmutableArray<ulong> Counted,
+        int Step = 0,
+        int Progress = 0,
+        PeerId Pilgrim = default,
+        long AmbushAtMs = 0
+    )
+    {
+        /// <summary>Whether a pilgrim follows the player.</summary>
+        [Index]
+        public bool HasPilgrim => Pilgrim != default;
 
-    // Does the step that comes next, and takes a path from there, by its place among those that are open.
+        public ErrandStep Next() => Steps[Step];
+
+        public int StoneNeeded() => Steps.Where(step => step.Deed == Deed.Fetch).Sum(step => step.Count);
+    }
+
     [Reducer]
-    private void GoOn(ReducerContext ctx, byte path)
+    private void AbandonQuest(ReducerContext ctx)
     {
-        if (Adventurers.Find(ctx.Sender) is not { } player || Things.Find(player.Quest) is not { } quest)
-            throw ctx.Reject("You have no quest.");
-        CheckNear(ctx, GoalOf(player, quest));
-        if (PlainContent.IsLast(quest.Creation, player.Step))
-        {
-            Reward(ctx, player, quest);
+        EndQuest(ctx, Errands.Find(ctx.Sender) ?? throw ctx.Reject("You have no quest."));
+        Save(AdventurerOf(ctx.Sender));
+    }
+
+    /// <summary>Sees to the steps that depend on where somebody is.</summary>
+    [Reducer(EveryMs = 500)]
+    private void WatchQuests(ReducerContext ctx)
+    {
+        if (Errands.Count == 0)
             return;
-        }
-
-        var (step, items) = PlainContent.GoOn(quest.Creation, player.Step, player.Items, path)
-            ?? throw ctx.Reject("That way is closed.");
-        Adventurers.Put(player with { Step = step, Items = items });
-    }
-
-    /// <summary>
-    /// The quest's name, its next step, its character or place, and the player's answers, as in <c>Talk</c>; empty:
-    /// no quest.
-    /// </summary>
-    [Query]
-    private ImmutableArray<string> Errand(PeerId player) =>
-        Adventurers.Find(player) is { } on && Things.Find(on.Quest) is { } quest
-            ? PlainContent.Errand(quest.Creation, on.Step, on.Items, Things.Find(quest.Speaker)?.Name ?? "")
-            : [];
-
-    /// <summary>Where the next step of a player's quest is done.</summary>
-    [Query]
-    private Triple? Goal(PeerId player) =>
-        Adventurers.Find(player) is { } on && Things.Find(on.Quest) is { } quest ? GoalOf(on, quest) : null;
-
-    /// <summary>Who is to be met there, as a character; empty: nobody, or the one who gave the quest.</summary>
-    [Query]
-    private ReadOnlyMemory<byte> GoalPerson(PeerId player) =>
-        Adventurers.Find(player) is { } on && Things.Find(on.Quest) is { } quest
-            ? PlainContent.Person(quest.Creation, on.Step, quest.Id)
-            : default;
-
-    /// <summary>
-    /// People, places and items of a quest each have a place around the character who gives it, on dry land where there
-    /// is some.
-    /// </summary>
-    private Triple GoalOf(Adventurer player, Thing quest)
-    {
-        var target = PlainContent.Target(quest.Creation, player.Step);
-        if (target == 0)
-            return quest.At;
-        var random = new DeterministicRandom((quest.Id << 8) + (ulong)target);
-        for (var tries = 1; ; tries++)
+        var turn = (int)(ctx.WorldTimeMs / 500 % (((Errands.Count - 1) / WatchedMax) + 1));
+        foreach (var errand in Errands.Rows.Skip(turn * WatchedMax).Take(WatchedMax).ToArray())
         {
-            var (angle, blocks) = ((ushort)random.Next(1 << 16), random.Next(GoalBlocksMin, GoalBlocksMax + 1));
-            var x = quest.At.X + (IntegerMath.Cos(angle) * blocks * MoveState.BlockUnits / IntegerMath.One);
-            var z = quest.At.Z + (IntegerMath.Sin(angle) * blocks * MoveState.BlockUnits / IntegerMath.One);
-            var ground = Terrain.Generator.GroundAt(x >> 12, z >> 12);
-            if (ground > TerrainGenerator.WaterLevel || tries == GoalTries)
-                return new Triple(x, (ground + 1) << 12, z);
+            if (errand.Thing != 0 && !Things.Contains(errand.Thing))
+            {
+                EndQuest(ctx, errand);
+                Save(AdventurerOf(errand.Player));
+                Tell(ctx, errand.Player, CueKind.Progress, "Your quest has been taken out of the world.");
+            }
+            else if (ctx.PositionOf(errand.Player) is { } here)
+            {
+                Watch(ctx, errand, here);
+            }
         }
     }
 
-    private void Reward(ReducerContext ctx, Adventurer player, Thing quest)
+    [YarnFunction]
+    private bool IsOnQuest(ReducerContext ctx) => Errands.Contains(ctx.Sender);
+
+    [YarnFunction]
+    private bool HasWork(ReducerContext ctx) => WorkOf(ctx, ctx.TalkingTo()) is not null;
+
+    [YarnFunction]
+    private string WorkOffer(ReducerContext ctx) =>
+        WorkOf(ctx, ctx.TalkingTo()) is { } quest ? $"{quest.Offer} I pay {quest.Gold} gold." : "";
+
+    [YarnFunction]
+    private bool IsWorkDone(ReducerContext ctx) =>
+        Errands.Find(ctx.Sender) is { } errand
+        && errand.Next().Deed == Deed.Return
+        && (errand.Thing == 0 ? ctx.FindNpc(ctx.TalkingTo())?.Kind == "traveller" : errand.Giver == ctx.TalkingTo());
+
+    [YarnCommand]
+    private void TakeWork(ReducerContext ctx)
     {
-        var (gold, experience, item, name) = PlainContent.Reward(quest.Creation, ctx.Random.NextUInt64());
-        Adventurers.Put(
-            player with
-            {
-                Quest = 0,
-                Gold = player.Gold + gold,
-                Experience = player.Experience + experience,
-            }
+        var giver = ctx.TalkingTo();
+        var quest = WorkOf(ctx, giver) ?? throw ctx.Reject("There is no work for you now.");
+        var (home, thing) = (ctx.PositionOf(giver)!.Value, StudioQuestOf(giver)?.Id ?? 0);
+        var site = FindSite(ctx, home, 32, 44);
+        ImmutableArray<QuestStep> steps = [.. quest.Steps, new(Deed.Return, 0, $"Go back to {NameOf(giver)}.", "", home)];
+        // Each step of a story from the studio has a site of its own.
+        var sites = steps.Select(step => step.At ?? (thing == 0 ? site : FindSite(ctx, home, 12, 28)));
+        Advance(
+            ctx,
+            new Errand(
+                ctx.Sender,
+                giver,
+                thing,
+                quest.Title,
+                quest.Gold,
+                [.. steps.Zip(sites, (step, at) => new ErrandStep(step.Deed, step.Count, at))],
+                [.. steps.Select(step => step.Text)],
+                [.. steps.Select(step => step.Story)],
+                Counted: []
+            )
         );
-        // Whose bag is full has to be content with the gold.
-        if (BelongingsByOwner(ctx.Sender).Count < BagMax)
+    }
+
+    [YarnCommand]
+    private void PayForWork(ReducerContext ctx)
+    {
+        if (!IsWorkDone(ctx))
+            throw ctx.Reject("The work is not done.");
+        var (errand, player) = (Errands.Find(ctx.Sender)!, AdventurerOf(ctx.Sender));
+        var isRepeatable = errand.Thing != 0 || player.QuestsDone >= Quests.Count;
+        EndQuest(ctx, errand);
+        player = player with
+        {
+            Stone = player.Stone - errand.StoneNeeded(),
+            QuestsDone = player.QuestsDone + (errand.Thing == 0 ? 1 : 0),
+            WorksAtMs = isRepeatable ? ctx.WorldTimeMs + DayTakesMs : player.WorksAtMs,
+        };
+        Pay(ctx, player, errand.Gold, $"\"{errand.Title}\"");
+        // A player with a full bag gets only the gold.
+        if (Things.Find(errand.Thing) is { } quest && BelongingsByOwner(ctx.Sender).Count < BagMax)
+        {
+            var (_, _, item, name) = PlainContent.Reward(quest.Creation, ctx.Random.NextUInt64());
             Carry(ctx, new Belonging(ctx.Transaction, ctx.Sender, name, item));
+        }
+    }
+
+    /// <summary>The quest that an NPC offers the sender. Of those that can be repeated, a player gets one a day.</summary>
+    private Quest? WorkOf(ReducerContext ctx, PeerId npc)
+    {
+        var player = AdventurerOf(ctx.Sender);
+        var isRested = ctx.WorldTimeMs >= player.WorksAtMs;
+        if (Errands.Contains(ctx.Sender))
+            return null;
+        if (ctx.FindNpc(npc)?.Kind == "traveller")
+            return isRested || player.QuestsDone < Quests.Count ? Quests.After(player.QuestsDone) : null;
+        return isRested && StudioQuestOf(npc) is { } quest ? ToDeeds(quest, NameOf(npc), ctx.Sender.Low) : null;
+    }
+
+    /// <summary>A player writes the reward into such a quest, so the pay depends only on the deeds.</summary>
+    private static Quest ToDeeds(Thing quest, string giver, ulong seed)
+    {
+        ImmutableArray<QuestStep> steps =
+        [
+            .. PlainContent
+                .Steps(quest.Creation, seed, giver)
+                .Select(step =>
+                    step.Kind switch
+                    {
+                        "find" => new QuestStep(Deed.Dig, 3, "Dig at the light.", step.Text),
+                        "use" => new QuestStep(Deed.Build, 4, "Build at the light.", step.Text),
+                        "act" => new QuestStep(Deed.Defend, 2, "Defeat the goblins at the light.", step.Text),
+                        _ => new QuestStep(Deed.Visit, 0, "Go to the light.", step.Text),
+                    }
+                ),
+        ];
+        var gold = Math.Min(steps.Sum(step => step.Deed == Deed.Visit ? 1 : 4), StudioGoldMax);
+        return new Quest(quest.Name, PlainContent.Texts(quest.Creation, giver)[1], gold, steps);
+    }
+
+    private void Watch(ReducerContext ctx, Errand errand, Position here)
+    {
+        var step = errand.Next();
+        var away = VillagePlan.Across(here, step.At);
+        switch (step.Deed)
+        {
+            case Deed.Visit when away <= SiteBlocks:
+            case Deed.Escort when ctx.PositionOf(errand.Pilgrim) is { } at && VillagePlan.Across(at, step.At) <= SiteBlocks:
+                Advance(ctx, errand, hasArrived: true);
+                break;
+            case Deed.Escort when !errand.HasPilgrim && ErrandsByHasPilgrim(true).Count < PilgrimsMax:
+                var pilgrim = ctx.Spawn<Pilgrim>("Pilgrim", errand.Steps[^1].At);
+                ctx.Remember(pilgrim, Pilgrim.Leader, about: errand.Player);
+                Errands.Put(errand with { Pilgrim = pilgrim });
+                break;
+            case Deed.Defend when away <= AmbushBlocks && ctx.WorldTimeMs >= errand.AmbushAtMs:
+                var (before, untilMs) = (Creatures.Count, ctx.WorldTimeMs + AmbushMs);
+                SpawnGoblins(ctx, step.At, AmbushBlocks, step.Count - errand.Progress, untilMs);
+                if (Creatures.Count > before)
+                    Errands.Put(errand with { AmbushAtMs = untilMs });
+                break;
+        }
+    }
+
+    /// <summary>Called before a player's change of a block is stored.</summary>
+    private void CountWork(ReducerContext ctx, BlockAt at, BlockKind kind)
+    {
+        var (isDug, middle) = (kind == BlockKind.Air, Position.At(at.X + 0.5, at.Y, at.Z + 0.5));
+        if (isDug && YieldsStone(at) && AdventurerOf(ctx.Sender) is { Stone: < StoneMax } miner)
+            Save(miner with { Stone = miner.Stone + 1 });
+        if (!isDug && Villages.Count > 0 && VillagePlan.PlotAt(at, margin: 1)?.Kind == PlotKind.Field)
+            Save(AdventurerOf(ctx.Sender) with { HasHelped = true });
+        if (Errands.Find(ctx.Sender) is not { } errand)
+            return;
+        var step = errand.Next();
+        if (step.Deed is Deed.Dig or Deed.Build && VillagePlan.Across(middle, step.At) <= SiteBlocks)
+        {
+            // Undoing the work takes it back.
+            var counted = errand.Counted.Remove(at.Packed);
+            counted = isDug == (step.Deed == Deed.Dig) ? counted.Add(at.Packed) : counted;
+            Advance(ctx, errand with { Counted = counted, Progress = counted.Length });
+        }
+        else if (step.Deed == Deed.Fetch)
+        {
+            Advance(ctx, errand);
+        }
+    }
+
+    /// <summary>Stores a quest, at its next step if the current one is done.</summary>
+    private void Advance(ReducerContext ctx, Errand errand, bool hasArrived = false)
+    {
+        var (player, step) = (AdventurerOf(errand.Player), errand.Next());
+        if (hasArrived || (step.Count > 0 && ProgressOf(errand, player) >= step.Count))
+        {
+            Tell(ctx, errand.Player, CueKind.Progress, errand.Stories[errand.Step]);
+            errand = errand with { Step = errand.Step + 1, Progress = 0, Counted = [], AmbushAtMs = 0 };
+            if (errand.HasPilgrim && errand.Next().Deed == Deed.Return)
+            {
+                ctx.Despawn(errand.Pilgrim);
+                errand = errand with { Pilgrim = default };
+            }
+        }
+
+        Errands.Put(errand);
+        Save(player);
+    }
+
+    private void EndQuest(ReducerContext ctx, Errand errand)
+    {
+        Errands.Delete(errand.Player);
+        ctx.Despawn(errand.Pilgrim);
+    }
+
+    private static int ProgressOf(Errand errand, Adventurer player) =>
+        errand.Next().Deed == Deed.Fetch ? player.Stone : errand.Progress;
+
+    private static Objective ObjectiveOf(Errand errand, Adventurer player)
+    {
+        var step = errand.Next();
+        var (text, npc) = (errand.Texts[errand.Step], step.Deed == Deed.Return ? errand.Giver : default);
+        return new(player.Player, errand.Title, text, step.At, npc, ProgressOf(errand, player), step.Count, IsQuest: true);
     }
 }

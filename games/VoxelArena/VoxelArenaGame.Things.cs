@@ -5,7 +5,7 @@ using Egregore.Voxels;
 
 namespace VoxelArena;
 
-// What players bring from their workshop: characters who stand about and talk, and items that lie on the ground.
+// What players bring from their workshop: characters, their quests and dialogs, and items that lie on the ground.
 public partial class VoxelArenaGame
 {
     /// <summary>Things in the world. Where one more comes, the oldest of those whose makers are away goes.</summary>
@@ -95,12 +95,15 @@ public partial class VoxelArenaGame
         var speaker = 0ul;
         if (kind is ThingKind.Quest or ThingKind.Dialog)
         {
-            var character = NearestCharacter(at) ?? throw ctx.Reject("Stand beside a character who is to tell it.");
+            var character = NearestCharacter(ctx) ?? throw ctx.Reject("Stand beside a character who is to tell it.");
             (speaker, at) = (character.Id, character.At);
             name = PlainContent.Texts(creation, character.Name)[0];
         }
 
-        Lay(ctx, new Thing(ctx.Transaction, kind, at, ctx.Sender, speaker, name, creation.ToArray()));
+        var thing = new Thing(ctx.Transaction, kind, at, ctx.Sender, speaker, name, creation.ToArray());
+        Lay(ctx, thing);
+        if (kind == ThingKind.Character)
+            Welcome(ctx, thing);
     }
 
     [Reducer(Predicted = true)]
@@ -108,15 +111,8 @@ public partial class VoxelArenaGame
     {
         var thing = Things.Find(id) ?? throw ctx.Reject("Somebody was faster.");
         CheckNear(ctx, thing.At);
-        if (thing.Kind == ThingKind.Quest)
-        {
-            var player = Adventurers.Find(ctx.Sender) ?? new Adventurer(ctx.Sender, 0, 0, 0, 0, 0);
-            Adventurers.Put(player with { Quest = id, Step = 0, Items = 0 });
-            return;
-        }
-
         if (thing.Kind != ThingKind.Item)
-            throw ctx.Reject("Only items and quests can be taken.");
+            throw ctx.Reject("Only items can be taken.");
         if (BelongingsByOwner(ctx.Sender).Count >= BagMax)
             throw ctx.Reject("Your bag is full.");
         Things.Delete(id);
@@ -139,7 +135,7 @@ public partial class VoxelArenaGame
         var thing = Things.Find(id) ?? throw ctx.Reject("It is gone already.");
         if (thing.Maker != ctx.Sender)
             throw ctx.Reject("Only the player who put it there can send it away.");
-        Remove(thing);
+        Remove(ctx, thing);
     }
 
     /// <summary>All texts of a thing that lies or stands near, or that somebody carries; the name first.</summary>
@@ -149,22 +145,16 @@ public partial class VoxelArenaGame
             ? PlainContent.Texts(thing.Creation, Things.Find(thing.Speaker)?.Name ?? "")
             : PlainContent.Texts(Belongings.Find(id)?.Creation ?? default);
 
-    /// <summary>
-    /// What a character says after these choices, and what one can answer (<c>DialogTalk.Hear</c>). It speaks a
-    /// dialog that was given to it, or, by its own id, one of its own.
-    /// </summary>
-    [Query]
-    private ImmutableArray<string> Talk(ulong id, ReadOnlyMemory<byte> choices) =>
-        Things.Find(id) is { } thing
-            ? PlainContent.Talk(thing.Creation, choices, (Things.Find(thing.Speaker) ?? thing).Name)
-            : [];
-
     private void Lay(ReducerContext ctx, Thing thing)
     {
         if (ThingsByMaker(ctx.Sender).Count >= ThingsPerPlayerMax)
             throw ctx.Reject($"You have put {ThingsPerPlayerMax} things into the world. Take one of them back first.");
         if (Things.Count >= ThingsMax)
-            Remove(Things.Rows.FirstOrDefault(other => IsAway(other.Maker)) ?? throw ctx.Reject("The world is full."));
+        {
+            var oldest = Things.Rows.FirstOrDefault(other => IsAway(other.Maker));
+            Remove(ctx, oldest ?? throw ctx.Reject("The world is full."));
+        }
+
         Things.Insert(thing);
     }
 
@@ -179,17 +169,16 @@ public partial class VoxelArenaGame
         Belongings.Insert(item);
     }
 
-    private void Remove(Thing thing)
+    private void Remove(ReducerContext ctx, Thing thing)
     {
         foreach (var told in ThingsBySpeaker(thing.Id).ToArray())
             Things.Delete(told.Id);
         Things.Delete(thing.Id);
+        if (!ctx.IsPrediction)
+            SendAway(ctx, thing);
     }
 
     private bool IsAway(PeerId player) => Players.Find(player) is not { Online: true };
-
-    private Thing? NearestCharacter(Triple at) =>
-        Near(at, NearBlocks).Where(thing => thing.Kind == ThingKind.Character).MinBy(thing => thing.At.SquareTo(at));
 
     private IEnumerable<Thing> Near(Triple at, int blocks)
     {

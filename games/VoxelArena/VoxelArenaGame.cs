@@ -2,16 +2,18 @@ using Egregore;
 using Egregore.Content;
 using Egregore.Content.Sharing;
 using Egregore.Judges;
+using Egregore.Npcs;
 using Egregore.Photos;
 using Egregore.Physics;
 using Egregore.Voxels;
+using VoxelArena.Minds;
 using VoxelArena.Terrain;
 
 namespace VoxelArena;
 
 /// <summary>
-/// The arena: a land from a seed in which players walk, dig, build, throw crates and blast. Its rows are the players,
-/// every block that differs from the land, and the bodies.
+/// The arena: a land from a seed in which players walk, dig, build, throw crates and blast, around a village that
+/// trades, gives quests and is raided at night.
 /// </summary>
 public partial class VoxelArenaGame : Game
 {
@@ -32,6 +34,18 @@ public partial class VoxelArenaGame : Game
             new SceneryModule(new ArenaScenery(Photos)),
             new ContentModule(new ContentOptions { Generators = [Spoon], Validators = [ShortNames] }),
             new JudgesModule(),
+            new NpcsModule(
+                new Smith(),
+                new Baker(),
+                new Farmer(),
+                new Mason(),
+                new Guard(),
+                new Traveller(),
+                new Settler(),
+                new Pilgrim(),
+                new Goblin()
+            ),
+            new DialogsModule(this) { Range = NearBlocks, ScriptOf = ScriptOf },
         ];
 
     /// <summary>A block that differs from the land: placed, or dug.</summary>

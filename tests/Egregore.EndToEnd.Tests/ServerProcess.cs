@@ -114,6 +114,8 @@ internal sealed class ServerProcess : IDisposable
         }
 
         start.Environment["EGREGORE_GAME"] = Game("VoxelArena");
+        // A test that needs the village passes --set Config:Village=on.
+        start.Environment["Egregore__Config__Village"] = "off";
         foreach (var (name, value) in _environment)
             start.Environment[name] = value;
 

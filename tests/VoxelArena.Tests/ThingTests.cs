@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Egregore;
 using Egregore.Content;
 using Egregore.Voxels;
@@ -45,7 +44,7 @@ public sealed class ThingTests : IDisposable
     public void Nobody_takes_what_is_far_away_or_somebody_or_more_than_a_bag_holds()
     {
         Assert.Equal("", Put(Make(ThingType.Character)));
-        Assert.Equal("Only items and quests can be taken.", Run(Calls.TakeThing(Things.Rows.First().Id), Bob));
+        Assert.Equal("Only items can be taken.", Run(Calls.TakeThing(Things.Rows.First().Id), Bob));
         for (ulong seed = 0; seed <= BagMax; seed++)
         {
             Assert.Equal("", Put(Make(ThingType.Item, seed)));
@@ -87,65 +86,13 @@ public sealed class ThingTests : IDisposable
     public void Each_player_has_room_for_some_things_and_makes_room_by_taking_them_back()
     {
         for (ulong seed = 0; seed < ThingsPerPlayerMax; seed++)
-            Assert.Equal("", Put(Make(ThingType.Character, seed)));
+            Assert.Equal("", Put(Make(ThingType.Item, seed)));
         Assert.StartsWith("You have put 16 things", Put(Make(ThingType.Item)), StringComparison.Ordinal);
         var first = Things.Rows.First().Id;
         Assert.StartsWith("Only the player who put it", Run(Calls.RemoveThing(first), Bob), StringComparison.Ordinal);
         Assert.Equal("", Run(Calls.RemoveThing(first)));
         Assert.Equal("It is gone already.", Run(Calls.RemoveThing(first)));
         Assert.Equal("", Put(Make(ThingType.Item)));
-    }
-
-    [Fact]
-    public void A_character_has_something_to_say_and_tells_what_it_is_given()
-    {
-        Assert.Equal("", Put(Make(ThingType.Character)));
-        var character = Things.Rows.First();
-        var name = character.Name.Split(' ')[0];
-        var said = Talk(character.Id);
-        Assert.Contains(said, line => line.StartsWith(name + ": ", StringComparison.Ordinal));
-        Assert.Contains(said, line => line.StartsWith(PlainContent.Answer, StringComparison.Ordinal));
-
-        Assert.Equal("", Put(Make(ThingType.Dialog, 5)));
-        var dialog = Things.Rows.Last();
-        Assert.Equal((character.Id, character.At), (dialog.Speaker, dialog.At));
-        Assert.NotEqual(said, Talk(dialog.Id));
-        Assert.Contains(Talk(dialog.Id), line => line.StartsWith(name + ": ", StringComparison.Ordinal));
-
-        // With the character goes what it says.
-        Assert.Equal("", Run(Calls.RemoveThing(character.Id)));
-        Assert.Empty(Things.Rows);
-        Assert.Empty(Talk(dialog.Id));
-    }
-
-    [Fact]
-    public void A_quest_is_taken_from_a_character_and_each_step_is_done_at_its_place()
-    {
-        Assert.Equal("", Put(Make(ThingType.Character)));
-        Assert.Equal("", Put(Make(ThingType.Quest)));
-        var quest = Things.Rows.Last();
-        Assert.Equal("You have no quest.", Run(Calls.GoOn(0), Bob));
-        Assert.Equal("", Run(Calls.TakeThing(quest.Id), Bob));
-
-        var steps = 0;
-        for (; Errand(Bob) is { Length: > 2 } errand; steps++)
-        {
-            Assert.Equal(quest.Name, errand[0]);
-            var goal = _world.Ask<Calls.GoalResult>("goal", new Calls.GoalArgs(Bob).ToArray()).Value!.Value;
-            Stand(Bob, _world.Feet with { X = goal.X + (5 << 12), Z = goal.Z });
-            Assert.Equal("That is too far away.", Run(Calls.GoOn(0), Bob));
-            Stand(Bob, _world.Feet with { X = goal.X, Z = goal.Z });
-            if (errand.Length > 3)
-                Assert.Equal("That way is closed.", Run(Calls.GoOn((byte)(errand.Length - 3)), Bob));
-            Assert.Equal("", Run(Calls.GoOn(0), Bob));
-        }
-
-        Assert.InRange(steps, 4, 24);
-        var bob = _world.Truth.Db.Table<Adventurer, PeerId>().Find(Bob)!;
-        Assert.True(bob is { Quest: 0, Gold: > 0, Experience: > 0 });
-        var gift = Assert.Single(Belongings.Rows);
-        Assert.Null(ContentValidator.Check(gift.Creation.Span, out _));
-        Assert.True(_world.Replay().IsEqual);
     }
 
     [Fact]
@@ -192,12 +139,6 @@ public sealed class ThingTests : IDisposable
     private Table<VoxelArenaGame.Thing, ulong> Things => _world.Truth.Db.Table<VoxelArenaGame.Thing, ulong>();
 
     private Table<Belonging, ulong> Belongings => _world.Truth.Db.Table<Belonging, ulong>();
-
-    private ImmutableArray<string> Errand(PeerId player) =>
-        _world.Ask<Calls.ErrandResult>("errand", new Calls.ErrandArgs(player).ToArray()).Value;
-
-    private ImmutableArray<string> Talk(ulong id) =>
-        _world.Ask<Calls.TalkResult>("talk", new Calls.TalkArgs(id, default).ToArray()).Value;
 
     /// <summary>Where the land hardly rises or falls for 24 blocks in each direction.</summary>
     private MoveState FlatGround(int x = 40)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Egregore.Content.Dialogs;
 using Egregore.Content.Quests;
+using Egregore.Language;
 using Egregore.Wire;
 
 namespace Egregore.Content;
@@ -11,12 +12,6 @@ namespace Egregore.Content;
 /// </summary>
 public static class PlainContent
 {
-    /// <summary>Stands before what a player can answer. No text of a thing may hold it.</summary>
-    public const string Answer = "-> ";
-
-    private const int Places = 8;
-    private const int Elsewhere = 16;
-
     private static readonly string[] Rarities = ["rarity:uncommon", "rarity:rare", "rarity:epic", "rarity:legendary"];
 
     /// <summary>Judges bytes as <see cref="ContentValidator"/> does; null: all is right.</summary>
@@ -42,69 +37,57 @@ public static class PlainContent
         return creation.Thing.Value is Quest quest ? Told(quest, texts, giver) : [.. texts];
     }
 
-    /// <summary>
-    /// What is said after the player's last choice, line by line, and then what the player can answer, each behind
-    /// <see cref="Answer"/>. Without answers the dialog has ended.
-    /// </summary>
-    /// <param name="bytes">A dialog, or a character, who has one of its own.</param>
-    /// <param name="choices">The player's choices since the beginning, each by its place among the answers.</param>
-    /// <param name="speaker">Who speaks it here, whatever the name in the dialog.</param>
-    public static ImmutableArray<string> Talk(ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte> choices, string speaker)
+    /// <summary>A character's class in lower case, such as <c>ranger</c>; empty for any other asset.</summary>
+    public static string Class(ReadOnlyMemory<byte> bytes) =>
+        Read(bytes)?.Thing.Value is Character character ? character.Class.ToString().ToLowerInvariant() : "";
+
+    /// <summary>An item's stats; zeros for any other asset.</summary>
+    public static (int Attack, int Defence, int Magic, int Healing) Stats(ReadOnlyMemory<byte> bytes) =>
+        Read(bytes)?.Thing.Value is Item { Stats: var stats }
+            ? (stats.Attack, stats.Defence, stats.Magic, stats.Healing)
+            : default;
+
+    /// <summary>A dialog as a Yarn file, as <c>DialogsModule.ScriptOf</c> returns it.</summary>
+    /// <param name="bytes">A valid dialog, or a character, for which one is generated.</param>
+    /// <param name="speaker">
+    /// Its first word replaces the speaker's name in the dialog, unless the dialog would then be invalid or offensive.
+    /// </param>
+    public static string Script(ReadOnlyMemory<byte> bytes, string speaker)
     {
-        if (Read(bytes) is not { } creation)
-            return [];
+        var creation = Read(bytes)!;
         var recipe = new Recipe(ThingType.Dialog, creation.Seed) { Theme = creation.Theme };
         var dialog = creation.Thing.Value as Dialog ?? (Dialog)ContentGenerator.Make(recipe).Thing.Value;
-        return DialogTalk.Hear(dialog, choices, speaker.Split(' ')[0]);
+        SharedYarn.Parse(dialog.Yarn, out var file);
+        var lines = file.Nodes.SelectMany(node => node.Body).OfType<YarnLine>();
+        var name = speaker.Split(' ')[0];
+        if (!name.All(char.IsLetter) || lines.FirstOrDefault(line => line.Speaker is not null)?.Speaker is not { } written)
+            return dialog.Yarn;
+        var renamed = ContentTexts.Rename(dialog.Yarn, SharedYarn.TextOf(written), name);
+        return DialogRules.Check(dialog with { Yarn = renamed }) is null ? renamed : dialog.Yarn;
     }
 
-    /// <summary>What a step of a quest is about: a person from 0, a place from 8, or the step itself from 16.</summary>
-    public static int Target(ReadOnlyMemory<byte> quest, byte step) =>
-        ReadQuest(quest).Steps[step] switch
-        {
-            { Person: { } person } => person,
-            { Place: { } place } => Places + place,
-            _ => Elsewhere + step,
-        };
-
-    /// <summary>Whether a quest ends with a step.</summary>
-    public static bool IsLast(ReadOnlyMemory<byte> quest, byte step) => ReadQuest(quest).Steps[step].Next.IsEmpty;
-
-    /// <summary>Does a step and takes a path from there; null: there is no such path.</summary>
-    public static (byte Step, byte Items)? GoOn(ReadOnlyMemory<byte> quest, byte step, byte items, int path) =>
-        new QuestWalk(step, items).Take(ReadQuest(quest), path) is { } next ? (next.Step, next.Items) : null;
-
-    /// <summary>
-    /// The quest's name, the text of a step, its person or location, and the answers where there is something to
-    /// decide, each behind <see cref="Answer"/>.
-    /// </summary>
+    /// <summary>The steps of one way through a valid quest, from the first to the last.</summary>
     /// <param name="bytes">The quest.</param>
-    /// <param name="at">The step.</param>
-    /// <param name="items">The quest's items that the player has, a bit for each.</param>
+    /// <param name="seed">Picks among the open paths.</param>
     /// <param name="giver">Who gives the quest here, whatever the name in it.</param>
-    public static ImmutableArray<string> Errand(ReadOnlyMemory<byte> bytes, byte at, byte items, string giver)
+    /// <returns>
+    /// Each step's text, and its kind: <c>talk</c>, <c>travel</c>, <c>find</c>, <c>give</c>, <c>use</c>, <c>act</c> or
+    /// <c>decide</c>.
+    /// </returns>
+    public static ImmutableArray<(string Kind, string Text)> Steps(ReadOnlyMemory<byte> bytes, ulong seed, string giver)
     {
-        var quest = ReadQuest(bytes);
-        var target = Target(bytes, at);
-        var whom =
-            target < Places ? quest.People[target]
-            : target < Elsewhere ? quest.Places[target - Places]
-            : "On the way";
-        var paths = new QuestWalk(at, items).Paths(quest).Where(path => path.Choice.Length > 0);
-        return Told(
-            quest,
-            [quest.Name, quest.Steps[at].Text, whom, .. paths.Select(path => Answer + path.Choice)],
-            giver
-        );
-    }
+        var (quest, random, items) = (ReadQuest(bytes), new DeterministicRandom(seed), 0);
+        List<QuestStep> way = [quest.Steps[0]];
+        while (!way[^1].Next.IsEmpty)
+        {
+            QuestSolver.TryDo(way[^1], ref items);
+            var open = way[^1].Next.Where(path => path.Needs is not { } needs || (items & (1 << needs)) != 0);
+            way.Add(quest.Steps[random.Pick(open).Step]);
+        }
 
-    /// <summary>
-    /// A character for the person that a step is about; empty: there is none, or it is the quest giver.
-    /// </summary>
-    public static ReadOnlyMemory<byte> Person(ReadOnlyMemory<byte> quest, byte step, ulong seed) =>
-        Target(quest, step) is > 0 and < Places and var person
-            ? Make(quest, ThingType.Character, seed + (ulong)person).ToArray()
-            : default;
+        var kinds = way.Select(step => step.Kind.ToString().ToLowerInvariant());
+        return [.. kinds.Zip(Told(quest, way.Select(step => step.Text), giver))];
+    }
 
     /// <summary>What a finished quest brings: gold, experience, and an item that fits its difficulty.</summary>
     public static (uint Gold, uint Experience, byte[] Item, string Name) Reward(ReadOnlyMemory<byte> bytes, ulong seed)

@@ -27,6 +27,8 @@ internal static class Match
             Network = pairing.Network,
         };
         var world = new TestWorld(contest.NewGame, seed, options);
+        // The race in the arena needs an empty plaza.
+        world.Config["Village"] = "off";
         var players = new List<Contestant>();
         var crossings = new int[Contest.Seats];
         for (var seat = 0; seat < Contest.Seats; seat++)

@@ -1,0 +1,112 @@
+using Egregore;
+using VoxelArena.Terrain;
+
+namespace VoxelArena;
+
+/// <summary>What stands on a plot.</summary>
+public enum PlotKind
+{
+    House,
+    Smithy,
+    Bakery,
+    Quarry,
+    Field,
+}
+
+/// <summary>Five by five blocks of the village. Its door faces the plaza.</summary>
+/// <param name="Kind">What stands on it.</param>
+/// <param name="X">The block in its middle.</param>
+/// <param name="Z">The same.</param>
+public readonly record struct Plot(PlotKind Kind, int X, int Z)
+{
+    internal const int Radius = 2;
+
+    // The land under a plot is at most this far above or below the plaza.
+    private const int DepthBlocks = 6;
+    private const int HeightBlocks = 14;
+
+    /// <summary>Its middle, on the floor.</summary>
+    public Position Middle => VillagePlan.At(X + 0.5, Z + 0.5);
+
+    /// <summary>The point on the plaza in front of it.</summary>
+    public Position Porch
+    {
+        get
+        {
+            var blocks = Kind == PlotKind.Field ? 5 : 4;
+            return VillagePlan.At(X + 0.5 + (Inward.X * blocks), Z + 0.5 + (Inward.Z * blocks));
+        }
+    }
+
+    /// <summary>Where the eight crops of a field grow.</summary>
+    internal IEnumerable<BlockAt> Crops
+    {
+        get
+        {
+            for (var i = 0; i < 9; i++)
+            {
+                if (i != 4)
+                    yield return new(X + (2 * ((i % 3) - 1)), VillagePlan.Floor, Z + (2 * ((i / 3) - 1)));
+            }
+        }
+    }
+
+    private (int X, int Z) Inward => Math.Abs(X) > Math.Abs(Z) ? (-Math.Sign(X), 0) : (0, -Math.Sign(Z));
+
+    /// <summary>0 for the column in its middle, 1 for those around that, and so on.</summary>
+    internal int RingOf(BlockAt at) => Math.Max(Math.Abs(at.X - X), Math.Abs(at.Z - Z));
+
+    /// <summary>
+    /// Its blocks when it is whole, from the bottom up. A new field also gets its fence, and level ground around that.
+    /// </summary>
+    internal IEnumerable<(BlockAt At, BlockKind Kind)> Blocks(TerrainCache land, bool isNew)
+    {
+        var radius = isNew && Kind == PlotKind.Field ? Radius + 2 : Radius;
+        var side = (2 * radius) + 1;
+        for (var up = -DepthBlocks; up < HeightBlocks; up++)
+        {
+            for (var i = 0; i < side * side; i++)
+            {
+                var (dx, dz) = ((i % side) - radius, (i / side) - radius);
+                var at = new BlockAt(X + dx, VillagePlan.Floor + up, Z + dz);
+                yield return (at, up < 0 ? Ground(at, land.At(at.X, at.Y, at.Z)) : Above(dx, up, dz));
+            }
+        }
+    }
+
+    private BlockKind Ground(BlockAt at, BlockKind land) =>
+        at.Y == TerrainGenerator.PlazaLevel && RingOf(at) <= Radius
+            ? Kind switch
+            {
+                PlotKind.Field => BlockKind.Dirt,
+                PlotKind.Quarry or PlotKind.Smithy => BlockKind.Cobble,
+                _ => BlockKind.Planks,
+            }
+        : VoxelWorld.Class(land) == Egregore.Voxels.VoxelClass.Solid ? land
+        : BlockKind.Dirt;
+
+    private BlockKind Above(int dx, int up, int dz)
+    {
+        var ring = Math.Max(Math.Abs(dx), Math.Abs(dz));
+        return Kind switch
+        {
+            PlotKind.Quarry => ring <= 1 && up <= 1 ? BlockKind.Stone : BlockKind.Air,
+            PlotKind.Field when up == 0 && ring == Radius + 1 => BlockKind.Wood,
+            PlotKind.Field when up == 0 && ring == Radius && ((dx | dz) & 1) == 0 => BlockKind.Leaves,
+            PlotKind.Field => BlockKind.Air,
+            _ when up < 3 => ring == Radius ? Wall(dx, up, dz) : BlockKind.Air,
+            PlotKind.Smithy when (dx, dz) == (1, -1) && up is > 3 and < 8 => BlockKind.Bricks,
+            _ when ring > Radius + 3 - up => BlockKind.Air,
+            _ when ring == 0 && up == 3 => BlockKind.Lamp,
+            _ => Kind == PlotKind.Bakery ? BlockKind.Planks : BlockKind.Bricks,
+        };
+    }
+
+    private BlockKind Wall(int dx, int up, int dz) =>
+        (dx, dz) == (Radius * Inward.X, Radius * Inward.Z) ? (up < 2 ? BlockKind.Air : BlockKind.Lamp)
+        : Math.Abs(dx) == Math.Abs(dz) ? BlockKind.Wood
+        : up == 1 && (dx == 0 || dz == 0) ? BlockKind.Glass
+        : Kind == PlotKind.Smithy ? BlockKind.Cobble
+        : Kind == PlotKind.Bakery ? BlockKind.Sand
+        : BlockKind.Planks;
+}

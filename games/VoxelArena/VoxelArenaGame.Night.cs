@@ -1,0 +1,298 @@
+using System.Collections.Immutable;
+using Egregore;
+using Egregore.Content;
+using Egregore.Npcs;
+using Egregore.Voxels;
+using VoxelArena.Minds;
+using VoxelArena.Terrain;
+
+namespace VoxelArena;
+
+// Fights: goblins raid the fields at night, and guards chase players who blast the village.
+public partial class VoxelArenaGame
+{
+    /// <summary>Goblins in a world at one time.</summary>
+    public const int GoblinsMax = 24;
+
+    /// <summary>How far a strike reaches, in blocks.</summary>
+    public const double StrikeBlocks = 3.5;
+
+    /// <summary>How far a goblin's bite reaches, in blocks. A player on a wall of two blocks is out of reach.</summary>
+    public const double BiteBlocks = 1.9;
+
+    private const int GoblinHealth = 6;
+    private const int GoblinBounty = 2;
+    private const int RaidFromBlocks = 28;
+    private const int RaidersMax = 6;
+    private const int StrikeTakesMs = 400;
+    private const int RecoveryMs = 5_000;
+    private const int AlarmBlocks = 22;
+    private const int OutlawMs = 120_000;
+    private const int FineGold = 10;
+
+    // Keeps the rows that one dawn changes within the bound of a transaction.
+    private const int ThankedMax = 200;
+
+    /// <summary>A goblin.</summary>
+    /// <param name="Id">Its id as an NPC.</param>
+    /// <param name="Health">1 to 6.</param>
+    /// <param name="LeavesAtMs">When an ambusher gives up; 0 for a raider, which stays until dawn.</param>
+    /// <param name="Attackers">The players who have struck it. Each gets the credit when it falls.</param>
+    [Table]
+    public partial record Creature([Key] PeerId Id, int Health, long LeavesAtMs, ImmutableArray<PeerId> Attackers)
+    {
+        /// <summary>Only raiders steal and have a bounty, because a player can call up ambushes at will.</summary>
+        public bool IsRaider() => LeavesAtMs == 0;
+    }
+
+    /// <summary>A player that the guards chase, and that nobody trades with.</summary>
+    /// <param name="Player">The player.</param>
+    /// <param name="UntilMs">When the guards give up.</param>
+    [Table]
+    public partial record Outlaw([Key] PeerId Player, long UntilMs);
+
+    [Reducer(EveryMs = 1_000)]
+    private void PassTime(ReducerContext ctx)
+    {
+        var (village, nowMs) = (Villages.Find(0), ctx.WorldTimeMs);
+        if (village is null && Creatures.Count == 0)
+            return;
+        var isNight = village?.IsNightAt(nowMs) ?? false;
+        foreach (var goblin in Creatures.Rows.Where(one => one.IsRaider() ? !isNight : nowMs >= one.LeavesAtMs))
+            Remove(ctx, goblin);
+        foreach (var outlaw in Outlaws.Rows.Where(outlaw => nowMs >= outlaw.UntilMs))
+            Outlaws.Delete(outlaw.Player);
+        if (village is null)
+            return;
+        if (village.IsNight != isNight)
+        {
+            Villages.Put(village = village with { IsNight = isNight });
+            var text = isNight ? "Night falls. Goblins are coming for the crops!" : $"Dawn. {village.Crops} crops are left.";
+            ctx.Emit(new Cue(isNight ? CueKind.Dusk : CueKind.Dawn, VillagePlan.Well, default, text));
+            if (!isNight)
+                ThankHelpers(ctx, village.Crops);
+        }
+
+        // A raid comes every two hours. It grows with the number of players, and an empty world has none.
+        var hour = village.HoursAt(nowMs);
+        if (isNight && hour >= village.RaidHour + 2 && Objectives.Count > 0)
+        {
+            Villages.Put(village with { RaidHour = hour });
+            SpawnGoblins(ctx, VillagePlan.Well, RaidFromBlocks, Math.Min(1 + Objectives.Count, RaidersMax), leavesAtMs: 0);
+        }
+    }
+
+    /// <summary>A player or a guard strikes a goblin.</summary>
+    [Reducer]
+    private void Strike(ReducerContext ctx, PeerId npc)
+    {
+        var goblin = Creatures.Find(npc) ?? throw ctx.Reject("There is no goblin.");
+        var at = RequireReach(ctx, npc, StrikeBlocks);
+        var damage = 1;
+        if (!ctx.IsNpc(ctx.Sender))
+        {
+            var player = AdventurerOf(ctx.Sender);
+            // Half of the time may be saved up, because calls do not arrive evenly.
+            var nextMs = BusyUntil(ctx, player.StrikesAtMs, StrikeTakesMs, StrikeTakesMs * 3 / 2);
+            Save(player with { StrikesAtMs = nextMs, HasHelped = player.HasHelped || goblin.IsRaider() });
+            damage = (player.HasSword ? 3 : 1) + (ItemsOf(ctx.Sender).Attack > 0 ? 1 : 0);
+            goblin = goblin with { Attackers = goblin.Attackers.Remove(ctx.Sender).Add(ctx.Sender) };
+        }
+
+        Sound(ctx, goblin.Health > damage ? CueKind.Struck : CueKind.Slain, npc);
+        if (goblin.Health > damage)
+        {
+            Creatures.Put(goblin with { Health = goblin.Health - damage });
+            ctx.Push(npc, Position.At(4 * (at.X - ctx.Here.X), 4, 4 * (at.Z - ctx.Here.Z)));
+            return;
+        }
+
+        Remove(ctx, goblin);
+        foreach (var attacker in goblin.Attackers)
+        {
+            if (goblin.IsRaider())
+                Pay(ctx, AdventurerOf(attacker), GoblinBounty, "a goblin");
+            if (Errands.Find(attacker) is { } errand && errand.Next().Deed == Deed.Defend)
+                Advance(ctx, errand with { Progress = errand.Progress + 1 });
+        }
+    }
+
+    [Reducer]
+    private void Bite(ReducerContext ctx, PeerId player)
+    {
+        RequireNpc(ctx, "goblin");
+        var at = RequireReach(ctx, player, BiteBlocks + 0.05);
+        if (ctx.IsNpc(player) || (Villages.Count > 0 && VillagePlan.IsSafe(at)))
+            throw ctx.Reject("That one is safe.");
+        if (ItemsOf(player).Defence > 0 && ctx.Random.Chance(1, 4))
+            return;
+        var victim = AdventurerOf(player);
+        var health = victim.Health - (victim.HasArmour ? 1 : 2);
+        Sound(ctx, CueKind.Hurt, player);
+        if (health <= 0)
+        {
+            var lost = victim.Gold / 5;
+            Save(victim with { Health = HealthMax, Gold = victim.Gold - lost });
+            SendToWell(ctx, player, CueKind.Fainted, $"You fainted, and the goblins took {lost} gold.");
+            return;
+        }
+
+        if (!victim.IsRecovering)
+            ctx.Schedule(Calls.Recover(player), ctx.WorldTimeMs + RecoveryMs);
+        Save(victim with { Health = health, IsRecovering = true });
+    }
+
+    [Reducer(Internal = true)]
+    private void Recover(ReducerContext ctx, PeerId player)
+    {
+        var patient = AdventurerOf(player);
+        var health = Math.Min(HealthMax, patient.Health + (ItemsOf(player).Healing > 0 ? 2 : 1));
+        Save(patient with { Health = health, IsRecovering = health < HealthMax });
+        if (health < HealthMax)
+            ctx.Schedule(Calls.Recover(player), ctx.WorldTimeMs + RecoveryMs);
+    }
+
+    /// <summary>A raider in the middle of a field takes a crop.</summary>
+    [Reducer]
+    private void Steal(ReducerContext ctx)
+    {
+        if (Creatures.Find(ctx.Sender)?.IsRaider() != true)
+            throw ctx.Reject("That is not for you to do.");
+        var crops = VillagePlan.Fields.Where(plot => plot.Middle.DistanceTo(ctx.Here) <= 2).SelectMany(plot => plot.Crops);
+        var crop = crops.FirstOrDefault(at => KindAt(at) == BlockKind.Leaves);
+        if (crop == default)
+            throw ctx.Reject("There is nothing to steal.");
+        SetVillageBlock(ctx, crop, BlockKind.Air);
+        CountCrops();
+        Sound(ctx, CueKind.Stolen, ctx.Sender);
+    }
+
+    [Reducer]
+    private void Arrest(ReducerContext ctx, PeerId player)
+    {
+        RequireNpc(ctx, "guard");
+        RequireReach(ctx, player, StrikeBlocks);
+        if (!Outlaws.Delete(player))
+            throw ctx.Reject("That player is not an outlaw.");
+        var outlaw = AdventurerOf(player);
+        var fine = Math.Min(outlaw.Gold, FineGold);
+        Save(outlaw with { Gold = outlaw.Gold - fine });
+        SendToWell(ctx, player, CueKind.Arrested, $"{NameOf(ctx.Sender)} caught you. You paid a fine of {fine} gold.");
+    }
+
+    [YarnFunction]
+    private bool IsOutlaw(ReducerContext ctx) => Outlaws.Contains(ctx.Sender);
+
+    [YarnFunction]
+    private bool IsNight(ReducerContext ctx) => Villages.Find(0) is { IsNight: true };
+
+    [YarnFunction]
+    private int Crops(ReducerContext ctx) => Villages.Find(0)?.Crops ?? 0;
+
+    /// <summary>After a blast: one in or beside the village makes its player an outlaw.</summary>
+    private void Witness(ReducerContext ctx, BlockAt middle, int brokenBlocks)
+    {
+        if (brokenBlocks == 0 && IsBlastProof(middle))
+            throw ctx.Reject("The plaza is protected. Blast outside of the village.");
+        if (ctx.IsPrediction || Villages.Find(0) is not { } village)
+            return;
+        var at = Position.At(middle.X, middle.Y, middle.Z);
+        ctx.Emit(new Cue(CueKind.Blast, at, ctx.Sender, ""), at, 2 * CueBlocks);
+        if (VillagePlan.Across(at, VillagePlan.Well) > AlarmBlocks)
+            return;
+        if (!Outlaws.Contains(ctx.Sender))
+            ctx.Emit(new Cue(CueKind.Alarm, at, ctx.Sender, $"The guards are after {NameOfPlayer(ctx.Sender)}!"));
+        Outlaws.Put(new Outlaw(ctx.Sender, ctx.WorldTimeMs + OutlawMs));
+        ctx.RememberDeed(village.Smith, ctx.Sender, "blasted the village of", -40, seconds: DayTakesMs / 1_000);
+        CountCrops();
+    }
+
+    private string NameOfPlayer(PeerId player) => Players.Find(player)?.Name ?? NameOf(player);
+
+    private void ThankHelpers(ReducerContext ctx, int crops)
+    {
+        var helpers = Objectives.Rows.Select(here => AdventurerOf(here.Player)).Where(player => player.HasHelped);
+        foreach (var helper in helpers.Take(ThankedMax).ToArray())
+        {
+            var hasSaved = helper.HasSavedHarvest || crops >= CropsToSave;
+            Pay(ctx, helper with { HasHelped = false, HasSavedHarvest = hasSaved }, crops / 2, "guarding the crops");
+        }
+    }
+
+    private void SpawnGoblins(ReducerContext ctx, Position around, int blocks, int count, long leavesAtMs)
+    {
+        // Ambushes leave room for a raid.
+        var room = GoblinsMax - (leavesAtMs == 0 ? 0 : 2 * RaidersMax) - Creatures.Count;
+        for (var i = 0; i < Math.Min(count, room); i++)
+        {
+            var id = ctx.Spawn<Goblin>("Goblin", FindSite(ctx, around, blocks, blocks + 2));
+            Creatures.Insert(new Creature(id, GoblinHealth, leavesAtMs, []));
+        }
+    }
+
+    private void Remove(ReducerContext ctx, Creature goblin)
+    {
+        Creatures.Delete(goblin.Id);
+        ctx.Despawn(goblin.Id);
+    }
+
+    /// <summary>A random point on open ground outside of the village, and on dry land if there is some.</summary>
+    private Position FindSite(ReducerContext ctx, Position around, int blocksMin, int blocksMax)
+    {
+        const int Tries = 16;
+        for (var tries = 1; ; tries++)
+        {
+            // Around a point in the village, the circle widens until it reaches beyond it.
+            var blocks = ctx.Random.Next(blocksMin, blocksMax + 1) + Math.Max(0, tries - Tries);
+            var angle = (ushort)ctx.Random.Next(1 << 16);
+            var x = (int)around.X + (IntegerMath.Cos(angle) * blocks / IntegerMath.One);
+            var z = (int)around.Z + (IntegerMath.Sin(angle) * blocks / IntegerMath.One);
+            var top = new BlockAt(x, TerrainGenerator.Height - 1, z);
+            while (KindAt(top) == BlockKind.Air)
+                top = top with { Y = top.Y - 1 };
+            var site = Position.At(x + 0.5, top.Y + 1, z + 0.5);
+            var isOpen = KindAt(top) is not (BlockKind.Leaves or BlockKind.Water) || tries >= Tries;
+            if (isOpen && VillagePlan.Across(site, VillagePlan.Well) > AlarmBlocks)
+                return site;
+        }
+    }
+
+    /// <summary>Returns the target's position, if it is near the sender and no block is between their heads.</summary>
+    private Position RequireReach(ReducerContext ctx, PeerId target, double blocks)
+    {
+        const int Samples = 16;
+        var from = ctx.Here;
+        if (ctx.PositionOf(target) is not { } to || to.DistanceTo(from) > blocks)
+            throw ctx.Reject("That is too far away.");
+        for (var i = 1; i < Samples; i++)
+        {
+            var head = new BlockAt(Mix(from.RawX, to.RawX), Mix(from.RawY + 384, to.RawY + 384), Mix(from.RawZ, to.RawZ));
+            if (VoxelWorld.Class(KindAt(head)) == VoxelClass.Solid)
+                throw ctx.Reject("A wall is in the way.");
+
+            int Mix(int start, int end) => (start + ((end - start) * i / Samples)) >> 8;
+        }
+
+        return to;
+    }
+
+    /// <summary>Anybody can make any item in the studio, so only having a stat counts, and not its size.</summary>
+    private (int Attack, int Defence, int Healing) ItemsOf(PeerId player)
+    {
+        var (attack, defence, healing) = (0, 0, 0);
+        foreach (var item in BelongingsByOwner(player))
+        {
+            var stats = PlainContent.Stats(item.Creation);
+            (attack, defence, healing) = (attack + stats.Attack, defence + stats.Defence, healing + stats.Healing);
+        }
+
+        return (attack, defence, healing);
+    }
+
+    private static void SendToWell(ReducerContext ctx, PeerId player, CueKind kind, string text)
+    {
+        var spawn = Spawn(player);
+        ctx.Teleport(player, Position.FromRaw(spawn.X >> 4, spawn.Y >> 4, spawn.Z >> 4));
+        Tell(ctx, player, kind, text);
+    }
+}

@@ -1,0 +1,212 @@
+using Egregore;
+using Egregore.Npcs;
+
+namespace VoxelArena;
+
+// What a player owns, what it can buy and sell, and the goal that it is shown. No rule moves gold between players, so
+// a second account earns nothing for the first.
+public partial class VoxelArenaGame
+{
+    /// <summary>The health of a player who is unhurt.</summary>
+    public const int HealthMax = 10;
+
+    private const int FirstGold = 8;
+    private const int StoneMax = 99;
+    private const int BreadMax = 9;
+    private const int BreadHealth = 5;
+    private const int StoneSoldMax = 10;
+    private const int CropsToSave = 12;
+
+    private enum Ware
+    {
+        Pickaxe,
+        Sword,
+        Armour,
+        Bread,
+    }
+
+    /// <summary>What a player owns and has achieved. Only that player receives the row.</summary>
+    /// <param name="Player">The player.</param>
+    /// <param name="Gold">Buys tools and bread.</param>
+    /// <param name="Health">1 to <see cref="HealthMax"/>.</param>
+    /// <param name="Stone">For quests, and for the smith to buy.</param>
+    /// <param name="Bread">Restores health.</param>
+    /// <param name="HasPickaxe">Digs stone.</param>
+    /// <param name="HasSword">Triples the damage of a strike.</param>
+    /// <param name="HasArmour">Halves the damage of a bite.</param>
+    /// <param name="QuestsDone">How many of the travellers' quests it has finished.</param>
+    /// <param name="HasHelped">Whether it has fought a raid or built at the fields since the last dawn.</param>
+    /// <param name="HasSavedHarvest">Whether it has ever helped in a night that left most crops standing.</param>
+    /// <param name="HasSettled">Whether it has ever brought a character from the studio.</param>
+    /// <param name="IsRecovering">Whether a call of <c>Recover</c> is scheduled.</param>
+    /// <param name="StrikesAtMs">When it can strike again.</param>
+    /// <param name="SellsAtMs">When the smith buys its stone again.</param>
+    /// <param name="WorksAtMs">When it can take another repeatable quest.</param>
+    [Table(Version = 2)]
+    public partial record Adventurer(
+        [Key, Owner] PeerId Player,
+        int Gold,
+        int Health,
+        int Stone = 0,
+        int Bread = 0,
+        bool HasPickaxe = false,
+        bool HasSword = false,
+        bool HasArmour = false,
+        int QuestsDone = 0,
+        bool HasHelped = false,
+        bool HasSavedHarvest = false,
+        bool HasSettled = false,
+        bool IsRecovering = false,
+        long StrikesAtMs = 0,
+        long SellsAtMs = 0,
+        long WorksAtMs = 0
+    );
+
+    /// <summary>
+    /// What a player should do next. In a world with a village, each player who is here has one; in others, only a
+    /// player on a quest.
+    /// </summary>
+    /// <param name="Player">The player, which alone receives the row.</param>
+    /// <param name="Title">The name of the goal or quest.</param>
+    /// <param name="Text">What to do.</param>
+    /// <param name="At">Where to go, if anywhere.</param>
+    /// <param name="Npc">The NPC to go to, if any. It is usually near <paramref name="At"/>.</param>
+    /// <param name="Progress">How much of <paramref name="Count"/> is done.</param>
+    /// <param name="Count">0 if there is nothing to count.</param>
+    /// <param name="IsQuest">Whether the player can give it up.</param>
+    [Table]
+    public partial record Objective(
+        [Key, Owner] PeerId Player,
+        string Title,
+        string Text,
+        Position? At = null,
+        PeerId Npc = default,
+        int Progress = 0,
+        int Count = 0,
+        bool IsQuest = false
+    );
+
+    /// <summary>Version 1 also had experience, and the progress of a quest that was done by walking.</summary>
+    [Migration(From = 1)]
+    private static Adventurer KeepGold(PeerId player, uint gold) =>
+        new(player, FirstGold + (int)Math.Min(gold, 1_000_000), HealthMax);
+
+    [Reducer]
+    private void Eat(ReducerContext ctx)
+    {
+        var eater = AdventurerOf(ctx.Sender);
+        if (eater.Bread == 0)
+            throw ctx.Reject("You have no bread. The baker sells it.");
+        if (eater.Health == HealthMax)
+            throw ctx.Reject("You are not hurt.");
+        Save(eater with { Bread = eater.Bread - 1, Health = Math.Min(HealthMax, eater.Health + BreadHealth) });
+        Sound(ctx, CueKind.Ate, ctx.Sender);
+    }
+
+    [YarnFunction]
+    private int Gold(ReducerContext ctx) => AdventurerOf(ctx.Sender).Gold;
+
+    [YarnFunction]
+    private static int Price(ReducerContext ctx, Ware ware) =>
+        ware switch
+        {
+            Ware.Pickaxe => 5,
+            Ware.Sword => 15,
+            Ware.Armour => 25,
+            _ => 2,
+        };
+
+    /// <summary>Whether the player has no use for one more.</summary>
+    [YarnFunction]
+    private bool Has(ReducerContext ctx, Ware ware) =>
+        (ware, AdventurerOf(ctx.Sender))
+            is (Ware.Pickaxe, { HasPickaxe: true })
+                or (Ware.Sword, { HasSword: true })
+                or (Ware.Armour, { HasArmour: true })
+                or (Ware.Bread, { Bread: >= BreadMax });
+
+    /// <summary>The first quest needs a pickaxe, so a player who cannot afford one pays what it has.</summary>
+    [YarnCommand]
+    private void Buy(ReducerContext ctx, Ware ware)
+    {
+        var (buyer, price) = (AdventurerOf(ctx.Sender), Price(ctx, ware));
+        if (Outlaws.Contains(ctx.Sender))
+            throw ctx.Reject("Nobody trades with an outlaw.");
+        if (buyer.Gold < price && ware != Ware.Pickaxe)
+            throw ctx.Reject($"It costs {price} gold, and you have {buyer.Gold}.");
+        Save(
+            buyer with
+            {
+                Gold = Math.Max(0, buyer.Gold - price),
+                HasPickaxe = buyer.HasPickaxe || ware == Ware.Pickaxe,
+                HasSword = buyer.HasSword || ware == Ware.Sword,
+                HasArmour = buyer.HasArmour || ware == Ware.Armour,
+                Bread = buyer.Bread + (ware == Ware.Bread ? 1 : 0),
+            }
+        );
+        Tell(ctx, ctx.Sender, CueKind.Bought, "");
+    }
+
+    /// <summary>The stone that the smith would buy now: one load a day, and none that a quest needs.</summary>
+    [YarnFunction]
+    private int SpareStone(ReducerContext ctx) =>
+        AdventurerOf(ctx.Sender) is var seller && ctx.WorldTimeMs >= seller.SellsAtMs
+            ? Math.Clamp(seller.Stone - (Errands.Find(ctx.Sender)?.StoneNeeded() ?? 0), 0, StoneSoldMax)
+            : 0;
+
+    [YarnCommand]
+    private void SellStone(ReducerContext ctx)
+    {
+        var (seller, count) = (AdventurerOf(ctx.Sender), SpareStone(ctx));
+        Pay(ctx, seller with { Stone = seller.Stone - count, SellsAtMs = ctx.WorldTimeMs + DayTakesMs }, count, "stone");
+    }
+
+    private Adventurer AdventurerOf(PeerId player) => Adventurers.Find(player) ?? new(player, FirstGold, HealthMax);
+
+    private void Pay(ReducerContext ctx, Adventurer player, int gold, string reason)
+    {
+        Save(player with { Gold = player.Gold + gold });
+        Tell(ctx, player.Player, CueKind.Paid, $"{gold} gold for {reason}.");
+    }
+
+    /// <summary>Stores a player's row, and the objective that follows from it.</summary>
+    private void Save(Adventurer player)
+    {
+        if (Adventurers.Find(player.Player) != player)
+            Adventurers.Put(player);
+        var next =
+            Errands.Find(player.Player) is { } errand ? ObjectiveOf(errand, player)
+            : Villages.Find(0) is { } village && (!IsAway(player.Player) || Objectives.Contains(player.Player))
+                ? NextGoal(village, player)
+            : null;
+        if (next is null)
+            Objectives.Delete(player.Player);
+        else if (next != Objectives.Find(player.Player))
+            Objectives.Put(next);
+    }
+
+    private static Objective NextGoal(Village village, Adventurer player)
+    {
+        var id = player.Player;
+        return player switch
+        {
+            { HasPickaxe: false } => AtSmith("Welcome to the village", "Buy a pickaxe from Mira, the smith."),
+            { HasSword: false, Gold: >= 15 } => AtSmith("Goblins come at night", "Buy a sword from Mira."),
+            { HasArmour: false, Gold: >= 25, QuestsDone: >= 3 } => AtSmith("The roads are rough", "Buy armour from Mira."),
+            _ when player.QuestsDone < Quests.Count => AtTraveller("Earn some gold", "Ask Odo, the traveller, for work."),
+            { HasSavedHarvest: false } => new(
+                id,
+                "Save the harvest",
+                $"Fight or fence so that {CropsToSave} crops last a night.",
+                VillagePlan.At(0.5, 14.5)
+            ),
+            { HasSettled: false } => new(id, "A new neighbour", "Bring a character from the library to live here."),
+            _ => AtTraveller("Hero of the village", "Travellers have new work every day."),
+        };
+
+        Objective AtSmith(string title, string text) => new(id, title, text, VillagePlan.Smithy.Porch, village.Smith);
+
+        Objective AtTraveller(string title, string text) =>
+            new(id, title, text, VillagePlan.At(6.5, 3.5), village.Traveller);
+    }
+}

@@ -1,0 +1,228 @@
+using Egregore;
+using Egregore.Npcs;
+using VoxelArena.Minds;
+
+namespace VoxelArena;
+
+// The village: its founding, its clock, its land, and its inhabitants' work.
+public partial class VoxelArenaGame
+{
+    /// <summary>The crops of both fields when they are full.</summary>
+    public const int CropsMax = 16;
+
+    private const int DayTakesMs = 300_000;
+    private const int FirstHour = 7;
+    private const int MendedBlocksMax = 48;
+    private const int CueBlocks = 32;
+
+    /// <summary>What has happened.</summary>
+    public enum CueKind
+    {
+        Bought,
+        Paid,
+        Progress,
+        Struck,
+        Slain,
+        Hurt,
+        Fainted,
+        Ate,
+        Alarm,
+        Arrested,
+        Dusk,
+        Dawn,
+        Stolen,
+        Hammer,
+        Blast,
+    }
+
+    /// <summary>The village. There is one row, with the key 0, or none in a world without a village.</summary>
+    /// <param name="Id">0.</param>
+    /// <param name="MidnightMs">The world time at which its first day began.</param>
+    /// <param name="DayMs">The length of a day and a night.</param>
+    /// <param name="Smith">The smith, at which first goals point.</param>
+    /// <param name="Traveller">A traveller, likewise.</param>
+    /// <param name="Crops">How many grow in the fields, at most <see cref="CropsMax"/>.</param>
+    /// <param name="IsNight">Whether the rules have begun the night.</param>
+    /// <param name="RaidHour">The hour of the latest raid, counted from the first midnight.</param>
+    [Table]
+    public partial record Village(
+        [Key] int Id,
+        long MidnightMs,
+        int DayMs,
+        PeerId Smith,
+        PeerId Traveller,
+        int Crops,
+        bool IsNight = false,
+        long RaidHour = 0
+    )
+    {
+        /// <summary>The whole hours since the first midnight.</summary>
+        public long HoursAt(long timeMs) => (timeMs - MidnightMs) * 24 / DayMs;
+
+        /// <summary>Whether a time is between 21:00 and 05:00.</summary>
+        public bool IsNightAt(long timeMs) => HoursAt(timeMs) % 24 is >= 21 or < 5;
+    }
+
+    /// <summary>Something for the page to play a sound for.</summary>
+    /// <param name="Kind">What has happened.</param>
+    /// <param name="At">Where.</param>
+    /// <param name="Who">The player or NPC that it has happened to, if any.</param>
+    /// <param name="Text">A sentence to show; may be empty.</param>
+    [Event]
+    public partial record Cue(CueKind Kind, Position At, PeerId Who, string Text);
+
+    /// <summary>A new world gets a village. An older one keeps its land, and its characters become NPCs.</summary>
+    protected override void OnCreate(ReducerContext ctx)
+    {
+        if (Players.Count == 0)
+            ctx.Start(Calls.WantsVillage());
+        foreach (var thing in Things.Rows.Where(thing => thing.Kind == ThingKind.Character))
+            Settle(ctx, thing);
+    }
+
+    // Only an effect can read the configuration. Load tests set Village to off.
+    [Effect(OnSuccess = nameof(FoundIfWanted))]
+    private Task<bool> WantsVillage(EffectContext ctx) => Task.FromResult(ctx.Config.Find("Village") != "off");
+
+    private void FoundIfWanted(ReducerContext ctx, bool isWanted)
+    {
+        if (isWanted && Villages.Count == 0)
+            FoundVillage(ctx);
+    }
+
+    /// <summary>An operator can call it in an older world. It replaces all that stands on the plots.</summary>
+    [Reducer(Internal = true)]
+    private void FoundVillage(ReducerContext ctx)
+    {
+        if (Villages.Count > 0)
+            throw ctx.Reject("This world has a village already.");
+        var plots = VillagePlan.Plots.SelectMany(plot => plot.Blocks(Terrain, isNew: true));
+        foreach (var (at, kind) in plots.Concat(VillagePlan.WellBlocks()))
+        {
+            if (KindAt(at) != kind)
+                SetVillageBlock(ctx, at, kind);
+        }
+
+        var smith = ctx.Spawn<Smith>("Mira", VillagePlan.Smithy.Middle);
+        ctx.Spawn<Baker>("Bruno", VillagePlan.Bakery.Middle);
+        ctx.Spawn<Farmer>("Edda", VillagePlan.Houses[0].Middle);
+        ctx.Spawn<Farmer>("Finn", VillagePlan.Houses[1].Middle);
+        ctx.Spawn<Mason>("Greta", VillagePlan.Houses[2].Middle);
+        ctx.Spawn<Guard>("Hakon", VillagePlan.At(11.5, -1.5));
+        ctx.Spawn<Guard>("Sigrun", VillagePlan.At(-10.5, -1.5));
+        var traveller = ctx.Spawn<Traveller>("Odo", VillagePlan.At(6.5, 3.5));
+        ctx.Spawn<Traveller>("Ysolde", VillagePlan.At(-6.5, 3.5));
+        var midnightMs = ctx.WorldTimeMs - (FirstHour * DayTakesMs / 24);
+        Villages.Insert(new Village(0, midnightMs, DayTakesMs, smith, traveller, CropsMax));
+        foreach (var player in Players.Rows.Where(player => player.Online))
+            Save(AdventurerOf(player.Peer));
+    }
+
+    /// <summary>For operators and tests: moves the village's clock forward to an hour of the day.</summary>
+    [Reducer(Internal = true)]
+    private void SetHour(ReducerContext ctx, int hour)
+    {
+        var village = Villages.Find(0) ?? throw ctx.Reject("This world has no village.");
+        if (hour is < 0 or > 23)
+            throw ctx.Reject("The hour must be 0 to 23.");
+        var nowMs = (ctx.WorldTimeMs - village.MidnightMs) % village.DayMs;
+        var aheadMs = ((hour * village.DayMs / 24) - nowMs + village.DayMs) % village.DayMs;
+        Villages.Put(village with { MidnightMs = village.MidnightMs - aheadMs });
+    }
+
+    /// <summary>A villager at a plot restores some of it, or a farmer plants one crop.</summary>
+    [Reducer]
+    private void Mend(ReducerContext ctx, int index)
+    {
+        RequireNpc(ctx, "mason", "farmer");
+        if ((uint)index >= VillagePlan.Plots.Length || VillagePlan.Plots[index].Porch.DistanceTo(ctx.Here) > 4)
+            throw ctx.Reject("That is too far away.");
+        var (plot, left) = (VillagePlan.Plots[index], MendedBlocksMax);
+        foreach (var (at, kind) in plot.Blocks(Terrain, isNew: false))
+        {
+            if (left <= 0 || KindAt(at) == kind || IsInsideSomebody(ctx, at))
+                continue;
+            SetVillageBlock(ctx, at, kind);
+            left -= kind == BlockKind.Leaves ? MendedBlocksMax : 1;
+        }
+
+        CountCrops();
+        if (left < MendedBlocksMax)
+            Sound(ctx, CueKind.Hammer, ctx.Sender);
+    }
+
+    [Reducer]
+    private void Hammer(ReducerContext ctx)
+    {
+        RequireNpc(ctx, "smith");
+        Sound(ctx, CueKind.Hammer, ctx.Sender);
+    }
+
+    /// <summary>
+    /// Players can trap an NPC with a wall or a pit, and it then leaps to where it belongs. These minds run only on
+    /// trusted hosts, so the position is not checked.
+    /// </summary>
+    [Reducer]
+    private void Escape(ReducerContext ctx, Position to)
+    {
+        if (ctx.FindNpc(ctx.Sender) is not { } npc || Creatures.Contains(npc.Id))
+            throw ctx.Reject("That is not for you to do.");
+        ctx.Log.Info($"{npc.Name} was trapped at {ctx.Here}.");
+        ctx.Teleport(ctx.Sender, to);
+    }
+
+    /// <summary>Rejects a player's change of a block that belongs to the village.</summary>
+    private void CheckLand(ReducerContext ctx, BlockAt at, BlockKind kind)
+    {
+        if (Villages.Count == 0)
+            return;
+        var isMined = kind == BlockKind.Air && YieldsStone(at);
+        if (VillagePlan.IsPlaza(at))
+            throw ctx.Reject("The plaza is protected. Dig and build outside of it.");
+        if (VillagePlan.PlotAt(at) is { } plot && !(isMined && plot.Kind == PlotKind.Quarry && at.Y >= VillagePlan.Floor))
+            throw ctx.Reject("That belongs to the village.");
+        if (isMined && Adventurers.Find(ctx.Sender) is not { HasPickaxe: true })
+            throw ctx.Reject("Stone needs a pickaxe. The smith sells them.");
+    }
+
+    /// <summary>Placing is free, so stone that a player has placed is worth nothing.</summary>
+    private bool YieldsStone(BlockAt at) =>
+        Villages.Count > 0 && KindAt(at) == BlockKind.Stone && (Blocks.Find(at.Packed)?.By ?? default) == default;
+
+    private bool IsBlastProof(BlockAt at) => Villages.Count > 0 && VillagePlan.IsPlaza(at);
+
+    private void SetVillageBlock(ReducerContext ctx, BlockAt at, BlockKind kind)
+    {
+        if (kind == Terrain.At(at.X, at.Y, at.Z))
+            Blocks.Delete(at.Packed);
+        else
+            Blocks.Put(new Block(at.Packed, kind, By: default, ctx.WorldTimeMs));
+    }
+
+    private void CountCrops()
+    {
+        var crops = VillagePlan.Fields.SelectMany(plot => plot.Crops).Count(at => KindAt(at) == BlockKind.Leaves);
+        if (Villages.Find(0) is { } village && village.Crops != crops)
+            Villages.Put(village with { Crops = crops });
+    }
+
+    /// <summary>An NPC calls the same reducers as a player, so a reducer for NPCs has to refuse players.</summary>
+    private static void RequireNpc(ReducerContext ctx, params string[] kinds)
+    {
+        if (!kinds.Contains(ctx.FindNpc(ctx.Sender)?.Kind))
+            throw ctx.Reject("That is not for you to do.");
+    }
+
+    /// <summary>Lets all who are near a player or NPC hear it.</summary>
+    private static void Sound(ReducerContext ctx, CueKind kind, PeerId who)
+    {
+        if (ctx.PositionOf(who) is { } at)
+            ctx.Emit(new Cue(kind, at, who, ""), at, CueBlocks);
+    }
+
+    private static void Tell(ReducerContext ctx, PeerId player, CueKind kind, string text)
+    {
+        if (ctx.PositionOf(player) is { } at)
+            ctx.Emit(new Cue(kind, at, player, text), to: player);
+    }
+}
