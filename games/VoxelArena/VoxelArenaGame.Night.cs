@@ -124,10 +124,10 @@ public partial class VoxelArenaGame
         var at = RequireReach(ctx, player, BiteBlocks + 0.05);
         if (ctx.IsNpc(player) || (Villages.Count > 0 && VillagePlan.IsSafe(at)))
             throw ctx.Reject("That one is safe.");
-        if (ItemsOf(player).Defence > 0 && ctx.Random.Chance(1, 4))
-            return;
         var victim = AdventurerOf(player);
-        var health = victim.Health - (victim.HasArmour ? 1 : 2);
+        if (ctx.Random.Chance((victim.HasArmour ? 3 : 0) + (ItemsOf(player).Defence > 0 ? 1 : 0), 6))
+            return;
+        var health = victim.Health - 1;
         Sound(ctx, CueKind.Hurt, player);
         if (health <= 0)
         {
@@ -204,6 +204,8 @@ public partial class VoxelArenaGame
             ctx.Emit(new Cue(CueKind.Alarm, at, ctx.Sender, $"The guards are after {NameOfPlayer(ctx.Sender)}!"));
         Outlaws.Put(new Outlaw(ctx.Sender, ctx.WorldTimeMs + OutlawMs));
         ctx.RememberDeed(village.Smith, ctx.Sender, "blasted the village of", -40, seconds: DayTakesMs / 1_000);
+        var hit = VillagePlan.Plots.Index().Where(one => one.Item.RingOf(middle) <= Plot.Radius + BlastRadiusMax);
+        Villages.Put(village with { Damaged = village.Damaged | hit.Sum(one => 1 << one.Index) });
         CountCrops();
     }
 

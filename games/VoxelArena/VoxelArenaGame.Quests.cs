@@ -13,7 +13,7 @@ public partial class VoxelArenaGame
     public const int SiteBlocks = 5;
 
     private const int AmbushBlocks = 9;
-    private const int AmbushMs = 45_000;
+    private const int AmbushMs = 30_000;
     private const int PilgrimsMax = 32;
     private const int StudioGoldMax = 25;
 

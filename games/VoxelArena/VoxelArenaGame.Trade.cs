@@ -33,7 +33,7 @@ public partial class VoxelArenaGame
     /// <param name="Bread">Restores health.</param>
     /// <param name="HasPickaxe">Digs stone.</param>
     /// <param name="HasSword">Triples the damage of a strike.</param>
-    /// <param name="HasArmour">Halves the damage of a bite.</param>
+    /// <param name="HasArmour">Stops half of all bites.</param>
     /// <param name="QuestsDone">How many of the travellers' quests it has finished.</param>
     /// <param name="HasHelped">Whether it has fought a raid or built at the fields since the last dawn.</param>
     /// <param name="HasSavedHarvest">Whether it has ever helped in a night that left most crops standing.</param>

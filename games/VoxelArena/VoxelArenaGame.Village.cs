@@ -44,6 +44,7 @@ public partial class VoxelArenaGame
     /// <param name="Crops">How many grow in the fields, at most <see cref="CropsMax"/>.</param>
     /// <param name="IsNight">Whether the rules have begun the night.</param>
     /// <param name="RaidHour">The hour of the latest raid, counted from the first midnight.</param>
+    /// <param name="Damaged">A bit for each of <see cref="VillagePlan.Plots"/> that a blast may have hit.</param>
     [Table]
     public partial record Village(
         [Key] int Id,
@@ -53,7 +54,8 @@ public partial class VoxelArenaGame
         PeerId Traveller,
         int Crops,
         bool IsNight = false,
-        long RaidHour = 0
+        long RaidHour = 0,
+        int Damaged = 0
     )
     {
         /// <summary>The whole hours since the first midnight.</summary>
@@ -149,6 +151,8 @@ public partial class VoxelArenaGame
         CountCrops();
         if (left < MendedBlocksMax)
             Sound(ctx, CueKind.Hammer, ctx.Sender);
+        else if (Villages.Find(0) is { } village && (village.Damaged & (1 << index)) != 0)
+            Villages.Put(village with { Damaged = village.Damaged & ~(1 << index) });
     }
 
     [Reducer]

@@ -129,7 +129,7 @@ public sealed class QuestTests(ITestOutputHelper output)
 
         Bring(ThingType.Quest, "difficulty:heroic");
         world.Say(npc.Name, Accept);
-        while (world.Goal.Npc != npc.Id)
+        for (var steps = 0; steps < 24 && world.Goal.Npc != npc.Id; steps++)
             Do(world);
         Assert.NotEqual(character.At.X / 4096.0, world.Where(npc.Name).X);
         world.Say(npc.Name, "It is done.");

@@ -109,7 +109,7 @@ public sealed class VillageTests
         world.Put(0.5, 5.5);
         for (var seconds = 0; !IsWhole(); seconds++)
         {
-            Assert.True(seconds < 90, world.Statuses());
+            Assert.True(seconds < 30, world.Statuses());
             world.Advance(seconds: 1);
         }
 

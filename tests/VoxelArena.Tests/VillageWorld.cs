@@ -52,7 +52,7 @@ internal sealed class VillageWorld : TestWorld
 
     public void Put(Position at, TestPlayer? player = null)
     {
-        AdvanceUntil(() => (player ?? Ada).Say(FormattableString.Invariant($"{at.X} {at.Y} {at.Z}")));
+        Assert.True((player ?? Ada).Say(FormattableString.Invariant($"{at.X} {at.Y} {at.Z}")));
         Advance(seconds: 1);
     }
 
@@ -75,8 +75,12 @@ internal sealed class VillageWorld : TestWorld
     /// <summary>Goes to an NPC, starts a dialog, and takes the options that begin with these words.</summary>
     public void Say(string name, params string[] options)
     {
-        while (Refusal(DialogsModule.Calls.StartDialog(Named(name))) != "")
+        for (var tries = 0; Refusal(DialogsModule.Calls.StartDialog(Named(name))) is not "" and var why; tries++)
+        {
+            Assert.True(tries < 5, $"{why} {Ada.Position} {Where(name)} {string.Join('\n', Log)}");
             Put(Where(name));
+        }
+
         foreach (var option in options)
             Ada.Call(Choice(option));
     }
@@ -102,8 +106,11 @@ internal sealed class VillageWorld : TestWorld
     /// <summary>Strikes at the nearest goblin twice a second, until a condition holds.</summary>
     public void Fight(Func<bool> until)
     {
-        for (var endMs = NowMs + 60_000; !until(); Advance(seconds: 0.45))
+        var site = Ada.Position;
+        for (var endMs = NowMs + 90_000; !until(); Advance(seconds: 0.45))
         {
+            if (VillagePlan.IsSafe(Ada.Position))
+                Put(site);
             Assert.True(NowMs < endMs, $"The fight does not end. Ada is at {Ada.Position}. {Statuses()}");
             if (Rows<Creature>().MinBy(one => PositionOf(one.Id)?.DistanceTo(Ada.Position) ?? 999) is { } goblin)
                 Refusal(VoxelArenaGame.Calls.Strike(goblin.Id));

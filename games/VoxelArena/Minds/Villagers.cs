@@ -53,12 +53,19 @@ internal sealed class Baker()
 
 internal sealed class Farmer() : Villager("tend the fields", npc => Mend(npc, npc.Random.Pick(VillagePlan.Fields), 8));
 
-/// <summary>Fills up the quarry, and between two visits to it repairs a house.</summary>
-internal sealed class Mason()
-    : Villager(
-        "repair",
-        npc => Mend(npc, VillagePlan.Quarry, 3) && Mend(npc, npc.Random.Pick(VillagePlan.Plots[^5..]), 3)
-    );
+/// <summary>Repairs what blasts have broken, and otherwise fills up the quarry.</summary>
+internal sealed class Mason : Villager
+{
+    public Mason()
+        : base("cut stone", npc => Mend(npc, VillagePlan.Quarry, 5) && npc.Wander(VillagePlan.Quarry.Porch, 1))
+    {
+        foreach (var (index, plot) in VillagePlan.Plots.Index())
+        {
+            var isDamaged = Fact($"plot {index} is damaged", npc => ((npc.Find<Village>(0)?.Damaged >> index) & 1) == 1);
+            Goal($"repair plot {index}", npc => Mend(npc, plot, 3), weight: 2.2, [isDamaged]);
+        }
+    }
+}
 
 /// <summary>Gives quests, so it stays where players can find it, also at night.</summary>
 internal sealed class Traveller : NpcKind

@@ -135,6 +135,11 @@ public sealed class DialogTests
         _ada.Call(Calls.StartDialog(_mira));
         Assert.EndsWith("sold you 0.", _ada.Said());
 
+        Assert.Contains(_world.Rows<DialogVariable>(), variable => variable.Npc == osk);
+        _world.Call(Bazaar.Calls.Remove(osk));
+        _world.Advance(seconds: 0.2);
+        Assert.DoesNotContain(_world.Rows<DialogVariable>(), variable => variable.Npc == osk);
+
         void Start(string body)
         {
             _world.Call(Bazaar.Calls.SetScript(osk, $"title: A\n---\n{body}\n===\n"));

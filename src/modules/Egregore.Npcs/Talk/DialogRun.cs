@@ -38,8 +38,10 @@ internal sealed class DialogRun(ReducerContext context, Game game, DialogScript 
 
     public void Store(string name, object value)
     {
-        if (!value.Equals(Load(name)))
-            Variables.Put(new(KeyOf(name), context.Sender, value as bool?, value as double?, value as string ?? ""));
+        if (value.Equals(Load(name)))
+            return;
+        var owner = script.Hash == 0 ? default : npc.Id;
+        Variables.Put(new(KeyOf(name), context.Sender, value as bool?, value as double?, value as string ?? "", owner));
     }
 
     public int Draw(int count) => context.Random.Next(count);

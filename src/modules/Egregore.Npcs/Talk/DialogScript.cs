@@ -50,7 +50,10 @@ internal sealed class DialogScript
     {
         if (OfGames.TryGetValue(game, out var script) && script.Texts.AsSpan().SequenceEqual(texts))
             return script;
-        var sources = texts.Length > 0 ? texts.Select((text, i) => ($"script {i + 1}", text)) : FilesOf(game.Assembly);
+        var sources =
+            texts.Length > 0
+                ? texts.Select((text, i) => ($"script {i + 1}", text))
+                : Lineage(game).Select(type => type.Assembly).Distinct().SelectMany(FilesOf);
         script = new DialogScript(sources, MethodsOf(game, new(BuiltIn))) { Texts = texts };
         OfGames.AddOrUpdate(game, script);
         return script;
@@ -75,6 +78,10 @@ internal sealed class DialogScript
 
     public static string PersonaOf(YarnNode node) =>
         string.Join(' ', node.Headers.Where(header => header.Name == "persona").Select(header => header.Value));
+
+    /// <summary>A class and its base classes: a test may derive from a game, in another assembly.</summary>
+    private static IEnumerable<Type> Lineage(Type type) =>
+        type == typeof(Game) || type == typeof(object) ? [] : Lineage(type.BaseType!).Append(type);
 
     private static IEnumerable<(string, string)> FilesOf(Assembly assembly)
     {
@@ -118,7 +125,8 @@ internal sealed class DialogScript
         const BindingFlags All =
             BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
         var names = new HashSet<string>();
-        foreach (var method in type.GetMethods(All))
+        var declared = Lineage(type).SelectMany(one => one.GetMethods(All | BindingFlags.DeclaredOnly));
+        foreach (var method in declared.Where(method => method.GetBaseDefinition() == method))
         {
             var isCommand = method.IsDefined(typeof(YarnCommandAttribute));
             if (!isCommand && !method.IsDefined(typeof(YarnFunctionAttribute)))

@@ -39,6 +39,7 @@ public enum ConversationState
 public sealed partial class DialogsModule(Game game, params string[] scripts) : Module
 {
     private const int HistoryMax = 8;
+    private const int DroppedAtOnceMax = 1_000;
 
     /// <summary>
     /// How near a player must be to start a dialog, in units. It ends at twice that distance. Above 0; default 3.
@@ -99,9 +100,12 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
         ImmutableArray<string> History
     );
 
-    /// <summary>A player's value of a Yarn variable. It is a string if it is neither a flag nor a number.</summary>
+    /// <summary>
+    /// A player's value of a Yarn variable. It is a string if it is neither a flag nor a number. A variable of an NPC's
+    /// own script names that NPC, and is deleted with it.
+    /// </summary>
     [Table(Private = true)]
-    internal partial record DialogVariable([Key] string Id, PeerId Player, bool? Flag, double? Number, string Text);
+    internal partial record DialogVariable([Key] string Id, PeerId Player, bool? Flag, double? Number, string Text, [Index] PeerId Npc = default);
 
     /// <inheritdoc/>
     [ServerOnly]
@@ -124,7 +128,21 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
     }
 
     /// <inheritdoc/>
-    protected override void OnLeave(ReducerContext ctx) => End(ctx, ctx.Sender);
+    protected override void OnLeave(ReducerContext ctx)
+    {
+        End(ctx, ctx.Sender);
+        if (ctx.IsNpc(ctx.Sender))
+            DropVariables(ctx, ctx.Sender);
+    }
+
+    [Reducer(Internal = true)]
+    private void DropVariables(ReducerContext ctx, PeerId npc)
+    {
+        foreach (var variable in DialogVariablesByNpc(npc).Take(DroppedAtOnceMax).ToArray())
+            DialogVariables.Delete(variable.Id);
+        if (DialogVariablesByNpc(npc).Count > 0)
+            ctx.Schedule(Calls.DropVariables(npc), ctx.WorldTimeMs + 1);
+    }
 
     /// <summary>Starts a conversation with an NPC in range, in place of the player's current one.</summary>
     [Reducer]
