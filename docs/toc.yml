@@ -47,6 +47,8 @@
       href: guides/npcs.md
     - name: Dialogs, rumours and language models
       href: guides/dialogs.md
+    - name: The arena's village
+      href: guides/village.md
     - name: Photos
       href: guides/photo.md
     - name: Help for weak devices

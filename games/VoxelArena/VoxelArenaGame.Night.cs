@@ -67,7 +67,9 @@ public partial class VoxelArenaGame
         if (village.IsNight != isNight)
         {
             Villages.Put(village = village with { IsNight = isNight });
-            var text = isNight ? "Night falls. Goblins are coming for the crops!" : $"Dawn. {village.Crops} crops are left.";
+            var text = isNight
+                ? "Night falls. Goblins are coming for the crops!"
+                : $"Dawn. {village.Crops} crops are left.";
             ctx.Emit(new Cue(isNight ? CueKind.Dusk : CueKind.Dawn, VillagePlan.Well, default, text));
             if (!isNight)
                 ThankHelpers(ctx, village.Crops);
@@ -78,7 +80,13 @@ public partial class VoxelArenaGame
         if (isNight && hour >= village.RaidHour + 2 && Objectives.Count > 0)
         {
             Villages.Put(village with { RaidHour = hour });
-            SpawnGoblins(ctx, VillagePlan.Well, RaidFromBlocks, Math.Min(1 + Objectives.Count, RaidersMax), leavesAtMs: 0);
+            SpawnGoblins(
+                ctx,
+                VillagePlan.Well,
+                RaidFromBlocks,
+                Math.Min(1 + Objectives.Count, RaidersMax),
+                leavesAtMs: 0
+            );
         }
     }
 
@@ -158,7 +166,9 @@ public partial class VoxelArenaGame
     {
         if (Creatures.Find(ctx.Sender)?.IsRaider() != true)
             throw ctx.Reject("That is not for you to do.");
-        var crops = VillagePlan.Fields.Where(plot => plot.Middle.DistanceTo(ctx.Here) <= 2).SelectMany(plot => plot.Crops);
+        var crops = VillagePlan
+            .Fields.Where(plot => plot.Middle.DistanceTo(ctx.Here) <= 2)
+            .SelectMany(plot => plot.Crops);
         var crop = crops.FirstOrDefault(at => KindAt(at) == BlockKind.Leaves);
         if (crop == default)
             throw ctx.Reject("There is nothing to steal.");
@@ -268,7 +278,11 @@ public partial class VoxelArenaGame
             throw ctx.Reject("That is too far away.");
         for (var i = 1; i < Samples; i++)
         {
-            var head = new BlockAt(Mix(from.RawX, to.RawX), Mix(from.RawY + 384, to.RawY + 384), Mix(from.RawZ, to.RawZ));
+            var head = new BlockAt(
+                Mix(from.RawX, to.RawX),
+                Mix(from.RawY + 384, to.RawY + 384),
+                Mix(from.RawZ, to.RawZ)
+            );
             if (VoxelWorld.Class(KindAt(head)) == VoxelClass.Solid)
                 throw ctx.Reject("A wall is in the way.");
 

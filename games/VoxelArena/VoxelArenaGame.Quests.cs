@@ -115,7 +115,11 @@ public partial class VoxelArenaGame
         var quest = WorkOf(ctx, giver) ?? throw ctx.Reject("There is no work for you now.");
         var (home, thing) = (ctx.PositionOf(giver)!.Value, StudioQuestOf(giver)?.Id ?? 0);
         var site = FindSite(ctx, home, 32, 44);
-        ImmutableArray<QuestStep> steps = [.. quest.Steps, new(Deed.Return, 0, $"Go back to {NameOf(giver)}.", "", home)];
+        ImmutableArray<QuestStep> steps =
+        [
+            .. quest.Steps,
+            new(Deed.Return, 0, $"Go back to {NameOf(giver)}.", "", home),
+        ];
         // Each step of a story from the studio has a site of its own.
         var sites = steps.Select(step => step.At ?? (thing == 0 ? site : FindSite(ctx, home, 12, 28)));
         Advance(
@@ -197,7 +201,8 @@ public partial class VoxelArenaGame
         switch (step.Deed)
         {
             case Deed.Visit when away <= SiteBlocks:
-            case Deed.Escort when ctx.PositionOf(errand.Pilgrim) is { } at && VillagePlan.Across(at, step.At) <= SiteBlocks:
+            case Deed.Escort
+                when ctx.PositionOf(errand.Pilgrim) is { } at && VillagePlan.Across(at, step.At) <= SiteBlocks:
                 Advance(ctx, errand, hasArrived: true);
                 break;
             case Deed.Escort when !errand.HasPilgrim && ErrandsByHasPilgrim(true).Count < PilgrimsMax:
@@ -270,6 +275,15 @@ public partial class VoxelArenaGame
     {
         var step = errand.Next();
         var (text, npc) = (errand.Texts[errand.Step], step.Deed == Deed.Return ? errand.Giver : default);
-        return new(player.Player, errand.Title, text, step.At, npc, ProgressOf(errand, player), step.Count, IsQuest: true);
+        return new(
+            player.Player,
+            errand.Title,
+            text,
+            step.At,
+            npc,
+            ProgressOf(errand, player),
+            step.Count,
+            IsQuest: true
+        );
     }
 }

@@ -120,10 +120,14 @@ public partial class VoxelArenaGame
     [YarnFunction]
     private bool Has(ReducerContext ctx, Ware ware) =>
         (ware, AdventurerOf(ctx.Sender))
-            is (Ware.Pickaxe, { HasPickaxe: true })
-                or (Ware.Sword, { HasSword: true })
-                or (Ware.Armour, { HasArmour: true })
-                or (Ware.Bread, { Bread: >= BreadMax });
+            is
+                (Ware.Pickaxe, { HasPickaxe: true })
+                or
+                (Ware.Sword, { HasSword: true })
+                or
+                (Ware.Armour, { HasArmour: true })
+                or
+                (Ware.Bread, { Bread: >= BreadMax });
 
     /// <summary>The first quest needs a pickaxe, so a player who cannot afford one pays what it has.</summary>
     [YarnCommand]
@@ -158,7 +162,16 @@ public partial class VoxelArenaGame
     private void SellStone(ReducerContext ctx)
     {
         var (seller, count) = (AdventurerOf(ctx.Sender), SpareStone(ctx));
-        Pay(ctx, seller with { Stone = seller.Stone - count, SellsAtMs = ctx.WorldTimeMs + DayTakesMs }, count, "stone");
+        Pay(
+            ctx,
+            seller with
+            {
+                Stone = seller.Stone - count,
+                SellsAtMs = ctx.WorldTimeMs + DayTakesMs,
+            },
+            count,
+            "stone"
+        );
     }
 
     private Adventurer AdventurerOf(PeerId player) => Adventurers.Find(player) ?? new(player, FirstGold, HealthMax);
@@ -192,8 +205,14 @@ public partial class VoxelArenaGame
         {
             { HasPickaxe: false } => AtSmith("Welcome to the village", "Buy a pickaxe from Mira, the smith."),
             { HasSword: false, Gold: >= 15 } => AtSmith("Goblins come at night", "Buy a sword from Mira."),
-            { HasArmour: false, Gold: >= 25, QuestsDone: >= 3 } => AtSmith("The roads are rough", "Buy armour from Mira."),
-            _ when player.QuestsDone < Quests.Count => AtTraveller("Earn some gold", "Ask Odo, the traveller, for work."),
+            { HasArmour: false, Gold: >= 25, QuestsDone: >= 3 } => AtSmith(
+                "The roads are rough",
+                "Buy armour from Mira."
+            ),
+            _ when player.QuestsDone < Quests.Count => AtTraveller(
+                "Earn some gold",
+                "Ask Odo, the traveller, for work."
+            ),
             { HasSavedHarvest: false } => new(
                 id,
                 "Save the harvest",

@@ -183,7 +183,10 @@ public partial class VoxelArenaGame
         var isMined = kind == BlockKind.Air && YieldsStone(at);
         if (VillagePlan.IsPlaza(at))
             throw ctx.Reject("The plaza is protected. Dig and build outside of it.");
-        if (VillagePlan.PlotAt(at) is { } plot && !(isMined && plot.Kind == PlotKind.Quarry && at.Y >= VillagePlan.Floor))
+        if (
+            VillagePlan.PlotAt(at) is { } plot
+            && !(isMined && plot.Kind == PlotKind.Quarry && at.Y >= VillagePlan.Floor)
+        )
             throw ctx.Reject("That belongs to the village.");
         if (isMined && Adventurers.Find(ctx.Sender) is not { HasPickaxe: true })
             throw ctx.Reject("Stone needs a pickaxe. The smith sells them.");

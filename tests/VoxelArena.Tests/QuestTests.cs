@@ -95,7 +95,11 @@ public sealed class QuestTests(ITestOutputHelper output)
             titles.Add(world.Goal.Title);
             output.WriteLine($"{(world.NowMs - startMs) / 1_000} s: {world.Goal.Text} {world.Purse.Gold} gold");
             if (world.Goal.Npc == world.Named("Mira"))
-                world.Say("Mira", world.Goal.Text[..world.Goal.Text.IndexOf(" from", StringComparison.Ordinal)], "Goodbye");
+                world.Say(
+                    "Mira",
+                    world.Goal.Text[..world.Goal.Text.IndexOf(" from", StringComparison.Ordinal)],
+                    "Goodbye"
+                );
             else if (!world.Goal.IsQuest)
                 world.Say("Odo", Accept);
             else if (world.Goal.Npc != default)
@@ -141,7 +145,11 @@ public sealed class QuestTests(ITestOutputHelper output)
         for (var i = 1; i < InhabitantsPerPlayerMax; i++)
             Bring(ThingType.Character, "class:warrior");
         Assert.Equal(3, world.Rows<Npc>().Count(one => one.Kind == "guard"));
-        Assert.StartsWith("You have brought 4", world.Refusal(Calls.PutThing(character.Creation)), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "You have brought 4",
+            world.Refusal(Calls.PutThing(character.Creation)),
+            StringComparison.Ordinal
+        );
         world.Ada.Call(Calls.RemoveThing(character.Id));
         world.Advance(seconds: 0.5);
         Assert.Equal((3, 3), (world.Rows<Npc>().Count, world.Rows<VoxelArenaGame.Thing>().Count));
@@ -158,7 +166,8 @@ public sealed class QuestTests(ITestOutputHelper output)
     private static void Do(VillageWorld world)
     {
         var (goal, at) = (world.Goal, world.Goal.At!.Value);
-        var spots = from ring in Enumerable.Range(0, 8)
+        var spots =
+            from ring in Enumerable.Range(0, 8)
             from i in Enumerable.Range(0, 49)
             let spot = (X: (i % 7) - 3, Z: (i / 7) - 3)
             where Math.Max(Math.Abs(spot.X), Math.Abs(spot.Z)) >= 2
@@ -169,7 +178,9 @@ public sealed class QuestTests(ITestOutputHelper output)
             for (var i = 1; i <= 4; i++)
             {
                 world.Put(at.X * i / 4, at.Z * i / 4);
-                world.AdvanceUntil(() => IsDone() || VillagePlan.Across(world.Where("Pilgrim"), world.Ada.Position) < 4);
+                world.AdvanceUntil(() =>
+                    IsDone() || VillagePlan.Across(world.Where("Pilgrim"), world.Ada.Position) < 4
+                );
             }
         }
         else if (goal.Text.StartsWith("Dig stone", StringComparison.Ordinal))

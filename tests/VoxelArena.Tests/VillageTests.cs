@@ -48,7 +48,9 @@ public sealed class VillageTests
             while (world.Village.HoursAt(world.NowMs) < hour)
             {
                 world.Advance(seconds: 0.5);
-                var stuck = world.Rows<NpcStatus>().Where(one => villagers.Contains(one.Id) && one.Problem.Contains("no way"));
+                var stuck = world
+                    .Rows<NpcStatus>()
+                    .Where(one => villagers.Contains(one.Id) && one.Problem.Contains("no way"));
                 Assert.False(stuck.Any(), stuck.Any() ? world.Statuses() : "");
             }
         }
@@ -61,9 +63,16 @@ public sealed class VillageTests
         {
             var land = new Terrain.TerrainCache(new Terrain.TerrainGenerator(seed), 1 << 20);
             var blocks = VillagePlan.Plots.SelectMany(plot => plot.Blocks(land, isNew: true));
-            Assert.InRange(blocks.Count(block => land.At(block.At.X, block.At.Y, block.At.Z) != block.Kind), 500, 3_500);
+            Assert.InRange(
+                blocks.Count(block => land.At(block.At.X, block.At.Y, block.At.Z) != block.Kind),
+                500,
+                3_500
+            );
             foreach (var porch in VillagePlan.Plots.Select(plot => plot.Porch))
-                Assert.Equal(VillagePlan.Floor - 1, land.Generator.GroundAt((int)Math.Floor(porch.X), (int)Math.Floor(porch.Z)));
+                Assert.Equal(
+                    VillagePlan.Floor - 1,
+                    land.Generator.GroundAt((int)Math.Floor(porch.X), (int)Math.Floor(porch.Z))
+                );
         }
     }
 
@@ -73,14 +82,30 @@ public sealed class VillageTests
         var world = new VillageWorld();
         var blocks = world.Rows<Block>();
         world.Put(-6.5, -9.5);
-        Assert.StartsWith("The plaza is protected", world.Refusal(Calls.DigBlock(-6, 20, -9)), StringComparison.Ordinal);
-        Assert.StartsWith("The plaza is protected", world.Refusal(Calls.PlaceBlock(-8, 21, -11, BlockKind.Sand)), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "The plaza is protected",
+            world.Refusal(Calls.DigBlock(-6, 20, -9)),
+            StringComparison.Ordinal
+        );
+        Assert.StartsWith(
+            "The plaza is protected",
+            world.Refusal(Calls.PlaceBlock(-8, 21, -11, BlockKind.Sand)),
+            StringComparison.Ordinal
+        );
         Assert.StartsWith("The plaza is protected", world.Refusal(Calls.Blast(0, 20, 0, 4)), StringComparison.Ordinal);
         Assert.Equal("That belongs to the village.", world.Refusal(Calls.DigBlock(-6, 21, -12)));
         Assert.Equal(blocks, world.Rows<Block>());
 
         var ada = world.Ada.Id;
-        ReducerCall[] calls = [Calls.Mend(3), Calls.Hammer(), Calls.Escape(default), Calls.Steal(), Calls.Bite(ada), Calls.Arrest(ada)];
+        ReducerCall[] calls =
+        [
+            Calls.Mend(3),
+            Calls.Hammer(),
+            Calls.Escape(default),
+            Calls.Steal(),
+            Calls.Bite(ada),
+            Calls.Arrest(ada),
+        ];
         Assert.All(calls, call => Assert.Equal(NotForPlayers, world.Refusal(call)));
         Assert.Equal("There is no goblin.", world.Refusal(Calls.Strike(world.Named("Mira"))));
         Assert.NotEqual("", world.Refusal(Calls.SetHour(0)));
@@ -168,7 +193,9 @@ public sealed class VillageTests
             world.Advance(seconds: 0.4);
         }
 
-        Assert.All([world.Ada, bob], player => Assert.Single(player.Events<Cue>(), cue => cue.Text == "2 gold for a goblin."));
+        Assert.All([world.Ada, bob], player =>
+            Assert.Single(player.Events<Cue>(), cue => cue.Text == "2 gold for a goblin.")
+        );
 
         // One who does not fight back faints, and wakes at the well with less gold.
         bob.Leave();

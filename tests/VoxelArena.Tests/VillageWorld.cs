@@ -65,7 +65,9 @@ internal sealed class VillageWorld : TestWorld
         {
             var (dx, dz) = (Ada.Position.X - target().X, Ada.Position.Z - target().Z);
             var jump = Ada.State<MoveState>() is { VelocityX: 0 } or { VelocityZ: 0 } ? MoveButtons.Jump : default;
-            Ada.Move(new VoxelInput((ushort)(int)(Math.Atan2(dx, dz) / Math.Tau * 65_536), 0, MoveButtons.Forward | jump));
+            Ada.Move(
+                new VoxelInput((ushort)(int)(Math.Atan2(dx, dz) / Math.Tau * 65_536), 0, MoveButtons.Forward | jump)
+            );
             return VillagePlan.Across(Ada.Position, target()) <= within;
         });
         Ada.Stop();
@@ -128,7 +130,10 @@ internal sealed class VillageWorld : TestWorld
     public string Statuses() =>
         string.Join(
             '\n',
-            Rows<NpcStatus>().Select(one => $"{Rows<Npc>().Single(npc => npc.Id == one.Id).Name} at {PositionOf(one.Id)}: {one.Goal} {one.Problem}")
+            Rows<NpcStatus>()
+                .Select(one =>
+                    $"{Rows<Npc>().Single(npc => npc.Id == one.Id).Name} at {PositionOf(one.Id)}: {one.Goal} {one.Problem}"
+                )
         );
 
     /// <summary>No reducer or mind has failed, and the journal replays.</summary>

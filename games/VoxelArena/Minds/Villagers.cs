@@ -25,30 +25,24 @@ internal abstract class Villager : NpcKind
     public static bool IsNight(Mind npc) => npc.Find<Village>(0)?.IsNightAt(npc.TimeMs) ?? false;
 
     protected static bool Mend(Mind npc, Plot plot, double seconds) =>
-        npc.WalkTo(plot.Porch, within: 1)
-        && npc.Wait(seconds)
-        && npc.Call(Calls.Mend(VillagePlan.Plots.IndexOf(plot)));
+        npc.WalkTo(plot.Porch, within: 1) && npc.Wait(seconds) && npc.Call(Calls.Mend(VillagePlan.Plots.IndexOf(plot)));
 }
 
 internal sealed class Smith()
-    : Villager(
-        "forge",
-        npc =>
-            npc.WalkTo(VillagePlan.Smithy.Porch, within: 0.5)
-            && npc.Call(Calls.Hammer())
-            && npc.Wait(1)
-            && npc.WalkTo(VillagePlan.At(-3.5, -9.5), within: 0.5)
-            && npc.Wait(1)
+    : Villager("forge", npc =>
+        npc.WalkTo(VillagePlan.Smithy.Porch, within: 0.5)
+        && npc.Call(Calls.Hammer())
+        && npc.Wait(1)
+        && npc.WalkTo(VillagePlan.At(-3.5, -9.5), within: 0.5)
+        && npc.Wait(1)
     );
 
 internal sealed class Baker()
-    : Villager(
-        "bake and sell",
-        npc =>
-            npc.WalkTo(VillagePlan.Bakery.Porch, within: 0.5)
-            && npc.Wait(15)
-            && npc.WalkTo(npc.Home, within: 0.8)
-            && npc.Wait(4)
+    : Villager("bake and sell", npc =>
+        npc.WalkTo(VillagePlan.Bakery.Porch, within: 0.5)
+        && npc.Wait(15)
+        && npc.WalkTo(npc.Home, within: 0.8)
+        && npc.Wait(4)
     );
 
 internal sealed class Farmer() : Villager("tend the fields", npc => Mend(npc, npc.Random.Pick(VillagePlan.Fields), 8));
@@ -61,7 +55,9 @@ internal sealed class Mason : Villager
     {
         foreach (var (index, plot) in VillagePlan.Plots.Index())
         {
-            var isDamaged = Fact($"plot {index} is damaged", npc => ((npc.Find<Village>(0)?.Damaged >> index) & 1) == 1);
+            var isDamaged = Fact($"plot {index} is damaged", npc =>
+                ((npc.Find<Village>(0)?.Damaged >> index) & 1) == 1
+            );
             Goal($"repair plot {index}", npc => Mend(npc, plot, 3), weight: 2.2, [isDamaged]);
         }
     }
@@ -86,9 +82,8 @@ internal sealed class Settler : NpcKind
         var night = Fact("night", npc => Villager.IsNight(npc));
         var hasGuest = Fact("has a guest", npc => npc.NearestPlayer?.At.DistanceTo(npc.Here) < NearBlocks);
         var lonely = Need("lonely", seconds: 180);
-        var isLocal = Fact(
-            "lives near the village",
-            npc => npc.Find<Village>(0) is not null && npc.Home.DistanceTo(VillagePlan.Well) < 48
+        var isLocal = Fact("lives near the village", npc =>
+            npc.Find<Village>(0) is not null && npc.Home.DistanceTo(VillagePlan.Well) < 48
         );
 
         Action("meet at the well", npc => npc.WalkTo(VillagePlan.Well, 4) && npc.Wait(15), [!lonely], [isLocal]);

@@ -12,7 +12,10 @@ internal sealed class Arena
     private readonly List<Puppet> _puppets = [];
 
     public TestWorld World { get; } =
-        new TestWorld<VoxelArenaGame>(options: new() { Network = new() { LatencyMs = 0 } }) { Config = { ["Village"] = "off" } };
+        new TestWorld<VoxelArenaGame>(options: new() { Network = new() { LatencyMs = 0 } })
+        {
+            Config = { ["Village"] = "off" },
+        };
 
     public long NowMs => World.NowMs;
 

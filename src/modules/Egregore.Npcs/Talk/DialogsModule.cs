@@ -105,7 +105,14 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
     /// own script names that NPC, and is deleted with it.
     /// </summary>
     [Table(Private = true)]
-    internal partial record DialogVariable([Key] string Id, PeerId Player, bool? Flag, double? Number, string Text, [Index] PeerId Npc = default);
+    internal partial record DialogVariable(
+        [Key] string Id,
+        PeerId Player,
+        bool? Flag,
+        double? Number,
+        string Text,
+        [Index] PeerId Npc = default
+    );
 
     /// <inheritdoc/>
     [ServerOnly]
