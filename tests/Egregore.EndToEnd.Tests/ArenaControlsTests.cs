@@ -81,6 +81,7 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
         await using var ada = await browser.OpenOnPhoneAsync(_address, "Ada");
         Assert.True(await ada.Page.IsVisibleAsync("#touch-jump"));
         var before = await ada.EvaluateAsync<int>("window.egregore.bodies().length");
+        await ada.Page.TapAsync("#touch-more");
         await ada.Page.TapAsync("#touch-throw");
         await ada.UntilAsync($"window.egregore.bodies().length > {before}");
         Assert.InRange(await ada.EvaluateAsync<int>("document.documentElement.scrollWidth"), 1, 390);

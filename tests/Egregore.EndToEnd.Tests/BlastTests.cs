@@ -37,7 +37,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
         // Drawing by software would take the cores that are lent.
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
         await using var lend = await browser.LendAsync(server.Address);
-        using var machine = new LendProcess(server.Address, "--cores", "1", "--busy", "100", "--name", "machine");
+        using var machine = CommandProcess.Lend(server.Address, "--cores", "1", "--busy", "100", "--name", "machine");
         await WaitAsync(work => Stat(work, "parked") >= 2, "two helpers to park");
 
         // Truth gets to know its helpers: the first answers of each are checked by doubling them.

@@ -31,7 +31,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         await using var ada = await browser.OpenAsync(server.Address, "Ada", drawn: Player.TakesPictures);
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
         await using var host = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
-        using var bot = new BotsProcess(server.Address, "--count", "1", "--cheat", "speed", "--walk-only");
+        using var bot = CommandProcess.Bots(server.Address, "--count", "1", "--cheat", "speed", "--walk-only");
         foreach (var player in (Player[])[ada, bob])
             await player.UntilAsync("window.egregore.others().some(o => o.name === 'Bot 1' && o.corrected)");
         await ShowAsync(ada, "2-corrected-softly");
@@ -200,7 +200,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
         using var server = await ServerProcess.StartAsync();
         using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
         // They do not build: a player who runs into a block that truth then refuses gets an incident, too.
-        using var bots = new BotsProcess(server.Address, "--count", "5", "--cheat", "teleport", "--walk-only");
+        using var bots = CommandProcess.Bots(server.Address, "--count", "5", "--cheat", "teleport", "--walk-only");
         var steps = await UntilAsync(http, "Removed");
         Assert.Contains(steps, step => step.Type == "Corrected");
         Assert.Equal("Bot 1", Assert.Single(await IncidentsAsync(http)).GetProperty("name").GetString());

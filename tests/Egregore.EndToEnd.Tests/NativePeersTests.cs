@@ -16,7 +16,7 @@ public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<Bro
         using var server = await ServerProcess.StartAsync();
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
-        using var bots = new BotsProcess(server.Address, "--count", $"{Bots}", "--side", "24", "--walk-only");
+        using var bots = CommandProcess.Bots(server.Address, "--count", $"{Bots}", "--side", "24", "--walk-only");
 
         // Up to twelve members form a full mesh: each pair is linked, and none through the server.
         const int Links = (Bots + Pages) * (Bots + Pages - 1) / 2;

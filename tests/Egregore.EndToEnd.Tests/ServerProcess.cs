@@ -26,8 +26,11 @@ internal sealed class ServerProcess : IDisposable
 
     public string DataPath { get; }
 
+    /// <summary>The operator's API key.</summary>
+    public string Key => File.ReadAllText(Path.Combine(DataPath, "operator.key"));
+
     /// <summary>What follows a page's address in the link that the server prints for its operator.</summary>
-    public string KeyFragment => "#key=" + File.ReadAllText(Path.Combine(DataPath, "operator.key"));
+    public string KeyFragment => "#key=" + Key;
 
     public string Log
     {

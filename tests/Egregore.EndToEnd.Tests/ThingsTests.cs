@@ -42,26 +42,16 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
         await second.UntilAsync(HasBag);
 
         await PutAsync(ada, "Character", "Quest");
-        await IsNearAsync(bob, "Talk to");
-        await bob.Page.Keyboard.PressAsync("t");
-        var talk = bob.Page.Locator("dialog.things");
-        var greeting = await talk.Locator("p").First.TextContentAsync();
-        await bob.Page.Keyboard.PressAsync("1");
-        await Assertions.Expect(talk.Locator("p").First).Not.ToHaveTextAsync(greeting!);
-        await bob.Page.Keyboard.PressAsync("Escape");
-        await Assertions.Expect(talk).ToBeHiddenAsync();
+        await bob.UntilAsync("egregore.npcs().length === 1");
+        var name = await bob.EvaluateAsync<string>("egregore.npcs()[0].name");
+        await ArenaVillage.TalkAsync(bob, name, "Do you have work?", "I will do it.");
+        await Assertions.Expect(bob.Page.Locator("#goal")).ToContainTextAsync("the light");
 
-        // The first step of a quest is to hear what it is about.
-        await IsNearAsync(bob, "Talk to");
-        await bob.Page.Keyboard.PressAsync("t");
-        await talk.GetByRole(AriaRole.Button, new() { Name = "Quest: " }).ClickAsync();
-        await talk.GetByRole(AriaRole.Button, new() { Name = "I will do it" }).ClickAsync();
-        var step = bob.Page.Locator("#errand p").First;
-        var text = await step.TextContentAsync();
-        await Assertions.Expect(bob.Page.Locator("#near")).Not.ToContainTextAsync("Talk to");
-        await bob.Page.Keyboard.PressAsync("t");
-        await talk.GetByRole(AriaRole.Button, new() { Name = "Done" }).ClickAsync();
-        await Assertions.Expect(step).Not.ToHaveTextAsync(text!);
+        // Its maker sends it away in the library.
+        await ada.Page.Keyboard.PressAsync("l");
+        await ada.Page.GetByRole(AriaRole.Button, new() { Name = $"Send {name} away" }).ClickAsync();
+        await bob.UntilAsync("egregore.npcs().length === 0");
+        await Assertions.Expect(bob.Page.Locator("#goal")).ToBeHiddenAsync();
         Assert.Empty(ada.Errors);
         Assert.Empty(bob.Errors);
     }

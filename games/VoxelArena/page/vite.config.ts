@@ -4,7 +4,7 @@ import { defineConfig } from 'vitest/config';
 
 /** What the game's server has: the engine's client, and what that asks for. */
 const SERVER = process.env['EGREGORE'] ?? 'http://127.0.0.1:5170';
-const CLIENT = ['/egregore.js', '/content.js', '/modules/photos.js'];
+const CLIENT = ['/egregore.js', '/content.js', '/modules/dialogs.js', '/modules/photos.js'];
 
 /** Writes each text file's `.br` form beside it, a quarter smaller than what a server makes on the way. */
 const compressed: Plugin = {

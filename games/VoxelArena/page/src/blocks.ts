@@ -104,3 +104,9 @@ export function lookTable(kinds: readonly BlockKind[], tileNumber: (name: string
   }
   return table;
 }
+
+/** A block's place by the key of its row, as `BlockAt` packs it: 24 bits of x, 24 of z, 16 of y. */
+export function blockOf(at: bigint): { x: number; y: number; z: number } {
+  const offset = 1 << 23;
+  return { x: Number(at >> 40n) - offset, y: Number(at & 0xffffn), z: Number((at >> 16n) & 0xffffffn) - offset };
+}

@@ -34,6 +34,8 @@ export interface DebugHandle {
     corrected: boolean;
     rttMs: number | null;
   }[];
+  /** The NPCs in sight. */
+  npcs(): { id: string; kind: string; name: string; x: number; y: number; z: number }[];
   connection(): 'connecting' | 'online' | 'reconnecting' | 'refused';
   serverGone(): boolean;
   /** True once the first frame with ground was drawn. */
@@ -113,6 +115,8 @@ export function debugHandle(game: VoxelArena): DebugHandle {
         directRttMs: figures.directMs,
         viaServerRttMs: figures.viaServerMs,
         serverRttMs: figures.serverMs,
+        hour: game.village.hour,
+        sounds: game.village.sound.played,
         pendingActions: world.waiting,
         ...Object.fromEntries(Object.entries(socket).map(([name, value]) => [`socket.${name}`, value])),
         ...Object.fromEntries(Object.entries(rtc).map(([name, value]) => [`rtc.${name}`, value])),
@@ -123,7 +127,7 @@ export function debugHandle(game: VoxelArena): DebugHandle {
     rtc: () => world.links(),
     position: () => ({ x: world.me.x, y: world.me.y, z: world.me.z, yaw: input.yaw, pitch: input.pitch }),
     others: () =>
-      world.players.slice(1).map(({ id, name, x, y, z, way, isStale, isCorrected, latencyMs }) => ({
+      game.others.map(({ id, name, x, y, z, way, isStale, isCorrected, latencyMs }) => ({
         peer: id,
         name,
         x,
@@ -135,6 +139,7 @@ export function debugHandle(game: VoxelArena): DebugHandle {
         corrected: isCorrected,
         rttMs: latencyMs,
       })),
+    npcs: () => game.village.npcs().map(({ id, x, y, z }) => ({ ...world.npcs.get(id)!, x, y, z })),
     connection,
     serverGone: () => world.status !== 'live',
     walking: () => game.walkingAfterMs > 0,

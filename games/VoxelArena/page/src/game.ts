@@ -1,9 +1,10 @@
 import { helping, join, load, type Input as Held, type Player, type StatusChange, type World } from '/egregore.js';
 import { Photos, Scenery } from '/modules/photos.js';
 import { besideFace } from './aim';
-import { KINDS, type BlockKind } from './blocks';
+import { blockOf, KINDS, type BlockKind } from './blocks';
 import { BodyRows } from './body';
 import { debugHandle } from './debug';
+import { faced } from './facing';
 import { probeGraphics } from './graphics';
 import { element, Hud } from './hud';
 import { Action, Button, Input } from './input';
@@ -13,6 +14,7 @@ import { WorldScene } from './scene';
 import { Screens } from './screens';
 import { loadSettings, type Settings } from './settings';
 import type { Things } from './things';
+import { Village } from './village';
 
 const HUD_MS = 200;
 /** The first seconds belong to the ground around the player. */
@@ -94,6 +96,7 @@ export class VoxelArena {
   readonly input: Input;
   readonly scene: WorldScene;
   readonly photo: PhotoMode;
+  readonly village: Village;
   framesPerSecond = 0;
   stepMs = 0;
   drawMs = 0;
@@ -130,6 +133,7 @@ export class VoxelArena {
       : new AutoQuality(FIRST.graphics);
     this.photo = new PhotoMode(new Photos(world.module('photos')));
     this.bodies = new BodyRows(world.self);
+    this.village = new Village(world, this.scene, input, hud, settings);
     this.bindInput();
     this.bindScreens();
     this.bindWorld();
@@ -140,6 +144,11 @@ export class VoxelArena {
   /** The kind that the hotbar holds. */
   get selected(): BlockKind {
     return this.kinds[this.slot]!;
+  }
+
+  /** The other players in sight, without NPCs. */
+  get others(): Player[] {
+    return this.world.players.slice(1).filter(({ id }) => !this.world.npcs.get(id));
   }
 
   select(slot: number): void {
@@ -162,7 +171,10 @@ export class VoxelArena {
     const { world, scene, hud } = this;
     this.call(world.setName(world.me.name, 0));
     world.move(() => this.held());
-    world.blocks.onChange((now, before) => scene.chunks.touch(...chunkOf((now ?? before)!.at)));
+    world.blocks.onChange((now, before) => {
+      const { x, z } = blockOf((now ?? before)!.at);
+      scene.chunks.touch(x >> 4, z >> 4);
+    });
     world.bodies.onChange(this.bodies.changed);
     world.onChange(() => scene.receive(this.bodies.take(), performance.now()));
     world.onChange(() => {
@@ -186,7 +198,7 @@ export class VoxelArena {
   private beginJudging(now: number): void {
     const { world, walkingAfterMs } = this;
     if (this.isJudging || walkingAfterMs === 0 || now - walkingAfterMs < JUDGES_AFTER_MS) return;
-    if (world.status !== 'live' || world.players.length < 2) return;
+    if (world.status !== 'live' || this.others.length === 0) return;
     this.isJudging = true;
     world
       .module('judges')
@@ -196,7 +208,7 @@ export class VoxelArena {
 
   private loadThings(): Promise<Things | null> {
     this.things ??= import('./things').then(
-      ({ Things }) => Things.begin(this.world, this.scene, this.input, this.hud),
+      ({ Things }) => Things.begin(this.world, this.scene, this.input, this.hud, this.village),
       () => null,
     );
     void this.things.then((things) => (this.isThingOpen = () => things?.isOpen ?? false));
@@ -221,27 +233,28 @@ export class VoxelArena {
 
     const elapsed = now - (this.lastDrawMs || now);
     this.lastDrawMs = now;
+    const deltaS = Math.min(elapsed, 250) / 1000;
     const before = performance.now();
+    this.village.frame(now, deltaS);
     // In photo mode the view stands still: what it costs to draw is left to the rays.
-    if (!this.photo.isOpen)
-      this.scene.draw(this.world.players, this.input.yaw, this.input.pitch, now, Math.min(elapsed, 250) / 1000);
+    if (!this.photo.isOpen) this.scene.draw(this.world.players, this.input.yaw, this.input.pitch, now, deltaS);
     this.drawMs += (performance.now() - before - this.drawMs) * 0.05;
     if (elapsed > 0) this.framesPerSecond += (1000 / elapsed - this.framesPerSecond) * 0.06;
     if (this.settings.quality === 'auto' && this.walkingAfterMs > 0 && this.quality.frame(elapsed, now))
       this.applyQuality();
     this.showLoading();
-    this.beginJudging(now);
     if (now - this.hudAtMs >= HUD_MS) {
       this.hudAtMs = now;
+      this.beginJudging(now);
       this.hud.update(this.world, this.framesPerSecond, this.away);
     }
   }
 
   private act(action: number): void {
+    if (action === Action.None || this.village.act(action, performance.now())) return;
     const { world, input, scene } = this;
     const { yaw, pitch } = this.held() as Required<Held>;
-    if (action === Action.Throw) this.call(world.throwCrate(yaw, pitch));
-    if (action === Action.None || action === Action.Throw) return;
+    if (action === Action.Throw) return this.call(world.throwCrate(yaw, pitch));
     const target = scene.aim(world.me, input.yaw, input.pitch, action === Action.Blast ? BLAST_BLOCKS : undefined);
     if (action === Action.Blast) {
       const isWide = (input.buttons(performance.now()) & Button.Run) !== 0;
@@ -263,14 +276,8 @@ export class VoxelArena {
   /** Reports the player whom one looks at. */
   private report(): void {
     const { world, hud, input } = this;
-    const away = (player: Player): number => {
-      const [x, z] = [player.x - world.me.x, player.z - world.me.z];
-      const turn = Math.atan2(-x, -z) - input.yaw;
-      return Math.abs(Math.atan2(Math.sin(turn), Math.cos(turn)));
-    };
-    const [player] = world.players.slice(1).sort((a, b) => away(a) - away(b));
-    if (!player || away(player) > REPORT_RADIANS)
-      hud.toast('info', 'Look at the player whom you want to report, and press K.');
+    const player = faced(world.me, input.yaw, this.others, Infinity, REPORT_RADIANS);
+    if (!player) hud.toast('info', 'Look at the player whom you want to report, and press K.');
     else if (world.report(player.id, 'breaks the rules'))
       hud.toast('good', `You have reported ${player.name}. Others who see ${player.name} are asked.`);
     else hud.toast('warning', 'Nobody can be reported while the server is away.');
@@ -291,10 +298,12 @@ export class VoxelArena {
     }
     this.walkingAfterMs = performance.now();
     this.screens.loading(null);
-    if (!this.input.locked && !document.body.classList.contains('touch'))
+    if (document.body.classList.contains('touch'))
+      this.hud.toast('info', 'Drag on the left to walk, on the right to look.');
+    else
       this.hud.toast(
         'info',
-        'Click the world to look around with the mouse. F throws a crate, C stacks one, G blasts.',
+        `W, A, S and D walk. ${this.input.locked ? 'H shows all keys.' : 'Click to look around.'}`,
       );
   }
 
@@ -318,7 +327,7 @@ export class VoxelArena {
     this.screens.onPhoto = () => this.openPhoto();
     this.screens.onLibrary = () => void this.loadThings().then((things) => things?.openLibrary());
     this.screens.onReport = () => this.report();
-    this.screens.isCovered = () => this.photo.isOpen || this.isThingOpen();
+    this.screens.isCovered = () => this.photo.isOpen || this.isThingOpen() || this.village.isOpen;
     this.photo.onClose = () => {
       this.input.menu = false;
       this.input.lock();
@@ -336,6 +345,9 @@ export class VoxelArena {
     this.select(0);
     if (matchMedia('(pointer: coarse)').matches) document.body.classList.add('touch');
     window.addEventListener('touchstart', () => document.body.classList.add('touch'), { once: true, passive: true });
+    element('touch-more').addEventListener('click', () => {
+      element('touch-more').ariaExpanded = String(!element('touch-bodies').toggleAttribute('hidden'));
+    });
     this.input.attachTouch(element('stick'), element('knob'), {
       jump: element('touch-jump'),
       dig: element('touch-dig'),
@@ -345,10 +357,4 @@ export class VoxelArena {
       blast: element('touch-blast'),
     });
   }
-}
-
-/** The chunk of a block by the key of its row, as `BlockAt` packs it: 24 bits of x, 24 of z, 16 of y. */
-function chunkOf(at: bigint): [x: number, z: number] {
-  const offset = 1 << 23;
-  return [(Number(at >> 40n) - offset) >> 4, (Number((at >> 16n) & 0xffffffn) - offset) >> 4];
 }

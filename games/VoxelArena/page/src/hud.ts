@@ -4,7 +4,7 @@ import { TILE, paintTiles, tileNumber } from './tiles';
 
 export type ToastLevel = 'info' | 'good' | 'warning';
 
-const TOASTS_MAX = 4;
+const TOASTS_MAX = 3;
 const TOAST_MS = 4500;
 /** What is printed on the keys of the number row. */
 const SLOT_LABELS = '1234567890-=';
@@ -33,7 +33,6 @@ export class Hud {
   private readonly banner = element('banner');
   private readonly toasts = element('toasts');
   private readonly hotbar = element('hotbar');
-  private shown = new Map<HTMLElement, string>();
 
   constructor() {
     this.fields = Object.fromEntries(
@@ -48,17 +47,15 @@ export class Hud {
     this.set('fps', `${Math.round(framesPerSecond)}`);
     this.set('peers', direct + relayed === 0 ? 'nobody near' : `${direct} direct · ${relayed} relayed`);
     this.set('direct', formatMs(directMs));
-    this.set('via', away ? 'gone' : formatMs(viaServerMs));
+    const via = away ? 'gone' : formatMs(viaServerMs);
+    this.set('via', via);
     this.set('server', away ? 'unreachable' : formatMs(serverMs));
+    this.set('mesh', directMs === null ? '' : `Peer to peer ${formatMs(directMs)} · by the server ${via}`);
     this.set('position', `${x.toFixed(1)}  ${y.toFixed(1)}  ${z.toFixed(1)}`);
     this.set('authority', authority.toLowerCase());
     this.set('pending', world.waiting === 0 ? '' : `${world.waiting} unconfirmed`);
     this.banner.hidden = !away;
-    const text = away && bannerText(away, direct, world.waiting);
-    if (text && this.shown.get(this.banner) !== text) {
-      this.shown.set(this.banner, text);
-      this.banner.textContent = text;
-    }
+    if (away) setText(this.banner, bannerText(away, direct, world.waiting));
   }
 
   toast(level: ToastLevel, text: string): void {
@@ -101,9 +98,7 @@ export class Hud {
 
   private set(field: string, text: string): void {
     const target = this.fields[field];
-    if (!target || this.shown.get(target) === text) return;
-    this.shown.set(target, text);
-    target.textContent = text;
+    if (target) setText(target, text);
   }
 }
 
@@ -129,6 +124,13 @@ function blockIcon(tiles: Uint8Array<ArrayBuffer>, kind: BlockKind): HTMLCanvasE
   face(look.side, 0.82, 30 * s, 15 * s, 0, 33 * s, 6, 19);
   face(look.side, 0.64, 30 * s, -15 * s, 0, 33 * s, 36, 34);
   return canvas;
+}
+
+/** Writes only what differs, and returns whether it did. */
+export function setText(target: Element, text: string): boolean {
+  if (target.textContent === text) return false;
+  target.textContent = text;
+  return true;
 }
 
 export function element(id: string): HTMLElement {

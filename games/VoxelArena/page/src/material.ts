@@ -8,6 +8,15 @@ import {
 } from 'three';
 import { paintTiles, TILE, TILE_NAMES, tileNumber } from './tiles';
 
+/** How dark it is, from 0 to 1: a uniform that all materials share. */
+export const NIGHT = { value: 0 };
+
+// At night the player carries a lantern, which lights nine blocks.
+const LANTERN = /* glsl */ `
+float lantern = max(0.0, 1.0 - length(vViewPosition) / 9.0);
+totalEmissiveRadiance += diffuseColor.rgb * vec3(0.42, 0.3, 0.17) * lantern * lantern * night;
+`;
+
 /** All tiles as one array texture: repeats without seams, and mipmaps do not bleed from tile to tile. */
 export function tileTexture(): DataArrayTexture {
   const texture = new DataArrayTexture(paintTiles(), TILE, TILE, TILE_NAMES.length);
@@ -56,6 +65,7 @@ vTint = vec3(1.04 + 0.12 * broad, 1.0 + 0.03 * broad, 0.96 - 0.12 * broad);
 const FRAGMENT_HEAD = /* glsl */ `
 uniform sampler2DArray tiles;
 uniform vec3 tinted;
+uniform float night;
 varying vec3 vTile;
 varying vec3 vLight;
 varying vec3 vTint;
@@ -77,7 +87,8 @@ const FRAGMENT_LIGHT = /* glsl */ `
 float occlusion = 0.38 + 0.62 * vLight.x;
 reflectedLight.indirectDiffuse *= occlusion * (0.06 + 0.94 * vLight.y * vLight.y);
 reflectedLight.directDiffuse *= (0.45 + 0.55 * occlusion) * smoothstep(0.5, 0.95, vLight.y);
-totalEmissiveRadiance += diffuseColor.rgb * vec3(1.0, 0.72, 0.4) * (vLight.z * vLight.z * 1.3) * occlusion;
+float lamplight = vLight.z * mix(vLight.z * 1.3, 1.1, night);
+totalEmissiveRadiance += diffuseColor.rgb * vec3(1.0, 0.72, 0.4) * lamplight * occlusion;
 `;
 
 /**
@@ -96,6 +107,7 @@ export function terrainMaterial(
       tiles: { value: texture },
       tinted: { value: ['grass', 'grassSide', 'leaves'].map(tileNumber) },
       time,
+      night: NIGHT,
     });
     shader.vertexShader =
       VERTEX_HEAD +
@@ -106,7 +118,7 @@ export function terrainMaterial(
       FRAGMENT_HEAD +
       shader.fragmentShader
         .replace('#include <map_fragment>', FRAGMENT_COLOUR)
-        .replace('#include <lights_fragment_end>', `#include <lights_fragment_end>${FRAGMENT_LIGHT}`);
+        .replace('#include <lights_fragment_end>', `#include <lights_fragment_end>${FRAGMENT_LIGHT}${LANTERN}`);
   };
   material.customProgramCacheKey = () => 'terrain';
   return material;
@@ -127,6 +139,7 @@ vLight = bodyLight;
 
 const BODY_FRAGMENT_HEAD = /* glsl */ `
 uniform sampler2DArray tiles;
+uniform float night;
 varying vec3 vTile;
 varying vec2 vLight;
 `;
@@ -151,14 +164,38 @@ totalEmissiveRadiance += diffuseColor.rgb * vec3(1.0, 0.72, 0.4) * (vLight.y * v
 export function bodyMaterial(texture: DataArrayTexture): MeshLambertMaterial {
   const material = new MeshLambertMaterial();
   material.onBeforeCompile = (shader) => {
-    shader.uniforms['tiles'] = { value: texture };
+    Object.assign(shader.uniforms, { tiles: { value: texture }, night: NIGHT });
     shader.vertexShader = BODY_VERTEX_HEAD + shader.vertexShader.replace('#include <begin_vertex>', BODY_VERTEX);
     shader.fragmentShader =
       BODY_FRAGMENT_HEAD +
       shader.fragmentShader
         .replace('#include <map_fragment>', BODY_FRAGMENT_COLOUR)
-        .replace('#include <lights_fragment_end>', `#include <lights_fragment_end>${BODY_FRAGMENT_LIGHT}`);
+        .replace('#include <lights_fragment_end>', `#include <lights_fragment_end>${BODY_FRAGMENT_LIGHT}${LANTERN}`);
   };
   material.customProgramCacheKey = () => 'body';
+  return material;
+}
+
+// Figures know nothing of lamps, so they keep a little light of their own at night.
+const FIGURE_FRAGMENT_LIGHT = /* glsl */ `
+totalEmissiveRadiance += diffuseColor.rgb * (vGlow + vec3(0.2, 0.16, 0.12) * night);
+`;
+
+/** The material of a figure. Attributes: `color`, and `glow` from 0 to 1. */
+export function figureMaterial(): MeshLambertMaterial {
+  const material = new MeshLambertMaterial({ vertexColors: true });
+  material.onBeforeCompile = (shader) => {
+    shader.uniforms['night'] = NIGHT;
+    shader.vertexShader =
+      'attribute float glow;\nvarying float vGlow;\n' +
+      shader.vertexShader.replace('#include <begin_vertex>', '#include <begin_vertex>\nvGlow = glow;');
+    shader.fragmentShader =
+      'uniform float night;\nvarying float vGlow;\n' +
+      shader.fragmentShader.replace(
+        '#include <lights_fragment_end>',
+        `#include <lights_fragment_end>${FIGURE_FRAGMENT_LIGHT}${LANTERN}`,
+      );
+  };
+  material.customProgramCacheKey = () => 'figure';
   return material;
 }

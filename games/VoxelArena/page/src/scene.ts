@@ -21,12 +21,13 @@ import type { BodyTrack } from './bodies';
 import type { Body } from './body';
 import { BodyMesh } from './bodyMesh';
 import { ChunkField, type ChunkSource } from './chunks';
+import { Daylight } from './daylight';
 import { DistantView, NEAR_CHUNKS } from './distant';
 import { probeGraphics } from './graphics';
-import { terrainMaterial, tileTexture } from './material';
+import { NIGHT, terrainMaterial, tileTexture } from './material';
 import { People } from './people';
 import type { QualityLevel } from './quality';
-import { HORIZON, Sky, SUN_DIRECTION } from './sky';
+import { Sky } from './sky';
 
 const FIELD_OF_VIEW = 72;
 /** Above the feet, in blocks: `MovementLimits.EyeHeight`. */
@@ -52,6 +53,7 @@ const WATER_FOG = new Color(0x1d4f78);
 /** The whole picture: terrain, sky, sun, people, the mark on what is aimed at. */
 export class WorldScene {
   readonly camera = new PerspectiveCamera(FIELD_OF_VIEW, 1, 0.08, 400);
+  readonly daylight = new Daylight();
   readonly people = new People();
   readonly chunks: ChunkField;
   readonly distant: DistantView;
@@ -68,9 +70,10 @@ export class WorldScene {
   private readonly renderer: WebGLRenderer;
   private readonly scenery: Scenery;
   private readonly scene = new Scene();
-  private readonly sky = new Sky();
-  private readonly sun = new DirectionalLight(0xfff1d6, 2.5);
-  private readonly fog = new Fog(HORIZON.clone(), 40, 100);
+  private readonly sky = new Sky(this.daylight);
+  private readonly ambient = new HemisphereLight(0, 0, 1.75);
+  private readonly sun = new DirectionalLight(0, 2.5);
+  private readonly fog = new Fog(0, 40, 100);
   private readonly mark: LineSegments<EdgesGeometry, LineBasicMaterial>;
   private readonly time = { value: 0 };
   private readonly still: boolean;
@@ -125,7 +128,7 @@ export class WorldScene {
     box.far = 220;
     this.scene.fog = this.fog;
     this.scene.add(
-      new HemisphereLight(0xcfe4ff, 0xa3937b, 1.75),
+      this.ambient,
       this.sun,
       this.sun.target,
       this.sky.mesh,
@@ -134,6 +137,7 @@ export class WorldScene {
       this.people.group,
       this.bodies.mesh,
       this.mark,
+      this.camera,
     );
     this.liquids = new Set(kinds.filter((k) => LOOKS[k.texture]?.liquid).map((k) => k.id));
     this.camera.rotation.order = 'YXZ';
@@ -177,7 +181,7 @@ export class WorldScene {
    * the tick.
    */
   draw(players: readonly Player[], yaw: number, pitch: number, nowMs: number, deltaS: number): void {
-    const [me, ...others] = players as [Player, ...Player[]];
+    const me = players[0]!;
     const feetY = me.y;
     // A step up is climbed in a moment, not in an instant.
     if (me.flags & GROUNDED && feetY - this.lastY > 0.2 && feetY - this.lastY < 1.1) this.stepUp += feetY - this.lastY;
@@ -202,7 +206,7 @@ export class WorldScene {
     const far = (helped || this.viewDistance) * 16;
     const under =
       (me.flags & SWIMMING) !== 0 && this.liquids.has(this.chunks.block(this.eye.x, this.eye.y, this.eye.z));
-    this.fog.color.copy(under ? WATER_FOG : HORIZON);
+    this.fog.color.copy(under ? WATER_FOG : this.daylight.horizon);
     this.fog.near = under ? 1 : far * 0.5;
     this.fog.far = under ? 18 : far * 0.98;
     this.followSun();
@@ -210,7 +214,7 @@ export class WorldScene {
     if (under) this.distant.mesh.visible = false;
     this.chunks.helpers = helped ? this.scenery : null;
     this.chunks.update(this.eye.x, this.eye.z, helped ? NEAR_CHUNKS : this.viewDistance);
-    this.people.draw(others, deltaS, this.eye);
+    this.people.draw(players, deltaS, this.eye);
     const before = performance.now();
     this.bodies.draw(nowMs);
     this.markAimed(me, yaw, pitch);
@@ -260,14 +264,19 @@ export class WorldScene {
 
   // The shadow's square moves in whole texels, or its edges would crawl as the player walks.
   private followSun(): void {
+    const { daylight } = this;
+    NIGHT.value = daylight.night;
+    this.ambient.color.copy(daylight.ambient);
+    this.ambient.groundColor.copy(daylight.ground);
+    this.sun.color.copy(daylight.direct);
     if (!this.sun.castShadow) {
       this.sun.target.position.set(0, 0, 0);
-      this.sun.position.copy(SUN_DIRECTION);
+      this.sun.position.copy(daylight.source);
       return;
     }
     const step = ((2 * SHADOW_BLOCKS) / this.sun.shadow.mapSize.x) * 8;
     const snap = (value: number) => Math.round(value / step) * step;
     this.sun.target.position.set(snap(this.eye.x), snap(this.eye.y), snap(this.eye.z));
-    this.sun.position.copy(this.sun.target.position).addScaledVector(SUN_DIRECTION, 110);
+    this.sun.position.copy(this.sun.target.position).addScaledVector(daylight.source, 110);
   }
 }

@@ -33,6 +33,11 @@ export class Screens {
       this.menu.close();
       this.onLibrary();
     });
+    element('menu-photo').addEventListener('click', () => {
+      // After the menu has given the input back.
+      this.menu.addEventListener('close', () => this.onPhoto(), { once: true });
+      this.menu.close();
+    });
     element('menu-help').addEventListener('click', () => {
       this.menu.close();
       this.open(this.help);
@@ -45,6 +50,7 @@ export class Screens {
       });
     }
     this.bindSettings();
+    this.bindSound();
   }
 
   get isOpen(): boolean {
@@ -139,6 +145,22 @@ export class Screens {
     if (this.isOpen || !this.input) return;
     this.input.menu = false;
     this.input.lock();
+    // Enter opens the chat, and not the menu again.
+    element('world').focus();
+  }
+
+  private bindSound(): void {
+    const { settings } = this;
+    const volume = element('set-volume') as HTMLInputElement;
+    const mute = element('set-mute') as HTMLInputElement;
+    volume.value = String(settings.volume);
+    mute.checked = settings.isMuted;
+    for (const control of [volume, mute])
+      control.addEventListener('input', () => {
+        settings.volume = volume.valueAsNumber;
+        settings.isMuted = mute.checked;
+        saveSettings(settings);
+      });
   }
 
   private bindSettings(): void {

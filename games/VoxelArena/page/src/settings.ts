@@ -10,6 +10,9 @@ export interface Settings {
   drawingHelp: 'auto' | 'on' | 'off';
   invertY: boolean;
   name: string;
+  /** From 0 to 1. */
+  volume: number;
+  isMuted: boolean;
 }
 
 const KEY = 'egregore.settings';
@@ -23,6 +26,8 @@ export const DEFAULTS: Readonly<Settings> = {
   drawingHelp: 'auto',
   invertY: false,
   name: '',
+  volume: 0.7,
+  isMuted: false,
 };
 
 /** Reads what was kept; anything missing or out of range is the default. */
@@ -42,6 +47,8 @@ export function parseSettings(text: string | null): Settings {
     drawingHelp: parseDrawingHelp(kept.drawingHelp),
     invertY: kept.invertY === true,
     name: typeof kept.name === 'string' ? cutName(kept.name) : '',
+    volume: number(kept.volume, 0, 1, DEFAULTS.volume),
+    isMuted: kept.isMuted === true,
   };
 }
 

@@ -10,48 +10,57 @@ import {
   SRGBColorSpace,
   type Sprite,
 } from 'three';
-import { nameTag, scaleTag } from './people';
+import { distanceBetween, yawTowards, type Point } from './facing';
+import { disposeTag, nameTag, scaleTag } from './tags';
 
 const UNIT = 4096;
-/** How large a picture is in the world, in blocks. */
-const CHARACTER_BLOCKS = 2.2;
 const ITEM_BLOCKS = 0.9;
 /** An item floats so far over the ground, and up and down by so much. */
 const FLOAT_BLOCKS = 0.15;
 const BOB_BLOCKS = 0.07;
 const GROUND_MAX = 24;
 
-/** What is to be known of a thing that stands in the picture. */
-export type Shown = Pick<Game.Thing, 'kind' | 'at' | 'name' | 'creation'>;
 type Solid = (x: number, y: number, z: number) => boolean;
 
-/** A character or an item in the picture: its drawing, which turns towards whoever looks, under its name. */
-export class ThingMesh<T extends Shown = Shown> {
-  readonly group = new Group();
-  readonly thing: T;
-  private readonly size: number;
-  private readonly picture: Mesh<PlaneGeometry, MeshBasicMaterial>;
-  private readonly tag: Sprite;
-
-  constructor(thing: T) {
-    this.thing = thing;
-    this.size = thing.kind === 'Character' ? CHARACTER_BLOCKS : ITEM_BLOCKS;
+/** The drawing of a creation, on a square of so many blocks that stands on its position. */
+export class Picture extends Mesh<PlaneGeometry, MeshBasicMaterial> {
+  constructor(creation: Uint8Array, blocks: number) {
     const canvas = document.createElement('canvas');
     const map = new CanvasTexture(canvas);
     map.colorSpace = SRGBColorSpace;
     map.magFilter = NearestFilter;
-    this.picture = new Mesh(
-      new PlaneGeometry(this.size, this.size),
+    super(
+      new PlaneGeometry(blocks, blocks).translate(0, blocks / 2, 0),
       new MeshBasicMaterial({ map, alphaTest: 0.5, visible: false }),
     );
-    this.picture.castShadow = true;
+    this.castShadow = true;
+    void drawThing(canvas, creation, true).then(() => {
+      map.needsUpdate = true;
+      this.material.visible = true;
+    });
+  }
+
+  discard(): void {
+    this.removeFromParent();
+    this.material.map?.dispose();
+    this.material.dispose();
+    this.geometry.dispose();
+  }
+}
+
+/** An item on the ground: its drawing, which turns towards the viewer, under its name. */
+export class ThingMesh {
+  readonly group = new Group();
+  readonly thing: Game.Thing;
+  private readonly picture: Picture;
+  private readonly tag: Sprite;
+
+  constructor(thing: Game.Thing) {
+    this.thing = thing;
+    this.picture = new Picture(thing.creation, ITEM_BLOCKS);
     this.tag = nameTag(thing.name);
     this.group.add(this.picture, this.tag);
     this.group.position.set(thing.at.x / UNIT, thing.at.y / UNIT, thing.at.z / UNIT);
-    void drawThing(canvas, thing.creation, true).then(() => {
-      map.needsUpdate = true;
-      this.picture.material.visible = true;
-    });
   }
 
   /** Where the ground was dug away, it stands on what is left. */
@@ -62,19 +71,17 @@ export class ThingMesh<T extends Shown = Shown> {
     this.group.position.y = y;
   }
 
-  draw(eye: { x: number; y: number; z: number }, seconds: number): void {
-    const { x, y, z } = this.group.position;
-    this.picture.rotation.y = Math.atan2(eye.x - x, eye.z - z);
-    const floats = this.thing.kind === 'Item' ? FLOAT_BLOCKS + BOB_BLOCKS * Math.sin(seconds * 2 + x + z) : 0;
-    this.picture.position.y = this.size / 2 + floats;
-    this.tag.position.y = this.size + 0.25 + floats;
-    scaleTag(this.tag, Math.hypot(eye.x - x, eye.y - y, eye.z - z));
+  draw(eye: Point, seconds: number): void {
+    const { position } = this.group;
+    this.picture.rotation.y = yawTowards(eye, position);
+    this.picture.position.y = FLOAT_BLOCKS + BOB_BLOCKS * Math.sin(seconds * 2 + position.x + position.z);
+    this.tag.position.y = ITEM_BLOCKS + 0.25 + this.picture.position.y;
+    scaleTag(this.tag, distanceBetween(eye, position));
   }
 
   dispose(): void {
-    for (const { map } of [this.picture.material, this.tag.material]) map?.dispose();
-    this.picture.material.dispose();
-    this.picture.geometry.dispose();
-    this.tag.material.dispose();
+    this.group.removeFromParent();
+    this.picture.discard();
+    disposeTag(this.tag);
   }
 }

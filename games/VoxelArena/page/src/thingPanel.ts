@@ -15,11 +15,11 @@ export interface Page {
   title: string;
   creation?: Uint8Array;
   /** What is to be read. People write it: it becomes text, never markup. */
-  lines: readonly (string | HTMLElement)[];
+  lines: readonly string[];
   choices: readonly Choice[];
 }
 
-/** A panel over the world, for talks, quests and the bag: by mouse, touch, or the numbers of its choices. */
+/** A panel over the world, for the library and the bag: by mouse, touch, or the numbers of its choices. */
 export class ThingPanel {
   private readonly dialog = document.createElement('dialog');
   private readonly input: Input;
@@ -62,7 +62,7 @@ export class ThingPanel {
     panel.className = 'panel';
     panel.append(
       head,
-      ...lines.map((line) => (typeof line === 'string' ? withText('p', line) : line)),
+      ...lines.map((line) => withText('p', line)),
       ...choices.map(({ text, creation, aside, choose }, i) => {
         const button = withText('button', text);
         if (aside) button.className = 'aside';

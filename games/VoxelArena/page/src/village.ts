@@ -1,0 +1,268 @@
+import type { Game, Player, World } from '/egregore.js';
+import { dialogBox, type DialogBox } from '/modules/dialogs.js';
+import { Chat } from './chat';
+import { daysAt, hourOf, type Calendar } from './clock';
+import { distanceBetween, faced, turnBetween, yawTowards, type Point } from './facing';
+import { Hand } from './hand';
+import { element, type Hud, type ToastLevel } from './hud';
+import { Action, type Input } from './input';
+import { Landmarks, SAFE_BLOCKS } from './landmarks';
+import type { WorldScene } from './scene';
+import type { Settings } from './settings';
+import { Sound, type SoundName } from './sound';
+import { Soundscape } from './soundscape';
+import { VillageHud } from './villageHud';
+
+const LOOK_MS = 100;
+/** A little less than the rules allow, because the server has both parties in slightly other places. */
+const TALK_BLOCKS = 3.7;
+const STRIKE_BLOCKS = 3.2;
+const STRIKE_MS = 450;
+const GOBLIN_HEALTH = 6;
+/** The player draws the sword when a goblin is this near. */
+const SWORD_BLOCKS = 12;
+/** How far beside the crosshair an NPC may be for the prompt and for a blow, and for a click that talks. */
+const FACING_RADIANS = 1;
+const AIMING_RADIANS = 0.16;
+/** The view turns to the NPC for this long when a conversation begins. It looks down, so that the box hides no face. */
+const TURN_MS = 700;
+const TALK_PITCH = -0.28;
+
+/** Each cue's sound, whether that comes from the cue's place, and how its text is shown. */
+const CUES: Record<Game.CueKind, readonly [sound: SoundName, isPlaced: boolean, level: ToastLevel]> = {
+  Bought: ['coins', false, 'good'],
+  Paid: ['fanfare', false, 'good'],
+  Progress: ['progress', false, 'good'],
+  Struck: ['hit', true, 'info'],
+  Slain: ['slain', true, 'good'],
+  Hurt: ['hurt', true, 'warning'],
+  Fainted: ['dusk', true, 'warning'],
+  Ate: ['bite', true, 'good'],
+  Alarm: ['bell', false, 'warning'],
+  Arrested: ['hurt', true, 'warning'],
+  Dusk: ['dusk', false, 'warning'],
+  Dawn: ['dawn', false, 'good'],
+  Stolen: ['growl', true, 'warning'],
+  Hammer: ['anvil', true, 'info'],
+  Blast: ['blast', true, 'info'],
+};
+
+/** What the prompt offers. */
+export interface Offer {
+  text: string;
+  use(): void;
+}
+
+/** The village as the player meets it: its time, its people, the goal, fights, chat and sound. */
+export class Village {
+  readonly sound: Sound;
+  /** What the prompt offers if there is nobody to talk to. */
+  otherOffer: () => Offer | null = () => null;
+  hour = 12;
+  private readonly world: World;
+  private readonly scene: WorldScene;
+  private readonly input: Input;
+  private readonly hud: Hud;
+  private readonly display = new VillageHud();
+  private readonly landmarks = new Landmarks();
+  private readonly soundscape: Soundscape;
+  private readonly hand: Hand;
+  private readonly chat: Chat;
+  private readonly dialog: DialogBox;
+  private calendar: Calendar | null = null;
+  private offer: Offer | null = null;
+  private foe: Player | null = null;
+  private turn: { to: Point; pitch: number; untilMs: number } | null = null;
+  private isTalking = false;
+  private hasFacedGoal = false;
+  private lookedMs = 0;
+  private swungMs = 0;
+
+  constructor(world: World, scene: WorldScene, input: Input, hud: Hud, settings: Settings) {
+    [this.world, this.scene, this.input, this.hud] = [world, scene, input, hud];
+    this.sound = new Sound(settings, scene.camera.position, input);
+    this.soundscape = new Soundscape(world, this.sound);
+    this.hand = new Hand(scene.camera);
+    this.dialog = dialogBox(world);
+    this.chat = new Chat(input, (text) => {
+      const isSent = world.say(text);
+      if (!isSent) hud.toast('warning', 'That was not sent. Wait a moment, and try again.');
+      return isSent;
+    });
+    scene.people.group.add(this.landmarks.group);
+    this.bindWorld();
+    this.bindControls();
+  }
+
+  /** Whether a conversation or the chat's field is open. */
+  get isOpen(): boolean {
+    return this.dialog.isOpen || this.chat.isOpen;
+  }
+
+  /** The NPCs in sight. */
+  npcs(test: (kind: string) => boolean = () => true): Player[] {
+    const { roles } = this.scene.people;
+    return this.world.players.filter(({ id }) => roles.has(id) && test(roles.get(id)!.kind));
+  }
+
+  /** Before the scene is drawn. */
+  frame(nowMs: number, deltaS: number): void {
+    const { world, input, turn } = this;
+    this.hour = hourOf(daysAt(this.calendar, world.timeMs));
+    this.scene.daylight.set(this.hour);
+    if (turn && nowMs < turn.untilMs) {
+      const share = Math.min(1, deltaS * 7);
+      input.yaw += turnBetween(input.yaw, yawTowards(world.me, turn.to)) * share;
+      input.pitch += (turn.pitch - input.pitch) * share;
+    }
+    if (nowMs - this.lookedMs >= LOOK_MS) this.look(nowMs);
+    this.landmarks.draw(world.me, this.scene.daylight.night, nowMs);
+    this.hand.draw(deltaS);
+  }
+
+  /** Returns true if the action was meant for an NPC, or came during a conversation, and so not for a block. */
+  act(action: number, nowMs: number): boolean {
+    if (this.dialog.isOpen) return true;
+    if (action !== Action.Dig) return false;
+    const isRested = nowMs - this.swungMs >= STRIKE_MS;
+    if (this.foe && !isRested) return true;
+    // A villager who walks past does not interrupt digging.
+    const aimed = !this.foe && isRested && Math.abs(this.input.pitch) < 0.6 && this.speaker(AIMING_RADIANS);
+    if (aimed && distanceBetween(this.world.me, aimed) < (this.scene.target?.way ?? Infinity)) {
+      void this.dialog.start(aimed.id);
+      return true;
+    }
+    this.swungMs = nowMs;
+    this.hand.swing();
+    if (!this.foe) return false;
+    this.sound.play('swing');
+    this.call(this.world.strike(this.foe.id));
+    return true;
+  }
+
+  private bindWorld(): void {
+    const { world, display } = this;
+    const { roles, healths, outlaws } = this.scene.people;
+    world.villages.onChange((now) => {
+      this.calendar = now ? { midnightMs: Number(now.midnightMs), dayMs: now.dayMs } : null;
+      this.landmarks.group.visible = !!now;
+    });
+    world.npcs.onChange((now, before) => {
+      if (now) roles.set(now.id, { kind: now.kind, label: now.kind === 'goblin' ? '' : `${now.name} · ${now.kind}` });
+      else roles.delete(before!.id);
+    });
+    world.creatures.onChange((now, before) =>
+      now ? healths.set(now.id, now.health / GOBLIN_HEALTH) : healths.delete(before!.id),
+    );
+    world.outlaws.onChange((now, before) => (now ? outlaws.add(now.player) : outlaws.delete(before!.player)));
+    world.adventurers.onChange(() => display.showAdventurer(world.adventurers.get(world.self)));
+    world.objectives.onChange(() => display.showObjective(world.objectives.get(world.self)));
+    world.conversations.onChange((now, before) => {
+      const npc = world.players.find(({ id }) => id === now?.npc);
+      if (!npc) return;
+      if (now!.lines.length > 0) this.sound.play('voice', npc);
+      if (now!.npc !== before?.npc) this.turn = { to: npc, pitch: TALK_PITCH, untilMs: performance.now() + TURN_MS };
+    });
+    world.onCue((cue) => this.show(cue));
+    world.onSay(({ name, text }) => {
+      this.chat.add(name, text);
+      this.sound.play('chat');
+    });
+  }
+
+  private bindControls(): void {
+    const { world, input } = this;
+    const eat = () => this.call(world.eat());
+    const onClick = (id: string, use: () => void) =>
+      element(id).addEventListener('click', () => {
+        // Space would otherwise press the button again.
+        element(id).blur();
+        use();
+      });
+    onClick('near', () => this.offer?.use());
+    onClick('item-bread', eat);
+    onClick('menu-abandon', () => this.call(world.abandonQuest()));
+    addEventListener('keydown', (event) => {
+      if (event.repeat || event.ctrlKey || event.metaKey || event.altKey || input.menu || this.isOpen) return;
+      if (event.code === 'KeyT') this.offer?.use();
+      else if (event.code === 'KeyQ') eat();
+    });
+  }
+
+  private show({ kind, at, who, text }: Game.Cue): void {
+    const { world, display } = this;
+    const { people } = this.scene;
+    const [sound, isPlaced, level] = CUES[kind];
+    this.sound.play(sound, isPlaced ? at : undefined);
+    if (text) this.hud.toast(level, text);
+    if (kind === 'Struck' || kind === 'Hurt') people.figureOf(who)?.flinch();
+    // A cue does not say who dealt the blow.
+    if (kind === 'Hurt' || kind === 'Hammer') {
+      const near = this.npcs((npc) => npc === (kind === 'Hurt' ? 'goblin' : 'smith'));
+      for (const npc of near) if (distanceBetween(npc, at) < STRIKE_BLOCKS) people.figureOf(npc.id)?.strike();
+    }
+    if (who !== world.self) return;
+    if (kind === 'Hurt') display.flash('hurt');
+    else if (kind === 'Fainted' || kind === 'Arrested') display.flash('fainted');
+    else if (kind === 'Ate') display.flash('healed');
+  }
+
+  /** What need not be found anew in each frame. */
+  private look(nowMs: number): void {
+    const { world, input, display, scene } = this;
+    const { me } = world;
+    this.lookedMs = nowMs;
+    if (this.isTalking && !this.dialog.isOpen) input.lock();
+    this.isTalking = this.dialog.isOpen;
+    element('hud').classList.toggle('talking', this.isTalking);
+
+    const goblins = this.npcs((kind) => kind === 'goblin');
+    this.foe = faced(me, input.yaw, goblins, STRIKE_BLOCKS, FACING_RADIANS);
+    const npc = this.speaker(FACING_RADIANS);
+    this.offer = npc
+      ? { text: `Talk to ${world.npcs.get(npc.id)?.name}`, use: () => void this.dialog.start(npc.id) }
+      : this.otherOffer();
+    display.showFight(this.foe !== null);
+    display.showPrompt(input.menu || this.isTalking || this.foe ? undefined : this.offer?.text);
+
+    const own = world.adventurers.get(world.self);
+    const isArmed = own?.hasSword && (!own.hasPickaxe || goblins.some((at) => distanceBetween(me, at) < SWORD_BLOCKS));
+    this.hand.hold(this.isTalking ? null : isArmed ? 'sword' : own?.hasPickaxe ? 'pickaxe' : null);
+    this.soundscape.update(nowMs, scene.daylight.night, goblins);
+
+    const village = world.villages.get(0);
+    if (!village) return;
+    display.showTime(daysAt(this.calendar, world.timeMs), village.isNight);
+    const isSafe = village.isNight && Math.hypot(me.x, me.z) <= SAFE_BLOCKS;
+    display.showStanding(scene.people.outlaws.has(world.self) ? 'Outlaw' : isSafe ? 'Safe' : '');
+    this.showGoal();
+  }
+
+  private showGoal(): void {
+    const { world, input, landmarks } = this;
+    const { people } = this.scene;
+    const objective = world.objectives.get(world.self);
+    const npc = world.players.find(({ id }) => id === objective?.npc);
+    const goal = npc ?? objective?.at ?? null;
+    if (goal && !this.hasFacedGoal) {
+      this.hasFacedGoal = true;
+      if (input.yaw === 0 && input.pitch === 0) input.yaw = yawTowards(world.me, goal);
+    }
+    this.display.showWay(
+      goal && turnBetween(input.yaw, yawTowards(world.me, goal)),
+      goal ? distanceBetween(world.me, goal) : 0,
+    );
+    landmarks.point(this.isTalking ? null : goal, people.figureOf(npc?.id ?? null)?.top);
+    const givers = objective?.isQuest || this.isTalking ? [] : this.npcs((kind) => kind === 'traveller');
+    landmarks.offer(givers.flatMap((giver) => (giver !== npc && people.figureOf(giver.id)?.top) || []));
+  }
+
+  private speaker(radians: number): Player | null {
+    const speakers = this.npcs((kind) => kind !== 'goblin');
+    return faced(this.world.me, this.input.yaw, speakers, TALK_BLOCKS, radians);
+  }
+
+  private call(asked: Promise<void>): void {
+    asked.catch((error: Error) => this.hud.toast('warning', error.message));
+  }
+}

@@ -1,0 +1,81 @@
+import type { Game } from '/egregore.js';
+import { clockText } from './clock';
+import { element, setText } from './hud';
+
+const HEALTH_MAX = 10;
+const TINTS = { hurt: 'rgb(200 20 10 / 0.6)', fainted: 'rgb(0 0 0)', healed: 'rgb(110 220 110 / 0.4)' };
+
+/** The village's part of the HUD: the goal, health, gold, items, the time, and the prompt for what is near. */
+export class VillageHud {
+  readonly prompt = element('near');
+  private readonly arrow = element('goal-arrow');
+  private arrowRadians = 0;
+
+  showAdventurer(adventurer: Game.Adventurer | undefined): void {
+    element('items').hidden = !adventurer;
+    if (!adventurer) return;
+    const { health, gold, stone, bread, hasPickaxe, hasSword, hasArmour } = adventurer;
+    (element('health') as HTMLMeterElement).value = health / HEALTH_MAX;
+    if (setText(element('gold'), String(gold))) pulse(element('gold'));
+    const counts = { pickaxe: +hasPickaxe, sword: +hasSword, armour: +hasArmour, stone, bread };
+    for (const [name, count] of Object.entries(counts)) {
+      const item = element(`item-${name}`);
+      const label = item.querySelector('span');
+      item.hidden = count === 0;
+      if (label && setText(label, String(count))) pulse(item);
+    }
+  }
+
+  showObjective(objective: Game.Objective | undefined): void {
+    element('goal').hidden = !objective;
+    element('menu-abandon').hidden = !objective?.isQuest;
+    if (!objective) return;
+    const { title, text, progress, count } = objective;
+    setText(element('goal-title'), title);
+    setText(element('goal-count'), count > 0 ? `${progress} / ${count}` : '');
+    if (setText(element('goal-text'), text)) pulse(element('goal'), 1.04);
+    element('goal').style.setProperty('--progress', String(count > 0 ? progress / count : 0));
+  }
+
+  /** `turn` is how far the player must turn left to face the goal, in radians; null if the goal has no place. */
+  showWay(turn: number | null, blocks: number): void {
+    element('goal-way').hidden = turn === null;
+    if (turn === null) return;
+    // It goes the short way round.
+    this.arrowRadians = -turn + 2 * Math.PI * Math.round((this.arrowRadians + turn) / (2 * Math.PI));
+    this.arrow.style.rotate = `${this.arrowRadians}rad`;
+    setText(element('goal-distance'), `${Math.round(blocks)} m`);
+  }
+
+  showTime(days: number, isNight: boolean): void {
+    element('status').hidden = false;
+    element('status').classList.toggle('night', isNight);
+    setText(element('day'), `Day ${Math.floor(days) + 1} · `);
+    setText(element('time'), clockText(days));
+  }
+
+  showStanding(standing: 'Safe' | 'Outlaw' | ''): void {
+    if (setText(element('standing'), standing)) element('standing').dataset['standing'] = standing;
+  }
+
+  showPrompt(text: string | undefined): void {
+    this.prompt.hidden = !text;
+    if (text) setText(element('near-text'), text);
+  }
+
+  showFight(isFighting: boolean): void {
+    setText(element('touch-dig'), isFighting ? 'Strike' : 'Dig');
+    element('hud').classList.toggle('fighting', isFighting);
+  }
+
+  /** Tints the edges of the view for a moment. */
+  flash(tint: keyof typeof TINTS): void {
+    const clear = tint === 'fainted' ? TINTS.fainted : 'transparent';
+    element('flash').style.background = `radial-gradient(${clear} 45%, ${TINTS[tint]})`;
+    element('flash').animate({ opacity: [1, 0] }, { duration: tint === 'fainted' ? 2200 : 600, easing: 'ease-in' });
+  }
+}
+
+function pulse(target: HTMLElement, scale = 1.35): void {
+  if (!matchMedia('(prefers-reduced-motion: reduce)').matches) target.animate({ scale: [1, scale, 1] }, 350);
+}

@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using System.Text.Json;
+using static Microsoft.Playwright.Assertions;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>The arena's village, played in a browser.</summary>
+[Trait("Suite", "Full")]
+public sealed class VillageTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+{
+    [Fact]
+    public async Task A_player_trades_and_finishes_a_quest_and_the_smith_survives_the_death_of_her_host()
+    {
+        using var village = await ArenaVillage.StartAsync();
+        using var host = CommandProcess.Npcs(village.Server, "forge");
+        await using var ada = await browser.OpenAsync(village.Server.Address, "Ada");
+        var (page, gold) = (ada.Page, ada.Page.Locator("#gold"));
+        await Expect(page.Locator("#goal")).ToContainTextAsync("pickaxe");
+        await Expect(gold).ToHaveTextAsync("8");
+
+        await village.SetHourAsync(6);
+        await ArenaVillage.TalkAsync(ada, "Mira", "Buy a pickaxe");
+        await Expect(gold).ToHaveTextAsync("3");
+        await Expect(page.Locator("#item-pickaxe")).ToBeVisibleAsync();
+        await ArenaVillage.TalkAsync(ada, "Odo", "Do you have work?", "I will do it.");
+        await Expect(page.Locator("#goal-count")).ToHaveTextAsync("0 / 3");
+
+        await village.SetHourAsync(6);
+        await UntilSmithThinksAsync(village, "forge");
+        var sinceKill = Stopwatch.StartNew();
+        host.Kill();
+        await UntilSmithThinksAsync(village, "server");
+        Assert.InRange(sinceKill.ElapsedMilliseconds, 0, 2_000);
+        // A walk that begins after a rest takes a new thought. The page has one Mira, who makes it.
+        var mira = ArenaVillage.Npc("Mira");
+        await ada.UntilAsync(
+            $"(async (x) => (await new Promise((on) => setTimeout(on, 300)), {mira}.x === (window.rest = x)))({mira}.x)"
+        );
+        await ada.UntilAsync($"Math.abs({mira}.x - window.rest) > 1");
+        Assert.Equal(1, await ada.EvaluateAsync<int>("egregore.npcs().filter((npc) => npc.name === 'Mira').length"));
+
+        await ArenaVillage.WalkAsync(ada, "({ x: 11, z: 4.5 })", within: 0.7);
+        for (var dug = 1; dug <= 3; dug++)
+        {
+            await ada.UntilAsync(
+                """
+                [[22.5, 6.5], [21.5, 6.5], [22.5, 7.5], [21.5, 7.5]].some(([y, z]) => {
+                  if (egregore.block(13, y, z) === 0) return false;
+                  const me = egregore.position();
+                  const [dx, dy, dz] = [13.1 - me.x, y - me.y - 1.62, z - me.z];
+                  egregore.look(Math.atan2(-dx, -dz), Math.atan2(dy, Math.hypot(dx, dz)));
+                  return true;
+                }) && egregore.target()?.kind === 2
+                """
+            );
+            await page.Keyboard.PressAsync("e");
+            await Expect(page.Locator("#item-stone")).ToHaveTextAsync($"{dug}");
+        }
+
+        await ArenaVillage.TalkAsync(ada, "Odo", "It is done.");
+        await Expect(gold).ToHaveTextAsync("15");
+        await village.SetHourAsync(6);
+        await ArenaVillage.TalkAsync(ada, "Mira");
+        await Expect(page.Locator(".egregore-dialog")).ToContainTextAsync("How is the pickaxe, Ada?");
+        Assert.InRange(await ada.EvaluateAsync<int>("egregore.stats().sounds"), 1, int.MaxValue);
+        Assert.Empty(ada.Errors);
+    }
+
+    [Fact]
+    public async Task A_phone_shows_the_goal_with_nothing_covered_and_chats_with_a_keyboard()
+    {
+        using var village = await ArenaVillage.StartAsync();
+        await using var ada = await browser.OpenOnPhoneAsync(village.Server.Address, "Ada");
+        await using var bob = await browser.OpenAsync(village.Server.Address, "Bob");
+        await Expect(ada.Page.Locator("#goal")).ToBeVisibleAsync();
+        await Expect(ada.Page.Locator("#helping summary")).ToBeVisibleAsync();
+
+        await ada.Page.TapAsync("#open-chat");
+        await ada.Page.Keyboard.TypeAsync("<b>Hello</b>");
+        await ada.Page.TapAsync("#chat-form button");
+        await Expect(bob.Page.Locator("#chat-log p")).ToHaveTextAsync("Ada <b>Hello</b>");
+        // These letters are also keys of the game.
+        await bob.Page.Keyboard.PressAsync("Enter");
+        await bob.Page.Keyboard.TypeAsync("help");
+        await bob.Page.Keyboard.PressAsync("Enter");
+        await Expect(ada.Page.Locator("#chat-log p").Last).ToHaveTextAsync("Bob help");
+        await Expect(bob.Page.Locator("#help")).ToBeHiddenAsync();
+
+        foreach (var (width, height) in ((int, int)[])[(390, 780), (780, 390), (1280, 720)])
+        {
+            await ada.Page.SetViewportSizeAsync(width, height);
+            Assert.Empty(await ada.EvaluateAsync<string[]>(Overlaps));
+        }
+        Assert.Empty(ada.Errors);
+    }
+
+    /// <summary>The parts of the HUD that cover each other or leave the screen.</summary>
+    private const string Overlaps = """
+        ['status', 'goal', 'corner', 'helping', 'chat', 'toasts', 'stick', 'touch-buttons', 'hotbar']
+          .map((id) => [id, document.getElementById(id).getBoundingClientRect()])
+          .flatMap(([id, a], i, all) => [
+            ...(a.left < 0 || a.right > innerWidth || a.bottom > innerHeight ? [`${id} at ${innerWidth}`] : []),
+            ...all.slice(0, i)
+              .filter(([, b]) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)
+              .map(([other]) => `${id} and ${other} at ${innerWidth}`),
+          ])
+        """;
+
+    /// <summary>Waits until the smith has a plan, and this host runs her mind.</summary>
+    private static async Task UntilSmithThinksAsync(ArenaVillage village, string host)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (await timer.WaitForNextTickAsync(timeout.Token))
+        {
+            var minds = await village.Operator.GetFromJsonAsync<JsonElement>("api/npcs/minds?find=smith");
+            var smith = Assert.Single(minds.GetProperty("npcs").EnumerateArray());
+            if (smith.GetProperty("host").GetString()!.Contains(host, StringComparison.Ordinal)
+                && smith.GetProperty("plan").GetArrayLength() > 0)
+                return;
+        }
+    }
+}
