@@ -40,7 +40,6 @@ internal sealed record QuestStep(Deed Deed, int Count, string Text, string Story
 internal sealed record Quest(string Title, string Offer, int Gold, ImmutableArray<QuestStep> Steps);
 
 /// <summary>The travellers' quests. Each player gets them in this order, and then the last three by turns.</summary>
-[ServerOnly]
 internal static class Quests
 {
     private const int Repeated = 3;

@@ -145,6 +145,8 @@ public partial class VoxelArenaGame
 
     private BlockKind KindAt(BlockAt at) => Voxels.KindAt(at.X, at.Y, at.Z);
 
+    private bool IsSolid(BlockAt at) => VoxelWorld.Class(KindAt(at)) == VoxelClass.Solid;
+
     private bool HasNeighbour(BlockAt at)
     {
         var voxels = Voxels;

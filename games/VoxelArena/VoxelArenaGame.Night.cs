@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Egregore;
 using Egregore.Content;
 using Egregore.Npcs;
-using Egregore.Voxels;
 using VoxelArena.Minds;
 using VoxelArena.Terrain;
 
@@ -80,13 +79,8 @@ public partial class VoxelArenaGame
         if (isNight && hour >= village.RaidHour + 2 && Objectives.Count > 0)
         {
             Villages.Put(village with { RaidHour = hour });
-            SpawnGoblins(
-                ctx,
-                VillagePlan.Well,
-                RaidFromBlocks,
-                Math.Min(1 + Objectives.Count, RaidersMax),
-                leavesAtMs: 0
-            );
+            var raiders = Math.Min(1 + Objectives.Count, RaidersMax);
+            SpawnGoblins(ctx, VillagePlan.Well, RaidFromBlocks, raiders, leavesAtMs: 0);
         }
     }
 
@@ -283,7 +277,7 @@ public partial class VoxelArenaGame
                 Mix(from.RawY + 384, to.RawY + 384),
                 Mix(from.RawZ, to.RawZ)
             );
-            if (VoxelWorld.Class(KindAt(head)) == VoxelClass.Solid)
+            if (IsSolid(head))
                 throw ctx.Reject("A wall is in the way.");
 
             int Mix(int start, int end) => (start + ((end - start) * i / Samples)) >> 8;

@@ -118,16 +118,17 @@ public partial class VoxelArenaGame
 
     /// <summary>Whether the player has no use for one more.</summary>
     [YarnFunction]
-    private bool Has(ReducerContext ctx, Ware ware) =>
-        (ware, AdventurerOf(ctx.Sender))
-            is
-                (Ware.Pickaxe, { HasPickaxe: true })
-                or
-                (Ware.Sword, { HasSword: true })
-                or
-                (Ware.Armour, { HasArmour: true })
-                or
-                (Ware.Bread, { Bread: >= BreadMax });
+    private bool Has(ReducerContext ctx, Ware ware)
+    {
+        var player = AdventurerOf(ctx.Sender);
+        return ware switch
+        {
+            Ware.Pickaxe => player.HasPickaxe,
+            Ware.Sword => player.HasSword,
+            Ware.Armour => player.HasArmour,
+            _ => player.Bread >= BreadMax,
+        };
+    }
 
     /// <summary>The first quest needs a pickaxe, so a player who cannot afford one pays what it has.</summary>
     [YarnCommand]
@@ -162,16 +163,8 @@ public partial class VoxelArenaGame
     private void SellStone(ReducerContext ctx)
     {
         var (seller, count) = (AdventurerOf(ctx.Sender), SpareStone(ctx));
-        Pay(
-            ctx,
-            seller with
-            {
-                Stone = seller.Stone - count,
-                SellsAtMs = ctx.WorldTimeMs + DayTakesMs,
-            },
-            count,
-            "stone"
-        );
+        seller = seller with { Stone = seller.Stone - count, SellsAtMs = ctx.WorldTimeMs + DayTakesMs };
+        Pay(ctx, seller, count, "stone");
     }
 
     private Adventurer AdventurerOf(PeerId player) => Adventurers.Find(player) ?? new(player, FirstGold, HealthMax);

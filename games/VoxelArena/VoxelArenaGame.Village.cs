@@ -155,16 +155,18 @@ public partial class VoxelArenaGame
             Villages.Put(village with { Damaged = village.Damaged & ~(1 << index) });
     }
 
+#pragma warning disable CA1822 // A reducer cannot be static.
     [Reducer]
     private void Hammer(ReducerContext ctx)
     {
         RequireNpc(ctx, "smith");
         Sound(ctx, CueKind.Hammer, ctx.Sender);
     }
+#pragma warning restore CA1822
 
     /// <summary>
-    /// Players can trap an NPC with a wall or a pit, and it then leaps to where it belongs. These minds run only on
-    /// trusted hosts, so the position is not checked.
+    /// Players can trap an NPC with a wall or a pit. It then leaps to where it belongs, or on top of what has been built
+    /// there. These minds run only on trusted hosts, so the position is not checked.
     /// </summary>
     [Reducer]
     private void Escape(ReducerContext ctx, Position to)
@@ -172,7 +174,10 @@ public partial class VoxelArenaGame
         if (ctx.FindNpc(ctx.Sender) is not { } npc || Creatures.Contains(npc.Id))
             throw ctx.Reject("That is not for you to do.");
         ctx.Log.Info($"{npc.Name} was trapped at {ctx.Here}.");
-        ctx.Teleport(ctx.Sender, to);
+        var feet = new BlockAt(to.RawX >> 8, to.RawY >> 8, to.RawZ >> 8);
+        while (IsSolid(feet) || IsSolid(feet with { Y = feet.Y + 1 }))
+            feet = feet with { Y = feet.Y + 1 };
+        ctx.Teleport(ctx.Sender, Position.At(feet.X + 0.5, feet.Y, feet.Z + 0.5));
     }
 
     /// <summary>Rejects a player's change of a block that belongs to the village.</summary>
@@ -181,12 +186,10 @@ public partial class VoxelArenaGame
         if (Villages.Count == 0)
             return;
         var isMined = kind == BlockKind.Air && YieldsStone(at);
+        var isQuarried = isMined && at.Y >= VillagePlan.Floor;
         if (VillagePlan.IsPlaza(at))
             throw ctx.Reject("The plaza is protected. Dig and build outside of it.");
-        if (
-            VillagePlan.PlotAt(at) is { } plot
-            && !(isMined && plot.Kind == PlotKind.Quarry && at.Y >= VillagePlan.Floor)
-        )
+        if (VillagePlan.PlotAt(at) is { } plot && !(isQuarried && plot.Kind == PlotKind.Quarry))
             throw ctx.Reject("That belongs to the village.");
         if (isMined && Adventurers.Find(ctx.Sender) is not { HasPickaxe: true })
             throw ctx.Reject("Stone needs a pickaxe. The smith sells them.");

@@ -1,6 +1,9 @@
 using System.Reflection;
 using Egregore;
+using Egregore.Content;
+using Egregore.Npcs;
 using Egregore.Storage.Sqlite;
+using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
 using Egregore.World.Journal;
@@ -85,6 +88,28 @@ public sealed class KeptWorldTests : ITruthOutput, IDisposable
         Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
         Assert.Equal((Convert.ToHexStringLower(world.Db.StateHash()), null), (report.StateHash, report.Damage));
         Assert.True(report.Transactions > 0);
+    }
+
+    [Fact]
+    public void A_world_from_before_the_village_keeps_its_land_and_gold_and_its_characters_come_alive()
+    {
+        var isOld = true;
+        var world = new TestWorld(() => isOld ? new ArenaWithoutVillage() : new VoxelArenaGame());
+        var (ada, bard) = (new PeerId(1, 2), ContentGenerator.Make(new Recipe(ThingType.Character, 3)).ToArray());
+        world.Call(ArenaWithoutVillage.Calls.Play(ada, bard));
+        isOld = false;
+        world.Restart();
+        var bob = world.Join("Bob");
+        world.Advance(seconds: 0.5);
+
+        Assert.Equal(8 + 30, Assert.Single(world.Rows<Adventurer>()).Gold);
+        Assert.Equal("Pell", Assert.Single(bob.Rows<NpcsModule.Npc>()).Name);
+        Assert.Empty(world.Rows<Block>());
+
+        world.Call(Calls.FoundVillage());
+        world.Advance(seconds: 0.5);
+        Assert.Equal("Welcome to the village", bob.Sees<Objective>(bob.Id)!.Title);
+        Assert.Empty(world.Log);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

@@ -144,6 +144,23 @@ public sealed class VillageTests
     }
 
     [Fact]
+    public void A_villager_in_a_crater_is_back_at_work_in_the_morning()
+    {
+        var world = new VillageWorld();
+        var smithy = VillagePlan.Smithy;
+        world.Call(Calls.SetHour(4));
+        world.Put(-6.5, -8.5);
+        world.Ada.Call(Calls.Blast(smithy.X, 19, smithy.Z, 3));
+        world.Advance(seconds: 2);
+        Assert.True(world.Where("Mira").Y < VillagePlan.Floor - 2, world.Statuses());
+
+        world.Call(Calls.SetHour(6));
+        world.AdvanceUntil(() => world.Where("Mira").DistanceTo(smithy.Porch) < 1, secondsMax: 10);
+        Assert.Contains(world.GameLog, line => line.Contains("Mira was trapped", StringComparison.Ordinal));
+        world.AssertSound();
+    }
+
+    [Fact]
     public void A_fence_of_two_blocks_saves_the_crops_and_the_builder_is_paid_at_dawn()
     {
         var world = new VillageWorld();
