@@ -55,6 +55,15 @@ public partial class VoxelArenaGame
         Players.Put(player with { Name = name, Colour = colour == 0 ? player.Colour : colour & 0xFFFFFF });
     }
 
+    /// <summary>For operators and tests: puts a player somewhere else.</summary>
+    [Reducer(Internal = true)]
+    private void MovePlayer(ReducerContext ctx, PeerId player, Position to)
+    {
+        if (IsAway(player))
+            throw ctx.Reject("That player is not here.");
+        ctx.Teleport(player, to);
+    }
+
     // Journals of older worlds call it: players' rows had their last places.
     [Reducer(Internal = true)]
     private void PlayerMoved(ReducerContext ctx, PeerRef peer, int x, int y, int z)

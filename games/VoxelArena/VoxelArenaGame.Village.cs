@@ -105,6 +105,25 @@ public partial class VoxelArenaGame
                 SetVillageBlock(ctx, at, kind);
         }
 
+        var (smith, traveller) = SpawnVillagers(ctx);
+        var midnightMs = ctx.WorldTimeMs - (FirstHour * DayTakesMs / 24);
+        Villages.Insert(new Village(0, midnightMs, DayTakesMs, smith, traveller, CropsMax));
+        foreach (var player in Players.Rows.Where(player => player.Online))
+            Save(AdventurerOf(player.Peer));
+    }
+
+    /// <summary>For load tests: adds the village's nine inhabitants this many more times. They stay for good.</summary>
+    [Reducer(Internal = true)]
+    private void CrowdVillage(ReducerContext ctx, int times)
+    {
+        if (Villages.Count == 0)
+            throw ctx.Reject("This world has no village.");
+        for (var i = 0; i < times; i++)
+            SpawnVillagers(ctx);
+    }
+
+    private static (PeerId Smith, PeerId Traveller) SpawnVillagers(ReducerContext ctx)
+    {
         var smith = ctx.Spawn<Smith>("Mira", VillagePlan.Smithy.Middle);
         ctx.Spawn<Baker>("Bruno", VillagePlan.Bakery.Middle);
         ctx.Spawn<Farmer>("Edda", VillagePlan.Houses[0].Middle);
@@ -114,10 +133,7 @@ public partial class VoxelArenaGame
         ctx.Spawn<Guard>("Sigrun", VillagePlan.At(-10.5, -1.5));
         var traveller = ctx.Spawn<Traveller>("Odo", VillagePlan.At(6.5, 3.5));
         ctx.Spawn<Traveller>("Ysolde", VillagePlan.At(-6.5, 3.5));
-        var midnightMs = ctx.WorldTimeMs - (FirstHour * DayTakesMs / 24);
-        Villages.Insert(new Village(0, midnightMs, DayTakesMs, smith, traveller, CropsMax));
-        foreach (var player in Players.Rows.Where(player => player.Online))
-            Save(AdventurerOf(player.Peer));
+        return (smith, traveller);
     }
 
     /// <summary>For operators and tests: moves the village's clock forward to an hour of the day.</summary>

@@ -95,11 +95,7 @@ public sealed class QuestTests(ITestOutputHelper output)
             titles.Add(world.Goal.Title);
             output.WriteLine($"{(world.NowMs - startMs) / 1_000} s: {world.Goal.Text} {world.Purse.Gold} gold");
             if (world.Goal.Npc == world.Named("Mira"))
-                world.Say(
-                    "Mira",
-                    world.Goal.Text[..world.Goal.Text.IndexOf(" from", StringComparison.Ordinal)],
-                    "Goodbye"
-                );
+                world.Say("Mira", world.Goal.Text.Split(" from")[0], "Goodbye");
             else if (!world.Goal.IsQuest)
                 world.Say("Odo", Accept);
             else if (world.Goal.Npc != default)

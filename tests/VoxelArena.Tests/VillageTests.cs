@@ -69,10 +69,7 @@ public sealed class VillageTests
                 3_500
             );
             foreach (var porch in VillagePlan.Plots.Select(plot => plot.Porch))
-                Assert.Equal(
-                    VillagePlan.Floor - 1,
-                    land.Generator.GroundAt((int)Math.Floor(porch.X), (int)Math.Floor(porch.Z))
-                );
+                Assert.Equal(VillagePlan.Floor - 1, land.Generator.GroundAt(porch.RawX >> 8, porch.RawZ >> 8));
         }
     }
 
@@ -108,7 +105,8 @@ public sealed class VillageTests
         ];
         Assert.All(calls, call => Assert.Equal(NotForPlayers, world.Refusal(call)));
         Assert.Equal("There is no goblin.", world.Refusal(Calls.Strike(world.Named("Mira"))));
-        Assert.NotEqual("", world.Refusal(Calls.SetHour(0)));
+        calls = [Calls.SetHour(0), Calls.CrowdVillage(1), Calls.MovePlayer(ada, VillagePlan.Well)];
+        Assert.All(calls, call => Assert.NotEqual("", world.Refusal(call)));
     }
 
     [Fact]

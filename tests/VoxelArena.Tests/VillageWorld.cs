@@ -1,4 +1,3 @@
-using System.Globalization;
 using Egregore;
 using Egregore.Npcs;
 using Egregore.Testing;
@@ -16,7 +15,7 @@ internal sealed class VillageWorld : TestWorld
     private readonly ulong _seed;
 
     public VillageWorld(ulong seed = 7, bool hasVillage = true)
-        : base(() => new Arena(), options: new() { Server = new() { Seed = seed } })
+        : base(() => new VoxelArenaGame(), options: new() { Server = new() { Seed = seed } })
     {
         _seed = seed;
         Config["Village"] = hasVillage ? "on" : "off";
@@ -52,7 +51,7 @@ internal sealed class VillageWorld : TestWorld
 
     public void Put(Position at, TestPlayer? player = null)
     {
-        Assert.True((player ?? Ada).Say(FormattableString.Invariant($"{at.X} {at.Y} {at.Z}")));
+        Call(VoxelArenaGame.Calls.MovePlayer((player ?? Ada).Id, at));
         Advance(seconds: 1);
     }
 
@@ -140,20 +139,12 @@ internal sealed class VillageWorld : TestWorld
     public void AssertSound()
     {
         Assert.True(Log.Count == 0, string.Join('\n', Log));
-        var report = JournalReplay.Run(WorldDefinition.Of(new Arena(), new WorldOptions { Seed = _seed }), Journal(""));
+        var report = JournalReplay.Run(
+            WorldDefinition.Of(new VoxelArenaGame(), new WorldOptions { Seed = _seed }),
+            Journal("")
+        );
         Assert.True(report.IsEqual, string.Join('\n', report.Mismatches));
     }
 
     private Terrain.TerrainCache Land => field ??= new(new Terrain.TerrainGenerator(_seed), 4 << 20);
-
-    /// <summary>The arena, in which a chat message teleports its author.</summary>
-    private sealed class Arena : VoxelArenaGame
-    {
-        protected override string? OnChat(ReducerContext ctx, string text)
-        {
-            var at = Array.ConvertAll(text.Split(' '), part => double.Parse(part, CultureInfo.InvariantCulture));
-            ctx.Teleport(ctx.Sender, Position.At(at[0], at[1], at[2]));
-            return null;
-        }
-    }
 }

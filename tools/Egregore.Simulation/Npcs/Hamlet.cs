@@ -9,8 +9,7 @@ namespace Egregore.Simulation.Npcs;
 /// A town of 256 houses with one door each. Villagers harvest in the yard of one house, sell in another, eat at home,
 /// and give alms to neighbours. Its rules record what only a doubled or a cheating NPC could do.
 /// </summary>
-/// <param name="thinkMs">The villagers' time between two thoughts.</param>
-internal sealed partial class Hamlet(int thinkMs) : Game
+internal sealed partial class Hamlet : Game
 {
     public const int GoldAtFirst = 100;
     public const int AlmsPerHourMax = 10;
@@ -19,7 +18,7 @@ internal sealed partial class Hamlet(int thinkMs) : Game
     private const int Block = 12;
     private const int BlocksAway = 3;
 
-    private static readonly TileMap Town = new(
+    private static readonly TileMap Streets = new(
         string.Join(
             '\n',
             Enumerable
@@ -27,9 +26,6 @@ internal sealed partial class Hamlet(int thinkMs) : Game
                 .Select(y => string.Concat(Enumerable.Range(0, Blocks * Block).Select(x => TileAt(x, y))))
         )
     );
-
-    public Hamlet()
-        : this(250) { }
 
     /// <summary><c>ActedMs</c> is the time of the thought that made its last call.</summary>
     [Table]
@@ -45,12 +41,9 @@ internal sealed partial class Hamlet(int thinkMs) : Game
     [Table(Private = true)]
     public partial record Breach([Key(Auto = true)] int Id, bool IsDouble);
 
-    /// <summary>The server's instance of the module.</summary>
-    public NpcsModule Module => field ??= new(new Villager { ThinkMs = thinkMs }) { NpcsMax = 20_000 };
+    public override IReadOnlyList<Module> Modules => [new NpcsModule(new Villager()) { NpcsMax = 20_000 }];
 
-    public override IReadOnlyList<Module> Modules => [Module];
-
-    protected override IMotion Motion => new TopDown { Speed = 4, Map = Town };
+    protected override IMotion Motion => new TopDown { Speed = 4, Map = Streets };
 
     protected override void OnJoin(ReducerContext ctx) => Purses.Put(new Purse(ctx.Sender, GoldAtFirst));
 

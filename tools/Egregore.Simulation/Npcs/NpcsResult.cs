@@ -33,7 +33,7 @@ public sealed record NpcsResult
     /// <summary>Calls that the limits or the rules refused.</summary>
     public long RefusedCalls { get; init; }
 
-    /// <inheritdoc cref="HamletWorld.Thoughts"/>
+    /// <inheritdoc cref="Town.Thoughts"/>
     public (long OnServer, long All) Thoughts { get; init; }
 }
 

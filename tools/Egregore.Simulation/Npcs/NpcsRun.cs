@@ -68,7 +68,7 @@ public sealed class NpcsRun
     private const int SampleMs = 100;
 
     private readonly NpcsSettings _settings;
-    private readonly HamletWorld _town;
+    private readonly Town _town;
     private readonly DeterministicRandom _random;
     private readonly PeerId[] _npcs;
     private int _hostsLost;
@@ -76,7 +76,7 @@ public sealed class NpcsRun
     private NpcsRun(NpcsSettings settings)
     {
         (_settings, _random) = (settings, new DeterministicRandom(settings.Seed));
-        _town = new HamletWorld(settings.Seed, settings.Npcs);
+        _town = Town.OfHamlet(settings.Seed, settings.Npcs);
         _npcs = [.. _town.World.Rows<NpcsModule.Npc>().Select(npc => npc.Id)];
     }
 

@@ -80,7 +80,9 @@ public sealed class MeshArea : IBenchArea
     {
         TabArea.RequirePages(context);
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
-        await using var server = await ServedGame.StartAsync(cancellation, "--set", "Config:Village=off").ConfigureAwait(false);
+        await using var server = await ServedGame
+            .StartAsync(cancellation, "--set", "Config:Village=off")
+            .ConfigureAwait(false);
         var target = new Uri(server.Url);
         using var links = new DelayedLinks();
         string[] urls =

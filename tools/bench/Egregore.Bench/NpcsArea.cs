@@ -4,22 +4,23 @@ using Egregore.Simulation.Npcs;
 namespace Egregore.Bench;
 
 /// <summary>
-/// What NPCs cost the server. The production core runs a town on a virtual clock, with its journal in memory and no
-/// player in sight.
+/// What NPCs cost the server. The production core runs the arena's village with 111 times its inhabitants, on a virtual
+/// clock, with its journal in memory and no player in sight. A run covers the last two hours of a night with a raid,
+/// the way to work, and nearly three hours of work.
 /// </summary>
 public sealed class NpcsArea : IBenchArea
 {
-    private const int Npcs = 1_000;
     private const int Hosts = 50;
-    private const int WarmUpSeconds = 10;
-    private const int Seconds = 30;
+    private const int HostCapacity = 40;
+    private const double WarmUpSeconds = 12.5;
+    private const int Seconds = 60;
 
     /// <inheritdoc/>
     public string Name => "npcs";
 
     /// <inheritdoc/>
     public AreaHelp Help =>
-        new("1,000 NPCs that walk and think, on the server and on 50 hosts", "nothing", Seconds: 30);
+        new("the arena's village with 1,000 NPCs, on the server and on 50 hosts", "nothing", Seconds: 60);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<Measure> RunAsync(
@@ -34,52 +35,54 @@ public sealed class NpcsArea : IBenchArea
         for (var round = 0; round <= context.Repeats; round++)
         {
             fast.Add(await Task.Run(() => Run(thinkMs: 50, hosts: 0), cancellation).ConfigureAwait(false));
-            alone.Add(Run(thinkMs: 250, hosts: 0));
-            helped.Add(Run(thinkMs: 250, Hosts));
+            alone.Add(Run(thinkMs: null, hosts: 0));
+            helped.Add(Run(thinkMs: null, Hosts));
         }
 
         yield return Measure.Alone(
             "npcs.per_core",
             "NPCs",
-            Of(fast, cost => Npcs / cost.Cores),
-            "that walk and think at 20 Hz, with their paths, calls and memories"
+            Of(fast, cost => cost.Npcs / cost.Cores),
+            "of the arena's village that move and think at 20 Hz, with their paths and calls"
         );
         yield return Measure.Alone(
             "npcs.memory_kb",
             "KB",
-            Of(helped, cost => cost.Bytes / 1_024.0 / Npcs),
+            Of(helped, cost => cost.Bytes / 1_024.0 / cost.Npcs),
             "of the heap for each NPC, including its share of the world, its journal and its host's cache"
         );
         yield return Measure.Alone(
             "npcs.offloaded",
             "share",
             Of(helped, cost => cost.Offloaded),
-            $"of the thoughts, 4 a second, that {Hosts} untrusted hosts run and the server does not repeat"
+            $"of the thoughts, 1 to 4 a second as in the arena, that {Hosts} trusted hosts run"
         );
         yield return Measure.Alone(
             "npcs.server_saving",
             "x",
             Figure.Of(alone.Zip(helped, (without, with) => without.Cores / with.Cores).Skip(1)),
-            "the server's CPU without hosts over that with them, including audits and steps, but not sockets"
+            "the server's CPU without hosts over that with them, including steps, paths and calls, but not sockets"
         );
 
         static Figure Of(List<Cost> rounds, Func<Cost, double> figure) => Figure.Of(rounds.Skip(1).Select(figure));
     }
 
-    private static Cost Run(int thinkMs, int hosts)
+    private static Cost Run(int? thinkMs, int hosts)
     {
         var bytes = GC.GetTotalMemory(forceFullCollection: true);
-        var town = new HamletWorld(seed: 1, Npcs, thinkMs);
+        var town = Town.OfVillage(thinkMs);
         for (var i = 0; i < hosts; i++)
-            town.AddHost(2 * Npcs / hosts);
+            town.AddHost(HostCapacity);
         town.Advance(WarmUpSeconds);
-        var (time, thoughts) = (Environment.CpuUsage.TotalTime - town.HostTime, town.Thoughts);
+        var (npcs, thoughts, time) = (town.Count, town.Thoughts, Environment.CpuUsage.TotalTime - town.HostTime);
         town.Advance(Seconds);
         var cores = (Environment.CpuUsage.TotalTime - town.HostTime - time).TotalSeconds / Seconds;
+        if (town.Log.Count > 0)
+            throw new BenchException($"the village has failed: {town.Log.First()}");
         bytes = GC.GetTotalMemory(forceFullCollection: true) - bytes;
         var (onServer, all) = (town.Thoughts.OnServer - thoughts.OnServer, town.Thoughts.All - thoughts.All);
-        return new Cost(cores, bytes, 1 - (onServer / (double)all));
+        return new Cost(npcs, cores, bytes, 1 - (onServer / (double)all));
     }
 
-    private sealed record Cost(double Cores, long Bytes, double Offloaded);
+    private sealed record Cost(int Npcs, double Cores, long Bytes, double Offloaded);
 }
