@@ -41,7 +41,7 @@ public static class VillagePlan
     /// <summary>The distance between two points, without their heights.</summary>
     public static double Across(Position from, Position to) => from.DistanceTo(to.X, from.Y, to.Z);
 
-    /// <summary>Whether goblins leave a player alone at this point. It includes the ring on which players spawn.</summary>
+    /// <summary>Whether goblins leave a player alone at this point, as on the ring where players spawn.</summary>
     public static bool IsSafe(Position at) => Across(at, At(0, 0)) <= 6.5;
 
     /// <summary>The plot that a block belongs to; with a margin of 1, also the ring around it.</summary>

@@ -161,7 +161,7 @@ public partial class VoxelArenaGame
         }
     }
 
-    /// <summary>The quest that an NPC offers the sender. Of those that can be repeated, a player gets one a day.</summary>
+    /// <summary>The quest that an NPC offers the sender. A player gets one repeatable quest a day.</summary>
     private Quest? WorkOf(ReducerContext ctx, PeerId npc)
     {
         var player = AdventurerOf(ctx.Sender);

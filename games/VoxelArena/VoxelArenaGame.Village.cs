@@ -181,8 +181,8 @@ public partial class VoxelArenaGame
 #pragma warning restore CA1822
 
     /// <summary>
-    /// Players can trap an NPC with a wall or a pit. It then leaps to where it belongs, or on top of what has been built
-    /// there. These minds run only on trusted hosts, so the position is not checked.
+    /// Players can trap an NPC with a wall or a pit. It then leaps to where it belongs, or on top of what has been
+    /// built there. These minds run only on trusted hosts, so the position is not checked.
     /// </summary>
     [Reducer]
     private void Escape(ReducerContext ctx, Position to)

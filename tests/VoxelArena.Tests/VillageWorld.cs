@@ -129,10 +129,9 @@ internal sealed class VillageWorld : TestWorld
     public string Statuses() =>
         string.Join(
             '\n',
-            Rows<NpcStatus>()
-                .Select(one =>
-                    $"{Rows<Npc>().Single(npc => npc.Id == one.Id).Name} at {PositionOf(one.Id)}: {one.Goal} {one.Problem}"
-                )
+            from npc in Rows<Npc>()
+            join status in Rows<NpcStatus>() on npc.Id equals status.Id
+            select $"{npc.Name} at {PositionOf(npc.Id)}: {status.Goal} {status.Problem}"
         );
 
     /// <summary>No reducer or mind has failed, and the journal replays.</summary>

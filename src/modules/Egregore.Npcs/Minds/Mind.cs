@@ -47,7 +47,7 @@ public sealed partial class Mind
     /// <summary>Its position when it had joined.</summary>
     public Position Home => _view.Home;
 
-    /// <summary>The name of the goal that its last thought has chosen, as for steering; empty if there is none.</summary>
+    /// <summary>The name of the goal that its last thought has chosen; empty if there is none.</summary>
     public string Goal => _view.Plan.Goal == 0 ? "" : _view.Kind.Goals[(int)_view.Plan.Goal - 1].Name;
 
     /// <summary>The server's time, in milliseconds since the Unix epoch.</summary>
