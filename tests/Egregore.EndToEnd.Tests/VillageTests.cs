@@ -116,8 +116,8 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         {
             var minds = await village.Operator.GetFromJsonAsync<JsonElement>("api/npcs/minds?find=smith");
             var smith = Assert.Single(minds.GetProperty("npcs").EnumerateArray());
-            if (smith.GetProperty("host").GetString()!.Contains(host, StringComparison.Ordinal)
-                && smith.GetProperty("plan").GetArrayLength() > 0)
+            var isThere = smith.GetProperty("host").GetString()!.Contains(host, StringComparison.Ordinal);
+            if (isThere && smith.GetProperty("plan").GetArrayLength() > 0)
                 return;
         }
     }

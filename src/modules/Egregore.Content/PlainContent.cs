@@ -60,10 +60,8 @@ public static class PlainContent
         SharedYarn.Parse(dialog.Yarn, out var file);
         var lines = file.Nodes.SelectMany(node => node.Body).OfType<YarnLine>();
         var name = speaker.Split(' ')[0];
-        if (
-            !name.All(char.IsLetter)
-            || lines.FirstOrDefault(line => line.Speaker is not null)?.Speaker is not { } written
-        )
+        var first = lines.FirstOrDefault(line => line.Speaker is not null);
+        if (first?.Speaker is not { } written || !name.All(char.IsLetter))
             return dialog.Yarn;
         var renamed = ContentTexts.Rename(dialog.Yarn, SharedYarn.TextOf(written), name);
         return DialogRules.Check(dialog with { Yarn = renamed }) is null ? renamed : dialog.Yarn;
