@@ -22,20 +22,29 @@ internal sealed class TypesCommand : Command
         SetAction(Run);
     }
 
-    /// <summary>The types of a module's script <c>/modules/NAME.js</c>, if it has <c>NAME.d.ts</c> beside it.</summary>
-    private static string Declare(ServerModule module)
+    /// <summary>The types of each script <c>/modules/NAME.js</c> that has <c>NAME.d.ts</c> beside it.</summary>
+    private static IEnumerable<string> Declare(IEnumerable<ServerModule> modules)
     {
-        if (module.Pages.GetFileInfo($"/modules/{module.Name}.d.ts") is not { Exists: true } file)
-            return "";
-        using var reader = new StreamReader(file.CreateReadStream());
-        return $"\ndeclare module '*/modules/{module.Name}.js' {{\n{reader.ReadToEnd()}}}\n";
+        const string Extension = ".d.ts";
+        // The modules of one assembly have the same pages.
+        var files = modules
+            .SelectMany(module => module.Pages.GetDirectoryContents("/modules"))
+            .Where(file => file.Name.EndsWith(Extension, StringComparison.Ordinal))
+            .DistinctBy(file => file.Name)
+            .OrderBy(file => file.Name, StringComparer.Ordinal);
+        foreach (var file in files)
+        {
+            var name = file.Name[..^Extension.Length];
+            using var reader = new StreamReader(file.CreateReadStream());
+            yield return $"\ndeclare module '*/modules/{name}.js' {{\n{reader.ReadToEnd()}}}\n";
+        }
     }
 
     private int Run(ParseResult result)
     {
         var library = result.GetValue(_game);
         var game = GameLibrary.Load(GameLibrary.Find(library));
-        var types = PageTypes.Write(game) + string.Concat(ServerModules.Of(game).Select(Declare));
+        var types = PageTypes.Write(game) + string.Concat(Declare(ServerModules.Of(game)));
         if (result.GetValue(_out) is not { } file)
         {
             Console.Write(types);

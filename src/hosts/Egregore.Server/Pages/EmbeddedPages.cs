@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Reflection;
 using Microsoft.Extensions.FileProviders;
 using Microsoft.Extensions.FileProviders.Embedded;
@@ -26,7 +27,16 @@ internal sealed class EmbeddedPages(Assembly assembly) : IFileProvider
             ? new EmbeddedResourceFileInfo(assembly, resource, Path.GetFileName(subpath), _version)
             : new NotFoundFileInfo(subpath);
 
-    public IDirectoryContents GetDirectoryContents(string subpath) => NotFoundDirectoryContents.Singleton;
+    /// <summary>The files directly in a folder, without its folders.</summary>
+    public IDirectoryContents GetDirectoryContents(string subpath) =>
+        new Folder([
+            .. _resources.Keys.Where(path => path[..path.LastIndexOf('/')] == subpath.TrimEnd('/')).Select(GetFileInfo),
+        ]);
 
     public IChangeToken Watch(string filter) => NullChangeToken.Singleton;
+
+    private sealed class Folder(IFileInfo[] files) : ReadOnlyCollection<IFileInfo>(files), IDirectoryContents
+    {
+        public bool Exists => Count > 0;
+    }
 }
