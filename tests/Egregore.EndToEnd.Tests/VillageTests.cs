@@ -16,9 +16,10 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         using var host = CommandProcess.Npcs(village.Server, "forge");
         await using var ada = await browser.OpenAsync(village.Server.Address, "Ada");
         var (page, gold) = (ada.Page, ada.Page.Locator("#gold"));
-        await Expect(page.Locator("#goal")).ToContainTextAsync("pickaxe");
+        await Expect(page.Locator("#goal")).ToContainTextAsync("pickaxe", new() { Timeout = 5_000 });
         await Expect(gold).ToHaveTextAsync("8");
 
+        await UntilSmithThinksAsync(village, "forge");
         await village.SetHourAsync(6);
         await ArenaVillage.TalkAsync(ada, "Mira", "Buy a pickaxe");
         await Expect(gold).ToHaveTextAsync("3");
@@ -107,7 +108,7 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
           ])
         """;
 
-    /// <summary>Waits until the smith has a plan, and this host runs her mind.</summary>
+    /// <summary>Waits until the server has applied a decision of the smith that this host has made.</summary>
     private static async Task UntilSmithThinksAsync(ArenaVillage village, string host)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));

@@ -14,7 +14,6 @@ const CLOUD = palette(0xfffefc, 0xffc4a0, 0x2c3758);
 const AMBIENT = palette(0xcfe4ff, 0xc9aeb0, 0x5669a0);
 const GROUND = palette(0xa3937b, 0x8f7462, 0x39415e);
 const DIRECT = palette(0xfff1d6, 0xffa862, 0x566ca6);
-const DISTANCE = palette(0xffffff, 0xd9ad94, 0x2a3554);
 /** How far the sun's path leans from the zenith. */
 const TILT = 0.5;
 /** The rules' night lasts from 21:00 to 05:00, and twilight lies on either side of these hours. */
@@ -32,8 +31,6 @@ export class Daylight {
   readonly ambient = new Color();
   readonly ground = new Color();
   readonly direct = new Color();
-  /** Multiplies a picture that was made in daylight, in sRGB. */
-  readonly distance = new Color();
   /** 0 by day, 1 at night. */
   night = 0;
   private sunset = 0;
@@ -55,7 +52,6 @@ export class Daylight {
     this.mix(this.cloud, CLOUD);
     this.mix(this.ambient, AMBIENT);
     this.mix(this.ground, GROUND);
-    this.mix(this.distance, DISTANCE).convertLinearToSRGB();
     // It fades at the horizon, so that shadows do not jump when the moon takes over.
     this.mix(this.direct, DIRECT).multiplyScalar(smoothstep(Math.abs(height), 0, 0.15));
   }

@@ -36,3 +36,19 @@ export function faced<T extends Point>(
   }
   return found;
 }
+
+/** The point that lies so many blocks away in the direction of a yaw, at the same height. */
+export function ahead({ x, y, z }: Point, yaw: number, blocks: number): Point {
+  return { x: x - blocks * Math.sin(yaw), y, z: z - blocks * Math.cos(yaw) };
+}
+
+/** The candidates within reach, without each that has a nearer one within an angle of it, as seen from `from`. */
+export function apart<T extends Point>(from: Point, candidates: readonly T[], blocks: number, radians: number): T[] {
+  const near = candidates.filter((at) => distanceBetween(from, at) <= blocks);
+  const kept: T[] = [];
+  for (const at of near.sort((a, b) => distanceBetween(from, a) - distanceBetween(from, b))) {
+    const yaw = yawTowards(from, at);
+    if (kept.every((other) => Math.abs(turnBetween(yaw, yawTowards(from, other))) >= radians)) kept.push(at);
+  }
+  return kept;
+}

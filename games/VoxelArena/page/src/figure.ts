@@ -21,8 +21,7 @@ import { disposeTag, nameTag, scaleTag } from './tags';
 const SPEED = 20 / 4096;
 /** How fast a head follows where its player looks, a second: states come 20 times in it. */
 const TURN_RATE = 14;
-/** An NPC's name shows within so many blocks, and within fewer a standing NPC looks at the player. */
-const NPC_NAME_BLOCKS = 11;
+/** Within so many blocks, a standing NPC looks at the player. */
 const NOTICE_BLOCKS = 4.5;
 const GESTURE_S = 0.3;
 const BAR_BLOCKS = 0.9;
@@ -50,6 +49,7 @@ export class Figure {
   readonly kind: string;
   /** Where a sign stands: just over the name. */
   readonly top = new Group();
+  showsName = true;
   private readonly material = figureMaterial();
   private readonly body = new Group();
   private readonly parts: Record<'head' | 'torso' | 'leftArm' | 'rightArm' | 'leftLeg' | 'rightLeg', Mesh>;
@@ -69,9 +69,9 @@ export class Figure {
   private blow = 0;
   private pain = 0;
 
-  constructor(kind: string, id: string) {
+  constructor(kind: string, seed: string) {
     this.kind = kind;
-    const outfit = outfitOf(kind, id);
+    const outfit = outfitOf(kind, seed);
     // Limbs hang from their joint, so that turning the mesh swings them.
     this.parts = {
       head: jointed(outfit.head, this.material, 0, 1.3),
@@ -161,7 +161,7 @@ export class Figure {
     if (material.transparent !== player.isStale) material.needsUpdate = true;
     material.transparent = player.isStale;
     material.opacity = player.isStale ? 0.45 : 1;
-    if (this.tag) scaleTag(this.tag, distance, isNpc ? NPC_NAME_BLOCKS : undefined);
+    if (this.tag) scaleTag(this.tag, distance, this.showsName ? undefined : 0);
     this.top.position.y = this.height + (this.tag?.visible ? this.tag.scale.y : 0);
   }
 

@@ -11,13 +11,15 @@ import {
 import { distanceBetween, type Point } from './facing';
 import { sign } from './tags';
 
-/** Around the well, in blocks: nobody digs or builds within the first, and goblins hurt nobody within the second. */
-export const PROTECTED_BLOCKS = 10;
+/** Goblins hurt nobody this near to the well: `VillagePlan.IsSafe`. */
 export const SAFE_BLOCKS = 6.5;
+/** `VoxelArenaGame.SiteBlocks`. */
+const SITE_BLOCKS = 5;
 const PLAZA_Y = 21;
 /** Nearer than this, the beam would only be in the way. */
 const BEAM_FROM_BLOCKS = 14;
 const POINTER = 'M10 8h44L32 57z';
+const DIAMOND = 'M32 6l20 26-20 26-20-26z';
 const EXCLAMATION = 'M24 5h16l-3 33H27zM26 48h12v11H26z';
 
 /** Light that stands on a circle and fades upwards. */
@@ -36,46 +38,64 @@ function halo(radius: number, height: number, color: number, opacity: number) {
   return mesh;
 }
 
-/** What shows the way: the plaza's two borders, the pointer and the beam at the goal, and signs over quest givers. */
-export class Landmarks {
-  readonly group = new Group();
-  private readonly safe = halo(SAFE_BLOCKS, 0.25, 0xffd98a, 0.5);
-  private readonly beam = halo(0.35, 40, 0xffd166, 0.4);
-  private readonly pointer = sign(POINTER, 0.085);
-  private readonly exclamation = sign(EXCLAMATION, 0.07);
-  private readonly signs: Sprite[] = [];
-  private goal: Point | null = null;
+/** Copies of one sign, which stand on top of figures. */
+class Signs {
+  private readonly copies: Sprite[] = [];
+  private readonly original: Sprite;
 
-  constructor() {
-    const border = halo(PROTECTED_BLOCKS, 0.3, 0x7fd4ff, 0.55);
-    border.position.y = this.safe.position.y = PLAZA_Y;
-    // It shows through walls and hills.
-    this.pointer.material.depthTest = false;
-    this.group.add(border, this.safe, this.beam);
-    this.group.visible = false;
-  }
-
-  /** Points at a place, or at the top of a figure that stands there. */
-  point(goal: Point | null, top: Object3D | undefined): void {
-    this.goal = goal;
-    this.pointer.visible = goal !== null;
-    const parent = top ?? this.group;
-    if (this.pointer.parent !== parent) parent.add(this.pointer);
-    if (top || !goal) this.pointer.position.set(0, 0, 0);
-    else this.pointer.position.set(goal.x, goal.y + 2.2, goal.z);
+  constructor(original: Sprite) {
+    this.original = original;
   }
 
   /** Puts a sign on each of these tops of figures, and takes all others away. */
-  offer(tops: readonly Object3D[]): void {
-    tops.forEach((top, i) => top.add((this.signs[i] ??= this.exclamation.clone())));
-    for (const spare of this.signs.slice(tops.length)) spare.removeFromParent();
+  putOn(tops: readonly Object3D[]): void {
+    tops.forEach((top, i) => top.add((this.copies[i] ??= this.original.clone())));
+    for (const spare of this.copies.slice(tops.length)) spare.removeFromParent();
+  }
+}
+
+/** What shows the way: the light and the pointer at the goal, signs over figures, and the safe ring at night. */
+export class Landmarks {
+  readonly group = new Group();
+  readonly givers = new Signs(sign(EXCLAMATION, 0.07));
+  readonly foes = new Signs(throughWalls(sign(DIAMOND, 0.04, '#ff5a48')));
+  hasVillage = false;
+  private readonly safe = halo(SAFE_BLOCKS, 0.3, 0x9fdcff, 0);
+  private readonly site = halo(SITE_BLOCKS, 2.4, 0xffd166, 0.6);
+  private readonly beam = halo(0.35, 40, 0xffd166, 0.4);
+  private readonly pointer = throughWalls(sign(POINTER, 0.07));
+  private goal: Point | null = null;
+
+  constructor() {
+    this.safe.position.y = PLAZA_Y;
+    this.site.visible = false;
+    this.group.add(this.safe, this.site, this.beam);
+  }
+
+  /** Points at a place, or at the top of a figure that stands there. A site gets a ring, in which deeds count. */
+  point(goal: Point | null, top: Object3D | undefined, isSite: boolean): void {
+    this.goal = goal;
+    this.pointer.visible = goal !== null;
+    this.site.visible = goal !== null && isSite;
+    const parent = top ?? this.group;
+    if (this.pointer.parent !== parent) parent.add(this.pointer);
+    if (!goal) return;
+    if (top) this.pointer.position.set(0, 0, 0);
+    else this.pointer.position.set(goal.x, goal.y + 2.2, goal.z);
+    this.beam.position.set(goal.x, goal.y + 3, goal.z);
+    // The ground is seldom level.
+    this.site.position.set(goal.x, goal.y - 1, goal.z);
   }
 
   draw(me: Point, night: number, nowMs: number): void {
-    const { goal } = this;
-    this.safe.material.opacity = 0.4 + 0.25 * night;
+    this.safe.visible = this.hasVillage && night > 0;
+    this.safe.material.opacity = 0.55 * night;
     this.pointer.center.y = -0.12 - 0.12 * Math.sin(nowMs / 220);
-    this.beam.visible = goal !== null && distanceBetween(me, goal) > BEAM_FROM_BLOCKS;
-    if (goal) this.beam.position.set(goal.x, goal.y + 3, goal.z);
+    this.beam.visible = this.goal !== null && distanceBetween(me, this.goal) > BEAM_FROM_BLOCKS;
   }
+}
+
+function throughWalls(sprite: Sprite): Sprite {
+  sprite.material.depthTest = false;
+  return sprite;
 }

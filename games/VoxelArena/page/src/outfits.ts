@@ -27,6 +27,12 @@ export interface Outfit {
 const SKINS = [0xf1c7a0, 0xd9a074, 0xa9714b, 0x7a4c30];
 const HAIRS = [0x2b2118, 0x5a3a1e, 0xb98a45, 0x8b2f1c, 0x3b3b44];
 const SMOCKS = [0x7d9a54, 0xb5703f, 0x5f86a0, 0xa85a62, 0xc2a557];
+const CLOAKS: readonly [cloak: number, hood: number][] = [
+  [0x6b4a94, 0x543878],
+  [0x9a3f4a, 0x7a2f3a],
+  [0x2f8a80, 0x226b64],
+  [0xb8862f, 0x936a22],
+];
 const DARK = 0x1c1c22;
 const STEEL = 0xb8c2cc;
 const IRON = 0x555c66;
@@ -147,7 +153,7 @@ const OUTFITS: Readonly<Record<string, (hash: number) => Outfit>> = {
         [0.1, 0.26, 0.04, 0, 0.82, -0.13, STEEL],
       ],
     }),
-  traveller: (hash) => wayfarer(hash, 0x6b4a94, 0x543878),
+  traveller: (hash) => wayfarer(hash, ...CLOAKS[(hash >>> 8) % CLOAKS.length]!),
   pilgrim: (hash) => wayfarer(hash, 0xe6dfcb, 0xc4b998),
   // Small and green, with wide ears, a club, and eyes that shine in the dark.
   goblin() {
@@ -215,9 +221,9 @@ export const TOOLS = {
   ],
 } satisfies Record<string, Box[]>;
 
-/** What a figure of a kind wears. Its id chooses skin, hair and cloth. An unknown kind looks like a settler. */
-export function outfitOf(kind: string, id: string): Outfit {
+/** What a figure of a kind wears. `seed` chooses skin, hair and cloth. An unknown kind looks like a settler. */
+export function outfitOf(kind: string, seed: string): Outfit {
   let hash = 2166136261;
-  for (const c of id) hash = Math.imul(hash ^ c.charCodeAt(0), 16777619);
+  for (const c of seed) hash = Math.imul(hash ^ c.charCodeAt(0), 16777619);
   return (OUTFITS[kind] ?? OUTFITS['settler']!)(hash >>> 0);
 }

@@ -35,7 +35,8 @@ export class People {
       // An NPC's row can come after its first position, and go before its last.
       if (!figure || (role && role.kind !== figure.kind)) {
         figure?.dispose();
-        figure = new Figure(role?.kind ?? 'player', id);
+        // An NPC looks the same in every world.
+        figure = new Figure(role?.kind ?? 'player', role?.label || id);
         this.figures.set(id, figure);
         this.group.add(figure.group);
       }

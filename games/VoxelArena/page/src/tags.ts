@@ -26,16 +26,16 @@ export function nameTag(label: string, background = 'rgba(12, 18, 26, 0.62)'): S
 /** The same size on the screen from 2 to 24 blocks: readable without filling it. */
 export function scaleTag(tag: Sprite, distance: number, blocksMax = NAME_BLOCKS_MAX): void {
   tag.visible = distance < blocksMax;
-  const scale = 0.05 * Math.max(2, Math.min(distance, 24));
+  const scale = 0.042 * Math.max(2, Math.min(distance, 24));
   const { width, height } = tag.material.map!.image as HTMLCanvasElement;
   tag.scale.set((scale * width) / height, scale, 1);
 }
 
-/** A golden sign from an SVG path in a square of 64. It stands on its position, and has a fixed size on the screen. */
-export function sign(path: string, size: number): Sprite {
+/** A sign from an SVG path in a square of 64. It stands on its position, and has a fixed size on the screen. */
+export function sign(path: string, size: number, fillStyle = '#ffd166'): Sprite {
   const canvas = Object.assign(document.createElement('canvas'), { width: 64, height: 64 });
   const context = canvas.getContext('2d')!;
-  Object.assign(context, { fillStyle: '#ffd166', strokeStyle: '#3a2800', lineWidth: 8, lineJoin: 'round' });
+  Object.assign(context, { fillStyle, strokeStyle: '#3a2800', lineWidth: 8, lineJoin: 'round' });
   context.stroke(new Path2D(path));
   context.fill(new Path2D(path));
   const sprite = spriteOf(canvas);

@@ -1,16 +1,18 @@
+import type { Object3D } from 'three';
 import type { Game, Player, World } from '/egregore.js';
 import { dialogBox, type DialogBox } from '/modules/dialogs.js';
+import { Ambience } from './ambience';
 import { Chat } from './chat';
 import { daysAt, hourOf, type Calendar } from './clock';
-import { distanceBetween, faced, turnBetween, yawTowards, type Point } from './facing';
+import { ahead, apart, distanceBetween, faced, turnBetween, yawTowards, type Point } from './facing';
 import { Hand } from './hand';
 import { element, type Hud, type ToastLevel } from './hud';
 import { Action, type Input } from './input';
 import { Landmarks, SAFE_BLOCKS } from './landmarks';
+import { Particles, type BurstName } from './particles';
 import type { WorldScene } from './scene';
 import type { Settings } from './settings';
 import { Sound, type SoundName } from './sound';
-import { Soundscape } from './soundscape';
 import { VillageHud } from './villageHud';
 
 const LOOK_MS = 100;
@@ -18,6 +20,9 @@ const LOOK_MS = 100;
 const TALK_BLOCKS = 3.7;
 const STRIKE_BLOCKS = 3.2;
 const STRIKE_MS = 450;
+/** An NPC's name shows within so many blocks, unless a nearer NPC is within this angle of it. */
+const NAME_BLOCKS = 18;
+const NAME_RADIANS = 0.22;
 const GOBLIN_HEALTH = 6;
 /** The player draws the sword when a goblin is this near. */
 const SWORD_BLOCKS = 12;
@@ -27,25 +32,28 @@ const AIMING_RADIANS = 0.16;
 /** The view turns to the NPC for this long when a conversation begins. It looks down, so that the box hides no face. */
 const TURN_MS = 700;
 const TALK_PITCH = -0.28;
+/** What flies about the player begins this far ahead, because it would otherwise fill the view. */
+const BURST_BLOCKS = 2.5;
 
-/** Each cue's sound, whether that comes from the cue's place, and how its text is shown. */
-const CUES: Record<Game.CueKind, readonly [sound: SoundName, isPlaced: boolean, level: ToastLevel]> = {
-  Bought: ['coins', false, 'good'],
-  Paid: ['fanfare', false, 'good'],
-  Progress: ['progress', false, 'good'],
-  Struck: ['hit', true, 'info'],
-  Slain: ['slain', true, 'good'],
-  Hurt: ['hurt', true, 'warning'],
-  Fainted: ['dusk', true, 'warning'],
-  Ate: ['bite', true, 'good'],
-  Alarm: ['bell', false, 'warning'],
-  Arrested: ['hurt', true, 'warning'],
-  Dusk: ['dusk', false, 'warning'],
-  Dawn: ['dawn', false, 'good'],
-  Stolen: ['growl', true, 'warning'],
-  Hammer: ['anvil', true, 'info'],
-  Blast: ['blast', true, 'info'],
-};
+/** Each cue's sound, whether that comes from the cue's place, how its text is shown, and what flies about. */
+const CUES: Record<Game.CueKind, readonly [sound: SoundName, isPlaced: boolean, level: ToastLevel, burst?: BurstName]> =
+  {
+    Bought: ['coins', false, 'good'],
+    Paid: ['fanfare', false, 'good', 'gold'],
+    Progress: ['progress', false, 'good'],
+    Struck: ['hit', true, 'info', 'hit'],
+    Slain: ['slain', true, 'good', 'slain'],
+    Hurt: ['hurt', true, 'warning'],
+    Fainted: ['dusk', true, 'warning'],
+    Ate: ['bite', true, 'good'],
+    Alarm: ['bell', false, 'warning'],
+    Arrested: ['hurt', true, 'warning'],
+    Dusk: ['dusk', false, 'warning'],
+    Dawn: ['dawn', false, 'good'],
+    Stolen: ['growl', true, 'warning', 'leaves'],
+    Hammer: ['anvil', true, 'info', 'sparks'],
+    Blast: ['blast', true, 'info'],
+  };
 
 /** What the prompt offers. */
 export interface Offer {
@@ -65,7 +73,8 @@ export class Village {
   private readonly hud: Hud;
   private readonly display = new VillageHud();
   private readonly landmarks = new Landmarks();
-  private readonly soundscape: Soundscape;
+  private readonly particles = new Particles();
+  private readonly ambience: Ambience;
   private readonly hand: Hand;
   private readonly chat: Chat;
   private readonly dialog: DialogBox;
@@ -81,7 +90,7 @@ export class Village {
   constructor(world: World, scene: WorldScene, input: Input, hud: Hud, settings: Settings) {
     [this.world, this.scene, this.input, this.hud] = [world, scene, input, hud];
     this.sound = new Sound(settings, scene.camera.position, input);
-    this.soundscape = new Soundscape(world, this.sound);
+    this.ambience = new Ambience(world, this.sound, this.particles);
     this.hand = new Hand(scene.camera);
     this.dialog = dialogBox(world);
     this.chat = new Chat(input, (text) => {
@@ -89,7 +98,7 @@ export class Village {
       if (!isSent) hud.toast('warning', 'That was not sent. Wait a moment, and try again.');
       return isSent;
     });
-    scene.people.group.add(this.landmarks.group);
+    scene.people.group.add(this.landmarks.group, this.particles.points);
     this.bindWorld();
     this.bindControls();
   }
@@ -118,6 +127,7 @@ export class Village {
     if (nowMs - this.lookedMs >= LOOK_MS) this.look(nowMs);
     this.landmarks.draw(world.me, this.scene.daylight.night, nowMs);
     this.hand.draw(deltaS);
+    this.particles.draw(deltaS);
   }
 
   /** Returns true if the action was meant for an NPC, or came during a conversation, and so not for a block. */
@@ -145,7 +155,7 @@ export class Village {
     const { roles, healths, outlaws } = this.scene.people;
     world.villages.onChange((now) => {
       this.calendar = now ? { midnightMs: Number(now.midnightMs), dayMs: now.dayMs } : null;
-      this.landmarks.group.visible = !!now;
+      this.landmarks.hasVillage = !!now;
     });
     world.npcs.onChange((now, before) => {
       if (now) roles.set(now.id, { kind: now.kind, label: now.kind === 'goblin' ? '' : `${now.name} · ${now.kind}` });
@@ -192,9 +202,10 @@ export class Village {
   private show({ kind, at, who, text }: Game.Cue): void {
     const { world, display } = this;
     const { people } = this.scene;
-    const [sound, isPlaced, level] = CUES[kind];
+    const [sound, isPlaced, level, burst] = CUES[kind];
     this.sound.play(sound, isPlaced ? at : undefined);
     if (text) this.hud.toast(level, text);
+    if (burst) this.particles.emit(burst, who === world.self ? ahead(at, this.input.yaw, BURST_BLOCKS) : at);
     if (kind === 'Struck' || kind === 'Hurt') people.figureOf(who)?.flinch();
     // A cue does not say who dealt the blow.
     if (kind === 'Hurt' || kind === 'Hammer') {
@@ -228,19 +239,21 @@ export class Village {
     const own = world.adventurers.get(world.self);
     const isArmed = own?.hasSword && (!own.hasPickaxe || goblins.some((at) => distanceBetween(me, at) < SWORD_BLOCKS));
     this.hand.hold(this.isTalking ? null : isArmed ? 'sword' : own?.hasPickaxe ? 'pickaxe' : null);
-    this.soundscape.update(nowMs, scene.daylight.night, goblins);
+    this.ambience.update(nowMs, scene.daylight.night, goblins);
+    this.landmarks.foes.putOn(this.tops(goblins.filter((at) => distanceBetween(me, at) > STRIKE_BLOCKS)));
+    this.showGoal();
+    this.showNames();
 
     const village = world.villages.get(0);
     if (!village) return;
     display.showTime(daysAt(this.calendar, world.timeMs), village.isNight);
+    display.showCrops(village.isNight ? village.crops : null);
     const isSafe = village.isNight && Math.hypot(me.x, me.z) <= SAFE_BLOCKS;
     display.showStanding(scene.people.outlaws.has(world.self) ? 'Outlaw' : isSafe ? 'Safe' : '');
-    this.showGoal();
   }
 
   private showGoal(): void {
     const { world, input, landmarks } = this;
-    const { people } = this.scene;
     const objective = world.objectives.get(world.self);
     const npc = world.players.find(({ id }) => id === objective?.npc);
     const goal = npc ?? objective?.at ?? null;
@@ -252,9 +265,23 @@ export class Village {
       goal && turnBetween(input.yaw, yawTowards(world.me, goal)),
       goal ? distanceBetween(world.me, goal) : 0,
     );
-    landmarks.point(this.isTalking ? null : goal, people.figureOf(npc?.id ?? null)?.top);
+    const isSite = !!objective?.isQuest && objective.npc === null;
+    landmarks.point(this.isTalking ? null : goal, npc && this.tops([npc])[0], isSite);
     const givers = objective?.isQuest || this.isTalking ? [] : this.npcs((kind) => kind === 'traveller');
-    landmarks.offer(givers.flatMap((giver) => (giver !== npc && people.figureOf(giver.id)?.top) || []));
+    landmarks.givers.putOn(this.tops(givers.filter((giver) => giver !== npc)));
+  }
+
+  private showNames(): void {
+    const npcs = this.npcs((kind) => kind !== 'goblin');
+    const named = apart(this.world.me, npcs, NAME_BLOCKS, NAME_RADIANS);
+    for (const npc of npcs) {
+      const figure = this.scene.people.figureOf(npc.id);
+      if (figure) figure.showsName = named.includes(npc);
+    }
+  }
+
+  private tops(npcs: readonly Player[]): Object3D[] {
+    return npcs.flatMap(({ id }) => this.scene.people.figureOf(id)?.top ?? []);
   }
 
   private speaker(radians: number): Player | null {

@@ -3,6 +3,7 @@ import { clockText } from './clock';
 import { element, setText } from './hud';
 
 const HEALTH_MAX = 10;
+const CROPS_MAX = 16;
 const TINTS = { hurt: 'rgb(200 20 10 / 0.6)', fainted: 'rgb(0 0 0)', healed: 'rgb(110 220 110 / 0.4)' };
 
 /** The village's part of the HUD: the goal, health, gold, items, the time, and the prompt for what is near. */
@@ -52,6 +53,11 @@ export class VillageHud {
     element('status').classList.toggle('night', isNight);
     setText(element('day'), `Day ${Math.floor(days) + 1} · `);
     setText(element('time'), clockText(days));
+  }
+
+  /** What is at stake in the night; null by day. */
+  showCrops(crops: number | null): void {
+    if (setText(element('crops'), crops === null ? '' : `Crops ${crops} / ${CROPS_MAX}`)) pulse(element('crops'), 1.15);
   }
 
   showStanding(standing: 'Safe' | 'Outlaw' | ''): void {

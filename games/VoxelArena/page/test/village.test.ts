@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { blockOf } from '../src/blocks';
 import { clockText, daysAt, hourOf } from '../src/clock';
 import { Daylight } from '../src/daylight';
-import { faced, turnBetween, yawTowards } from '../src/facing';
+import { apart, faced, turnBetween, yawTowards } from '../src/facing';
 import { outfitOf } from '../src/outfits';
+import { Particles } from '../src/particles';
 import { parseSettings } from '../src/settings';
 import { hear } from '../src/sound';
 
@@ -67,6 +68,13 @@ describe('what the player faces', () => {
   });
 });
 
+describe('names', () => {
+  it('show only for the nearer of two NPCs in one direction', () => {
+    const [near, behindIt, aside, far] = [at(0, -3), at(0.5, -9), at(4, -9), at(-30, 0)];
+    expect(apart(HERE, [behindIt, far, aside, near], 18, 0.2)).toEqual([near, aside]);
+  });
+});
+
 describe('sound', () => {
   it('comes from its side, and fades with distance', () => {
     expect(hear(HERE, 0, at(10, 0)).pan).toBeCloseTo(1);
@@ -92,5 +100,16 @@ describe('outfits', () => {
     const kinds = ['player', 'settler', 'smith', 'baker', 'farmer', 'mason', 'guard', 'traveller', 'pilgrim', 'goblin'];
     expect(new Set(kinds.map((kind) => JSON.stringify(outfitOf(kind, 'a')))).size).toBe(kinds.length);
     expect(outfitOf('bot', 'a')).toEqual(outfitOf('settler', 'a'));
+  });
+});
+
+describe('particles', () => {
+  it('cost no draw call once they have faded, however many there were', () => {
+    const particles = new Particles();
+    for (let i = 0; i < 100; i++) particles.emit('slain', HERE);
+    particles.draw(0.1);
+    expect(particles.points.visible).toBe(true);
+    for (let i = 0; i < 10; i++) particles.draw(0.1);
+    expect(particles.points.visible).toBe(false);
   });
 });

@@ -1,6 +1,7 @@
 import type { World } from '/egregore.js';
 import { blockOf } from './blocks';
-import type { Point } from './facing';
+import { ahead, type Point } from './facing';
+import type { Particles } from './particles';
 import type { Sound } from './sound';
 
 const STEP_BLOCKS = 1.9;
@@ -10,20 +11,24 @@ const GROUNDED = 1;
 const FRESH_MS = 1500;
 const ANIMAL_BLOCKS = 12;
 
-/** The sounds that no event announces: steps, blocks, birds by day, crickets and goblins at night. */
-export class Soundscape {
+/** What no event announces: steps, blocks, birds by day, and crickets, fireflies and growls at night. */
+export class Ambience {
   private readonly world: World;
   private readonly sound: Sound;
+  private readonly particles: Particles;
   private readonly lastStep = { x: 0, z: 0 };
   private animalAtMs = 0;
   private growlAtMs = 0;
 
-  constructor(world: World, sound: Sound) {
-    [this.world, this.sound] = [world, sound];
+  constructor(world: World, sound: Sound, particles: Particles) {
+    [this.world, this.sound, this.particles] = [world, sound, particles];
     world.blocks.onChange((now, before) => {
       // The server's confirmation repeats what was predicted.
-      if (now && now.kind !== before?.kind && world.timeMs - Number(now.changed) < FRESH_MS)
-        sound.play(now.kind === 'Air' ? 'dig' : 'place', blockOf(now.at));
+      if (!now || now.kind === before?.kind || world.timeMs - Number(now.changed) >= FRESH_MS) return;
+      const { x, y, z } = blockOf(now.at);
+      const middle = { x: x + 0.5, y: y + 0.5, z: z + 0.5 };
+      sound.play(now.kind === 'Air' ? 'dig' : 'place', middle);
+      if (now.kind === 'Air') particles.emit('dust', middle);
     });
   }
 
@@ -36,13 +41,17 @@ export class Soundscape {
     }
     if (nowMs > this.animalAtMs) {
       this.animalAtMs = nowMs + (night > 0.5 ? 900 : 3000) * (1 + 2 * Math.random());
-      const angle = Math.random() * 2 * Math.PI;
-      const at = { x: me.x + ANIMAL_BLOCKS * Math.sin(angle), y: me.y, z: me.z + ANIMAL_BLOCKS * Math.cos(angle) };
-      sound.play(night > 0.5 ? 'cricket' : 'bird', at);
+      sound.play(night > 0.5 ? 'cricket' : 'bird', around(me, ANIMAL_BLOCKS));
     }
+    if (night > 0.5) this.particles.emit('firefly', around(me, ANIMAL_BLOCKS * (0.5 + Math.random())));
     if (goblins.length > 0 && nowMs > this.growlAtMs) {
       this.growlAtMs = nowMs + 1500 + 2000 * Math.random();
       sound.play('growl', goblins[Math.floor(Math.random() * goblins.length)]);
     }
   }
+}
+
+/** A random point on a circle. */
+function around(middle: Point, blocks: number): Point {
+  return ahead(middle, Math.random() * 2 * Math.PI, blocks);
 }
