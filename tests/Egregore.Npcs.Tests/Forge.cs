@@ -145,6 +145,10 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
     }
 
     [Reducer(Internal = true)]
+    private void Slow(ReducerContext ctx, PeerId player) =>
+        ctx.Change<TopDownState>(player, state => state with { BoostPercent = -75 });
+
+    [Reducer(Internal = true)]
     private void Teach(ReducerContext ctx, PeerId npc, string topic, double value, double seconds) =>
         ctx.Remember(npc, topic, value: value, seconds: seconds);
 

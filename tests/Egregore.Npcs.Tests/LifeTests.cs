@@ -68,6 +68,23 @@ public sealed class LifeTests
     }
 
     [Fact]
+    public void What_a_reducer_has_changed_in_its_motion_state_survives_a_crash()
+    {
+        var world = ForgeWorlds.Doing(npc => npc.WalkTo(Forge.Mine));
+        var mira = world.Hire("doer");
+        world.Advance(0.1);
+        world.Call(Forge.Calls.Slow(mira));
+        world.Advance(0.2);
+
+        world.Restart();
+        world.Advance(0.5);
+        var before = world.PositionOf(mira)!.Value;
+        world.Advance(1);
+
+        Assert.InRange(world.PositionOf(mira)!.Value.DistanceTo(before), 1.5, 2.1);
+    }
+
+    [Fact]
     public void A_replay_of_the_journal_matches()
     {
         var world = new TestWorld<Forge>();

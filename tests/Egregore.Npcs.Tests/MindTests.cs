@@ -75,10 +75,10 @@ public sealed class MindTests
     public static TheoryData<string, string> Failures =>
         new()
         {
-            { "cell", "do: There is no way to the target." },
-            { "wall", "do: There is no way to the target." },
+            { "cell", "do: There is no way to the target, or it is blocked." },
+            { "wall", "do: There is no way to the target, or it is blocked." },
             { "far", "dig: Too far from the mine." },
-            { "internal", "furnish: no such reducer" },
+            { "internal", "furnish: An NPC can call only the reducers that a player can, and no internal one." },
             { "private", "A mind reads the private table Vault" },
             { "endless", "step" },
         };

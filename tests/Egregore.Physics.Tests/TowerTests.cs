@@ -18,7 +18,7 @@ public sealed class TowerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void An_NPC_pushes_a_light_crate_and_is_stopped_by_a_heavy_one(bool isVoxel)
+    public void An_NPC_pushes_a_light_crate_and_walks_around_a_heavy_one(bool isVoxel)
     {
         _world = isVoxel ? new(() => new Yard { HasNpcs = true, Moves = new Blocks() }) : _world;
         var (start, y, z) = isVoxel ? (Position.At(2.5, 10, 0.5), 10.8, 0.5) : (Position.At(2.5, 5.5), 5.5, 0);
@@ -32,9 +32,11 @@ public sealed class TowerTests
 
         var wall = RigidBody.Box(Position.At(15, y + (isVoxel ? 1.2 : 0), z), 2, 4, 4) with { Mass = 500 };
         _world.Call(Calls.Put(1, wall with { IsAsleep = true }));
-        _world.Advance(seconds: 8);
-
+        _world.AdvanceUntil(() => NpcAt.X > 13.5);
+        _world.Advance(seconds: 0.5);
         Assert.InRange(NpcAt.X, 13.5, 13.75);
+
+        _world.AdvanceUntil(() => NpcAt.X > 16.5, secondsMax: 10);
         Assert.Equal(wall.At, _world.Rows<Crate>()[0].Body.At);
         Assert.Empty(_world.Log);
     }

@@ -129,7 +129,8 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
 
     bool INpcWorld.IsStopping => world.IsFinishing;
 
-    INpcBody INpcWorld.Add(PeerId id, string name, Position? at) => world.Crowd!.AddNpc(id, name, at);
+    INpcBody INpcWorld.Add(PeerId id, string name, Position? at, ReadOnlySpan<byte> state) =>
+        world.Crowd!.AddNpc(id, name, at, state);
 
     ulong INpcWorld.NextSecret() => world.Random.NextUInt64();
 

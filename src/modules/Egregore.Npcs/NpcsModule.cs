@@ -56,7 +56,10 @@ public sealed partial class NpcsModule : Module, INpcRules
     [Table]
     public partial record NpcVolunteer([Key, Owner] PeerId Player, int Capacity);
 
-    /// <summary>An NPC's life. <c>GiftsDueMs</c> is the time at which its allowance is full again.</summary>
+    /// <summary>
+    /// An NPC's life. <c>GiftsDueMs</c> is the time at which its allowance is full again. <c>State</c> is its motion
+    /// state, which is used only while the motion has that <c>Layout</c>.
+    /// </summary>
     [Table(Private = true)]
     internal partial record NpcRecord(
         [Key] PeerId Id,
@@ -66,7 +69,9 @@ public sealed partial class NpcsModule : Module, INpcRules
         bool HasJoined = false,
         bool IsLeaving = false,
         long PausedUntilMs = 0,
-        double GiftsDueMs = 0
+        double GiftsDueMs = 0,
+        ReadOnlyMemory<byte> State = default,
+        uint Layout = 0
     );
 
     /// <summary>The most NPCs in one world or room, 1 to 20,000. Default 1,024.</summary>
@@ -216,11 +221,17 @@ public sealed partial class NpcsModule : Module, INpcRules
         Npcs.Delete(id);
     }
 
+    /// <summary>The states are concatenated, in the order of the ids.</summary>
     [Reducer(Internal = true)]
-    private void StoreNpcPositions(ReducerContext ctx, ImmutableArray<PeerId> ids, ImmutableArray<Position> positions)
+    private void StoreNpcStates(ReducerContext ctx, ImmutableArray<PeerId> ids, ReadOnlyMemory<byte> states)
     {
-        foreach (var (id, at) in ids.Zip(positions))
-            Change(id, record => record with { At = at });
+        var motion = (IMotion)ctx.Db.Definition.Motion!;
+        var (size, layout) = (states.Length / ids.Length, StoredPositions.LayoutOf(motion));
+        for (var i = 0; i < ids.Length; i++)
+        {
+            var state = states.Slice(i * size, size).ToArray();
+            Change(ids[i], record => record with { At = motion.Position(state), State = state, Layout = layout });
+        }
     }
 
     [Reducer(Internal = true)]

@@ -31,7 +31,7 @@ public static class StoredPositions
     {
         var kept = world.Table<KeptPlace, PeerId>().Find(player);
         var fields = motion.StateFields;
-        if (kept?.State.Length == state.Length && (kept.Layout == 0 || kept.Layout == LayoutOf(motion, fields.Count)))
+        if (kept?.State.Length == state.Length && (kept.Layout == 0 || kept.Layout == LayoutOf(motion)))
         {
             kept.State.Span.CopyTo(state);
             return kept.Seen;
@@ -61,13 +61,15 @@ public static class StoredPositions
                 Player = new PlayerRef(player.High, player.Low),
                 State = state.ToArray(),
                 Seen = timeMs,
-                Layout = LayoutOf(motion, motion.StateFields.Count),
+                Layout = LayoutOf(motion),
             },
             player,
             timeMs
         );
 
     /// <summary>A state is stored as bytes, which mean something else after its fields have changed.</summary>
+    internal static uint LayoutOf(IMotion motion) => LayoutOf(motion, motion.StateFields.Count);
+
     private static uint LayoutOf(IMotion motion, int fields)
     {
         var hash = 2166136261;

@@ -150,6 +150,7 @@ public sealed class DialogTests
     [Theory]
     [InlineData("<<pya 1>>", "script 1, line 3: there is no command pya; the game has listen, pay, remember.")]
     [InlineData("<<listen>>\n-> A\n-> B <<if true>>", "script 1, line 3: <<listen>> needs options directly below it")]
+    [InlineData("Hi.", "No dialog can start: title its first node like a kind of NPC (StallKeeper, Stroller).")]
     [InlineData("<<if>>", "script 1: Line 3 of the Yarn file lacks a value")]
     public void A_wrong_script_stops_the_server_from_starting(string body, string expected)
     {

@@ -10,12 +10,14 @@ internal sealed partial class MotionHost
     private int _npcs;
 
     /// <inheritdoc cref="Modules.INpcWorld.Add"/>
-    public NpcBody AddNpc(PeerId id, string name, Position? at)
+    public NpcBody AddNpc(PeerId id, string name, Position? at, ReadOnlySpan<byte> state)
     {
         using (_world.Truth.Db.Meter.Begin())
         {
             _rules.Start(id, _state);
-            if (at is { } position && position != _rules.Position(_state))
+            if (!state.IsEmpty)
+                state.CopyTo(_state);
+            else if (at is { } position && position != _rules.Position(_state))
                 _rules.Teleport(_state, position);
         }
 

@@ -15,6 +15,8 @@ internal sealed class NpcBody(WorldAuthority world, Session session) : INpcBody
 
     public bool IsKicked { get; set; }
 
+    public bool WasChanged { get; set; }
+
     public void Advance(INpcDriver driver, long nowMs) => world.Crowd!.Simulation.Drive(session, driver, nowMs);
 
     public void Look(int units, int countMax, List<(PeerId Id, Position At, bool IsNpc)> seen) =>

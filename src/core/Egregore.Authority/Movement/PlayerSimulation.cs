@@ -380,6 +380,7 @@ internal sealed class PlayerSimulation : IPlayerSimulation
         state.CopyTo(motion.State);
         state.CopyTo(motion.Reckoned);
         motion.IsAtRest = false;
+        session.Npc?.WasChanged = true;
         if (isTeleport)
         {
             (motion.TeleportTick, motion.NeedsStoring) = (motion.Tick, true);

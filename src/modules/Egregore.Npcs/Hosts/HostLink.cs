@@ -16,8 +16,8 @@ internal sealed class HostLink(string name, bool isTrusted, Func<byte[], bool> s
     /// <summary>An upper bound of the size of an incomplete decision.</summary>
     public const int IncompleteBytes = 256;
 
-    // A host that is late, or has another version of the game, gets no NPC for this long.
-    private const int RestMs = 30_000;
+    /// <summary>A host that is late, or has another version of the game, gets no NPC for this long.</summary>
+    public const int RestMs = 30_000;
 
     private int _leases;
     private int _unanswered;

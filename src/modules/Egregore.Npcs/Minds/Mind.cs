@@ -197,7 +197,8 @@ public sealed partial class Mind
     /// <param name="within">The distance at which it has arrived, 0.25 to 1,000 units.</param>
     /// <param name="direct">Whether to walk in a straight line, without pathfinding.</param>
     public bool WalkTo(Position target, double within = 1.5, bool direct = false) =>
-        Walk(target, within, direct ? Gait.Direct : Gait.Walk) ?? Fail("There is no way to the target.");
+        Walk(target, within, direct ? Gait.Direct : Gait.Walk)
+        ?? Fail("There is no way to the target, or it is blocked.");
 
     /// <summary>A step that walks to a random point in a square. It also ends if there is no way.</summary>
     /// <param name="centre">The square's centre.</param>

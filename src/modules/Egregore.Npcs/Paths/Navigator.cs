@@ -54,7 +54,16 @@ internal sealed class Navigator(IMotion motion, Database? world)
     /// The way to a route's target, or to the nearest square that can be reached. Empty if a straight line is free.
     /// Null if no step leads any closer.
     /// </summary>
-    public ReadOnlyMemory<byte>? Find(Position from, Route route, long nowMs)
+    /// <param name="from">Where the NPC is.</param>
+    /// <param name="route">Where it goes.</param>
+    /// <param name="nowMs">The server's clock.</param>
+    /// <param name="obstacles">Squares that count as walls in this search.</param>
+    public ReadOnlyMemory<byte>? Find(
+        Position from,
+        Route route,
+        long nowMs,
+        ReadOnlySpan<(int X, int Z)> obstacles = default
+    )
     {
         var (start, (goalX, goalZ)) = (SquareOf(motion, from), motion.Ground(route.Target.ToPosition()));
         var within = (route.Within / (double)Position.RawPerUnit) - Walker.Slack;
@@ -72,6 +81,12 @@ internal sealed class Navigator(IMotion motion, Database? world)
             LevelOf(from, route.Target.ToPosition()),
             nowMs
         );
+        foreach (var square in obstacles)
+        {
+            if (square != start)
+                Block(square.X - _origin.X, square.Z - _origin.Z);
+        }
+
         var (x, z) = motion.Ground(from);
         var goal = new Disc(goalX - _origin.X, goalZ - _origin.Z, within);
         if (stages <= 1 && IsStraight(x - _origin.X, z - _origin.Z, goal.X, goal.Z))
@@ -106,6 +121,16 @@ internal sealed class Navigator(IMotion motion, Database? world)
     {
         Array.Clear(_window);
         (_origin, _level, _nowMs, LacksRows) = ((x, z), level, nowMs, false);
+    }
+
+    private void Block(int x, int z)
+    {
+        if (Height(x, z) == Wall)
+            return;
+        // The cached tile is shared with other searches.
+        ref var tile = ref _window[((z >> 4) * Tiles) + (x >> 4)];
+        tile = [.. tile!];
+        tile[((z & 15) << 4) | (x & 15)] = Wall;
     }
 
     /// <summary>Whether a body can follow a line. It tests the body's corners at every half unit.</summary>

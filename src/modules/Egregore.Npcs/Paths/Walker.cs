@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Egregore.Modules;
 using Egregore.Npcs.Protocol;
 
@@ -20,6 +21,12 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
     private const int ProgressMs = 1_000;
     private const int StallsMax = 3;
 
+    // The squares where it was stopped by something that the ground does not show, such as a heavy rigid body.
+    private const int ObstaclesMax = 16;
+    private const int ObstaclesMs = 10_000;
+
+    private readonly List<(int X, int Z)> _obstacles = new(ObstaclesMax);
+    private long _obstaclesUntilMs;
     private Position _target;
     private ReadOnlyMemory<byte> _held;
     private ReadOnlyMemory<byte> _path;
@@ -64,7 +71,10 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
         var here = motion.Position(npc.State);
         if (HasStalled)
             navigator.Forget(here, _target);
-        Follow(navigator.Find(here, Route with { Target = _target.ToPoint() }, nowMs), here);
+        if (nowMs >= _obstaclesUntilMs)
+            _obstacles.Clear();
+        var route = Route with { Target = _target.ToPoint() };
+        Follow(navigator.Find(here, route, nowMs, CollectionsMarshal.AsSpan(_obstacles)), here);
     }
 
     /// <param name="path">As <see cref="Navigator.Find"/> returns it.</param>
@@ -105,6 +115,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
             _progress = (here, nowMs);
             if (HasStalled)
             {
+                NoteObstacle(here, nowMs);
                 Route = _stalls < StallsMax ? Route : Route with { Gait = Gait.Blocked };
                 DropPath();
                 return null;
@@ -123,6 +134,17 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
         }
 
         return NeedsPath ? null : _target;
+    }
+
+    private void NoteObstacle(Position here, long nowMs)
+    {
+        var ((x, z), (toX, toZ)) = (motion.Ground(here), motion.Ground(_target));
+        var length = Math.Max(1, Math.Max(Math.Abs(toX - x), Math.Abs(toZ - z)));
+        var ahead = motion.OnGround(x + ((toX - x) / length), z + ((toZ - z) / length), here);
+        if (_obstacles.Count == ObstaclesMax)
+            _obstacles.RemoveAt(0);
+        _obstacles.Add(_hasSquare ? _square : Navigator.SquareOf(motion, ahead));
+        _obstaclesUntilMs = nowMs + ObstaclesMs;
     }
 
     private bool TryTakeSquare()

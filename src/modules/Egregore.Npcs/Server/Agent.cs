@@ -47,6 +47,9 @@ internal sealed class Agent : MindView
 
     public long PausedUntilMs { get; set; }
 
+    /// <summary>The earliest time at which a reducer's next change of its motion state is stored.</summary>
+    public long StoreAtMs { get; set; }
+
     /// <summary>For each reducer that its kind limits: the time at which its allowance is full again.</summary>
     public long[] CallsDueMs { get; }
 

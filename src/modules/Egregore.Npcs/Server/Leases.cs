@@ -115,6 +115,8 @@ internal sealed class Leases
             return false;
         if (nowMs - lease.Pending?.TimeMs >= _module.HostTimeoutMs)
         {
+            if (host.IsTrusted && host.IsUsable(nowMs))
+                _world.Fail("a host", new TimeoutException(LateText(host)));
             host.Rest(nowMs);
             _world.Counters.Timeouts++;
         }
@@ -269,6 +271,10 @@ internal sealed class Leases
             _world.Counters.HostPaths++;
         }
     }
+
+    private string LateText(HostLink host) =>
+        $"The {host.Name} has not answered in {_module.HostTimeoutMs} ms (HostTimeoutMs). It gets no NPCs for "
+        + $"{HostLink.RestMs / 1_000} seconds.";
 
     private void Dismiss(HostLink host, string reason)
     {

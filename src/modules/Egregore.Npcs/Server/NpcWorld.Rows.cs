@@ -8,13 +8,15 @@ namespace Egregore.Npcs;
 internal sealed partial class NpcWorld
 {
     private const int StoreMs = 60_000;
-    private const int StoredAtOnceMax = 256;
+    private const int StoreChangeMs = 1_000;
+    private const int StoredBytesAtOnceMax = 8_192;
 
     private readonly Table<NpcRecord, PeerId> _records;
     private readonly Table<NpcMemory, string> _memories;
     private readonly Table<NpcVolunteer, PeerId> _volunteers;
     private readonly Dictionary<PeerId, Agent> _agents = [];
     private readonly List<PeerId> _changed = [];
+    private readonly List<Agent> _unstored = [];
     private long _storedMs;
 
     public Agent? Find(PeerId id) => _agents.GetValueOrDefault(id);
@@ -23,7 +25,7 @@ internal sealed partial class NpcWorld
     {
         FollowRows(nowMs);
         if (_bodies.IsStopping)
-            StorePositions(nowMs);
+            StoreStates(isAll: true, nowMs);
     }
 
     private void WatchRows()
@@ -95,7 +97,8 @@ internal sealed partial class NpcWorld
                     $"The stored NPC {npc.Name} is of the kind {npc.Kind}, which the game no longer has. Add the kind "
                         + "again, or despawn its NPCs."
                 );
-            var agent = new Agent(this, kind, npc.Id, _bodies.Add(npc.Id, npc.Name, record.At))
+            var state = record.Layout == StoredPositions.LayoutOf(Motion) ? record.State.Span : default;
+            var agent = new Agent(this, kind, npc.Id, _bodies.Add(npc.Id, npc.Name, record.At, state))
             {
                 Name = npc.Name,
                 SpawnedMs = record.SpawnedMs,
@@ -139,14 +142,32 @@ internal sealed partial class NpcWorld
 
     private void LoadMemories(Agent agent) => agent.Memories = [.. _memories.Where("npc", agent.Id)];
 
-    private void StorePositions(long nowMs)
+    /// <summary>Stores what reducers have changed at once, and the results of walking only if asked to.</summary>
+    private void StoreStates(bool isAll, long nowMs)
     {
-        _storedMs = nowMs;
-        var moved = _agents.Values.Where(agent => _records.Find(agent.Id)?.At?.DistanceTo(agent.Here) > 0.5);
-        foreach (var some in moved.ToArray().Chunk(StoredAtOnceMax))
+        _storedMs = isAll ? nowMs : _storedMs;
+        foreach (var agent in _agents.Values)
         {
-            var call = Calls.StoreNpcPositions([.. some.Select(one => one.Id)], [.. some.Select(one => one.Here)]);
-            _host.Truth.Run(call, default, nowMs);
+            var isDue = isAll
+                ? agent.Body.WasChanged || _records.Find(agent.Id)?.At?.DistanceTo(agent.Here) > 0.5
+                : agent.Body.WasChanged && nowMs >= agent.StoreAtMs;
+            if (!isDue)
+                continue;
+            (agent.Body.WasChanged, agent.StoreAtMs) = (false, isAll ? agent.StoreAtMs : nowMs + StoreChangeMs);
+            _unstored.Add(agent);
         }
+
+        if (_unstored.Count == 0)
+            return;
+        var size = _unstored[0].State.Length;
+        foreach (var some in _unstored.Chunk(Math.Max(1, StoredBytesAtOnceMax / (size + 16))))
+        {
+            var states = new byte[some.Length * size];
+            for (var i = 0; i < some.Length; i++)
+                some[i].State.CopyTo(states.AsSpan(i * size));
+            _host.Truth.Run(Calls.StoreNpcStates([.. some.Select(one => one.Id)], states), default, nowMs);
+        }
+
+        _unstored.Clear();
     }
 }

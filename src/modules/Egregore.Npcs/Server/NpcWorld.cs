@@ -90,6 +90,8 @@ internal sealed partial class NpcWorld : WorldModule
                 _changed.Add(agent.Id);
             else if (!_leases.IsWaiting(agent, nowMs) && nowMs >= agent.ThinkAtMs && nowMs >= agent.PausedUntilMs)
                 BeginThought(agent, nowMs);
+            else if (agent.Reported.Host is not null && agent.Lease.Host is null)
+                ReportStatus(agent, nowMs);
             if (!agent.Walker.NeedsPath || agent.WaitsForPath)
                 continue;
             agent.WaitsForPath = true;
@@ -110,8 +112,7 @@ internal sealed partial class NpcWorld : WorldModule
             }
         }
 
-        if (nowMs - _storedMs >= StoreMs)
-            StorePositions(nowMs);
+        StoreStates(isAll: nowMs - _storedMs >= StoreMs, nowMs);
     }
 
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) =>
@@ -246,7 +247,12 @@ internal sealed partial class NpcWorld : WorldModule
         }
 
         var outcome = agent.Body.Call(new ReducerCall(call.Reducer, call.Arguments));
-        return outcome.Code == RefusalCode.None ? null : outcome.Text;
+        return outcome.Code switch
+        {
+            RefusalCode.None => null,
+            RefusalCode.UnknownReducer => "An NPC can call only the reducers that a player can, and no internal one.",
+            _ => outcome.Text,
+        };
     }
 
     private void FindPaths(long nowMs)

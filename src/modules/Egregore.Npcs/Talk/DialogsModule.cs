@@ -42,17 +42,30 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
     private const int DroppedAtOnceMax = 1_000;
 
     /// <summary>
-    /// How near a player must be to start a dialog, in units. It ends at twice that distance. Above 0; default 3.
+    /// How near a player must be to start a dialog, 0.1 to 100,000 units. It ends at twice that distance. Default 3.
     /// </summary>
-    public double Range { get; init; } = 3;
+    public double Range
+    {
+        get;
+        init => field = Bounds.Within(value, 0.1, 100_000);
+    } = 3;
 
-    /// <summary>After how many seconds without a choice a conversation ends. At least 30; default 120.</summary>
-    public int IdleSeconds { get; init; } = 120;
+    /// <summary>After how many seconds without a choice a conversation ends. 30 to 86,400; default 120.</summary>
+    public int IdleSeconds
+    {
+        get;
+        init => field = Bounds.Within(value, 30, 86_400);
+    } = 120;
 
     /// <summary>
-    /// For how many seconds an NPC stands still and waits for each choice. 0 lets it go on with its plan. Default 30.
+    /// For how many seconds an NPC stands still and waits for each choice, 0 to 86,400. 0 lets it go on with its plan.
+    /// Default 30.
     /// </summary>
-    public int PauseSeconds { get; init; } = 30;
+    public int PauseSeconds
+    {
+        get;
+        init => field = Bounds.Within(value, 0, 86_400);
+    } = 30;
 
     /// <summary>
     /// Returns an NPC's own script, of at most 16,000 characters, or null for that of its kind. Such a script starts in
@@ -118,14 +131,20 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
     [ServerOnly]
     public override WorldModule CreateWorld(IWorldHost world)
     {
-        if (!game.ActiveModules.OfType<NpcsModule>().Any())
-            throw new ArgumentException("DialogsModule needs NPCs: add an NpcsModule to the game's Modules.");
-        if (!(Range is > 0 and < 1e6) || IdleSeconds < 30 || PauseSeconds < 0)
-            throw new ArgumentException("DialogsModule needs Range above 0, IdleSeconds from 30, PauseSeconds from 0.");
+        var npcs = game.ActiveModules.OfType<NpcsModule>().FirstOrDefault()
+            ?? throw new ArgumentException("DialogsModule needs NPCs: add an NpcsModule to the game's Modules.");
         try
         {
-            if (DialogScript.OfGame(game.GetType(), scripts).FirstTitle is null && ScriptOf is null)
+            var script = DialogScript.OfGame(game.GetType(), scripts);
+            if (script.FirstTitle is null && ScriptOf is null)
                 throw new YarnException("DialogsModule has no dialog: add a .yarn file to the game's project.");
+            var titles = npcs.Kinds.Select(kind => DialogScript.TitleOf(kind.Name)).ToArray();
+            if (script.FirstTitle is not null && titles.All(title => script.Program.Find(title) is null))
+            {
+                throw new YarnException(
+                    $"No dialog can start: title its first node like a kind of NPC ({string.Join(", ", titles)})."
+                );
+            }
         }
         catch (YarnException error)
         {

@@ -18,9 +18,12 @@ internal interface INpcWorld
     /// <summary>Whether this is the last iteration of the world's loop whose transactions are stored.</summary>
     bool IsStopping { get; }
 
-    /// <summary>Puts a player into the world, at a position or else where the motion spawns it.</summary>
+    /// <summary>
+    /// Puts a player into the world: in a motion state, or if that is empty at a position, or else where the motion
+    /// spawns it.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The world has no handle left.</exception>
-    INpcBody Add(PeerId id, string name, Position? at);
+    INpcBody Add(PeerId id, string name, Position? at, ReadOnlySpan<byte> state);
 
     /// <summary>A random number that no client can predict.</summary>
     ulong NextSecret();
@@ -37,6 +40,9 @@ internal interface INpcBody
 
     /// <summary>Whether a reducer has kicked or banned it.</summary>
     bool IsKicked { get; }
+
+    /// <summary>Set when a reducer changes its motion state.</summary>
+    bool WasChanged { get; set; }
 
     /// <summary>Computes the motion's ticks up to now. It must not be called within a transaction.</summary>
     void Advance(INpcDriver driver, long nowMs);

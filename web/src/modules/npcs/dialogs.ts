@@ -8,6 +8,7 @@ const LABELS = { close: 'Close', send: 'Send', prompt: 'What do you say?', waiti
 
 /** The script `/modules/dialogs.js`; dialogs.d.ts documents it. */
 export function dialogBox(world: DialogWorld, options: DialogBoxOptions = {}): DialogBox {
+  if (!world.conversations) throw new Error("The game has no dialogs: add a DialogsModule to the game's Modules.");
   const labels = { ...LABELS, ...options.labels };
   const style = make('style', { textContent: css });
   const name = make('strong');
