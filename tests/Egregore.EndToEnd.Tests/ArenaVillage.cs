@@ -23,7 +23,7 @@ internal sealed class ArenaVillage : IDisposable
     /// <summary>A JavaScript expression for an NPC in sight.</summary>
     public static string Npc(string name) => $"egregore.npcs().find((npc) => npc.name === `{name}`)";
 
-    /// <summary>Walks around the well to the <c>x</c> and <c>z</c> of a JavaScript expression, and faces them.</summary>
+    /// <summary>Walks around the well to the point that a JavaScript expression gives, and faces it.</summary>
     public static async Task WalkAsync(Player player, string place, double within)
     {
         await player.UntilAsync(place);

@@ -10,7 +10,7 @@ export interface Role {
   label: string;
 }
 
-/** The other players and the NPCs in the picture. The maps and the set are by id, and their owners keep them current. */
+/** The other players and the NPCs in the picture. The maps and the set are by id; their owners update them. */
 export class People {
   readonly group = new Group();
   readonly roles = new Map<string, Role>();
