@@ -33,12 +33,10 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         host.Kill();
         await UntilSmithThinksAsync(village, "server");
         Assert.InRange(sinceKill.ElapsedMilliseconds, 0, 2_000);
-        // A walk that begins after a rest takes a new thought. The page has one Mira, who makes it.
+        // She works at x = -6.5 and x = -3.5 by turns, and each walk takes a new thought. The page has one Mira.
         var mira = ArenaVillage.Npc("Mira");
-        await ada.UntilAsync(
-            $"(async (x) => (await new Promise((on) => setTimeout(on, 300)), {mira}.x === (window.rest = x)))({mira}.x)"
-        );
-        await ada.UntilAsync($"Math.abs({mira}.x - window.rest) > 1");
+        foreach (var end in (string[])["< -5.5", "> -4.5", "< -5.5"])
+            await ada.UntilAsync($"{mira}.x {end}");
         Assert.Equal(1, await ada.EvaluateAsync<int>("egregore.npcs().filter((npc) => npc.name === 'Mira').length"));
 
         await ArenaVillage.WalkAsync(ada, "({ x: 11, z: 4.5 })", within: 0.7);
