@@ -54,6 +54,8 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
 
     public bool HasFog { get; init; }
 
+    public int NpcsMax { get; init; } = 8;
+
     public int AuditEveryMs { get; init; } = 3_500;
 
     public int HostTimeoutMs { get; init; } = 1_000;
@@ -64,7 +66,7 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
         [
             new NpcsModule(kinds())
             {
-                NpcsMax = 8,
+                NpcsMax = NpcsMax,
                 MemoriesMax = 4,
                 AuditEveryMs = AuditEveryMs,
                 HostTimeoutMs = HostTimeoutMs,

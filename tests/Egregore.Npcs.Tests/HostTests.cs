@@ -64,6 +64,26 @@ public sealed class HostTests
         Assert.All(smiths, smith => Assert.Equal("server", world.Status(smith).Host));
     }
 
+    [Theory]
+    [InlineData(2, 0)]
+    [InlineData(8, 3)]
+    public void A_host_is_sent_the_neighbours_only_while_the_mind_looks(int seconds, int serverThoughts)
+    {
+        var world = ForgeWorlds.Doing(
+            npc => npc.Wait(seconds) && npc.Call(Forge.Calls.Tell($"sees {npc.Nearby.Count}")),
+            NpcHosts.Anyone
+        );
+        world.Join("Ada").Call(Calls.HostNpcs(1));
+        world.Hire("doer");
+        world.Advance(3);
+        var before = Counter(world, "serverThoughts");
+        world.Advance(26);
+
+        Assert.Equal(serverThoughts, Counter(world, "serverThoughts") - before);
+        Assert.Equal(["npc Mira sees 1"], world.Diary().Skip(2).Distinct());
+        Assert.Empty(world.Log);
+    }
+
     [Fact]
     public void A_player_gets_only_the_kinds_that_may_run_on_untrusted_hosts()
     {

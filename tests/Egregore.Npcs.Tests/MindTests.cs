@@ -8,6 +8,28 @@ namespace Egregore.Npcs.Tests;
 public sealed class MindTests
 {
     [Fact]
+    public void In_a_crowd_it_sees_the_sixteen_nearest_npcs_and_the_players_behind_them()
+    {
+        SeenPlayer[] seen = [];
+        var world = new TestWorld(() => new Forge(() => [new Doer(Look)]) { NpcsMax = 32 });
+        var ada = world.Join("Ada");
+        world.Call(Forge.Calls.Move(ada.Id, Position.At(8.5, 1.5), 0));
+        var others = new PeerId[20];
+        foreach (var i in Enumerable.Range(0, 20).Select(i => i * 7 % 20))
+            others[i] = world.Call(Forge.Calls.Hire("doer", "Other", Position.At(2 + (i / 4.0), 1.5)));
+        world.Hire("doer");
+        world.Advance(1);
+
+        Assert.Equal([.. others[..16], ada.Id], seen.Select(one => one.Id));
+
+        bool Look(Mind npc)
+        {
+            seen = npc.Name == "Mira" ? [.. npc.Nearby] : seen;
+            return true;
+        }
+    }
+
+    [Fact]
     public void It_follows_the_cheapest_plan_around_walls_and_rests_when_a_need_outweighs_its_work()
     {
         var world = new TestWorld<Forge>();

@@ -31,6 +31,8 @@ public sealed class NpcsArea : IBenchArea
         List<Cost> fast = [],
             alone = [],
             helped = [];
+        // A thread can hold on to the world of an earlier run, so the heap is compared with that before all runs.
+        var bytesBefore = GC.GetTotalMemory(forceFullCollection: true);
         // The first round compiles the code.
         for (var round = 0; round <= context.Repeats; round++)
         {
@@ -48,7 +50,7 @@ public sealed class NpcsArea : IBenchArea
         yield return Measure.Alone(
             "npcs.memory_kb",
             "KB",
-            Of(helped, cost => cost.Bytes / 1_024.0 / cost.Npcs),
+            Of(helped, cost => (cost.Bytes - bytesBefore) / 1_024.0 / cost.Npcs),
             "of the heap for each NPC, including its share of the world, its journal and its host's cache"
         );
         yield return Measure.Alone(
@@ -69,7 +71,6 @@ public sealed class NpcsArea : IBenchArea
 
     private static Cost Run(int? thinkMs, int hosts)
     {
-        var bytes = GC.GetTotalMemory(forceFullCollection: true);
         var town = Town.OfVillage(thinkMs);
         for (var i = 0; i < hosts; i++)
             town.AddHost(HostCapacity);
@@ -79,7 +80,7 @@ public sealed class NpcsArea : IBenchArea
         var cores = (Environment.CpuUsage.TotalTime - town.HostTime - time).TotalSeconds / Seconds;
         if (town.Log.Count > 0)
             throw new BenchException($"the village has failed: {town.Log.First()}");
-        bytes = GC.GetTotalMemory(forceFullCollection: true) - bytes;
+        var bytes = GC.GetTotalMemory(forceFullCollection: true);
         var (onServer, all) = (town.Thoughts.OnServer - thoughts.OnServer, town.Thoughts.All - thoughts.All);
         return new Cost(npcs, cores, bytes, 1 - (onServer / (double)all));
     }

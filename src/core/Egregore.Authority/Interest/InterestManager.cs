@@ -105,10 +105,10 @@ public sealed class InterestManager
     internal void SendAlways(ushort handle) => ViewerOf(handle).IsSentAlways = true;
 
     /// <summary>
-    /// The bodies that a viewer may see within a range, nearest first, without a change to its relevant set. Each
-    /// handle is in the low 16 bits. Valid until the next call of any method.
+    /// The bodies that a viewer may see within a range, in no order, without a change to its relevant set. Each has its
+    /// handle in the low 16 bits, and its squared distance above them. Valid until the next call of any method.
     /// </summary>
-    internal ReadOnlySpan<long> Nearest(ushort viewer, int blocks) =>
+    internal ReadOnlySpan<long> Within(ushort viewer, int blocks) =>
         _scratch.AsSpan(0, Find(viewer, ViewerOf(viewer), Math.Min(blocks, _options.SightBlocks)));
 
     /// <summary>The viewer has a new connection: its next look around names everybody again. Its body stays.</summary>
@@ -246,6 +246,7 @@ public sealed class InterestManager
         for (var i = 0; i < oldCount; i++)
             _mark[attention.Old[i].Handle] = i + 1;
         var found = Find(viewer, attention, _options.SightBlocks);
+        _scratch.AsSpan(0, found).Sort();
         attention.Count = Math.Min(found, _options.AttendedMax);
         if (attention.List.Length < attention.Count)
             attention.List = new InterestViewer.Attended[Math.Min(2 * attention.Count, _options.AttendedMax)];
@@ -406,7 +407,6 @@ public sealed class InterestManager
             }
         }
 
-        _scratch.AsSpan(0, count).Sort();
         return count;
     }
 

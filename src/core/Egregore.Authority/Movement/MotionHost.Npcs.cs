@@ -54,12 +54,25 @@ internal sealed partial class MotionHost
     /// <inheritdoc cref="Modules.INpcBody.Look"/>
     public void Look(Session npc, int units, int countMax, List<(PeerId Id, Position At, bool IsNpc)> seen)
     {
-        var (players, npcs, nowMs) = (0, 0, _world.NowMs);
-        foreach (var found in _crowd.Nearest(npc.Handle, units))
+        // The nearest players, and then the nearest NPCs. Sorting a whole crowd costs far more.
+        Span<long> nearest = stackalloc long[2 * countMax];
+        nearest.Fill(long.MaxValue);
+        foreach (var found in _crowd.Within(npc.Handle, units))
+        {
+            var kept = nearest.Slice(_byHandle[(ushort)found]!.Npc is null ? 0 : countMax, countMax);
+            if (found > kept[^1])
+                continue;
+            var at = countMax - 1;
+            for (; at > 0 && kept[at - 1] > found; at--)
+                kept[at] = kept[at - 1];
+            kept[at] = found;
+        }
+
+        nearest.Sort();
+        var nowMs = _world.NowMs;
+        foreach (var found in nearest.TrimEnd(long.MaxValue))
         {
             var other = _byHandle[(ushort)found]!;
-            if ((other.Npc is null ? ++players : ++npcs) > countMax)
-                continue;
             // Between two batches, the server's position of a player is up to a second old.
             if (other.Npc is null)
                 Simulation.Stream(other, nowMs + ServerFeeds.MissingMs, nowMs);

@@ -93,6 +93,7 @@ public sealed partial class Mind
             Calls = [.. _calls],
             Notes = [.. _notes],
             Problem = Shorten(_problem ?? ""),
+            HasLooked = _nearby is not null,
         };
     }
 

@@ -17,10 +17,12 @@ internal sealed class Agent : MindView
     private const int RelevantCells = 6;
     private const int ReadsMax = 32;
 
+    // Looking around is the dearest part of a percept, so it ends when the mind has not used it for this long.
+    private const int LooksMs = 5_000;
+
     private readonly NpcWorld _world;
     private readonly List<Read> _reads = [];
     private NpcMemory[]? _sentMemories;
-    private bool _looks;
 
     public Agent(NpcWorld world, NpcKind kind, PeerId id, INpcBody body)
         : base(kind, id)
@@ -45,6 +47,9 @@ internal sealed class Agent : MindView
     /// <summary>When a decision was last applied.</summary>
     public long DecidedMs { get; set; }
 
+    /// <summary>When a thought last looked around.</summary>
+    public long? LookedMs { get; set; }
+
     public long PausedUntilMs { get; set; }
 
     /// <summary>The earliest time at which a reducer's next change of its motion state is stored.</summary>
@@ -64,11 +69,8 @@ internal sealed class Agent : MindView
 
     public override Route Route => Walker.Route;
 
-    public override void Look(List<(PeerId Id, Position At, bool IsNpc)> seen)
-    {
-        _looks = true;
+    public override void Look(List<(PeerId Id, Position At, bool IsNpc)> seen) =>
         Body.Look(Kind.Sight, NearbyMax, seen);
-    }
 
     public override object? Find(Table table, ReadOnlySpan<byte> key)
     {
@@ -86,7 +88,7 @@ internal sealed class Agent : MindView
     public void ForgetReads()
     {
         _reads.Clear();
-        (_looks, Lease.Knowledge) = (false, null);
+        Lease.Knowledge = null;
     }
 
     /// <summary>What a host needs for one thought: the answers to all that the mind has read on the server.</summary>
@@ -118,7 +120,8 @@ internal sealed class Agent : MindView
         }
 
         seen.Clear();
-        if (_looks)
+        var looks = nowMs - LookedMs <= LooksMs + Kind.ThinkMs;
+        if (looks)
             Look(seen);
         return new Percept
         {
@@ -130,7 +133,7 @@ internal sealed class Agent : MindView
             Plan = Plan,
             Route = Route,
             Knowledge = isKnown ? null : Lease.Knowledge,
-            HasLooked = _looks,
+            HasLooked = looks,
             Nearby =
             [
                 .. seen.ConvertAll(static one => new Sighting(one.Id.ToActor(), one.At.ToPoint(), one.IsNpc ? 1 : 0)),

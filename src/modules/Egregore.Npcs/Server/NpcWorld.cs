@@ -164,6 +164,8 @@ internal sealed partial class NpcWorld : WorldModule
     {
         var (calls, refusal) = (0, (string?)null);
         agent.DecidedMs = nowMs;
+        if (decision.HasLooked)
+            agent.LookedMs = nowMs;
         while (calls < decision.Calls.Length && (refusal = Call(agent, decision.Calls[calls], nowMs)) is null)
             calls++;
         foreach (var note in decision.Notes)
