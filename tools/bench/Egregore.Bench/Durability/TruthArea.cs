@@ -294,7 +294,7 @@ public sealed class TruthArea : IBenchArea
             throw new InvalidOperationException(reducer, exception);
     }
 
-    private sealed class Silence : ITruthOutput
+    internal sealed class Silence : ITruthOutput
     {
         public void Send(ulong session, Kind kind, ReadOnlySpan<byte> payload) { }
 

@@ -8,6 +8,7 @@ using Egregore.Helpers;
 using Egregore.Server;
 using Egregore.Tasks;
 using Egregore.Work;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using VoxelArena;
 using VoxelArena.Terrain;
@@ -20,10 +21,11 @@ namespace Egregore.Bench.Work;
 /// </summary>
 internal sealed class ServerSaving(EgregoreServer server, CancellationToken cancellation)
 {
-    private const int Side = 128;
+    private const int Side = VillageTrips.Side;
     private const int Rooms = 2;
     private const int BlastsEach = 6;
-    private const int PathsEach = 64;
+    private const int TripsEach = 256;
+    private const int LongPathsEach = 64;
     private const int PathTasks = 400;
     private const int Outstanding = 8;
     private const int ShortPathCells = 16;
@@ -34,7 +36,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
     private static readonly TerrainGenerator Land = new(seed: 1);
 
     private readonly WorkHost _work = server.Services.GetRequiredService<WorkHost>();
-    private readonly PathGrid _grid = GridOfLand();
+    private readonly PathGrid _grid = VillageTrips.Ground();
 
     public static async IAsyncEnumerable<Measure> RunAsync(
         BenchContext context,
@@ -47,13 +49,20 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
         var helped = await MeasureAsync(hasHelper: true, cancellation).ConfigureAwait(false);
 
         var blasts = $"{Rooms * BlastsEach} blasts in {Rooms} rooms of the arena, whose players subscribe to no rows";
-        var paths = $"{PathTasks} tasks of {PathsEach} paths across {Side} by {Side} columns of the arena's terrain";
+        var paths =
+            $"{PathTasks} tasks of {TripsEach} trips of the village's NPCs, {helped[1].MegafuelEach} M fuel each";
         yield return Saving("work.server_saving", alone[0] + alone[1], helped[0] + helped[1], $"{blasts}, and {paths}");
         yield return Saving("work.server_saving.physics", alone[0], helped[0], blasts);
         yield return Saving("work.server_saving.paths", alone[1], helped[1], paths);
+        yield return Saving(
+            "work.task_saving.long",
+            alone[2],
+            helped[2],
+            $"{PathTasks} tasks of {LongPathsEach} paths across {Side} by {Side} columns, {helped[2].MegafuelEach} M fuel each"
+        );
         for (var i = 0; i < Sizes.Length; i++)
         {
-            var (without, with) = (alone[2 + i], helped[2 + i]);
+            var (without, with) = (alone[3 + i], helped[3 + i]);
             yield return Saving(
                 $"work.task_saving.{Sizes[i].Paths}",
                 without,
@@ -81,7 +90,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
             )
         );
 
-    /// <summary>The costs of the blasts, of the long paths, and of each size.</summary>
+    /// <summary>The costs of the blasts, of the village's trips, of the long paths, and of each size.</summary>
     private static async Task<List<Cost>> MeasureAsync(bool hasHelper, CancellationToken cancellation)
     {
         var data = Directory.CreateTempSubdirectory("egregore-bench-");
@@ -95,6 +104,10 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
                 PagesFolder = "",
                 BrowserFolder = "",
                 SilenceSeconds = 120,
+                // Guards would arrest the player who blasts. NpcsArea measures what the villagers cost.
+                Configuration = new ConfigurationBuilder()
+                    .AddInMemoryCollection([new("Config:Village", "off")])
+                    .Build(),
             };
             // One helper carries all of the load.
             var helpers = new HelpersOptions { MessagesPerSecond = 1_000_000 };
@@ -121,7 +134,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
             .ConfigureAwait(false);
         // Until the code is compiled and the helper is trusted.
         await BlastAsync("warm", count: 3).ConfigureAwait(false);
-        await FindPathsAsync(paths: 4, ShortPathCells, tasks: 3_000).ConfigureAwait(false);
+        await FindPathsAsync(paths: 4, ShortEnds, tasks: 3_000).ConfigureAwait(false);
         List<Cost> costs =
         [
             await CostOfAsync(async () =>
@@ -131,10 +144,12 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
                     return 0;
                 })
                 .ConfigureAwait(false),
-            await CostOfAsync(() => FindPathsAsync(PathsEach, Side, PathTasks)).ConfigureAwait(false),
+            await CostOfAsync(() => FindPathsAsync(TripsEach, VillageTrips.Next, PathTasks)).ConfigureAwait(false),
+            await CostOfAsync(() => FindPathsAsync(LongPathsEach, random => Ends(random, Side), PathTasks))
+                .ConfigureAwait(false),
         ];
         foreach (var (paths, tasks) in Sizes)
-            costs.Add(await CostOfAsync(() => FindPathsAsync(paths, ShortPathCells, tasks)).ConfigureAwait(false));
+            costs.Add(await CostOfAsync(() => FindPathsAsync(paths, ShortEnds, tasks)).ConfigureAwait(false));
         return costs;
     }
 
@@ -179,7 +194,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
     }
 
     /// <summary>Finds and decodes paths, as a module's queue does. Returns their fuel.</summary>
-    private async Task<long> FindPathsAsync(int paths, int distanceMax, int tasks)
+    private async Task<long> FindPathsAsync(int paths, Func<Random, ((int, int), (int, int))> ends, int tasks)
     {
         var (random, fuel, failure) = (new Random(1), 0L, (string?)null);
         var answers = Channel.CreateUnbounded<(ComputeTask<GridPaths>, TaskReport)>();
@@ -194,7 +209,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
 
             if (i >= tasks)
                 continue;
-            var task = GridPaths.Find(_grid, [.. Enumerable.Range(0, paths).Select(_ => Ends(random, distanceMax))]);
+            var task = GridPaths.Find(_grid, [.. Enumerable.Range(0, paths).Select(_ => ends(random))]);
             task = task with { FuelExpected = Math.Max(task.FuelExpected, SentFuel) };
             var isAnswered = false;
             new TaskRun(_work, report => isAnswered = isAnswered || answers.Writer.TryWrite((task, report))).Start(
@@ -209,25 +224,14 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
 
     private int TaskCount => _work.With((coordinator, _) => coordinator.TaskCount);
 
+    private static ((int, int), (int, int)) ShortEnds(Random random) => Ends(random, ShortPathCells);
+
     private static ((int, int), (int, int)) Ends(Random random, int distanceMax)
     {
         var (x, y) = (random.Next(Side), random.Next(Side));
         return ((x, y), (Near(x), Near(y)));
 
         int Near(int at) => random.Next(Math.Max(0, at - distanceMax), Math.Min(Side, at + distanceMax + 1));
-    }
-
-    /// <summary>Walkers step up one block, drop three, and wade through water at three times the cost.</summary>
-    private static PathGrid GridOfLand()
-    {
-        byte[] heights =
-        [
-            .. Enumerable
-                .Range(0, Side * Side)
-                .Select(i => (byte)Land.GroundAt((i % Side) - (Side / 2), (i / Side) - (Side / 2))),
-        ];
-        byte[] weights = [.. heights.Select(height => (byte)(height < TerrainGenerator.WaterLevel ? 3 : 1))];
-        return new PathGrid(Side, Side, weights, heights, climbMax: 1, dropMax: 3);
     }
 
     private async Task UntilAsync(Func<bool> condition, string failure)
@@ -243,6 +247,8 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
     /// <summary>The process's processor time, and the tasks that were answered in it.</summary>
     private readonly record struct Cost(double Seconds, long Tasks, long ByServer, long Fuel)
     {
+        public long MegafuelEach => Fuel / PathTasks / 1_000_000;
+
         public static Cost operator +(Cost a, Cost b) =>
             new(a.Seconds + b.Seconds, a.Tasks + b.Tasks, a.ByServer + b.ByServer, a.Fuel + b.Fuel);
     }
