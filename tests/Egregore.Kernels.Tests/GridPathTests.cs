@@ -165,6 +165,36 @@ public sealed class GridPathTests
         Assert.Equal("the set's count", Invariant.Check(grid, input, output).Reason);
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(11)]
+    public void A_set_of_any_size_that_lacks_one_cell_is_not_believed(int wallX)
+    {
+        // Its last byte is not full. Every second column is a block higher.
+        const int width = 15;
+        byte[] weights = [.. Enumerable.Range(0, width * width).Select(cell => (byte)(cell % width == wallX ? 0 : 1))];
+        byte[] heights = [.. Enumerable.Range(0, width * width).Select(cell => (byte)(cell % width % 2))];
+        var rules = new GridPathRules(width, width)
+        {
+            Diagonal = true,
+            ClimbMax = 1,
+            DropMax = 1,
+        };
+        var (grid, input) = (
+            GridPathInput.WriteGrid(rules, weights, heights),
+            GridPathInput.WriteEnds([(0, width - 1)])
+        );
+        var output = KernelRun.Of("grid-path", [.. grid, .. input]).Output;
+        Assert.True(Invariant.Check(grid, input, output).Holds);
+        foreach (var cell in Enumerable.Range(1, weights.Length - 1).Where(cell => cell % width < wallX))
+        {
+            byte[] lie = [.. output];
+            lie[GridPathOutput.HeaderBytes + (cell / 8)] ^= (byte)(1 << (cell % 8));
+            lie[8]--;
+            Assert.Equal("a step leaves the set", Invariant.Check(grid, input, lie).Reason);
+        }
+    }
+
     private static byte[] Way(IEnumerable<int> cells, uint cost)
     {
         int[] way = [.. cells];

@@ -149,7 +149,15 @@ public readonly ref struct GridPathInput
     {
         var width = Rules.Width;
         (var dx, var dz) = ((to % width) - (from % width), (to / width) - (from / width));
-        if (Math.Abs(dx) > 1 || Math.Abs(dz) > 1 || from == to || !Steps(from, to))
+        return Math.Abs(dx) > 1 || Math.Abs(dz) > 1 || from == to ? 0 : StepCost(from, dx, dz);
+    }
+
+    /// <summary>The same for a step of -1, 0 or 1 along each axis that stays within the grid.</summary>
+    internal int StepCost(int from, int dx, int dz)
+    {
+        var width = Rules.Width;
+        var to = from + dx + (dz * width);
+        if (!Steps(from, to))
             return 0;
         if (dx == 0 || dz == 0)
             return Weights[to] * Straight;

@@ -13,6 +13,7 @@ public sealed class GridPathInvariant(ulong salt = 0) : IInvariant
 {
     private const int Shortcuts = 8;
     private const int ShortcutMax = 64;
+    private const int StackCellsMax = 4_096;
 
     /// <inheritdoc/>
     public InvariantVerdict Check(ReadOnlySpan<byte> shared, ReadOnlySpan<byte> input, ReadOnlySpan<byte> output)
@@ -44,93 +45,75 @@ public sealed class GridPathInvariant(ulong salt = 0) : IInvariant
         return output.IsEmpty ? InvariantVerdict.Held : InvariantVerdict.Broken("the answer's layout");
     }
 
-    private static InvariantVerdict Way(GridPathInput task, GridPathOutput answer, ref Sample sample)
+    private static InvariantVerdict Way(in GridPathInput task, GridPathOutput answer, ref Sample sample)
     {
-        ulong cost = 0;
+        // The cost up to each cell. The longest way at the highest weight stays below 2^30.
+        var costs = answer.Count <= StackCellsMax ? stackalloc int[answer.Count] : new int[answer.Count];
         for (var i = 1; i < answer.Count; i++)
         {
             var step = task.StepCost(answer.Cell(i - 1), answer.Cell(i));
             if (step == 0)
                 return InvariantVerdict.Broken("a step that is not allowed");
-            cost += (ulong)step;
+            costs[i] = costs[i - 1] + step;
         }
-        if (cost != answer.Cost)
+        if (costs[^1] != answer.Cost)
             return InvariantVerdict.Broken("the way does not cost what it claims");
         for (var i = 0; i < Shortcuts && task.Rules.ClusterShift == 0 && answer.Count > 2; i++)
         {
             var first = i == 0 ? 0 : sample.Next(answer.Count - 1);
             var last = Math.Min(answer.Count - 1, first + 2 + sample.Next(ShortcutMax));
-            if (Shorter(task, answer, first, last))
+            if (Shorter(task, answer.Cell(first), answer.Cell(last), costs[last] - costs[first]))
                 return InvariantVerdict.Broken("a straight line is cheaper");
         }
         return InvariantVerdict.Held;
     }
 
     // Walks from one cell of the way towards another: slanted while both axes are apart, then straight.
-    private static bool Shorter(GridPathInput task, GridPathOutput answer, int first, int last)
+    private static bool Shorter(in GridPathInput task, int at, int to, int claimed)
     {
-        long claimed = 0;
-        for (var i = first + 1; i <= last; i++)
-            claimed += task.StepCost(answer.Cell(i - 1), answer.Cell(i));
         var width = task.Rules.Width;
-        (var at, var to) = (answer.Cell(first), answer.Cell(last));
-        while (at != to)
+        var (x, z) = ((to % width) - (at % width), (to / width) - (at / width));
+        var (least, most) = (Math.Min(Math.Abs(x), Math.Abs(z)), Math.Max(Math.Abs(x), Math.Abs(z)));
+        // Nothing is cheaper than a straight line at the lowest weight.
+        if (claimed <= (GridPathInput.Across * least) + (GridPathInput.Straight * (most - least)))
+            return false;
+        while (x != 0 || z != 0)
         {
-            (var dx, var dz) = (Math.Sign((to % width) - (at % width)), Math.Sign((to / width) - (at / width)));
-            var next = task.Rules.Diagonal || dx == 0 || dz == 0 ? at + dx + (dz * width) : at + dx;
-            var step = task.StepCost(at, next);
+            var (dx, dz) = (Math.Sign(x), task.Rules.Diagonal || x == 0 ? Math.Sign(z) : 0);
+            var step = task.StepCost(at, dx, dz);
             claimed -= step;
             if (step == 0 || claimed <= 0)
                 return false;
-            at = next;
+            (at, x, z) = (at + dx + (dz * width), x - dx, z - dz);
         }
-        return claimed > 0;
+        return true;
     }
 
-    private static InvariantVerdict Set(GridPathInput task, GridPathOutput answer)
+    // A step that leaves the set has one end in it and one outside, so it is enough to look at the smaller side.
+    private static InvariantVerdict Set(in GridPathInput task, GridPathOutput answer)
     {
-        (var width, var depth, var count) = (task.Rules.Width, task.Rules.Depth, 0);
-        for (int z = 0, cell = 0; z < depth; z++)
+        (var width, var count) = (task.Rules.Width, answer.CountReached(task.Cells));
+        var isSmall = 2 * count < task.Cells;
+        for (var cell = 0; cell < task.Cells; cell++)
         {
-            for (var x = 0; x < width; x++, cell++)
+            if (answer.Reaches(cell) != isSmall)
+                continue;
+            var (z, x) = Math.DivRem(cell, width);
+            for (var dz = z > 0 ? -1 : 0; dz <= (z + 1 < task.Rules.Depth ? 1 : 0); dz++)
             {
-                if (!answer.Reaches(cell))
-                    continue;
-                count++;
-                // A slanted step needs the straight ones beside it, and from there a straight one may still be barred
-                // by height: it is looked at on its own.
-                if (
-                    (x + 1 < width && Leaves(task, answer, cell, cell + 1))
-                    || (x > 0 && Leaves(task, answer, cell, cell - 1))
-                    || (z + 1 < depth && Leaves(task, answer, cell, cell + width))
-                    || (z > 0 && Leaves(task, answer, cell, cell - width))
-                )
+                for (var dx = x > 0 ? -1 : 0; dx <= (x + 1 < width ? 1 : 0); dx++)
                 {
-                    return InvariantVerdict.Broken("a step leaves the set");
+                    var other = cell + dx + (dz * width);
+                    if (
+                        answer.Reaches(other) != isSmall
+                        && (isSmall ? task.StepCost(cell, dx, dz) : task.StepCost(other, -dx, -dz)) != 0
+                    )
+                    {
+                        return InvariantVerdict.Broken("a step leaves the set");
+                    }
                 }
-
-                if (task.Rules.Diagonal && Slants(task, answer, cell, x, z))
-                    return InvariantVerdict.Broken("a slanted step leaves the set");
             }
         }
         return count == answer.Count ? InvariantVerdict.Held : InvariantVerdict.Broken("the set's count");
-    }
-
-    private static bool Leaves(GridPathInput task, GridPathOutput answer, int from, int to) =>
-        !answer.Reaches(to) && task.Steps(from, to);
-
-    private static bool Slants(GridPathInput task, GridPathOutput answer, int cell, int x, int z)
-    {
-        (var width, var depth) = (task.Rules.Width, task.Rules.Depth);
-        for (var corner = 0; corner < 4; corner++)
-        {
-            (var dx, var dz) = ((corner & 1) == 0 ? 1 : -1, (corner & 2) == 0 ? 1 : -1);
-            if ((uint)(x + dx) >= (uint)width || (uint)(z + dz) >= (uint)depth)
-                continue;
-            var to = cell + dx + (dz * width);
-            if (!answer.Reaches(to) && task.StepCost(cell, to) != 0)
-                return true;
-        }
-        return false;
     }
 }

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Egregore.Kernels.Paths;
 
 /// <summary>What <c>grid-path</c> found.</summary>
@@ -45,6 +47,15 @@ public readonly ref struct GridPathOutput
 
     /// <summary>Whether a cell can be reached, where there is no way to the goal.</summary>
     public bool Reaches(int cell) => (_bytes[HeaderBytes + (cell >> 3)] >> (cell & 7) & 1) != 0;
+
+    /// <summary>How many of a grid's cells <see cref="Reaches"/> is true for.</summary>
+    internal int CountReached(int cells)
+    {
+        var count = 0;
+        for (var at = 0; at < cells; at += 8)
+            count += BitOperations.PopCount(_bytes[HeaderBytes + (at >> 3)] & ((1u << Math.Min(8, cells - at)) - 1));
+        return count;
+    }
 
     /// <summary>Reads the first answer: its length, and that every cell lies in the grid.</summary>
     /// <param name="bytes">A stranger's bytes.</param>
