@@ -40,8 +40,11 @@ public sealed class TimerWheelTests
                                 $"seed {seed}: due {t.Wanted}, now {now}"
                             )
                         );
+                        Assert.InRange(wheel.NextUs, now + 1, now + 100_000);
                         break;
                 }
+
+                Assert.DoesNotContain(timers, t => t.Wanted >= 0 && t.Wanted < wheel.NextUs - 1_000);
             }
         }
     }

@@ -27,8 +27,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     /// <summary>Shared block and input of any task.</summary>
     public const int TaskBytesMax = IWorkHost.TaskBytesMax;
 
-    private const int BusyWaitMs = 1,
-        IdleWaitMs = 250,
+    private const int IdleWaitMs = 250,
         AloneWaitMs = 2_000,
         StandingEveryMs = 1_000;
 
@@ -52,10 +51,10 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     private readonly HelperConnections _helpers;
     private readonly WorkDecisions _decisions;
     private readonly Thread _thread;
-    private readonly AutoResetEvent _taskCame = new(false);
+    private readonly AutoResetEvent _tickCameCloser = new(false);
     private readonly long _startTimestamp;
     private volatile bool _stopped;
-    private bool _busy;
+    private long _wakesUs;
     private long _lastNowUs;
 
     public WorkHost(
@@ -146,7 +145,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     public Task StopAsync(CancellationToken cancellationToken)
     {
         _stopped = true;
-        _taskCame.Set();
+        _tickCameCloser.Set();
         return Task.CompletedTask;
     }
 
@@ -219,9 +218,8 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         lock (_gate)
         {
             result = _coordinator.Submit(task, NowUs);
-            waits = _busy && _coordinator.UnansweredCount > PromptTasksMax;
-            if (!_busy)
-                _taskCame.Set();
+            waits = _coordinator.UnansweredCount > PromptTasksMax;
+            WakeBy(waits ? _lastNowUs + 1_000 : _coordinator.NextTickUs);
         }
 
         if (!waits)
@@ -344,7 +342,21 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     }
 
     /// <summary>Sends what was decided.</summary>
-    public void Flush() => _helpers.Flush();
+    public void Flush()
+    {
+        lock (_gate)
+            WakeBy(_coordinator.NextTickUs);
+        _helpers.Flush();
+    }
+
+    // Under the lock.
+    private void WakeBy(long atUs)
+    {
+        if (atUs >= _wakesUs || _coordinator.TaskCount == 0)
+            return;
+        _wakesUs = atUs;
+        _tickCameCloser.Set();
+    }
 
     private void Run()
     {
@@ -353,22 +365,25 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         {
             while (!_stopped)
             {
-                bool busy,
-                    isAlone;
+                long waitUs;
                 lock (_gate)
                 {
-                    _coordinator.Tick(NowUs);
-                    _busy = busy = _coordinator.TaskCount > 0;
-                    isAlone = _coordinator.HelperCount == 0;
+                    var nowUs = NowUs;
+                    _coordinator.Tick(nowUs);
                     if (NowMs - toldMs >= StandingEveryMs / 4)
                         TellStandings(toldMs = NowMs);
+                    waitUs =
+                        _coordinator.TaskCount > 0 ? _coordinator.NextTickUs - nowUs
+                        : _coordinator.HelperCount > 0 ? IdleWaitMs * 1_000L
+                        : AloneWaitMs * 1_000L;
+                    _wakesUs = nowUs + waitUs;
                 }
 
-                Flush();
-                if (busy)
-                    Thread.Sleep(BusyWaitMs);
-                else
-                    _taskCame.WaitOne(isAlone ? AloneWaitMs : IdleWaitMs);
+                _helpers.Flush();
+                // Under load it ticks once a millisecond, however often it is woken.
+                Thread.Sleep(1);
+                if (waitUs > 1_000)
+                    _tickCameCloser.WaitOne((int)((waitUs - 1) / 1_000));
             }
         }
         catch (Exception e)

@@ -17,11 +17,15 @@ internal sealed class TimerWheel
 {
     private const int Slots = 4_096;
     private const long SlotUs = 1_000;
+    private const int LookAheadSlots = 100;
 
     private readonly Timed?[] _first = new Timed?[Slots];
     private readonly Timed?[] _last = new Timed?[Slots];
     private readonly Queue<Timed> _due = new();
     private long _at = long.MinValue;
+
+    /// <summary>No timer is due before this time. Taking timers raises it, and setting one can lower it.</summary>
+    public long NextUs { get; private set; }
 
     /// <summary>Looks at it at or after this time, at most a millisecond late beside the host's own pace.</summary>
     public void Set(Timed timed, long dueUs, long nowUs)
@@ -72,7 +76,11 @@ internal sealed class TimerWheel
 
             var target = nowUs / SlotUs;
             if (_at >= target)
+            {
+                FindNext();
                 return null;
+            }
+
             // After a long pause every slot is visited once.
             _at = Math.Max(_at + 1, target - Slots + 1);
             Visit((int)(_at & (Slots - 1)), nowUs);
@@ -87,8 +95,17 @@ internal sealed class TimerWheel
             _at = (nowUs / SlotUs) - 1;
     }
 
+    private void FindNext()
+    {
+        var tick = Math.Max(_at + 1, NextUs / SlotUs);
+        while (tick < _at + LookAheadSlots && _first[tick & (Slots - 1)] is null)
+            tick++;
+        NextUs = tick * SlotUs;
+    }
+
     private void Link(Timed timed, long tick)
     {
+        NextUs = Math.Min(NextUs, tick * SlotUs);
         // What is further away than the wheel reaches is looked at on the way and set again.
         var slot = (int)(Math.Min(tick, _at + Slots - 1) & (Slots - 1));
         timed.WheelSlot = slot;

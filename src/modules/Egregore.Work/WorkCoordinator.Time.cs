@@ -7,6 +7,12 @@ public sealed partial class WorkCoordinator
     private const int HedgesMax = 2;
 
     /// <summary>
+    /// The time before which <see cref="Tick"/> has nothing to do, at most 100 ms after the last one. Any other call
+    /// can bring it forward.
+    /// </summary>
+    public long NextTickUs => _timers.NextUs;
+
+    /// <summary>
     /// Does what is due: leases that ran out, hedges, levels of failover, deadlines, audits, rests. Cheap when nothing
     /// is.
     /// </summary>
