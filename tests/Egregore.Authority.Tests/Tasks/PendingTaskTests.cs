@@ -77,7 +77,13 @@ public sealed partial class PendingTaskTests
 
         public override int ZoneCellsMin => 8;
 
-        protected override IMotion Motion => new TopDown { Speed = 60, Width = 255, Height = 144 };
+        protected override IMotion Motion =>
+            new TopDown
+            {
+                Speed = 60,
+                Width = 255,
+                Height = 144,
+            };
 
         [Reducer]
         private void Route(ReducerContext ctx, int column)

@@ -58,7 +58,7 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
             "work.task_saving.long",
             alone[2],
             helped[2],
-            $"{PathTasks} tasks of {LongPathsEach} paths across {Side} by {Side} columns, {helped[2].MegafuelEach} M fuel each"
+            $"{PathTasks} tasks of {LongPathsEach} paths across the whole grid, {helped[2].MegafuelEach} M fuel each"
         );
         for (var i = 0; i < Sizes.Length; i++)
         {
@@ -133,23 +133,18 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
             )
             .ConfigureAwait(false);
         // Until the code is compiled and the helper is trusted.
-        await BlastAsync("warm", count: 3).ConfigureAwait(false);
         await FindPathsAsync(paths: 4, ShortEnds, tasks: 3_000).ConfigureAwait(false);
         List<Cost> costs =
         [
-            await CostOfAsync(async () =>
-                {
-                    var rooms = Enumerable.Range(0, Rooms).Select(room => BlastAsync($"room{room}", BlastsEach));
-                    await Task.WhenAll(rooms).ConfigureAwait(false);
-                    return 0;
-                })
-                .ConfigureAwait(false),
             await CostOfAsync(() => FindPathsAsync(TripsEach, VillageTrips.Next, PathTasks)).ConfigureAwait(false),
             await CostOfAsync(() => FindPathsAsync(LongPathsEach, random => Ends(random, Side), PathTasks))
                 .ConfigureAwait(false),
         ];
         foreach (var (paths, tasks) in Sizes)
             costs.Add(await CostOfAsync(() => FindPathsAsync(paths, ShortEnds, tasks)).ConfigureAwait(false));
+        // The blasts come last, because their rubble moves again when some of it is removed after half a minute.
+        await BlastAsync("warm", count: 3).ConfigureAwait(false);
+        costs.Insert(0, await CostOfAsync(BlastRoomsAsync).ConfigureAwait(false));
         return costs;
     }
 
@@ -165,6 +160,13 @@ internal sealed class ServerSaving(EgregoreServer server, CancellationToken canc
             var levels = _work.With((coordinator, _) => coordinator.Counters.ByLevel.ToArray());
             return new(Environment.CpuUsage.TotalTime.TotalSeconds, levels.Sum(), levels[^1], 0);
         }
+    }
+
+    private async Task<long> BlastRoomsAsync()
+    {
+        var rooms = Enumerable.Range(0, Rooms).Select(room => BlastAsync($"room{room}", BlastsEach));
+        await Task.WhenAll(rooms).ConfigureAwait(false);
+        return 0;
     }
 
     /// <summary>A player blasts a ring around the plaza, and the rubble comes to rest.</summary>
