@@ -28,16 +28,15 @@ internal static class WeakFrame
         TabArea.RequirePages(context);
         await using var server = await ServedGame.StartAsync(cancellation, "--seed", "7").ConfigureAwait(false);
         // The browser keeps this machine busy, which would pause a helper with the default settings.
-        await using var helper = ChildProcess.StartCli([
+        await using var helper = ChildProcess.StartCli(
             "lend",
             server.Url,
             "--cores",
             "1",
             "--busy",
             "100",
-            "--on-battery",
-            "--json",
-        ]);
+            "--on-battery"
+        );
         await using var tab = ChildProcess.Start(
             "node",
             ["weak-frame.mjs", server.Url, $"{context.Repeats}", $"{WalkSeconds}", $"{Throttle}", $"{ViewChunks}"],
