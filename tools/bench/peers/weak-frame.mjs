@@ -15,10 +15,12 @@ await context.addInitScript(
   JSON.stringify({ quality: 'Lowest', viewDistance, drawingHelp: 'off' }),
 );
 const page = await context.newPage();
+page.on('pageerror', (error) => console.error(error.message));
 const cdp = await context.newCDPSession(page);
 const until = (holds, argument) =>
   page.waitForFunction(holds, argument, { timeout: 120_000, polling: 250 }).catch(async () => {
-    throw new Error(`never true: ${holds}: ${JSON.stringify(await page.evaluate(() => window.egregore?.stats()))}`);
+    const state = await page.evaluate(() => window.egregore?.stats() ?? document.body.innerText);
+    throw new Error(`never true: ${holds}: ${JSON.stringify(state)}`);
   });
 
 /** Runs in the page. */
@@ -51,7 +53,12 @@ for (let tries = 0; (await (await fetch(`${url}/api/work`)).json()).stats.parked
   if (tries === 120) throw new Error('the helper never offered a slot');
   await new Promise((resolve) => setTimeout(resolve, 1_000));
 }
-await page.goto(`${url}/?walk=Bench`);
+// On a busy machine, the page may give up on its first requests to a new server.
+for (let tries = 0; tries < 3; tries++) {
+  await page.goto(`${url}/?walk=Bench`);
+  await until(() => window.egregore?.walking() || document.body.innerText.includes('does not answer'));
+  if (await page.evaluate(() => window.egregore?.walking())) break;
+}
 await until(() => window.egregore?.walking());
 for (let i = 0; i < 2 * runs; i++) {
   const isHelped = i % 2 === 1;
