@@ -51,6 +51,27 @@ public readonly record struct Plot(PlotKind Kind, int X, int Z)
         }
     }
 
+    /// <summary>The 24 blocks that make a field's fence two high.</summary>
+    internal IEnumerable<BlockAt> FenceTops
+    {
+        get
+        {
+            const int Ring = Radius + 1;
+            for (var i = 0; i < 4 * 2 * Ring; i++)
+            {
+                var along = (i % (2 * Ring)) - Ring;
+                var (dx, dz) = (i / (2 * Ring)) switch
+                {
+                    0 => (along, -Ring),
+                    1 => (Ring, along),
+                    2 => (-along, Ring),
+                    _ => (-Ring, -along),
+                };
+                yield return new(X + dx, VillagePlan.Floor + 1, Z + dz);
+            }
+        }
+    }
+
     private (int X, int Z) Inward => Math.Abs(X) > Math.Abs(Z) ? (-Math.Sign(X), 0) : (0, -Math.Sign(Z));
 
     /// <summary>0 for the column in its middle, 1 for those around that, and so on.</summary>

@@ -26,6 +26,9 @@ public enum Deed
 
     /// <summary>Defeat goblins. Some lie in wait at the site.</summary>
     Defend,
+
+    /// <summary>Place blocks on top of the fields' fences. The site is the gap that is nearest to the player.</summary>
+    Fence,
 }
 
 /// <summary>A step of a quest, before it has a site.</summary>
@@ -54,30 +57,35 @@ internal static class Quests
         ),
         new(
             "A higher fence",
-            "Goblins hop over the fences every night, but they cannot climb two blocks. Raise the near one.",
+            "Goblins hop over the fences every night, but they cannot climb two blocks. Raise one for me.",
             15,
             [
                 new(
-                    Deed.Build,
+                    Deed.Fence,
                     12,
-                    "Place blocks on top of the field's fence.",
-                    "Half done. A fence only holds if it has no gap.",
-                    VillagePlan.Fields[1].Middle
+                    "Place blocks on top of the fence, under the marker.",
+                    "That will do. Odo will have the rest of this fence raised.",
+                    VillagePlan.Fields[1].Porch
                 ),
             ]
         ),
         new(
-            "The south road",
-            "Goblins lie in wait on the south road, and I dare not pass. Take a sword, and drive them off.",
+            "The ambush",
+            "Goblins lie in wait beyond the fields, and I dare not pass. Take a sword, and drive them off.",
             20,
-            [new(Deed.Defend, 3, "Defeat goblins on the south road.", "The road is free.", VillagePlan.At(0.5, 24.5))]
+            [new(Deed.Defend, 3, "Defeat goblins beyond the fields.", "The way is free.", VillagePlan.At(0.5, 24.5))]
         ),
         new(
             "The pilgrim",
-            "A pilgrim wants to mark an old grave in the wild, and is afraid to go alone.",
+            "A grave in the wild has no stone. A pilgrim wants to mark it, and is afraid to go alone.",
             25,
             [
-                new(Deed.Escort, 0, "Lead the pilgrim to the old grave.", "You have arrived. Something stirs."),
+                new(
+                    Deed.Escort,
+                    0,
+                    "Lead the pilgrim to the unmarked grave.",
+                    "It is under this grass. Something stirs."
+                ),
                 new(Deed.Defend, 2, "Defeat the grave robbers.", "The grave is quiet again."),
                 new(Deed.Build, 3, "Place blocks to mark the grave.", "The pilgrim thanks you."),
             ]

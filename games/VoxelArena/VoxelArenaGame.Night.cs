@@ -20,17 +20,18 @@ public partial class VoxelArenaGame
     public const double BiteBlocks = 1.9;
 
     private const int GoblinHealth = 6;
+    private const int SwordDamage = 3;
     private const int GoblinBounty = 2;
-    private const int RaidFromBlocks = 28;
-    private const int RaidersMax = 6;
     private const int StrikeTakesMs = 400;
     private const int RecoveryMs = 5_000;
     private const int AlarmBlocks = 22;
     private const int OutlawMs = 120_000;
     private const int FineGold = 10;
 
-    // Keeps the rows that one dawn changes within the bound of a transaction.
-    private const int ThankedMax = 200;
+    // After a bite, a player is safe from the next one for this long, however many goblins there are.
+    private const int BiteGraceMs = 1_000;
+    private const int NewcomerGraceMs = 2_000;
+    private const int NewcomerQuests = 3;
 
     /// <summary>A goblin.</summary>
     /// <param name="Id">Its id as an NPC.</param>
@@ -63,25 +64,21 @@ public partial class VoxelArenaGame
             Outlaws.Delete(outlaw.Player);
         if (village is null)
             return;
-        if (village.IsNight != isNight)
+        if (isNight && !village.IsNight)
         {
-            Villages.Put(village = village with { IsNight = isNight });
-            var text = isNight
-                ? "Night falls. Goblins are coming for the crops!"
-                : $"Dawn. {village.Crops} crops are left.";
-            ctx.Emit(new Cue(isNight ? CueKind.Dusk : CueKind.Dawn, VillagePlan.Well, default, text));
-            if (!isNight)
-                ThankHelpers(ctx, village.Crops);
+            Villages.Put(village = village with { IsNight = true });
+            ctx.Emit(
+                new Cue(CueKind.Dusk, VillagePlan.Well, default, "Night falls. Goblins are coming for the crops!")
+            );
         }
 
-        // A raid comes every two hours. It grows with the number of players, and an empty world has none.
-        var hour = village.HoursAt(nowMs);
-        if (isNight && hour >= village.RaidHour + 2 && Objectives.Count > 0)
-        {
-            Villages.Put(village with { RaidHour = hour });
-            var raiders = Math.Min(1 + Objectives.Count, RaidersMax);
-            SpawnGoblins(ctx, VillagePlan.Well, RaidFromBlocks, raiders, leavesAtMs: 0);
-        }
+        if (isNight)
+            Raid(ctx, village);
+        else if (village.IsNight)
+            EndNight(ctx, village);
+        // Goals depend on the night.
+        foreach (var objective in InTurn(Objectives.Rows, Objectives.Count, nowMs / 1_000))
+            Save(AdventurerOf(objective.Player));
     }
 
     /// <summary>A player or a guard strikes a goblin.</summary>
@@ -90,14 +87,15 @@ public partial class VoxelArenaGame
     {
         var goblin = Creatures.Find(npc) ?? throw ctx.Reject("There is no goblin.");
         var at = RequireReach(ctx, npc, StrikeBlocks);
-        var damage = 1;
+        var damage = Villages.Find(0)?.HiredGuard == ctx.Sender ? SwordDamage : 1;
         if (!ctx.IsNpc(ctx.Sender))
         {
             var player = AdventurerOf(ctx.Sender);
             // Half of the time may be saved up, because calls do not arrive evenly.
             var nextMs = BusyUntil(ctx, player.StrikesAtMs, StrikeTakesMs, StrikeTakesMs * 3 / 2);
             Save(player with { StrikesAtMs = nextMs, HasHelped = player.HasHelped || goblin.IsRaider() });
-            damage = (player.HasSword ? 3 : 1) + (ItemsOf(ctx.Sender).Attack > 0 ? 1 : 0);
+            damage = (player.HasSword ? SwordDamage : 1) + (ItemsOf(ctx.Sender).Attack > 0 ? 1 : 0);
+            damage = player.HasBlade ? GoblinHealth : damage;
             goblin = goblin with { Attackers = goblin.Attackers.Remove(ctx.Sender).Add(ctx.Sender) };
         }
 
@@ -127,15 +125,24 @@ public partial class VoxelArenaGame
         if (ctx.IsNpc(player) || (Villages.Count > 0 && VillagePlan.IsSafe(at)))
             throw ctx.Reject("That one is safe.");
         var victim = AdventurerOf(player);
-        if (ctx.Random.Chance((victim.HasArmour ? 3 : 0) + (ItemsOf(player).Defence > 0 ? 1 : 0), 6))
+        if (ctx.WorldTimeMs < victim.SparedUntilMs)
             return;
+        var graceMs = victim.QuestsDone < NewcomerQuests ? NewcomerGraceMs : BiteGraceMs;
+        victim = victim with { SparedUntilMs = ctx.WorldTimeMs + graceMs };
+        if (ctx.Random.Chance((victim.HasArmour ? 3 : 0) + (ItemsOf(player).Defence > 0 ? 1 : 0), 6))
+        {
+            Save(victim);
+            return;
+        }
+
         var health = victim.Health - 1;
         Sound(ctx, CueKind.Hurt, player);
         if (health <= 0)
         {
             var lost = victim.Gold / 5;
             Save(victim with { Health = HealthMax, Gold = victim.Gold - lost });
-            SendToWell(ctx, player, CueKind.Fainted, $"You fainted, and the goblins took {lost} gold.");
+            var text = lost > 0 ? $"You fainted, and the goblins took {lost} gold." : "You fainted.";
+            SendToWell(ctx, player, CueKind.Fainted, text + " You are safe at the well.");
             return;
         }
 
@@ -152,23 +159,6 @@ public partial class VoxelArenaGame
         Save(patient with { Health = health, IsRecovering = health < HealthMax });
         if (health < HealthMax)
             ctx.Schedule(Calls.Recover(player), ctx.WorldTimeMs + RecoveryMs);
-    }
-
-    /// <summary>A raider in the middle of a field takes a crop.</summary>
-    [Reducer]
-    private void Steal(ReducerContext ctx)
-    {
-        if (Creatures.Find(ctx.Sender)?.IsRaider() != true)
-            throw ctx.Reject("That is not for you to do.");
-        var crops = VillagePlan
-            .Fields.Where(plot => plot.Middle.DistanceTo(ctx.Here) <= 2)
-            .SelectMany(plot => plot.Crops);
-        var crop = crops.FirstOrDefault(at => KindAt(at) == BlockKind.Leaves);
-        if (crop == default)
-            throw ctx.Reject("There is nothing to steal.");
-        SetVillageBlock(ctx, crop, BlockKind.Air);
-        CountCrops();
-        Sound(ctx, CueKind.Stolen, ctx.Sender);
     }
 
     [Reducer]
@@ -189,9 +179,6 @@ public partial class VoxelArenaGame
 
     [YarnFunction]
     private bool IsNight(ReducerContext ctx) => Villages.Find(0) is { IsNight: true };
-
-    [YarnFunction]
-    private int Crops(ReducerContext ctx) => Villages.Find(0)?.Crops ?? 0;
 
     /// <summary>After a blast: one in or beside the village makes its player an outlaw.</summary>
     private void Witness(ReducerContext ctx, BlockAt middle, int brokenBlocks)
@@ -214,16 +201,6 @@ public partial class VoxelArenaGame
     }
 
     private string NameOfPlayer(PeerId player) => Players.Find(player)?.Name ?? NameOf(player);
-
-    private void ThankHelpers(ReducerContext ctx, int crops)
-    {
-        var helpers = Objectives.Rows.Select(here => AdventurerOf(here.Player)).Where(player => player.HasHelped);
-        foreach (var helper in helpers.Take(ThankedMax).ToArray())
-        {
-            var hasSaved = helper.HasSavedHarvest || crops >= CropsToSave;
-            Pay(ctx, helper with { HasHelped = false, HasSavedHarvest = hasSaved }, crops / 2, "guarding the crops");
-        }
-    }
 
     private void SpawnGoblins(ReducerContext ctx, Position around, int blocks, int count, long leavesAtMs)
     {

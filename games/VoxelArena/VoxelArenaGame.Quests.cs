@@ -17,7 +17,7 @@ public partial class VoxelArenaGame
     private const int PilgrimsMax = 32;
     private const int StudioGoldMax = 25;
 
-    // A reducer may read 256 positions, so the quests of a crowd take turns.
+    // A reducer may read 256 positions, so the players of a crowd take turns.
     private const int WatchedMax = 64;
 
     /// <summary>A step of a player's quest.</summary>
@@ -60,6 +60,9 @@ public partial class VoxelArenaGame
 
         public ErrandStep Next() => Steps[Step];
 
+        /// <summary>Whether the next step is in the village, and so can wait while the fields are raided.</summary>
+        public bool CanWait() => Next().Deed is Deed.Return or Deed.Fetch or Deed.Fence;
+
         public int StoneNeeded() => Steps.Where(step => step.Deed == Deed.Fetch).Sum(step => step.Count);
     }
 
@@ -76,8 +79,7 @@ public partial class VoxelArenaGame
     {
         if (Errands.Count == 0)
             return;
-        var turn = (int)(ctx.WorldTimeMs / 500 % (((Errands.Count - 1) / WatchedMax) + 1));
-        foreach (var errand in Errands.Rows.Skip(turn * WatchedMax).Take(WatchedMax).ToArray())
+        foreach (var errand in InTurn(Errands.Rows, Errands.Count, ctx.WorldTimeMs / 500))
         {
             if (errand.Thing != 0 && !Things.Contains(errand.Thing))
             {
@@ -91,6 +93,9 @@ public partial class VoxelArenaGame
             }
         }
     }
+
+    private static T[] InTurn<T>(IEnumerable<T> rows, int count, long turn) =>
+        [.. rows.Skip((int)(turn % (((count - 1) / WatchedMax) + 1)) * WatchedMax).Take(WatchedMax)];
 
     [YarnFunction]
     private bool IsOnQuest(ReducerContext ctx) => Errands.Contains(ctx.Sender);
@@ -153,6 +158,8 @@ public partial class VoxelArenaGame
             WorksAtMs = isRepeatable ? ctx.WorldTimeMs + DayTakesMs : player.WorksAtMs,
         };
         Pay(ctx, player, errand.Gold, $"\"{errand.Title}\"");
+        if (errand.Steps[0].Deed == Deed.Fence)
+            RaiseFence(ctx, VillagePlan.Fields.MinBy(plot => plot.Middle.DistanceTo(errand.Steps[0].At)));
         // A player with a full bag gets only the gold.
         if (Things.Find(errand.Thing) is { } quest && BelongingsByOwner(ctx.Sender).Count < BagMax)
         {
@@ -210,6 +217,13 @@ public partial class VoxelArenaGame
                 ctx.Remember(pilgrim, Pilgrim.Leader, about: errand.Player);
                 Errands.Put(errand with { Pilgrim = pilgrim });
                 break;
+            case Deed.Fence:
+                var gaps = Gaps().Select(gap => VillagePlan.At(gap.X + 0.5, gap.Z + 0.5)).ToArray();
+                if (gaps.Length == 0)
+                    Advance(ctx, errand, hasArrived: true);
+                else if (gaps.MinBy(gap => VillagePlan.Across(here, gap)) is var nearest && nearest != step.At)
+                    Advance(ctx, errand with { Steps = errand.Steps.SetItem(errand.Step, step with { At = nearest }) });
+                break;
             case Deed.Defend when away <= AmbushBlocks && ctx.WorldTimeMs >= errand.AmbushAtMs:
                 var (before, untilMs) = (Creatures.Count, ctx.WorldTimeMs + AmbushMs);
                 SpawnGoblins(ctx, step.At, AmbushBlocks, step.Count - errand.Progress, untilMs);
@@ -230,7 +244,8 @@ public partial class VoxelArenaGame
         if (Errands.Find(ctx.Sender) is not { } errand)
             return;
         var step = errand.Next();
-        if (step.Deed is Deed.Dig or Deed.Build && VillagePlan.Across(middle, step.At) <= SiteBlocks)
+        var isAtSite = step.Deed is Deed.Dig or Deed.Build && VillagePlan.Across(middle, step.At) <= SiteBlocks;
+        if (isAtSite || (step.Deed == Deed.Fence && VillagePlan.Fields.Any(plot => plot.FenceTops.Contains(at))))
         {
             // Undoing the work takes it back.
             var counted = errand.Counted.Remove(at.Packed);
@@ -283,7 +298,8 @@ public partial class VoxelArenaGame
             npc,
             ProgressOf(errand, player),
             step.Count,
-            IsQuest: true
+            IsQuest: true,
+            IsSite: step.Deed is not (Deed.Return or Deed.Fence)
         );
     }
 }

@@ -23,6 +23,9 @@ public partial class VoxelArenaGame
         Sword,
         Armour,
         Bread,
+        Blade,
+        Guard,
+        Fences,
     }
 
     /// <summary>What a player owns and has achieved. Only that player receives the row.</summary>
@@ -35,13 +38,15 @@ public partial class VoxelArenaGame
     /// <param name="HasSword">Triples the damage of a strike.</param>
     /// <param name="HasArmour">Stops half of all bites.</param>
     /// <param name="QuestsDone">How many of the travellers' quests it has finished.</param>
-    /// <param name="HasHelped">Whether it has fought a raid or built at the fields since the last dawn.</param>
+    /// <param name="HasHelped">Whether it has fought, built or paid for the fields since the last dawn.</param>
     /// <param name="HasSavedHarvest">Whether it has ever helped in a night that left most crops standing.</param>
     /// <param name="HasSettled">Whether it has ever brought a character from the studio.</param>
     /// <param name="IsRecovering">Whether a call of <c>Recover</c> is scheduled.</param>
     /// <param name="StrikesAtMs">When it can strike again.</param>
     /// <param name="SellsAtMs">When the smith buys its stone again.</param>
     /// <param name="WorksAtMs">When it can take another repeatable quest.</param>
+    /// <param name="HasBlade">Fells a goblin with one strike.</param>
+    /// <param name="SparedUntilMs">When it can be bitten again.</param>
     [Table(Version = 2)]
     public partial record Adventurer(
         [Key, Owner] PeerId Player,
@@ -59,7 +64,9 @@ public partial class VoxelArenaGame
         bool IsRecovering = false,
         long StrikesAtMs = 0,
         long SellsAtMs = 0,
-        long WorksAtMs = 0
+        long WorksAtMs = 0,
+        bool HasBlade = false,
+        long SparedUntilMs = 0
     );
 
     /// <summary>
@@ -74,6 +81,7 @@ public partial class VoxelArenaGame
     /// <param name="Progress">How much of <paramref name="Count"/> is done.</param>
     /// <param name="Count">0 if there is nothing to count.</param>
     /// <param name="IsQuest">Whether the player can give it up.</param>
+    /// <param name="IsSite">Whether deeds count within <see cref="SiteBlocks"/> of <paramref name="At"/>.</param>
     [Table]
     public partial record Objective(
         [Key, Owner] PeerId Player,
@@ -83,7 +91,8 @@ public partial class VoxelArenaGame
         PeerId Npc = default,
         int Progress = 0,
         int Count = 0,
-        bool IsQuest = false
+        bool IsQuest = false,
+        bool IsSite = false
     );
 
     /// <summary>Version 1 also had experience, and the progress of a quest that was done by walking.</summary>
@@ -107,12 +116,18 @@ public partial class VoxelArenaGame
     private int Gold(ReducerContext ctx) => AdventurerOf(ctx.Sender).Gold;
 
     [YarnFunction]
-    private static int Price(ReducerContext ctx, Ware ware) =>
+    private int Price(ReducerContext ctx, Ware ware) =>
+        ware == Ware.Bread ? PriceOf(ware) + (LostCrops(ctx) / 4) : PriceOf(ware);
+
+    private static int PriceOf(Ware ware) =>
         ware switch
         {
             Ware.Pickaxe => 5,
             Ware.Sword => 15,
             Ware.Armour => 25,
+            Ware.Blade => 80,
+            Ware.Guard => 10,
+            Ware.Fences => 30,
             _ => 2,
         };
 
@@ -126,6 +141,9 @@ public partial class VoxelArenaGame
             Ware.Pickaxe => player.HasPickaxe,
             Ware.Sword => player.HasSword,
             Ware.Armour => player.HasArmour,
+            Ware.Blade => player.HasBlade,
+            Ware.Guard => Villages.Find(0) is not { IsGuarded: false } || !Gaps().Any(),
+            Ware.Fences => !Gaps().Any(),
             _ => player.Bread >= BreadMax,
         };
     }
@@ -137,8 +155,18 @@ public partial class VoxelArenaGame
         var (buyer, price) = (AdventurerOf(ctx.Sender), Price(ctx, ware));
         if (Outlaws.Contains(ctx.Sender))
             throw ctx.Reject("Nobody trades with an outlaw.");
+        if (Has(ctx, ware))
+            throw ctx.Reject("That is not needed any more.");
         if (buyer.Gold < price && ware != Ware.Pickaxe)
             throw ctx.Reject($"It costs {price} gold, and you have {buyer.Gold}.");
+        if (ware == Ware.Guard)
+            Villages.Put(Villages.Find(0)! with { IsGuarded = true });
+        if (ware == Ware.Fences)
+        {
+            foreach (var plot in VillagePlan.Fields)
+                RaiseFence(ctx, plot);
+        }
+
         Save(
             buyer with
             {
@@ -146,6 +174,8 @@ public partial class VoxelArenaGame
                 HasPickaxe = buyer.HasPickaxe || ware == Ware.Pickaxe,
                 HasSword = buyer.HasSword || ware == Ware.Sword,
                 HasArmour = buyer.HasArmour || ware == Ware.Armour,
+                HasBlade = buyer.HasBlade || ware == Ware.Blade,
+                HasHelped = buyer.HasHelped || ware is Ware.Guard or Ware.Fences,
                 Bread = buyer.Bread + (ware == Ware.Bread ? 1 : 0),
             }
         );
@@ -172,7 +202,8 @@ public partial class VoxelArenaGame
     private void Pay(ReducerContext ctx, Adventurer player, int gold, string reason)
     {
         Save(player with { Gold = player.Gold + gold });
-        Tell(ctx, player.Player, CueKind.Paid, $"{gold} gold for {reason}.");
+        if (gold > 0)
+            Tell(ctx, player.Player, CueKind.Paid, $"{gold} gold for {reason}.");
     }
 
     /// <summary>Stores a player's row, and the objective that follows from it.</summary>
@@ -180,10 +211,14 @@ public partial class VoxelArenaGame
     {
         if (Adventurers.Find(player.Player) != player)
             Adventurers.Put(player);
+        var (errand, village) = (Errands.Find(player.Player), Villages.Find(0));
+        var isHere = !IsAway(player.Player) || Objectives.Contains(player.Player);
+        var isNeeded = isHere && player.HasPickaxe && errand?.CanWait() != false;
         var next =
-            Errands.Find(player.Player) is { } errand ? ObjectiveOf(errand, player)
-            : Villages.Find(0) is { } village && (!IsAway(player.Player) || Objectives.Contains(player.Player))
-                ? NextGoal(village, player)
+            isNeeded && village is { IsNight: true, Target: not NoField }
+                ? NightGoal(village, player, errand is not null)
+            : errand is not null ? ObjectiveOf(errand, player)
+            : isHere && village is not null ? NextGoal(village, player)
             : null;
         if (next is null)
             Objectives.Delete(player.Player);
@@ -191,34 +226,52 @@ public partial class VoxelArenaGame
             Objectives.Put(next);
     }
 
+    private static Objective NightGoal(Village village, Adventurer player, bool isOnQuest) =>
+        new(
+            player.Player,
+            "Defend the field",
+            "Stand in it, and strike the goblins. Each crop pays 1 gold at dawn.",
+            VillagePlan.Fields[village.Target].Middle,
+            IsQuest: isOnQuest
+        );
+
     private static Objective NextGoal(Village village, Adventurer player)
     {
         var id = player.Player;
+        var (ware, name, reason) = player switch
+        {
+            { HasSword: false } => (Ware.Sword, "a sword", "Goblins come at night"),
+            { HasArmour: false } => (Ware.Armour, "armour", "Goblins bite"),
+            _ => (Ware.Blade, "a steel blade", "One blow for each goblin"),
+        };
         return player switch
         {
             { HasPickaxe: false } => AtSmith("Welcome to the village", "Buy a pickaxe from Mira, the smith."),
-            { HasSword: false, Gold: >= 15 } => AtSmith("Goblins come at night", "Buy a sword from Mira."),
-            { HasArmour: false, Gold: >= 25, QuestsDone: >= 3 } => AtSmith(
-                "The roads are rough",
-                "Buy armour from Mira."
-            ),
-            _ when player.QuestsDone < Quests.Count => AtTraveller(
-                "Earn some gold",
-                "Ask Odo, the traveller, for work."
-            ),
+            { HasBlade: false } when player.Gold >= PriceOf(ware) => AtSmith(reason, $"Buy {name} from Mira."),
+            _ when player.QuestsDone < Quests.Count => Earn("Ask Odo, the traveller, for work."),
             { HasSavedHarvest: false } => new(
                 id,
                 "Save the harvest",
-                $"Fight or fence so that {CropsToSave} crops last a night.",
+                $"{CropsToSave} crops must last a night. Raise the fences, or hire a guard from Mira.",
                 VillagePlan.At(0.5, 14.5)
             ),
             { HasSettled: false } => new(id, "A new neighbour", "Bring a character from the library to live here."),
-            _ => AtTraveller("Hero of the village", "Travellers have new work every day."),
+            _ => Earn("Travellers have new work every day."),
         };
 
         Objective AtSmith(string title, string text) => new(id, title, text, VillagePlan.Smithy.Porch, village.Smith);
 
-        Objective AtTraveller(string title, string text) =>
-            new(id, title, text, VillagePlan.At(6.5, 3.5), village.Traveller);
+        Objective Earn(string text) =>
+            player.HasBlade
+                ? new(id, "Hero of the village", text, VillagePlan.At(6.5, 3.5), village.Traveller)
+                : new(
+                    id,
+                    $"Gold for {name}",
+                    text,
+                    VillagePlan.At(6.5, 3.5),
+                    village.Traveller,
+                    player.Gold,
+                    PriceOf(ware)
+                );
     }
 }

@@ -45,6 +45,10 @@ public partial class VoxelArenaGame
     /// <param name="IsNight">Whether the rules have begun the night.</param>
     /// <param name="RaidHour">The hour of the latest raid, counted from the first midnight.</param>
     /// <param name="Damaged">A bit for each of <see cref="VillagePlan.Plots"/> that a blast may have hit.</param>
+    /// <param name="Lost">The crops that were missing at the latest dawn. They make bread dearer.</param>
+    /// <param name="Target">The index of the field that the raiders go for; -1 if they can rob neither.</param>
+    /// <param name="IsGuarded">Whether a player has hired a guard until the next dawn.</param>
+    /// <param name="HiredGuard">That guard, once it is on duty.</param>
     [Table]
     public partial record Village(
         [Key] int Id,
@@ -55,7 +59,11 @@ public partial class VoxelArenaGame
         int Crops,
         bool IsNight = false,
         long RaidHour = 0,
-        int Damaged = 0
+        int Damaged = 0,
+        int Lost = 0,
+        int Target = 1,
+        bool IsGuarded = false,
+        PeerId HiredGuard = default
     )
     {
         /// <summary>The whole hours since the first midnight.</summary>
@@ -156,9 +164,10 @@ public partial class VoxelArenaGame
         if ((uint)index >= VillagePlan.Plots.Length || VillagePlan.Plots[index].Porch.DistanceTo(ctx.Here) > 4)
             throw ctx.Reject("That is too far away.");
         var (plot, left) = (VillagePlan.Plots[index], MendedBlocksMax);
+        var hasSeeds = Crops(ctx) < CropsMax - LostCrops(ctx) + SeedsPerDay;
         foreach (var (at, kind) in plot.Blocks(Terrain, isNew: false))
         {
-            if (left <= 0 || KindAt(at) == kind || IsInsideSomebody(ctx, at))
+            if (left <= 0 || KindAt(at) == kind || (kind == BlockKind.Leaves && !hasSeeds) || IsInsideSomebody(ctx, at))
                 continue;
             SetVillageBlock(ctx, at, kind);
             left -= kind == BlockKind.Leaves ? MendedBlocksMax : 1;
@@ -203,6 +212,9 @@ public partial class VoxelArenaGame
             return;
         var isMined = kind == BlockKind.Air && YieldsStone(at);
         var isQuarried = isMined && at.Y >= VillagePlan.Floor;
+        var isProtected = VillagePlan.IsPlaza(at) || VillagePlan.PlotAt(at) is not null;
+        if (isProtected && kind != BlockKind.Air && VillagePlan.PlotAt(at, margin: 2)?.Kind == PlotKind.Field)
+            throw ctx.Reject("Only the fence can be built on here. Aim at its top.");
         if (VillagePlan.IsPlaza(at))
             throw ctx.Reject("The plaza is protected. Dig and build outside of it.");
         if (VillagePlan.PlotAt(at) is { } plot && !(isQuarried && plot.Kind == PlotKind.Quarry))
@@ -223,13 +235,6 @@ public partial class VoxelArenaGame
             Blocks.Delete(at.Packed);
         else
             Blocks.Put(new Block(at.Packed, kind, By: default, ctx.WorldTimeMs));
-    }
-
-    private void CountCrops()
-    {
-        var crops = VillagePlan.Fields.SelectMany(plot => plot.Crops).Count(at => KindAt(at) == BlockKind.Leaves);
-        if (Villages.Find(0) is { } village && village.Crops != crops)
-            Villages.Put(village with { Crops = crops });
     }
 
     /// <summary>An NPC calls the same reducers as a player, so a reducer for NPCs has to refuse players.</summary>

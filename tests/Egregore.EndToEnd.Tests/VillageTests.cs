@@ -91,6 +91,16 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
             await ada.Page.SetViewportSizeAsync(width, height);
             Assert.Empty(await ada.EvaluateAsync<string[]>(Overlaps));
         }
+
+        // On a low screen, no touch button covers an open panel, and the menu and the help begin at their tops.
+        await ada.Page.SetViewportSizeAsync(740, 360);
+        await ada.Page.TapAsync("#helping summary");
+        await ada.Page.TapAsync("#helping #decline");
+        await ada.Page.TapAsync("#open-menu");
+        await Expect(ada.Page.Locator("#menu-title")).ToBeInViewportAsync();
+        await ada.Page.TapAsync("#menu-help");
+        await Expect(ada.Page.Locator("#help-title")).ToBeInViewportAsync();
+        await Expect(ada.Page.Locator("#help-touch")).ToBeInViewportAsync();
         Assert.Empty(ada.Errors);
     }
 

@@ -70,15 +70,29 @@ public sealed class QuestTests(ITestOutputHelper output)
         world.Say("Mira");
         Assert.DoesNotContain(world.Talk.Options, option => option.StartsWith("Sell", StringComparison.Ordinal));
 
-        world.Say("Odo", ["It is done."]);
-        world.Say("Odo", Accept);
+        // The next quest is offered in the same conversation.
+        world.Say("Odo", ["It is done.", .. Accept]);
         world.Put(VillagePlan.Fields[1].Porch);
+        Assert.Equal((VillagePlan.At(7.5, 11.5), false), (world.Goal.At, world.Goal.IsSite));
+        Assert.All([10, 13], z =>
+            Assert.EndsWith(
+                "Aim at its top.",
+                world.Refusal(Calls.PlaceBlock(z == 10 ? 7 : 8, 21, z, BlockKind.Dirt)),
+                StringComparison.Ordinal
+            )
+        );
         for (var i = 0; i < 3; i++)
         {
             world.Place(new(7, 22, 11));
             Assert.Equal(1, world.Goal.Progress);
             world.Dig(new(7, 22, 11));
         }
+
+        // The marker moves on to the next gap, and a block that is not in a gap does not count.
+        world.Place(new(7, 22, 11));
+        world.Place(new(7, 23, 11));
+        world.Advance(seconds: 0.5);
+        Assert.Equal((1, 1), (world.Goal.Progress, world.Goal.At!.Value.DistanceTo(VillagePlan.At(7.5, 11.5))));
 
         world.Ada.Call(Calls.AbandonQuest());
         Assert.Equal((16, false), (world.Purse.Gold, world.Goal.IsQuest));
@@ -91,10 +105,12 @@ public sealed class QuestTests(ITestOutputHelper output)
         var (startMs, titles) = (world.NowMs, new List<string>());
         while (world.Purse.QuestsDone <= 6)
         {
-            Assert.True(titles.Count < 40, string.Join(", ", titles));
+            Assert.True(titles.Count < 50, string.Join(", ", titles));
             titles.Add(world.Goal.Title);
             output.WriteLine($"{(world.NowMs - startMs) / 1_000} s: {world.Goal.Text} {world.Purse.Gold} gold");
-            if (world.Goal.Npc == world.Named("Mira"))
+            if (world.Goal.Title == "Defend the field")
+                world.SkipTo(hour: 6);
+            else if (world.Goal.Npc == world.Named("Mira"))
                 world.Say("Mira", world.Goal.Text.Split(" from")[0], "Goodbye");
             else if (!world.Goal.IsQuest)
                 world.Say("Odo", Accept);
@@ -104,11 +120,17 @@ public sealed class QuestTests(ITestOutputHelper output)
                 Do(world);
         }
 
-        Assert.True(world.Purse is { HasSword: true, HasArmour: true });
+        Assert.True(world.Purse is { HasSword: true, HasArmour: true, HasBlade: true });
+        Assert.Contains("Gold for a steel blade", titles);
         Assert.Contains("Save the harvest", titles);
         world.Say("Odo");
         Assert.StartsWith("I have nothing more", world.Talk.Lines[0], StringComparison.Ordinal);
         Assert.DoesNotContain(world.Rows<Npc>(), npc => npc.Kind == "pilgrim");
+
+        // Odo has had one fence finished, and Mira sells the rest.
+        Assert.InRange(world.Gaps, 24, 24 + TornGaps);
+        world.Say("Mira", "Have both fences raised");
+        Assert.Equal(0, world.Gaps);
         world.AssertSound();
     }
 
@@ -183,6 +205,11 @@ public sealed class QuestTests(ITestOutputHelper output)
         {
             world.Put(11.5, 7.5);
             Try(Enumerable.Range(0, 18).Select(i => Calls.DigBlock(13 + (i / 6), 21 + (i & 1), 6 + (i / 2 % 3))));
+        }
+        else if (goal.Title == "A higher fence")
+        {
+            world.Put(VillagePlan.Fields[1].Middle);
+            Try(VillagePlan.Fields[1].FenceTops.Select(top => Calls.PlaceBlock(top.X, top.Y, top.Z, BlockKind.Dirt)));
         }
         else
         {

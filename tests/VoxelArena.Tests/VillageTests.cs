@@ -180,7 +180,8 @@ public sealed class VillageTests
         world.Advance(seconds: 0.5);
         Assert.Equal(CropsMax, world.Village.Crops);
         Assert.DoesNotContain(world.Ada.Events<Cue>(), cue => cue.Kind == CueKind.Hurt);
-        Assert.True(world.Purse is { Gold: 16, HasSavedHarvest: true, HasHelped: false });
+        Assert.True(world.Purse is { Gold: 8 + CropsMax, HasSavedHarvest: true, HasHelped: false });
+        Assert.Equal(2 * TornGaps, world.Gaps);
         world.AssertSound();
     }
 
@@ -215,7 +216,7 @@ public sealed class VillageTests
         // One who does not fight back faints, and wakes at the well with less gold.
         bob.Leave();
         world.Put(VillagePlan.Fields[1].Middle);
-        world.AdvanceUntil(() => world.Ada.Events<Cue>().Any(cue => cue.Kind == CueKind.Fainted));
+        world.AdvanceUntil(() => world.Ada.Events<Cue>().Any(cue => cue.Kind == CueKind.Fainted), secondsMax: 80);
         world.Advance(seconds: 1);
         Assert.True(VillagePlan.IsSafe(world.Ada.Position));
         Assert.Equal((8, HealthMax), (world.Purse.Gold, world.Purse.Health));

@@ -33,6 +33,10 @@ internal sealed class VillageWorld : TestWorld
 
     public Conversation Talk => Ada.Sees<Conversation>(Ada.Id)!;
 
+    /// <summary>The blocks that both fences lack to be two high.</summary>
+    public int Gaps =>
+        VillagePlan.Fields.SelectMany(plot => plot.FenceTops).Count(at => KindAt(at.X, at.Y, at.Z) == BlockKind.Air);
+
     public PeerId Named(string name) => Rows<Npc>().Single(npc => npc.Name == name).Id;
 
     public Position Where(string name) => PositionOf(Named(name))!.Value;
@@ -104,11 +108,18 @@ internal sealed class VillageWorld : TestWorld
         Advance(seconds: 0.1);
     }
 
+    /// <summary>Moves the clock forward to an hour, and lets the rules notice.</summary>
+    public void SkipTo(int hour)
+    {
+        Call(VoxelArenaGame.Calls.SetHour(hour));
+        Advance(seconds: 1.5);
+    }
+
     /// <summary>Strikes at the nearest goblin twice a second, until a condition holds.</summary>
     public void Fight(Func<bool> until)
     {
         var site = Ada.Position;
-        for (var endMs = NowMs + 90_000; !until(); Advance(seconds: 0.45))
+        for (var endMs = NowMs + 110_000; !until(); Advance(seconds: 0.45))
         {
             if (VillagePlan.IsSafe(Ada.Position))
                 Put(site);

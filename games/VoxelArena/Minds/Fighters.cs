@@ -5,7 +5,7 @@ using static VoxelArena.VoxelArenaGame;
 
 namespace VoxelArena.Minds;
 
-/// <summary>Chases outlaws, and fights goblins that come near its post. It leaves the fields to the players.</summary>
+/// <summary>Chases outlaws, and fights goblins that come near its post. A hired one is posted in a field.</summary>
 internal sealed class Guard : NpcKind
 {
     private const int PostBlocks = 8;
@@ -66,13 +66,15 @@ internal sealed class Goblin : NpcKind
         Goal("attack", Attack, weight: 3, [seesPrey]);
         foreach (var (index, plot) in VillagePlan.Fields.Index())
         {
-            // Each goblin tries its favourite field first.
-            var likes = Fact($"likes field {index + 1}", npc => (int)(npc.Id.Low & 1) == index ? 1 : 0.7);
+            // It tries the other field if it finds no way into the raid's target.
+            var isTarget = Fact($"field {index + 1} is the target", npc =>
+                npc.Find<Village>(0)?.Target == index ? 1 : 0.7
+            );
             Goal(
                 $"raid field {index + 1}",
                 npc => npc.WalkTo(plot.Middle, within: 1.2) && npc.Wait(6) && npc.Call(Calls.Steal()),
                 weight: 2,
-                [raids, likes]
+                [raids, isTarget]
             );
         }
 

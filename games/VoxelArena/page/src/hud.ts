@@ -9,15 +9,10 @@ const TOAST_MS = 4500;
 /** What is printed on the keys of the number row. */
 const SLOT_LABELS = '1234567890-=';
 
-/** What the banner says while the server is away: what still works, and what waits. */
-export function bannerText(away: string, linked: number, waiting: number): string {
-  const still =
-    linked > 0
-      ? 'You still see neighbours and can walk; digging and building wait until it is back.'
-      : 'You can walk; digging and building wait until it is back, and so do players ' +
-        'that were not linked to you directly.';
-  const changes = waiting > 0 ? ` ${waiting} of your changes ${waiting === 1 ? 'waits' : 'wait'}.` : '';
-  return `${away} ${still}${changes}`;
+/** What the banner says while the server is away. It is short, so that it leaves a phone's crosshair free. */
+export function bannerText(away: string, waiting: number): string {
+  const changes = waiting === 0 ? '' : waiting === 1 ? ' 1 change is waiting.' : ` ${waiting} changes are waiting.`;
+  return `${away} You can still walk.${changes}`;
 }
 
 /** A latency for reading: no false precision. */
@@ -53,12 +48,11 @@ export class Hud {
     this.set('mesh', directMs === null ? '' : `Peer to peer ${formatMs(directMs)} · by the server ${via}`);
     this.set('position', `${x.toFixed(1)}  ${y.toFixed(1)}  ${z.toFixed(1)}`);
     this.set('authority', authority.toLowerCase());
-    this.set('pending', world.waiting === 0 ? '' : `${world.waiting} unconfirmed`);
     this.banner.hidden = !away;
-    if (away) setText(this.banner, bannerText(away, direct, world.waiting));
+    if (away) setText(this.banner, bannerText(away, world.waiting));
   }
 
-  toast(level: ToastLevel, text: string): void {
+  toast(level: ToastLevel, text: string, ms = TOAST_MS): void {
     const last = this.toasts.lastElementChild;
     if (last?.textContent === text) last.remove();
     while (this.toasts.childElementCount >= TOASTS_MAX) this.toasts.firstElementChild!.remove();
@@ -66,7 +60,7 @@ export class Hud {
     line.className = `toast ${level}`;
     line.textContent = text;
     this.toasts.append(line);
-    setTimeout(() => line.remove(), TOAST_MS);
+    setTimeout(() => line.remove(), ms);
   }
 
   setHotbar(kinds: readonly BlockKind[]): void {

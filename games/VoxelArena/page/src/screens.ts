@@ -25,6 +25,7 @@ export class Screens {
     const name = element('name') as HTMLInputElement;
     // Somebody may have typed before this script came.
     name.value ||= settings.name;
+    if (settings.name) element('lead').textContent = `Welcome back, ${settings.name}. Walk in to continue.`;
     element('fatal-reload').addEventListener('click', () => location.reload());
     element('open-help').addEventListener('click', () => this.open(this.help));
     element('open-menu').addEventListener('click', () => this.open(this.menu));
@@ -138,6 +139,8 @@ export class Screens {
     if (this.isOpen || this.isCovered() || !this.input) return;
     this.input.menu = true;
     dialog.showModal();
+    // The focus is on the last button, and has scrolled there.
+    dialog.scrollTop = 0;
     document.exitPointerLock?.();
   }
 

@@ -23,10 +23,15 @@ export function nameTag(label: string, background = 'rgba(12, 18, 26, 0.62)'): S
   return spriteOf(canvas);
 }
 
+/** How much larger tags are on a low screen, where they would have too few pixels. */
+export function tagZoom(): number {
+  return Math.min(1.7, Math.max(1, 620 / innerHeight));
+}
+
 /** The same size on the screen from 2 to 24 blocks: readable without filling it. */
 export function scaleTag(tag: Sprite, distance: number, blocksMax = NAME_BLOCKS_MAX): void {
   tag.visible = distance < blocksMax;
-  const scale = 0.042 * Math.max(2, Math.min(distance, 24));
+  const scale = 0.042 * tagZoom() * Math.max(2, Math.min(distance, 24));
   const { width, height } = tag.material.map!.image as HTMLCanvasElement;
   tag.scale.set((scale * width) / height, scale, 1);
 }

@@ -12,8 +12,10 @@ import { Landmarks, SAFE_BLOCKS } from './landmarks';
 import { Particles, type BurstName } from './particles';
 import type { WorldScene } from './scene';
 import type { Settings } from './settings';
+import { wallBetween, yawAround } from './sight';
 import { Sound, type SoundName } from './sound';
-import { VillageHud } from './villageHud';
+import { tagZoom } from './tags';
+import { CROPS_MAX, VillageHud } from './villageHud';
 
 const LOOK_MS = 100;
 /** A little less than the rules allow, because the server has both parties in slightly other places. */
@@ -24,6 +26,7 @@ const STRIKE_MS = 450;
 const NAME_BLOCKS = 18;
 const NAME_RADIANS = 0.22;
 const GOBLIN_HEALTH = 6;
+const LESSON_MS = 10_000;
 /** The player draws the sword when a goblin is this near. */
 const SWORD_BLOCKS = 12;
 /** How far beside the crosshair an NPC may be for the prompt and for a blow, and for a click that talks. */
@@ -55,6 +58,10 @@ const CUES: Record<Game.CueKind, readonly [sound: SoundName, isPlaced: boolean, 
     Blast: ['blast', true, 'info'],
   };
 
+function labelOf({ kind, name }: { kind: string; name: string }): string {
+  return kind === 'goblin' ? '' : name.toLowerCase() === kind ? name : `${name} · ${kind}`;
+}
+
 /** What the prompt offers. */
 export interface Offer {
   text: string;
@@ -81,6 +88,8 @@ export class Village {
   private calendar: Calendar | null = null;
   private offer: Offer | null = null;
   private foe: Player | null = null;
+  private attacker: Point | null = null;
+  private hasExplainedFights = false;
   private turn: { to: Point; pitch: number; untilMs: number } | null = null;
   private isTalking = false;
   private hasFacedGoal = false;
@@ -158,7 +167,7 @@ export class Village {
       this.landmarks.hasVillage = !!now;
     });
     world.npcs.onChange((now, before) => {
-      if (now) roles.set(now.id, { kind: now.kind, label: now.kind === 'goblin' ? '' : `${now.name} · ${now.kind}` });
+      if (now) roles.set(now.id, { kind: now.kind, label: labelOf(now) });
       else roles.delete(before!.id);
     });
     world.creatures.onChange((now, before) =>
@@ -213,9 +222,23 @@ export class Village {
       for (const npc of near) if (distanceBetween(npc, at) < STRIKE_BLOCKS) people.figureOf(npc.id)?.strike();
     }
     if (who !== world.self) return;
-    if (kind === 'Hurt') display.flash('hurt');
+    if (kind === 'Hurt') this.showBite();
     else if (kind === 'Fainted' || kind === 'Arrested') display.flash('fainted');
     else if (kind === 'Ate') display.flash('healed');
+  }
+
+  private showBite(): void {
+    const { me } = this.world;
+    const goblins = this.npcs((kind) => kind === 'goblin');
+    this.attacker = goblins.sort((a, b) => distanceBetween(me, a) - distanceBetween(me, b))[0] ?? null;
+    this.display.flash('hurt');
+    if (this.attacker) this.display.showHit();
+  }
+
+  private explainFights(): void {
+    this.hasExplainedFights = true;
+    const how = document.body.classList.contains('touch') ? 'Dig turns into Strike' : 'click, or press E, to strike';
+    this.hud.toast('warning', `A goblin! Get close and face it: ${how}.`, LESSON_MS);
   }
 
   /** What need not be found anew in each frame. */
@@ -228,7 +251,11 @@ export class Village {
     element('hud').classList.toggle('talking', this.isTalking);
 
     const goblins = this.npcs((kind) => kind === 'goblin');
-    this.foe = faced(me, input.yaw, goblins, STRIKE_BLOCKS, FACING_RADIANS);
+    const near = goblins.filter((at) => distanceBetween(me, at) < SWORD_BLOCKS);
+    const exposed = near.filter((at) => !wallBetween(me, at, scene.chunks.solid));
+    this.foe = faced(me, input.yaw, exposed, STRIKE_BLOCKS, FACING_RADIANS);
+    if (near.length > 0 && !this.hasExplainedFights) this.explainFights();
+    if (this.attacker) display.aimHit(turnBetween(input.yaw, yawTowards(me, this.attacker)));
     const npc = this.speaker(FACING_RADIANS);
     this.offer = npc
       ? { text: `Talk to ${world.npcs.get(npc.id)?.name}`, use: () => void this.dialog.start(npc.id) }
@@ -237,7 +264,7 @@ export class Village {
     display.showPrompt(input.menu || this.isTalking || this.foe ? undefined : this.offer?.text);
 
     const own = world.adventurers.get(world.self);
-    const isArmed = own?.hasSword && (!own.hasPickaxe || goblins.some((at) => distanceBetween(me, at) < SWORD_BLOCKS));
+    const isArmed = own?.hasSword && (!own.hasPickaxe || near.length > 0);
     this.hand.hold(this.isTalking ? null : isArmed ? 'sword' : own?.hasPickaxe ? 'pickaxe' : null);
     this.ambience.update(nowMs, scene.daylight.night, goblins);
     this.landmarks.foes.putOn(this.tops(goblins.filter((at) => distanceBetween(me, at) > STRIKE_BLOCKS)));
@@ -247,7 +274,7 @@ export class Village {
     const village = world.villages.get(0);
     if (!village) return;
     display.showTime(daysAt(this.calendar, world.timeMs), village.isNight);
-    display.showCrops(village.isNight ? village.crops : null);
+    display.showCrops(village.isNight || village.crops < CROPS_MAX ? village.crops : null);
     const isSafe = village.isNight && Math.hypot(me.x, me.z) <= SAFE_BLOCKS;
     display.showStanding(scene.people.outlaws.has(world.self) ? 'Outlaw' : isSafe ? 'Safe' : '');
   }
@@ -262,18 +289,17 @@ export class Village {
       if (input.yaw === 0 && input.pitch === 0) input.yaw = yawTowards(world.me, goal);
     }
     this.display.showWay(
-      goal && turnBetween(input.yaw, yawTowards(world.me, goal)),
+      goal && turnBetween(input.yaw, yawAround(world.me, goal, this.scene.chunks.solid)),
       goal ? distanceBetween(world.me, goal) : 0,
     );
-    const isSite = !!objective?.isQuest && objective.npc === null;
-    landmarks.point(this.isTalking ? null : goal, npc && this.tops([npc])[0], isSite);
+    landmarks.point(this.isTalking ? null : goal, npc && this.tops([npc])[0], !!objective?.isSite);
     const givers = objective?.isQuest || this.isTalking ? [] : this.npcs((kind) => kind === 'traveller');
     landmarks.givers.putOn(this.tops(givers.filter((giver) => giver !== npc)));
   }
 
   private showNames(): void {
     const npcs = this.npcs((kind) => kind !== 'goblin');
-    const named = apart(this.world.me, npcs, NAME_BLOCKS, NAME_RADIANS);
+    const named = apart(this.world.me, npcs, NAME_BLOCKS, NAME_RADIANS * tagZoom());
     for (const npc of npcs) {
       const figure = this.scene.people.figureOf(npc.id);
       if (figure) figure.showsName = named.includes(npc);

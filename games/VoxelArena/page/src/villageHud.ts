@@ -3,7 +3,7 @@ import { clockText } from './clock';
 import { element, setText } from './hud';
 
 const HEALTH_MAX = 10;
-const CROPS_MAX = 16;
+export const CROPS_MAX = 16;
 const TINTS = { hurt: 'rgb(200 20 10 / 0.6)', fainted: 'rgb(0 0 0)', healed: 'rgb(110 220 110 / 0.4)' };
 
 /** The village's part of the HUD: the goal, health, gold, items, the time, and the prompt for what is near. */
@@ -15,7 +15,8 @@ export class VillageHud {
   showAdventurer(adventurer: Game.Adventurer | undefined): void {
     element('items').hidden = !adventurer;
     if (!adventurer) return;
-    const { health, gold, stone, bread, hasPickaxe, hasSword, hasArmour } = adventurer;
+    const { health, gold, stone, bread, hasPickaxe, hasSword, hasArmour, hasBlade } = adventurer;
+    element('item-sword').classList.toggle('steel', hasBlade);
     (element('health') as HTMLMeterElement).value = health / HEALTH_MAX;
     if (setText(element('gold'), String(gold))) pulse(element('gold'));
     const counts = { pickaxe: +hasPickaxe, sword: +hasSword, armour: +hasArmour, stone, bread };
@@ -55,7 +56,7 @@ export class VillageHud {
     setText(element('time'), clockText(days));
   }
 
-  /** What is at stake in the night; null by day. */
+  /** What is at stake in the night, and by day what has not grown back; otherwise null. */
   showCrops(crops: number | null): void {
     if (setText(element('crops'), crops === null ? '' : `Crops ${crops} / ${CROPS_MAX}`)) pulse(element('crops'), 1.15);
   }
@@ -72,6 +73,16 @@ export class VillageHud {
   showFight(isFighting: boolean): void {
     setText(element('touch-dig'), isFighting ? 'Strike' : 'Dig');
     element('hud').classList.toggle('fighting', isFighting);
+  }
+
+  /** Shows the arrow towards an attacker for a moment. */
+  showHit(): void {
+    element('hit').animate({ opacity: [1, 1, 0] }, 1800);
+  }
+
+  /** `turn` is as in {@link showWay}. */
+  aimHit(turn: number): void {
+    element('hit').style.rotate = `${-turn}rad`;
   }
 
   /** Tints the edges of the view for a moment. */

@@ -36,11 +36,8 @@ describe('AutoQuality', () => {
 
 describe('what the player reads', () => {
   it('says what works and what does not while the server is gone', () => {
-    expect(bannerText('Server unreachable.', 2, 1)).toBe(
-      'Server unreachable. You still see neighbours and can walk; digging and building wait until it is back. ' +
-        '1 of your changes waits.',
-    );
-    expect(bannerText('Server unreachable.', 0, 0)).toContain('so do players that were not linked to you directly.');
+    expect(bannerText('Server unreachable.', 1)).toBe('Server unreachable. You can still walk. 1 change is waiting.');
+    expect(bannerText('Server unreachable.', 0)).toBe('Server unreachable. You can still walk.');
   });
 
   it('shows latencies without false precision', () => {

@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { blockOf } from '../src/blocks';
 import { clockText, daysAt, hourOf } from '../src/clock';
 import { Daylight } from '../src/daylight';
-import { apart, faced, turnBetween, yawTowards } from '../src/facing';
+import { ahead, apart, distanceBetween, faced, turnBetween, yawTowards } from '../src/facing';
 import { outfitOf } from '../src/outfits';
 import { Particles } from '../src/particles';
 import { parseSettings } from '../src/settings';
+import { wallBetween, yawAround } from '../src/sight';
 import { hear } from '../src/sound';
 
 const at = (x: number, z: number, y = 0) => ({ x, y, z });
@@ -57,14 +58,40 @@ describe('what the player faces', () => {
   });
 
   it('is the candidate nearest to the crosshair, within reach and ahead', () => {
-    const [ahead, aside, behind, far, above] = [at(0.2, -3), at(1, -1), at(0, 1), at(0, -5), at(0, -1, 6)];
-    expect(faced(HERE, 0, [aside, ahead, behind, far, above], 4, 1)).toBe(ahead);
+    const [front, aside, behind, far, above] = [at(0.2, -3), at(1, -1), at(0, 1), at(0, -5), at(0, -1, 6)];
+    expect(faced(HERE, 0, [aside, front, behind, far, above], 4, 1)).toBe(front);
     expect(faced(HERE, 0, [behind, far, above], 4, 1)).toBeNull();
-    expect(faced(HERE, Math.PI, [ahead, behind], 4, 1)).toBe(behind);
+    expect(faced(HERE, Math.PI, [front, behind], 4, 1)).toBe(behind);
   });
 
   it("includes what stands in the player's own place", () => {
     expect(faced(HERE, 0, [at(0, 0.2)], 4, 1)).not.toBeNull();
+  });
+});
+
+describe('walls', () => {
+  // A house from x = -2 to 2 and z = -12 to -8, with a door towards the well.
+  const house = (x: number, y: number, z: number) =>
+    y < 3 && Math.max(Math.abs(x), Math.abs(z + 10)) === 2 && !(x === 0 && z === -8);
+
+  it('hide a goblin from a strike, unless they are low', () => {
+    expect(wallBetween(at(1.5, -6.5), at(1.5, -9), house)).toMatchObject({ x: 1, z: -8 });
+    expect(wallBetween(at(0.5, -6.5), at(0.5, -9), house)).toBeNull();
+    expect(wallBetween(at(1.5, -6.5), at(1.5, -9), (x, y, z) => y < 1 && house(x, y, z))).toBeNull();
+  });
+
+  it('are passed by a player who follows the arrow', () => {
+    const goal = at(0.5, -40);
+    let me = at(0.5, 0);
+    for (let step = 0; step < 220; step++) {
+      me = ahead(me, yawAround(me, goal, house), 0.2);
+      expect(Math.max(Math.abs(me.x - 0.5), Math.abs(me.z + 9.5))).toBeGreaterThan(2.5);
+    }
+    expect(distanceBetween(me, goal)).toBeLessThan(1);
+  });
+
+  it('do not turn the arrow from a goal inside them', () => {
+    expect(yawAround(at(8, -10), at(0, -10), house)).toBeCloseTo(Math.PI / 2);
   });
 });
 
