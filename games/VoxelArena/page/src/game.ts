@@ -26,7 +26,7 @@ const STEP_TIMES_MAX = 1200;
 const BLAST_BLOCKS = 24;
 const BLAST_RADIUS = 3;
 const WIDE_BLAST_RADIUS = 4;
-/** So far beside the crosshair is a player whom one looks at. */
+/** So far beside the crosshair is a player that counts as looked at. */
 const REPORT_RADIANS = 0.3;
 
 /** What the browser lacks, as a sentence; null when nothing. */
@@ -273,11 +273,11 @@ export class VoxelArena {
     });
   }
 
-  /** Reports the player whom one looks at. */
+  /** Reports the player under the crosshair. */
   private report(): void {
     const { world, hud, input } = this;
     const player = faced(world.me, input.yaw, this.others, Infinity, REPORT_RADIANS);
-    if (!player) hud.toast('info', 'Look at the player whom you want to report, and press K.');
+    if (!player) hud.toast('info', 'Look at the player you want to report, and press K.');
     else if (world.report(player.id, 'breaks the rules'))
       hud.toast('good', `You have reported ${player.name}. Others who see ${player.name} are asked.`);
     else hud.toast('warning', 'Nobody can be reported while the server is away.');
