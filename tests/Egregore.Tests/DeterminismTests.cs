@@ -129,6 +129,29 @@ public sealed class DeterminismTests
         Assert.Equal(id, Assert.Single(await AnalyzeAsync(code)).Id);
     }
 
+    [Theory]
+    [InlineData("""Fact("f", npc => DateTime.Now.Hour > 6);""", "DateTime.Now")]
+    [InlineData("""Goal("g", npc => npc.Wait(Random.Shared.Next()));""", "Random.Shared")]
+    [InlineData("""Goal("g", npc => _count++ > 3);""", "_count")]
+    [InlineData("""Goal("g", npc => _met.Add(npc.Name));""", "_met")]
+    [InlineData("""Goal("g", npc => IsLate());""", "Environment.TickCount")]
+    [InlineData("""var laps = 0; Goal("g", npc => ++laps > 3);""", "laps")]
+    [InlineData("""Goal("g", Go); bool Go(Egregore.Npcs.Mind npc) => _count > 0;""", "_count")]
+    public async Task The_mind_of_an_NPC_is_checked(string constructor, string used)
+    {
+        var error = Assert.Single(await AnalyzeAsync(InKind(constructor)));
+        var message = error.GetMessage(System.Globalization.CultureInfo.InvariantCulture);
+        Assert.StartsWith($"EGGAME106 A mind in K uses {used},", $"{error.Id} {message}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_constructor_of_a_kind_may_prepare_what_its_minds_read() =>
+        Assert.Empty(
+            await AnalyzeAsync(
+                InKind("""_met.Add("Ada"); var n = 1; n++; Goal("g", npc => _met.Contains(npc.Name) && npc.Wait(n));""")
+            )
+        );
+
     [Fact]
     public async Task A_pragma_allows_a_cache() =>
         Assert.Empty(await AnalyzeAsync(InGame("\n#pragma warning disable EGGAME105\n_cache = 1;", "int _cache;")));
@@ -169,6 +192,17 @@ public sealed class DeterminismTests
             """;
         Assert.Empty(await AnalyzeAsync(InGame(Body, Members)));
     }
+
+    private static string InKind(string constructor) =>
+        $$"""
+            class K : Egregore.Npcs.NpcKind
+            {
+                int _count;
+                readonly HashSet<string> _met = [];
+                K() { {{constructor}} }
+                static bool IsLate() => Environment.TickCount > 0;
+            }
+            """;
 
     private static string InGame(string body, string members) =>
         $"public partial class G : Game {{ [Reducer] void Go(ReducerContext ctx) {{ {body} }} {members} }}";

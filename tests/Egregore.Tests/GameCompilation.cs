@@ -30,6 +30,7 @@ internal static class GameCompilation
                         or "System.Collections.Immutable"
                         or "Egregore.Game"
                         or "Egregore.Effects"
+                        or "Egregore.Npcs"
                         or "Egregore.Physics"
                         or "Egregore.Tasks"
                         or "Egregore.Wire"

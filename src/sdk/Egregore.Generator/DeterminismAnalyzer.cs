@@ -10,7 +10,7 @@ namespace Egregore.Generator;
 /// <summary>
 /// Refuses a clock, randomness, I/O, threads and state outside the tables in a game's rules (docs/guides/game.md). The
 /// rules are the methods that take a <c>ReducerContext</c>, visibility and migration methods, a row's computed indexes,
-/// a motion's step, and all code of the same project that they reach.
+/// a motion's step, NPCs' minds, and all code of the same project that they reach.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
@@ -60,6 +60,18 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             if (operation is INameOfOperation or IAttributeOperation)
             {
                 continue;
+            }
+            // A kind's constructor runs once, and the functions that it declares run in every thought.
+            var function = (operation as IAnonymousFunctionOperation)?.Symbol
+                ?? (operation as ILocalFunctionOperation)?.Symbol;
+            if (function is not null && Nondeterminism.IsThought(function))
+            {
+                Read(function, [.. operation.ChildOperations], compilation, bodies, mutations);
+                continue;
+            }
+            if (Nondeterminism.FindCapturedWrite(operation, owner) is { } captured)
+            {
+                body.Findings.Add((Nondeterminism.State, captured.Name, operation.Syntax.GetLocation()));
             }
             // What a constructor assigns to a member counts as that member's initializer.
             if (
@@ -158,7 +170,11 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                 // One error for a chain such as Stopwatch.StartNew().Elapsed.
                 if (reported.Add((rule.Id, location.SourceTree, location.SourceSpan.Start)))
                 {
-                    context.ReportDiagnostic(Diagnostic.Create(rule, location, NameOf(root), name));
+                    context.ReportDiagnostic(
+                        Nondeterminism.IsThought(root)
+                            ? Diagnostic.Create(Nondeterminism.Mind, location, root.ContainingType.Name, name)
+                            : Diagnostic.Create(rule, location, NameOf(root), name)
+                    );
                 }
             }
             foreach (var used in bodies[member].SelectMany(body => body.Uses).Concat(overrides[member]))
@@ -193,6 +209,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         member is IMethodSymbol method
         && (
             method.Parameters.Any(parameter => parameter.Type.ToDisplayString() == "Egregore.ReducerContext")
+            || Nondeterminism.IsThought(method)
             || RuleAttributes.Any(name => GameReader.Find(method.AssociatedSymbol ?? method, name) is not null)
             || (method is { Name: "Step", IsOverride: true } && Nondeterminism.IsMotion(method.ContainingType))
         );

@@ -40,7 +40,22 @@ internal static class Nondeterminism
             + "table, or make it readonly and never change it. For a cache, write #pragma warning disable EGGAME105"
     );
 
-    public static readonly ImmutableArray<DiagnosticDescriptor> All = [Clock, Randomness, InputOutput, Threads, State];
+    public static readonly DiagnosticDescriptor Mind = Describe(
+        "EGGAME106",
+        "An NPC's mind depends on more than it perceives",
+        "A mind in {0} uses {1}, but all NPCs of a kind share its code, and each thought may run on another machine: "
+            + "use npc.TimeMs, npc.Random and npc.Remember, or call a reducer"
+    );
+
+    public static readonly ImmutableArray<DiagnosticDescriptor> All =
+    [
+        Clock,
+        Randomness,
+        InputOutput,
+        Threads,
+        State,
+        Mind,
+    ];
 
     /// <summary>By member, type or namespace; the most specific entry counts, and null allows it.</summary>
     private static readonly Dictionary<string, DiagnosticDescriptor?> Apis = new()
@@ -138,6 +153,30 @@ internal static class Nondeterminism
     public static bool IsMotion(INamedTypeSymbol type) =>
         type.AllInterfaces.Any(contract => contract.ToDisplayString() == "Egregore.IMotion");
 
+    /// <summary>Whether a method or a lambda runs in an NPC's thought.</summary>
+    public static bool IsThought(ISymbol member) =>
+        member is IMethodSymbol method && method.Parameters.Any(parameter => IsNpcType(parameter.Type, "Mind"));
+
+    /// <summary>The variable of a kind's constructor that one of its lambdas assigns, or null.</summary>
+    public static ISymbol? FindCapturedWrite(IOperation operation, ISymbol owner)
+    {
+        var variable = (operation as ILocalReferenceOperation)?.Local
+            ?? (ISymbol?)(operation as IParameterReferenceOperation)?.Parameter;
+        return
+            variable?.ContainingSymbol is IMethodSymbol { MethodKind: MethodKind.Constructor } constructor
+            && !SymbolEqualityComparer.Default.Equals(constructor, owner)
+            && IsNpcKind(constructor.ContainingType)
+            && IsWritten(operation)
+            ? variable
+            : null;
+    }
+
+    private static bool IsNpcKind(INamedTypeSymbol type) =>
+        type.BaseType is { } parent && (IsNpcType(parent, "NpcKind") || IsNpcKind(parent));
+
+    private static bool IsNpcType(ITypeSymbol type, string name) =>
+        type.Name == name && type.ContainingAssembly?.Name == "Egregore.Npcs";
+
     /// <summary>Whether its hash code can depend on the process, as for strings, classes and tuples.</summary>
     private static bool IsSeeded(IOperation? value) =>
         value?.Type is { } type && (type.IsReferenceType || type.IsTupleType);
@@ -181,7 +220,7 @@ internal static class Nondeterminism
     public static bool IsLongLived(IOperation operation, Compilation compilation) =>
         operation is IMemberReferenceOperation { Member: { ContainingType: { } type } member }
         && SymbolEqualityComparer.Default.Equals(member.ContainingAssembly, compilation.Assembly)
-        && (member.IsStatic || GameReader.IsGameOrModule(type) || IsMotion(type))
+        && (member.IsStatic || GameReader.IsGameOrModule(type) || IsMotion(type) || IsNpcKind(type))
         && (member is IFieldSymbol || (member is IPropertySymbol property && GameReader.IsAutomatic(property)));
 
     private static bool IsAssignable(ISymbol member) =>
