@@ -41,6 +41,34 @@ public sealed class LifeTests
     }
 
     [Fact]
+    public void When_it_stops_far_away_it_is_not_drawn_beyond_that_point()
+    {
+        var world = ForgeWorlds.Doing(npc =>
+            npc.Name == "Mira"
+            && npc.WalkTo(Position.At(6.5, 1.5))
+            && npc.Wait(1)
+            && npc.WalkTo(npc.Home)
+            && npc.Wait(1)
+        );
+        var ada = world.Join("Ada");
+        // The five nearest are sent at every tick.
+        for (var i = 0; i < 5; i++)
+            world.Hire("doer", "Bystander");
+        world.Advance(3);
+        var mira = world.Hire("doer");
+        var (reached, drawn) = (0.0, 0.0);
+        for (var frame = 0; frame < 1_000; frame++)
+        {
+            world.Advance(0.02);
+            reached = Math.Max(reached, world.PositionOf(mira)?.X ?? 0);
+            drawn = Math.Max(drawn, ada.Draws(mira)?.X ?? 0);
+        }
+
+        // One tick's walk is 0.4 units.
+        Assert.InRange(drawn - reached, -0.05, 0.45);
+    }
+
+    [Fact]
     public void It_lives_in_its_room_and_takes_no_seat()
     {
         var world = new TestWorld<Forge>();

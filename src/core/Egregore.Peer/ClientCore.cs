@@ -342,6 +342,8 @@ public sealed class ClientCore
         {
             // A player who holds its states back must not be drawn in the past.
             NeighbourPath.Direct => Math.Max(Math.Max(0, neighbour.DirectRttMs / 2), neighbour.LeastLateMs - FrameMs),
+            // An NPC's states start at the server.
+            NeighbourPath.Truth when neighbour.IsNpc => Math.Max(0, TruthRttMs / 2),
             NeighbourPath.Relay or NeighbourPath.Truth => Math.Max(0, TruthRttMs),
             _ => 0,
         };

@@ -204,8 +204,11 @@ public sealed partial class TestPlayer
     /// <summary>
     /// Where this player's screen shows another one now, after interpolation and extrapolation; null if it shows none.
     /// </summary>
-    public Position? Draws(TestPlayer other) =>
-        ClientCore.FindNeighbour(other.Id) is { } neighbour
+    public Position? Draws(TestPlayer other) => Draws(other.Id);
+
+    /// <summary>The same for a player's or an NPC's id.</summary>
+    public Position? Draws(PeerId other) =>
+        ClientCore.FindNeighbour(other) is { } neighbour
         && ClientCore.TryShow(neighbour, Client.NowMs, out var at, out _)
             ? Position.FromRaw((int)at.X, (int)at.Y, (int)at.Z)
             : null;

@@ -104,6 +104,9 @@ public sealed class InterestManager
     /// <summary>Exempts a new body from <see cref="InterestOptions.OnRequest"/>.</summary>
     internal void SendAlways(ushort handle) => ViewerOf(handle).IsSentAlways = true;
 
+    /// <summary>Makes a body's latest state due for its viewers at any distance, within their budgets.</summary>
+    internal void SendAtOnce(ushort handle) => _bodies[handle]!.Urgent = _bodies[handle]!.Latest;
+
     /// <summary>
     /// The bodies that a viewer may see within a range, in no order, without a change to its relevant set. Each has its
     /// handle in the low 16 bits, and its squared distance above them. Valid until the next call of any method.
@@ -368,8 +371,10 @@ public sealed class InterestManager
         for (var i = 0; i < attention.Count; i++)
         {
             ref var other = ref attention.List[i];
-            other.Credit = Math.Min(other.Credit + (other.IsPushed ? other.Weight : InterestViewer.Due), CreditMax);
-            var version = _bodies[other.Handle]!.Latest;
+            var body = _bodies[other.Handle]!;
+            var isPaced = other.IsPushed && other.SentVersion >= body.Urgent;
+            other.Credit = Math.Min(other.Credit + (isPaced ? other.Weight : InterestViewer.Due), CreditMax);
+            var version = body.Latest;
             if (version == 0 || version == other.SentVersion || !other.IsWanted || other.Life != _life[other.Handle])
                 other.Credit = Math.Min(other.Credit, InterestViewer.Due);
             else if (other.Credit >= InterestViewer.Due)

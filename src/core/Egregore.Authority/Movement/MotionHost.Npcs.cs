@@ -80,6 +80,14 @@ internal sealed partial class MotionHost
         }
     }
 
+    /// <summary>Whether the input that has led to a state has no key pressed.</summary>
+    private bool IsReleased(ReadOnlySpan<byte> state)
+    {
+        Span<byte> released = stackalloc byte[_rules.InputSizeBytes];
+        _rules.Release(state, released);
+        return state.EndsWith(released);
+    }
+
     /// <summary>An NPC has no relevant set from which to find its viewers.</summary>
     private void UrgeViewersOf(Session npc)
     {

@@ -301,10 +301,15 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
 
     void PlayerSimulation.IOutput.OnState(Session session, bool isByReducer, long nowMs)
     {
+        var hasNpcStopped =
+            session.Npc is not null && IsReleased(session.Motion!.State) && !IsReleased(session.LastState);
         session.Motion!.State.CopyTo(session.LastState);
         (session.MovedMs, session.MovedSinceKept, session.LooksSoon) = (nowMs, true, true);
         session.Motion.ShownMs = 0;
         Place(session);
+        // Distant viewers would extrapolate its walk until their next update, and then pull it back.
+        if (hasNpcStopped)
+            _crowd.SendAtOnce(session.Handle);
         if (!isByReducer)
             return;
         Feeds?.OnMoved(session, nowMs);

@@ -16,6 +16,9 @@ internal sealed class MotionHistory(int lookBytes)
     /// <summary>Version of the latest state; 0: none since <see cref="Clear"/>.</summary>
     public uint Latest { get; private set; }
 
+    /// <summary>The last version that viewers could not have extrapolated; 0: none.</summary>
+    public uint Urgent { get; set; }
+
     public InterestPosition Place => _places[Latest % Depth];
 
     public ReadOnlySpan<byte> Look => LookAt(Latest);
@@ -27,7 +30,7 @@ internal sealed class MotionHistory(int lookBytes)
     {
         if (Latest != 0)
             _first = Latest + 1;
-        Latest = 0;
+        Latest = Urgent = 0;
     }
 
     /// <summary>Takes a state; one that is as the latest is no new version.</summary>
@@ -38,7 +41,7 @@ internal sealed class MotionHistory(int lookBytes)
         var version = Latest == 0 ? _first : Latest + 1;
         // After 2^32 states the count begins anew, and everybody is sent whole ones for a while.
         if (version == 0)
-            _first = version = 1;
+            (_first, version, Urgent) = (1, 1, 0);
         Latest = version;
         _places[version % Depth] = place;
         look.CopyTo(_looks.AsSpan((int)(version % Depth) * lookBytes, lookBytes));
