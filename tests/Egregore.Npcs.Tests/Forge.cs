@@ -222,5 +222,8 @@ internal static class ForgeWorlds
     public static Forge.Bag Bag(this TestWorld world, PeerId player, string? room = null) =>
         world.Rows<Forge.Bag>(room).Single(bag => bag.Player == player);
 
+    public static long Counter(this TestWorld world, string name) =>
+        world.World(null).ModuleReports(world.NowMs)["npcs"].GetProperty("counters").GetProperty(name).GetInt64();
+
     public static string[] Diary(this TestWorld world) => [.. world.Rows<Forge.Diary>().Select(entry => entry.Text)];
 }

@@ -54,9 +54,9 @@ public sealed class HostTests
             world.Call(Forge.Calls.Teach(smith, "order", 3, 0));
         world.AdvanceUntil(() => smiths.All(smith => world.Bag(smith).Tools == 3), secondsMax: 30);
 
-        Assert.InRange(Counter(world, "hostThoughts"), 20 * Counter(world, "serverThoughts"), long.MaxValue);
-        Assert.InRange(Counter(world, "hostPaths"), 20, 24);
-        Assert.InRange(Counter(world, "audits"), 10, 40);
+        Assert.InRange(world.Counter("hostThoughts"), 20 * world.Counter("serverThoughts"), long.MaxValue);
+        Assert.InRange(world.Counter("hostPaths"), 20, 24);
+        Assert.InRange(world.Counter("audits"), 10, 40);
         Assert.Empty(world.Log);
 
         ada.Call(Calls.HostNpcs(0));
@@ -76,10 +76,10 @@ public sealed class HostTests
         world.Join("Ada").Call(Calls.HostNpcs(1));
         world.Hire("doer");
         world.Advance(3);
-        var before = Counter(world, "serverThoughts");
+        var before = world.Counter("serverThoughts");
         world.Advance(26);
 
-        Assert.Equal(serverThoughts, Counter(world, "serverThoughts") - before);
+        Assert.Equal(serverThoughts, world.Counter("serverThoughts") - before);
         Assert.Equal(["npc Mira sees 1"], world.Diary().Skip(2).Distinct());
         Assert.Empty(world.Log);
     }
@@ -203,11 +203,8 @@ public sealed class HostTests
         world.Advance(3);
         Assert.DoesNotContain(world.Diary(), entry => entry.EndsWith("forged", StringComparison.Ordinal));
         Assert.Distinct(world.Diary());
-        Assert.InRange(Counter(world, "fenced"), 1, 100);
+        Assert.InRange(world.Counter("fenced"), 1, 100);
     }
-
-    private static long Counter(TestWorld world, string name) =>
-        world.World(null).ModuleReports(world.NowMs)["npcs"].GetProperty("counters").GetProperty(name).GetInt64();
 
     private static Request Request(ReducerCall call) => new() { Reducer = call.Reducer, Arguments = call.Arguments };
 

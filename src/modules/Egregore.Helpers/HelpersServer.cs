@@ -30,6 +30,7 @@ public sealed class HelpersServer : ServerModule
         services.AddModuleOptions<HelpersOptions>("Helpers");
         services.TryAddSingleton<WorkHost>();
         services.TryAddSingleton<IWorkHost>(s => s.GetRequiredService<WorkHost>());
+        services.TryAddSingleton<Modules.IPathHelpers, PathHelpers>();
         services.TryAddSingleton<HelperSockets>();
         services.TryAddSingleton<ApiTasks>();
         services.TryAddSingleton<WorkReporter>();

@@ -55,7 +55,7 @@ public sealed class GridPath : ITaskResult<GridPath>
 /// <summary>Many paths on one <see cref="PathGrid"/>, in the order in which they were asked for.</summary>
 public sealed class GridPaths : ITaskResult<GridPaths>, IReadOnlyList<GridPath>
 {
-    private const long CellFuel = 600;
+    internal const long CellFuel = 600;
 
     private readonly GridPath[] _paths;
 

@@ -59,7 +59,7 @@ internal sealed class ClientMind : MindView, IClientMind
     {
         state.CopyTo(_state);
         if (_walker.NeedsPath)
-            _walker.FindPath(_navigator, nowMs);
+            _walker.TryFindPath(_navigator, nowMs);
         _walker.Steer(state, input, nowMs);
     }
 

@@ -58,6 +58,13 @@ public abstract class NpcKind : IClientMindFactory
     public NpcHosts Hosts { get; init; }
 
     /// <summary>
+    /// Whether helpers may find its long paths, which needs the package Egregore.Helpers. The NPC then stands for about
+    /// half a second before such a trip. Helpers see the ground and both ends, and a dishonest one can choose a detour.
+    /// Default false.
+    /// </summary>
+    public bool HelpersFindPaths { get; init; }
+
+    /// <summary>
     /// With <see cref="NpcHosts.Anyone"/>: the allowance of each NPC for <see cref="NpcRules.ChargeGift"/>. It starts
     /// full, and takes an hour to refill. Default 0.
     /// </summary>

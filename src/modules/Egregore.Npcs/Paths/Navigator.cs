@@ -13,11 +13,12 @@ internal sealed class Navigator(IMotion motion, Database? world)
 {
     public const int Side = 256;
     public const int StepsMax = 1_024;
+    public const int SquaresMax = 32_768;
+    public const int ClimbMax = 1;
+    public const int DropMax = 3;
+    public const int TileLifeMs = 10_000;
 
     private const short Wall = short.MinValue;
-    private const int ClimbMax = 1;
-    private const int DropMax = 3;
-    private const int SquaresMax = 32_768;
 
     // A target beyond this distance is approached in stages.
     private const int ReachMax = 160;
@@ -25,7 +26,6 @@ internal sealed class Navigator(IMotion motion, Database? world)
 
     // The ground is sampled in tiles of 16 by 16 squares.
     private const int Tiles = Side / 16;
-    private const int TileLifeMs = 10_000;
     private const int TilesMax = 4_096;
 
     [ThreadStatic]
@@ -44,6 +44,9 @@ internal sealed class Navigator(IMotion motion, Database? world)
     /// <summary>The squares that it has visited or sampled so far.</summary>
     public long Work { get; private set; }
 
+    /// <summary>The squares that the last search has visited.</summary>
+    public int Visited { get; private set; }
+
     /// <summary>On a host: whether the last search has met ground that depends on rows. Its result is void.</summary>
     public bool LacksRows { get; private set; }
 
@@ -58,11 +61,13 @@ internal sealed class Navigator(IMotion motion, Database? world)
     /// <param name="route">Where it goes.</param>
     /// <param name="nowMs">The server's clock.</param>
     /// <param name="obstacles">Squares that count as walls in this search.</param>
+    /// <param name="squaresMax">The search ends when it has visited this many.</param>
     public ReadOnlyMemory<byte>? Find(
         Position from,
         Route route,
         long nowMs,
-        ReadOnlySpan<(int X, int Z)> obstacles = default
+        ReadOnlySpan<(int X, int Z)> obstacles = default,
+        int squaresMax = SquaresMax
     )
     {
         var (start, (goalX, goalZ)) = (SquareOf(motion, from), motion.Ground(route.Target.ToPosition()));
@@ -94,7 +99,30 @@ internal sealed class Navigator(IMotion motion, Database? world)
         // A search for a target inside a wall would visit everything.
         if (!HasGround(goal))
             return null;
-        return Search(start.X - _origin.X, start.Z - _origin.Z, goal);
+        return Search(start.X - _origin.X, start.Z - _origin.Z, goal, squaresMax);
+    }
+
+    public Trip TripOf(Position from, Route route)
+    {
+        var target = route.Target.ToPosition();
+        return new Trip(SquareOf(motion, from), SquareOf(motion, target), LevelOf(from, target));
+    }
+
+    /// <summary>Copies the rectangle around the tiles that the last search has used.</summary>
+    public GroundPatch CopyGround()
+    {
+        var used = Enumerable.Range(0, _window.Length).Where(tile => _window[tile] is not null).ToArray();
+        var (left, right) = (used.Min(tile => tile % Tiles) * 16, (used.Max(tile => tile % Tiles) + 1) * 16);
+        var (top, bottom) = (used[0] / Tiles * 16, ((used[^1] / Tiles) + 1) * 16);
+        var width = right - left;
+        var heights = new byte[width * (bottom - top)];
+        for (var i = 0; i < heights.Length; i++)
+        {
+            var height = Height(left + (i % width), top + (i / width)) + 128;
+            heights[i] = (byte)(height is > 0 and <= byte.MaxValue ? height : 0);
+        }
+
+        return new GroundPatch((_origin.X + left, _origin.Z + top), width, _level, heights);
     }
 
     /// <summary>Samples the ground around an NPC again, since it may have changed.</summary>
@@ -120,7 +148,7 @@ internal sealed class Navigator(IMotion motion, Database? world)
     private void Open(int x, int z, int level, long nowMs)
     {
         Array.Clear(_window);
-        (_origin, _level, _nowMs, LacksRows) = ((x, z), level, nowMs, false);
+        (_origin, _level, _nowMs, LacksRows, Visited) = ((x, z), level, nowMs, false, 0);
     }
 
     private void Block(int x, int z)
@@ -171,7 +199,7 @@ internal sealed class Navigator(IMotion motion, Database? world)
         return goal.Radius >= StageWithin;
     }
 
-    private ReadOnlyMemory<byte>? Search(int startX, int startZ, Disc goal)
+    private ReadOnlyMemory<byte>? Search(int startX, int startZ, Disc goal, int squaresMax)
     {
         var scratch = _s_scratch ??= new Scratch();
         var (open, squares, search) = (scratch.Open, scratch.Squares, ++scratch.Search);
@@ -181,13 +209,13 @@ internal sealed class Navigator(IMotion motion, Database? world)
         squares[start] = new Square(search, 0, 0, IsClosed: false);
         open.Enqueue(start, 0);
         Span<bool> isFree = stackalloc bool[4];
-        for (var visited = 0; visited < SquaresMax && !LacksRows && open.TryDequeue(out var at, out _); )
+        while (Visited < squaresMax && !LacksRows && open.TryDequeue(out var at, out _))
         {
             if (squares[at].IsClosed)
                 continue;
             squares[at] = squares[at] with { IsClosed = true };
             var (x, z) = (at % Side, at / Side);
-            (visited, Work) = (visited + 1, Work + 1);
+            (Visited, Work) = (Visited + 1, Work + 1);
             if (goal.Contains(x, z))
                 return at == start ? ReadOnlyMemory<byte>.Empty : Trace(squares, start, at);
             if (Estimate(goalX - x, goalZ - z) is var remaining && remaining < bestLeft)

@@ -16,6 +16,9 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
     // A target that has moved less than this keeps its path, in 1/256 unit.
     private const int SameTarget = 384;
 
+    // A target that has moved less than this is being chased, in 1/256 unit.
+    private const int ChasedTarget = 16 * 256;
+
     // An NPC that covers less than this in a second looks for another path, and gives up after the third time.
     private const double ProgressMin = 0.25;
     private const int ProgressMs = 1_000;
@@ -44,6 +47,12 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
     /// <summary>Whether its last path has led it against something.</summary>
     public bool HasStalled => _stalls > 0;
 
+    /// <summary>Whether it avoids squares that the ground shows as free.</summary>
+    public bool HasObstacles => _obstacles.Count > 0;
+
+    /// <summary>Whether its next path may come from a helper. A chase or a stall needs one at once.</summary>
+    public bool CanWaitForPath { get; set; }
+
     /// <summary>Whether a route needs another path than the current one.</summary>
     public static bool IsNew(Route current, Route next) =>
         current.Gait == Gait.Stand
@@ -62,11 +71,13 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
 
         if (Route.Gait is Gait.Stand or Gait.Blocked)
             (_progress, _stalls) = ((motion.Position(npc.State), nowMs), 0);
-        Route = route;
+        var isChase = Route.Gait != Gait.Stand && Route.Target.ToPosition().IsWithinRaw(ChasedTarget, _target);
+        (Route, CanWaitForPath) = (route, !isChase && nowMs >= _obstaclesUntilMs);
         DropPath();
     }
 
-    public void FindPath(Navigator navigator, long nowMs)
+    /// <summary>Returns false, and still needs a path, if the search has reached the given number of squares.</summary>
+    public bool TryFindPath(Navigator navigator, long nowMs, int? squaresMax = null)
     {
         var here = motion.Position(npc.State);
         if (HasStalled)
@@ -74,7 +85,12 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
         if (nowMs >= _obstaclesUntilMs)
             _obstacles.Clear();
         var route = Route with { Target = _target.ToPoint() };
-        Follow(navigator.Find(here, route, nowMs, CollectionsMarshal.AsSpan(_obstacles)), here);
+        var obstacles = CollectionsMarshal.AsSpan(_obstacles);
+        var path = navigator.Find(here, route, nowMs, obstacles, squaresMax ?? Navigator.SquaresMax);
+        if (navigator.Visited == squaresMax)
+            return false;
+        Follow(path, here);
+        return true;
     }
 
     /// <param name="path">As <see cref="Navigator.Find"/> returns it.</param>
@@ -82,7 +98,7 @@ internal sealed class Walker(IMotion motion, Mind mind, MindView npc) : INpcDriv
     public void Follow(ReadOnlyMemory<byte>? path, Position from)
     {
         (NeedsPath, _path, _square) = (false, path ?? default, Navigator.SquareOf(motion, from));
-        _hasSquare = TryTakeSquare();
+        (_hasSquare, CanWaitForPath) = (TryTakeSquare(), false);
         if (path is null)
             Route = Route with { Gait = Gait.Blocked };
     }

@@ -21,6 +21,9 @@ internal sealed class NpcCounters
 
     public long HostPaths { get; set; }
 
+    /// <summary>Paths that were found as tasks.</summary>
+    public long HelperPaths { get; set; }
+
     public long Timeouts { get; set; }
 
     /// <summary>Decisions that were dropped because their tokens were not current.</summary>
@@ -43,6 +46,7 @@ internal sealed partial class NpcWorld : WorldModule
     private readonly INpcWorld _bodies;
     private readonly Leases _leases;
     private readonly Navigator _navigator;
+    private readonly HelperPaths? _helperPaths;
     private readonly Queue<Agent> _lost = new();
     private readonly Dictionary<(NpcKind Kind, string Reducer), int> _allowed = [];
     private readonly HashSet<(NpcKind Kind, string Event)> _heard = [];
@@ -58,6 +62,16 @@ internal sealed partial class NpcWorld : WorldModule
             Resolve(kind, game);
         Mind = new Mind(db);
         _navigator = new Navigator(Motion, db);
+        if (module.Kinds.Any(kind => kind.HelpersFindPaths))
+        {
+            var helpers =
+                host.Services.GetService(typeof(IPathHelpers)) as IPathHelpers
+                ?? throw new InvalidOperationException(
+                    "A kind of NPC sets HelpersFindPaths: reference the package Egregore.Helpers."
+                );
+            _helperPaths = new HelperPaths(helpers, _navigator, Counters);
+        }
+
         (_records, _memories) = (db.Table<NpcRecord, PeerId>(), db.Table<NpcMemory, string>());
         _volunteers = db.Table<NpcVolunteer, PeerId>();
         _leases = new Leases(this, module, host);
@@ -84,6 +98,7 @@ internal sealed partial class NpcWorld : WorldModule
     {
         FollowRows(nowMs);
         _leases.Collect(nowMs);
+        _helperPaths?.Collect();
         foreach (var agent in _agents.Values)
         {
             if (agent.Body.IsKicked)
@@ -100,6 +115,7 @@ internal sealed partial class NpcWorld : WorldModule
 
         _leases.Flush(nowMs);
         FindPaths(nowMs);
+        _helperPaths?.Flush(nowMs);
         foreach (var agent in _agents.Values)
         {
             try
@@ -267,8 +283,10 @@ internal sealed partial class NpcWorld : WorldModule
                 continue;
             try
             {
-                agent.Walker.FindPath(_navigator, nowMs);
-                Counters.ServerPaths++;
+                if (_helperPaths?.TryFind(agent, nowMs) ?? agent.Walker.TryFindPath(_navigator, nowMs))
+                    Counters.ServerPaths++;
+                else
+                    agent.WaitsForPath = true;
             }
             catch (Exception e) when (e is not OutOfMemoryException)
             {
