@@ -60,6 +60,8 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
 
     public int HostTimeoutMs { get; init; } = 1_000;
 
+    public int StoreEveryMs { get; init; } = 10_000;
+
     public override int PlayersMax => 2;
 
     public override IReadOnlyList<Module> Modules =>
@@ -70,6 +72,7 @@ public sealed partial class Forge(Func<NpcKind[]> kinds) : Game
                 MemoriesMax = 4,
                 AuditEveryMs = AuditEveryMs,
                 HostTimeoutMs = HostTimeoutMs,
+                StoreEveryMs = StoreEveryMs,
             },
         ];
 

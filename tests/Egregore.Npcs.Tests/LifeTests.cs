@@ -112,6 +112,21 @@ public sealed class LifeTests
         Assert.InRange(world.PositionOf(mira)!.Value.DistanceTo(before), 1.5, 2.1);
     }
 
+    [Theory]
+    [InlineData(100, true)]
+    [InlineData(3_600_000, false)]
+    public void A_crash_undoes_the_walk_since_its_position_was_stored(int storeEveryMs, bool isAtMine)
+    {
+        var world = new TestWorld(() =>
+            new Forge(() => [new Doer(npc => npc.WalkTo(Forge.Mine))]) { StoreEveryMs = storeEveryMs }
+        );
+        var mira = world.Hire("doer");
+        world.Advance(5);
+        world.Restart();
+        world.Advance(0.1);
+        Assert.InRange(world.PositionOf(mira)!.Value.DistanceTo(isAtMine ? Forge.Mine : Forge.Start), 0, 2);
+    }
+
     [Fact]
     public void A_replay_of_the_journal_matches()
     {

@@ -64,6 +64,13 @@ public sealed class BudgetTests
     }
 
     [Fact]
+    public void A_high_threshold_for_sending_does_not_use_up_a_players_allowance()
+    {
+        var bench = new Bench(new WorkOptions { SendFuel = long.MaxValue });
+        Assert.All(Enumerable.Range(0, 20), _ => Assert.Equal(SubmitStatus.Accepted, Run(bench, 2)));
+    }
+
+    [Fact]
     public void A_flood_of_keys_renews_no_allowance_and_takes_bounded_memory()
     {
         var options = new WorkOptions

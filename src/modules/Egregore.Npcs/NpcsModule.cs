@@ -118,6 +118,16 @@ public sealed partial class NpcsModule : Module, INpcRules
         init => field = Bounds.Within(value, 1_000, 1_000_000);
     } = 50_000;
 
+    /// <summary>
+    /// How often the positions of NPCs that have walked are stored, and so how much walking a crash can undo. 100 to
+    /// 3,600,000 milliseconds; default 10,000, as for players.
+    /// </summary>
+    public int StoreEveryMs
+    {
+        get;
+        init => field = Bounds.Within(value, 100, 3_600_000);
+    } = 10_000;
+
     internal ImmutableArray<NpcKind> Kinds { get; }
 
     /// <summary>Null on a client.</summary>

@@ -92,7 +92,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
         var figures = _cascade.Figures;
         return new PhysicsInfo(
             figures.Awake,
-            figures.Islands,
+            _cascade.IsResting ? 0 : figures.Islands,
             figures.Frames,
             figures.FramesLate,
             figures.LateMsMax,

@@ -105,7 +105,10 @@ internal sealed class TaskRun(IWorkHost host, Action<TaskReport> report) : ISett
         {
             SubmitStatus.NoCredit => "the budget for tasks is used up",
             SubmitStatus.TooLarge => "the input is larger than the kernel accepts",
-            SubmitStatus.Overloaded or SubmitStatus.UnknownBlock => "the server has too many tasks",
+            SubmitStatus.Overloaded => "the server has too many tasks (Helpers:Coordinator:TasksMax and BytesMax)",
+            SubmitStatus.UnknownBlock =>
+                "its shared block does not fit (Helpers:Coordinator:BlocksMax and BlockBytesMax)",
+            SubmitStatus.UnknownKernel => "the server has too many kernels (Helpers:Coordinator:KernelsMax)",
             SubmitStatus.BadDeadline => "the deadline is longer than Helpers:Coordinator:DeadlineMaxUs",
             _ => $"the coordinator has refused it ({status})",
         };

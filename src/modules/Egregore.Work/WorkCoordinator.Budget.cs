@@ -23,6 +23,9 @@ public sealed partial class WorkCoordinator
 {
     private const long SweepUs = 1_000_000;
 
+    // Each task has a fixed cost. An operator who raises SendFuel to keep tasks on the server does not raise it.
+    private const long OverheadFuelMax = 500_000;
+
     private readonly Dictionary<(PeerId Player, bool IsCosmetic), Allowance> _payers = [];
     private long _sweepAtUs;
 
@@ -46,7 +49,7 @@ public sealed partial class WorkCoordinator
         if (!_payers.TryGetValue(key, out var allowance) && !HasRoomForPayer(nowUs))
             return false;
         var fuelMax = key.IsCosmetic ? _options.PlayerCosmeticFuelMax : _options.PlayerFuelMax;
-        fuel += _options.SendFuel;
+        fuel += Math.Min(_options.SendFuel, OverheadFuelMax);
         if (allowance.Drain(RateOf(key.IsCosmetic), nowUs) < fuelMax)
             allowance.Used += fuel;
         else if (!TryBuy(payer, world, kernel, fuel, nowUs))

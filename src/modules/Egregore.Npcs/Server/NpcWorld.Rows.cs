@@ -7,7 +7,6 @@ namespace Egregore.Npcs;
 // transactions.
 internal sealed partial class NpcWorld
 {
-    private const int StoreMs = 60_000;
     private const int StoreChangeMs = 1_000;
     private const int StoredBytesAtOnceMax = 8_192;
 

@@ -128,7 +128,7 @@ internal sealed partial class NpcWorld : WorldModule
             }
         }
 
-        StoreStates(isAll: nowMs - _storedMs >= StoreMs, nowMs);
+        StoreStates(isAll: nowMs - _storedMs >= _module.StoreEveryMs, nowMs);
     }
 
     public override void Receive(PeerId player, ReadOnlySpan<byte> message, long nowMs) =>
