@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Accounts;
 using Egregore.Content;
 using Egregore.Content.Sharing;
 using Egregore.Judges;
@@ -46,6 +47,7 @@ public partial class VoxelArenaGame : Game
                 new Goblin()
             ),
             new DialogsModule(this) { Range = NearBlocks, ScriptOf = ScriptOf },
+            new AccountsModule(),
         ];
 
     /// <summary>A block that differs from the land: placed, or dug.</summary>

@@ -67,6 +67,39 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
     }
 
     [Fact]
+    public async Task A_guest_adds_a_passkey_and_finds_its_purchase_on_a_phone_after_a_restart()
+    {
+        using var village = await ArenaVillage.StartAsync();
+        await using var ada = await browser.OpenAsync(village.Server.Address, "Ada");
+        var passkeys = await VirtualAuthenticator.AddAsync(ada.Page);
+        await village.SetHourAsync(6);
+        await ArenaVillage.TalkAsync(ada, "Mira", "Buy a pickaxe");
+        await Expect(ada.Page.Locator(".egregore-dialog")).ToBeHiddenAsync();
+        await ada.Page.DispatchEventAsync("#open-menu", "click");
+        await ada.PictureAsync("arena-account-guest");
+        await ada.Page.ClickAsync("#add-passkey");
+        await Expect(ada.Page.Locator("#menu-account .signed-in")).ToBeVisibleAsync();
+
+        await using var phone = await browser.VisitAsync($"{village.Server.Address}/?draw=off", isPhone: true);
+        await passkeys.SyncToAsync(phone.Page);
+        await ada.Page.CloseAsync();
+        await village.Server.KillAsync();
+        await village.Server.RestartAsync("--set", "Config:Village=on");
+        await phone.Page.ReloadAsync();
+        await phone.PictureAsync("arena-account-start");
+        await phone.Page.TapAsync("#use-passkey");
+        await Expect(phone.Page.Locator("#start-account .signed-in")).ToBeVisibleAsync();
+        await phone.EnterAsync("Ada");
+
+        await Expect(phone.Page.Locator("#gold")).ToHaveTextAsync("3");
+        await Expect(phone.Page.Locator("#item-pickaxe")).ToBeVisibleAsync();
+        await phone.Page.TapAsync("#open-menu");
+        await phone.PictureAsync("arena-account-menu");
+        await phone.Page.TapAsync("#menu-account .signed-in a");
+        await Expect(phone.Page.Locator("#devices li")).ToHaveCountAsync(2);
+    }
+
+    [Fact]
     public async Task A_phone_shows_the_goal_with_nothing_covered_and_chats_with_a_keyboard()
     {
         using var village = await ArenaVillage.StartAsync();

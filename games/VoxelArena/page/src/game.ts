@@ -1,5 +1,6 @@
 import { helping, join, load, type Input as Held, type Player, type StatusChange, type World } from '/egregore.js';
 import { Photos, Scenery } from '/modules/photos.js';
+import { showAccount } from './account';
 import { besideFace } from './aim';
 import { blockOf, KINDS, type BlockKind } from './blocks';
 import { BodyRows } from './body';
@@ -53,6 +54,8 @@ export async function startGame(): Promise<void> {
   // .NET loads while the player types a name.
   const loaded = load();
   loaded.catch(() => {});
+  // If the server is away, the links to the account's page remain.
+  showAccount().catch(() => {});
   const name = await screens.untilWalkIn(loaded, new URLSearchParams(location.search).get('walk'));
   const input = new Input(element('world'), settings);
   element('hud').hidden = false;

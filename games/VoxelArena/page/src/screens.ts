@@ -115,6 +115,8 @@ export class Screens {
     // Escape releases the pointer before the page sees the key: losing the lock is how the menu is asked for.
     input.onLock = (locked) => {
       if (!locked && !this.isOpen && document.hasFocus()) this.open(this.menu);
+      // A lock that was requested just before the menu opened would make it unusable.
+      if (locked && this.isOpen) document.exitPointerLock();
     };
   }
 
