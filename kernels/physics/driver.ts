@@ -1,6 +1,5 @@
-// The driver of the physics kernel: Rapier (@dimforge/rapier3d-deterministic) asks its JavaScript glue for 29
-// functions; they are here, so that the two modules together import nothing. It reads a task, builds the world anew,
-// steps it and writes what came of it. Layouts are in README.md.
+// The driver of the physics kernel. It reads a task, builds a world in Rapier, steps it and writes the result. Layouts
+// are in README.md.
 //
 // It has no memory of its own: everything lies in Rapier's, taken from Rapier's allocator, so no static data here (no
 // strings, arrays or classes).
@@ -52,6 +51,7 @@ import {
   freePair,
   freeManifold,
 } from './engine';
+import { CALLBACK, floatsAt, startGlue } from './glue';
 import {
   VERSION,
   HEADER,
@@ -91,102 +91,8 @@ import {
   isValidStatic,
 } from './layout';
 
+export * from './glue';
 export * from './traps';
-
-// What the engine's glue would hold as objects: constants, and numbers in slots.
-const UNDEFINED: i32 = 1024;
-const GLOBAL: i32 = 1028;
-const PERFORMANCE: i32 = 1029;
-const CALLBACK: i32 = 1030;
-const FLOATS: i32 = 1031;
-const NUMBERS: i32 = 1040;
-const NUMBERS_MAX: i32 = 64;
-
-let numbers: i32 = 0;
-let numbersUsed: i64 = 0;
-/** Where an array of floats that the engine fills lies. */
-let floats: i32 = 0;
-
-export function __wbindgen_object_drop_ref(index: i32): void {
-  if (index >= NUMBERS && index < NUMBERS + NUMBERS_MAX) numbersUsed &= ~(1 << i64(index - NUMBERS));
-}
-
-export function __wbindgen_object_clone_ref(index: i32): i32 {
-  return index < NUMBERS ? index : __wbindgen_generic_0000000000000001(load<f64>(numbers + ((index - NUMBERS) << 3)));
-}
-
-export function __wbindgen_generic_0000000000000001(number: f64): i32 {
-  const slot = i32(ctz(~numbersUsed));
-  if (slot >= NUMBERS_MAX) unreachable();
-  numbersUsed |= 1 << i64(slot);
-  store<f64>(numbers + (slot << 3), number);
-  return NUMBERS + slot;
-}
-
-export function __wbg___wbindgen_is_function_1f9d30630b8b1d3d(index: i32): i32 {
-  return i32(index == CALLBACK);
-}
-export function __wbg___wbindgen_is_undefined_8865fb403f8fe9d8(index: i32): i32 {
-  return i32(index == UNDEFINED);
-}
-/** Neither true nor false: no callback gives one. */
-export function __wbg___wbindgen_boolean_get_5b446f51afd21013(index: i32): i32 {
-  return 0xffffff;
-}
-
-export function __wbg___wbindgen_number_get_2e0e7dee9f701a71(to: i32, index: i32): void {
-  const isNumber = index >= NUMBERS;
-  store<f64>(to + 8, isNumber ? load<f64>(numbers + ((index - NUMBERS) << 3)) : 0);
-  store<i32>(to, i32(isNumber));
-}
-
-// A global object with a clock that stands still: the solver keeps times for its statistics.
-export function __wbg_static_accessor_GLOBAL_THIS_10fb7dc1ae063179(): i32 {
-  return GLOBAL;
-}
-export function __wbg_static_accessor_GLOBAL_266715b9d96ba635(): i32 {
-  return GLOBAL;
-}
-export function __wbg_static_accessor_SELF_0b583911f537483a(): i32 {
-  return 0;
-}
-export function __wbg_static_accessor_WINDOW_d7f903d1508cbdc4(): i32 {
-  return 0;
-}
-export function __wbg_performance_3fcf6e32a7e1ed0a(index: i32): i32 {
-  return index == GLOBAL ? PERFORMANCE : UNDEFINED;
-}
-export function __wbg_now_e7c6795a7f81e10f(index: i32): f64 {
-  return 0;
-}
-
-// The one callback: it is told the other collider of each pair that may touch.
-export function __wbg_call_187d372bd5fdd4aa(callback: i32, self: i32, a: i32): i32 {
-  if (callback != CALLBACK || a < NUMBERS) unreachable();
-  const other = load<f64>(numbers + ((a - NUMBERS) << 3));
-  if (pairs == 0) onImpact(other);
-  else onPair(other);
-  return UNDEFINED;
-}
-
-/** Processors compute different NaNs, and the module is metered so that they stay as they are: one of them leaves. */
-function canonical(value: f32): f32 {
-  return value == value ? value : NaN;
-}
-
-export function __wbg_set_070bd465f1c195a4(index: i32, address: i32, length: i32): void {
-  if (index != FLOATS || length > 4) unreachable();
-  for (let i = 0; i < length << 2; i += 4) store<f32>(floats + i, canonical(load<f32>(address + i)));
-}
-
-export function __wbg_set_index_3a9fd81ba7ece0c0(index: i32, at: i32, value: f32): void {
-  if (index != FLOATS || u32(at) > 3) unreachable();
-  store<f32>(floats + (at << 2), canonical(value));
-}
-
-export function __wbg_length_58572db4c38f3c3e(index: i32): i32 {
-  return index == FLOATS ? 4 : 0;
-}
 
 /** Length of the step in which contacts begin, in seconds. */
 const BEGIN_SECONDS: f32 = 0.00001;
@@ -416,13 +322,13 @@ function push(index: i32, x: f32, y: f32, z: f32): void {
 /** Away from the centre, less with the distance; a body at the centre goes up. */
 function blast(at: i32, bodiesAt: i32, count: i32): void {
   const radius = f(at + 12);
-  floats = malloc(16, 16);
+  const position = malloc(16, 16);
   for (let i = 0; i < count; i++) {
     if ((load<u32>(bodiesAt + i * BODY) & IMMOVABLE) != 0) continue;
-    readTranslation(bodies, handleOf(i), FLOATS);
-    const x = f(floats) - f(at),
-      y = f(floats + 4) - f(at + 4),
-      z = f(floats + 8) - f(at + 8);
+    readTranslation(bodies, handleOf(i), floatsAt(position));
+    const x = f(position) - f(at),
+      y = f(position + 4) - f(at + 4),
+      z = f(position + 8) - f(at + 8);
     const distance = sqrt<f32>(x * x + y * y + z * z);
     if (distance >= radius) continue;
     const strength: f32 = f(at + 16) * (1 - distance / radius);
@@ -443,6 +349,12 @@ function touches(first: f64, second: f64): bool {
   }
   freePair(pair, 0);
   return found;
+}
+
+/** Rapier's `CALLBACK`: a collider may touch the current body. */
+export function onCollider(other: f64): void {
+  if (pairs == 0) onImpact(other);
+  else onPair(other);
 }
 
 function onPair(other: f64): void {
@@ -479,14 +391,11 @@ function onImpact(other: f64): void {
     if (manifold == 0) continue;
     if (solverContacts(manifold) > 0) {
       // Rapier's normal points from the pair's first collider to its second.
-      floats = scratch;
-      readNormal(manifold, FLOATS);
+      readNormal(manifold, floatsAt(scratch));
       if (reinterpret<u64>(firstCollider(pair)) != reinterpret<u64>(other))
         for (let j = 0; j < 12; j += 4) store<f32>(scratch + j, -f(scratch + j));
-      floats = scratch + 16;
-      readLinvel(bodies, handleOf(current), FLOATS);
-      floats = scratch + 32;
-      if (index >= 0) readLinvel(bodies, handleOf(index), FLOATS);
+      readLinvel(bodies, handleOf(current), floatsAt(scratch + 16));
+      if (index >= 0) readLinvel(bodies, handleOf(index), floatsAt(scratch + 32));
       const speed = approach(results + current * OUT_BODY + 28, index < 0 ? -1 : results + index * OUT_BODY + 28);
       if (speed >= IMPACT_SPEED && approach(scratch + 16, index < 0 ? -1 : scratch + 32) < speed * IMPACT_LEFT)
         addImpact(u32(current) | ((index < 0 ? VOXELS : u32(index)) << 16), speed);
@@ -571,7 +480,7 @@ export function run(ptr: i32, len: i32): i64 {
   // Growing copies the memory in some engines: once, and not a page at a time.
   const space = i32(bodyCount) * BODY_SPACE + i32(staticCount) * BOX_SPACE;
   release(malloc(space, 16), space, 16);
-  numbers = malloc(NUMBERS_MAX << 3, 16);
+  startGlue();
   statics = i32(staticCount);
   bodies = newBodies();
   narrowPhase = newNarrowPhase();
@@ -656,10 +565,8 @@ export function run(ptr: i32, len: i32): i64 {
   for (let i: u32 = 0; i < bodyCount; i++) {
     const to = out + OUT_HEADER + i32(i) * OUT_BODY;
     const handle = handleOf(i32(i));
-    floats = to;
-    readTranslation(bodies, handle, FLOATS);
-    floats = to + 12;
-    readRotation(bodies, handle, FLOATS);
+    readTranslation(bodies, handle, floatsAt(to));
+    readRotation(bodies, handle, floatsAt(to + 12));
     current = i32(i);
     currentFlags = load<u32>(to + 52);
     pairsBefore = pairsWritten;
@@ -690,10 +597,8 @@ export function run(ptr: i32, len: i32): i64 {
 function readMotion(out: i32, count: i32): void {
   for (let i = 0; i < count; i++) {
     const to = out + i * OUT_BODY;
-    floats = to + 28;
-    readLinvel(bodies, handleOf(i), FLOATS);
-    floats = to + 40;
-    readAngvel(bodies, handleOf(i), FLOATS);
+    readLinvel(bodies, handleOf(i), floatsAt(to + 28));
+    readAngvel(bodies, handleOf(i), floatsAt(to + 40));
     const linear = f(to + 28) * f(to + 28) + f(to + 32) * f(to + 32) + f(to + 36) * f(to + 36);
     const angular = f(to + 40) * f(to + 40) + f(to + 44) * f(to + 44) + f(to + 48) * f(to + 48);
     if (!(linear < SLOW_LINEAR && angular < SLOW_ANGULAR)) store<u32>(to + 52, 0);
