@@ -1,100 +1,84 @@
 using Egregore;
+using Egregore.Npcs;
 
-// Bots and monsters are rows that the loop moves. They walk from pickup to pickup, and attack what they see.
+// Bots and monsters are NPCs: they move by the players' motion, and attack by calling reducers.
 public sealed partial class Skirmish
 {
-    private const float Sight = 7.5f;
-    private const float BotSpeed = 4.5f;
-    private const float MonsterSpeed = 3.8f;
-    private const int BotAimMs = 550;
-    private const int BiteMs = 700;
-
-    /// <summary>A living bot or monster.</summary>
-    /// <param name="Id">New for each life.</param>
-    /// <param name="At">Its position.</param>
-    /// <param name="Velocity">In units a second, including knockback.</param>
-    /// <param name="Goal">The pickup that it walks to.</param>
-    /// <param name="AimMs">How long it has been preparing its next attack.</param>
-    [Table(Durable = false)]
-    public partial record Body([Key(Auto = true)] int Id, [Smooth] Vec At, Vec Velocity, int Goal, int AimMs);
-
-    private void Think(ReducerContext ctx, Fighter self, Body body, List<Target> living)
+    /// <summary>Walks from pickup to pickup. In a fight, it keeps its distance and strafes.</summary>
+    private sealed class Bot(TileMap level) : Combatant(level, speedPercent: 75)
     {
-        var (at, isMonster) = (body.At, self.Team == Team.Monsters);
-        var enemy = living
-            .Where(one => one.Team != self.Team && one.At.DistanceTo(at) < Sight && IsClear(ctx, at, one.At))
-            .MinBy(one => one.At.DistanceTo(at));
-        var (goal, aimMs) = (body.Goal, enemy is null ? 0 : body.AimMs + TickMs);
-        if (at.DistanceTo(_pickups[goal].At) < 0.6f || ctx.Random.Chance(1, 200))
-            goal = ctx.Random.Next(_pickups.Length);
-        var wish = NextTile(_stepsToPickup[goal], at) - at;
+        protected override bool Roam(Mind npc) =>
+            npc.WalkTo(npc.Random.Pick(npc.Rows<Pickup>()).At.ToPosition(), within: 0.6);
 
-        if (enemy is not null)
+        protected override bool Fight(Mind npc, Fighter self, Vec toEnemy)
         {
-            var (toward, distance) = ((enemy.At - at).Unit(), enemy.At.DistanceTo(at));
-            // A monster charges. A bot keeps its distance, and strafes to alternating sides.
-            var side = ((ctx.WorldTimeMs / 900) + self.Seat) % 2 == 0 ? 1 : -1;
-            wish = isMonster
-                ? toward * (distance - 0.7f)
-                : (toward * (distance - 4.5f)) + (toward.Sideways() * side * 2);
-            if (isMonster && distance < 1 && aimMs >= BiteMs)
-            {
-                aimMs = 0;
-                Hurt(ctx, self.Seat, enemy, damage: 15, push: toward * 10);
-            }
-            else if (!isMonster && aimMs >= BotAimMs)
-            {
-                aimMs = ctx.Random.Next(200);
-                var aim = (enemy.At - at + (toward.Sideways() * (ctx.Random.Next(-100, 101) / 100f))).Unit();
-                if (self.Ammo > 0 && ctx.Random.Chance(1, 8))
-                    FireRocket(ctx, self, at, aim);
-                else
-                    FireRifle(ctx, Reload(ctx, self, RifleReloadMs), at, aim, living);
-            }
+            var (toward, side) = (toEnemy.Unit(), ((npc.TimeMs / 900) + self.Seat) % 2 == 0 ? 2 : -2);
+            Run(npc, (toward * (toEnemy.Length() - 4.5f)) + (toward.Sideways() * side));
+            // It misses the enemy's centre by up to one unit.
+            var angle = (toEnemy + (toward.Sideways() * (npc.Random.Next(-100, 101) / 100f))).ToAngle();
+            return npc.Wait(0.45)
+                && npc.Call(self.Ammo > 0 && npc.Random.Chance(1, 8) ? Calls.Launch(angle) : Calls.Shoot(angle));
         }
-
-        // Keep apart, so that two bodies with one goal do not merge.
-        wish = wish.Unit();
-        foreach (var other in living.Where(one => one.Seat != self.Seat && one.At.DistanceTo(at) < 0.8f))
-            wish += (at - other.At).Unit() * 0.6f;
-        var speed = (isMonster ? MonsterSpeed : BotSpeed) * (self.BoostUntilMs > 0 ? 1 + (BoostPercent / 100f) : 1);
-        var velocity = (body.Velocity * 0.75f) + (wish.Unit() * (speed * 0.25f));
-        var wanted = at + (AroundCrates(at, velocity) * (TickMs / 1000f));
-        at = Vec.Of(_level.Slide(at.ToPosition(), wanted.ToPosition(), IsOpen(ctx)));
-        Bodies.Put(new Body(body.Id, at, velocity, goal, aimMs));
     }
 
-    /// <summary>The centre of the adjacent tile that is nearest to the goal, without cutting a corner.</summary>
-    private static Vec NextTile(int[,] steps, Vec at)
+    /// <summary>Prowls, and charges at what it sees.</summary>
+    private sealed class Monster(TileMap level) : Combatant(level, speedPercent: 63)
     {
-        var (x, y) = ((int)at.X, (int)at.Y);
-        var best = (X: x, Y: y);
-        for (var i = 0; i < 9; i++)
-        {
-            var (toX, toY) = (x - 1 + (i % 3), y - 1 + (i / 3));
-            var isFree = steps[toX, toY] > 0 && steps[toX, y] > 0 && steps[x, toY] > 0;
-            if (isFree && steps[toX, toY] < steps[best.X, best.Y])
-                best = (toX, toY);
-        }
+        protected override bool Roam(Mind npc) => npc.Wander(npc.Home, radius: 10);
 
-        return new Vec(best.X + 0.5f, best.Y + 0.5f);
+        protected override bool Fight(Mind npc, Fighter self, Vec toEnemy)
+        {
+            Run(npc, toEnemy.Length() > 0.8f ? toEnemy : default);
+            return npc.Wait(BiteReloadMs / 1000.0) && toEnemy.Length() < BiteRange && npc.Call(Calls.Bite());
+        }
     }
 
-    /// <summary>A breadth-first search. The goal's tile gets 1, the next ones 2, and walls 0.</summary>
-    private static int[,] CountSteps(TileMap level, Vec goal)
+    /// <summary>Fights the nearest enemy in sight, and otherwise roams.</summary>
+    private abstract class Combatant : NpcKind
     {
-        var steps = new int[level.Width, level.Height];
-        var queue = new Queue<(int X, int Y, int Count)>([((int)goal.X, (int)goal.Y, 1)]);
-        while (queue.TryDequeue(out var next))
+        private readonly TileMap _level;
+
+        protected Combatant(TileMap level, int speedPercent)
         {
-            var (x, y, count) = next;
-            if (level[x, y] == '#' || steps[x, y] > 0)
-                continue;
-            steps[x, y] = count;
-            for (var i = 1; i < 9; i += 2)
-                queue.Enqueue((x - 1 + (i % 3), y - 1 + (i / 3), count + 1));
+            (_level, ThinkMs, Sight) = (level, 100, 8);
+            var isAlive = Fact("alive", npc => Self(npc) is not null);
+            var seesEnemy = Fact("sees an enemy", npc => ToEnemy(npc) is not null);
+
+            Goal("fight", npc => Fight(npc, Self(npc)!, ToEnemy(npc)!.Value), considers: [seesEnemy]);
+            Goal("roam", Roam, weight: 0.5, considers: [isAlive]);
+            Steer<TopDownInput>(
+                (_, input) => new((sbyte)(input.X * speedPercent / 100), (sbyte)(input.Y * speedPercent / 100))
+            );
         }
 
-        return steps;
+        protected abstract bool Roam(Mind npc);
+
+        protected abstract bool Fight(Mind npc, Fighter self, Vec toEnemy);
+
+        protected static void Run(Mind npc, Vec direction)
+        {
+            var (x, y) = direction.Unit() * sbyte.MaxValue;
+            npc.Hold(new TopDownInput((sbyte)x, (sbyte)y));
+        }
+
+        /// <summary>Null while it is dead, and between rounds.</summary>
+        private static Fighter? Self(Mind npc) => npc.Find<Round>(0) is { Winner: null } ? Living(npc, npc.Id) : null;
+
+        private static Fighter? Living(Mind npc, PeerId player) =>
+            npc.Rows<Fighter>().FirstOrDefault(fighter => fighter.Player == player && fighter.Health > 0);
+
+        /// <summary>The offset to the nearest enemy that is not in cover; null if there is none.</summary>
+        private Vec? ToEnemy(Mind npc)
+        {
+            if (Self(npc) is not { } self)
+                return null;
+            var enemy = npc.Nearby.FirstOrDefault(other =>
+                Living(npc, other.Id) is { } fighter
+                && fighter.Team != self.Team
+                && _level.IsClear(npc.Here, other.At, (x, y) => npc.Find<Door>(TileId(x, y))?.OpenUntilMs > npc.TimeMs)
+                && npc.Rows<Crate>().All(crate => crate.Body.Raycast(npc.Here, other.At) is null)
+            );
+            return enemy is null ? null : Vec.Of(enemy.At) - Vec.Of(npc.Here);
+        }
     }
 }

@@ -90,7 +90,6 @@ public sealed partial class Skirmish
     {
         Fighters.Put(fighter with { BoostUntilMs = forMs > 0 ? ctx.WorldTimeMs + forMs : 0 });
         var percent = forMs > 0 ? BoostPercent : (short)0;
-        if (!fighter.Player.IsNone)
-            ctx.Change<TopDownState>(fighter.Player, state => state with { BoostPercent = percent });
+        ctx.Change<TopDownState>(fighter.Player, state => state with { BoostPercent = percent });
     }
 }

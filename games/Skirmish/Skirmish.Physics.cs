@@ -12,7 +12,7 @@ public sealed partial class Skirmish
     [Table(Durable = false)]
     public partial record Crate([Key(Auto = true)] int Id, RigidBody Body);
 
-    /// <summary>It bounces off walls and crates, and explodes when its time is up or it hits an enemy player.</summary>
+    /// <summary>It bounces off walls and crates, and explodes when its time is up or it hits an enemy.</summary>
     [Table(Durable = false)]
     public partial record Grenade([Key(Auto = true)] int Id, int Seat, long ExplodesAtMs, RigidBody Body);
 
@@ -40,7 +40,8 @@ public sealed partial class Skirmish
     [OnContact]
     private void Bounce(ReducerContext ctx, Grenade grenade, Contact contact)
     {
-        if (contact.Player is { } player && Members.Find(player) is { } hit && TeamOf(hit.Seat) != TeamOf(grenade.Seat))
+        var hit = Fighters.Rows.FirstOrDefault(fighter => fighter.Player == contact.Player);
+        if (hit is { Health: > 0 } && hit.Team != TeamOf(grenade.Seat))
             Explode(ctx, grenade, Living(ctx));
         else
             ctx.Emit(new Clank(Vec.Of(grenade.Body.At)));
@@ -65,21 +66,5 @@ public sealed partial class Skirmish
     {
         foreach (var crate in Crates.Rows.Where(crate => crate.Body.DistanceTo(at.ToPosition()) < radius))
             Crates.Put(crate with { Body = crate.Body.Push(impulse(Vec.Of(crate.Body.At)).ToPosition()) });
-    }
-
-    /// <summary>Bots are rows and not players, so physics does not stop them. They turn aside at a crate.</summary>
-    private Vec AroundCrates(Vec at, Vec velocity)
-    {
-        foreach (var crate in Crates.Rows)
-        {
-            var toward = (Vec.Of(crate.Body.At) - at).Unit();
-            if (velocity.Dot(toward) > 0 && crate.Body.DistanceTo(at.ToPosition()) < 0.55)
-            {
-                velocity =
-                    toward.Sideways() * (velocity.Dot(toward.Sideways()) < 0 ? -velocity.Length() : velocity.Length());
-            }
-        }
-
-        return velocity;
     }
 }

@@ -1,6 +1,6 @@
 using Egregore;
 
-// The rifle (hitscan), rockets (projectiles), damage and knockback.
+// The rifle (hitscan), rockets (projectiles), bites, damage and knockback.
 public sealed partial class Skirmish
 {
     private const int RifleRange = 10;
@@ -8,6 +8,8 @@ public sealed partial class Skirmish
     private const int RocketReloadMs = 600;
     private const int RocketSpeed = 13;
     private const int RocketLifeMs = 1_000;
+    private const int BiteRange = 1;
+    private const int BiteReloadMs = 600;
     private const float BlastRadius = 2.5f;
     private const float HitRadius = 0.55f;
     private const int JitterMs = 100;
@@ -53,7 +55,21 @@ public sealed partial class Skirmish
         var shooter = Shooter(ctx);
         if (shooter.Ammo == 0)
             throw ctx.Reject("You have no rockets.");
-        FireRocket(ctx, shooter, Vec.Of(ctx.Here), Vec.OfAngle(angle));
+        Reload(ctx, shooter with { Ammo = shooter.Ammo - 1 }, RocketReloadMs);
+        Rockets.Insert(
+            new Rocket(0, shooter.Seat, Vec.Of(ctx.Here), Vec.OfAngle(angle) * RocketSpeed, ctx.WorldTimeMs)
+        );
+    }
+
+    [Reducer]
+    private void Bite(ReducerContext ctx)
+    {
+        var (monster, here) = (Shooter(ctx), Vec.Of(ctx.Here));
+        if (monster.Team != Team.Monsters)
+            throw ctx.Reject("Only monsters bite.");
+        Reload(ctx, monster, BiteReloadMs);
+        if (Living(ctx).Find(one => one.Team != Team.Monsters && one.At.DistanceTo(here) < BiteRange) is { } prey)
+            Hurt(ctx, monster.Seat, prey, damage: 15, push: (prey.At - here).Unit() * 10);
     }
 
     private Fighter Shooter(ReducerContext ctx)
@@ -77,8 +93,6 @@ public sealed partial class Skirmish
     private Vec SeenBySender(ReducerContext ctx, Target target)
     {
         var fighter = Fighters.Find(target.Seat)!;
-        if (Bodies.Find(fighter.BodyId) is { } body)
-            return ctx.SeenBySender(body).At;
         return fighter.Player != ctx.Sender && ctx.SeenBySender(fighter.Player) is { } seen ? Vec.Of(seen) : target.At;
     }
 
@@ -98,12 +112,6 @@ public sealed partial class Skirmish
             Hurt(ctx, shooter.Seat, nearest, damage: 20, push: aim * 3);
         else
             PushCrates(from + (aim * range), radius: 0.1f, _ => aim * 2);
-    }
-
-    private void FireRocket(ReducerContext ctx, Fighter shooter, Vec from, Vec aim)
-    {
-        Reload(ctx, shooter with { Ammo = shooter.Ammo - 1 }, RocketReloadMs);
-        Rockets.Insert(new Rocket(0, shooter.Seat, from, aim * RocketSpeed, ctx.WorldTimeMs));
     }
 
     private void FlyRockets(ReducerContext ctx, List<Target> living)
@@ -155,10 +163,7 @@ public sealed partial class Skirmish
 
         var hitBy = TeamOf(by) == Team.Monsters ? victim.HitBy : by;
         Fighters.Put(victim with { Health = victim.Health - damage, HitBy = hitBy });
-        if (Bodies.Find(victim.BodyId) is { } body)
-            Bodies.Put(body with { Velocity = body.Velocity + push });
-        else
-            ctx.Push(victim.Player, push.ToPosition());
+        ctx.Push(victim.Player, push.ToPosition());
     }
 
     /// <summary>A player who leaves dies, but does not heal. The last enemy who wounded it gets the kill.</summary>

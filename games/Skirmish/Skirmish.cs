@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Npcs;
 using Egregore.Physics;
 
 /// <summary>A top-down team shooter. Blue fights red, bots fill the empty seats, and monsters bite everybody.</summary>
@@ -38,12 +39,13 @@ public sealed partial class Skirmish : Game
     private const int ShieldMs = 2_000;
     private const int FirstMonsterSeat = 100;
 
+    private static readonly string[] BotNames = ["Bolt", "Fang", "Echo", "Grit", "Nova", "Hex", "Pip", "Rust"];
+
     private readonly string _tiles;
     private readonly TileMap _level;
     private readonly IReadOnlyList<Position>[] _spawns;
     private readonly Position[] _doors;
     private readonly Pickup[] _pickups;
-    private readonly int[][,] _stepsToPickup;
 
     /// <summary>Plays in the standard arena.</summary>
     public Skirmish()
@@ -56,6 +58,7 @@ public sealed partial class Skirmish : Game
         _level = new TileMap(tiles)
         {
             IsOpen = static (in step, x, y) => step.Table<Door, int>().Find(TileId(x, y))?.OpenUntilMs > step.TimeMs,
+            HasAutomaticDoors = true,
         };
         _spawns = [_level.Find('b'), _level.Find('r'), _level.Find('m')];
         _doors = [.. _level.Find('+')];
@@ -65,7 +68,6 @@ public sealed partial class Skirmish : Game
                 .SelectMany((tile, kind) => _level.Find(tile).Select(at => (Kind: (Item)kind, At: Vec.Of(at))))
                 .Select((spot, id) => new Pickup(id, spot.Kind, spot.At, 0)),
         ];
-        _stepsToPickup = [.. _pickups.Select(pickup => CountSteps(_level, pickup.At))];
     }
 
     /// <summary>The sides of the fight.</summary>
@@ -81,7 +83,7 @@ public sealed partial class Skirmish : Game
         Monsters,
     }
 
-    /// <summary>A connected player's seat. It is durable, so the teams survive a restart.</summary>
+    /// <summary>The seat of a player or an NPC. It is durable, so the teams survive a restart.</summary>
     [Table]
     public partial record Member([Key] PeerId Player, int Seat);
 
@@ -93,13 +95,12 @@ public sealed partial class Skirmish : Game
     [Table(Durable = false)]
     public partial record Round([Key] int Id, long EndsAtMs, int Blue = 0, int Red = 0, Team? Winner = null);
 
-    /// <summary>A player, or else a bot or a monster with a <see cref="Body"/>. It is dead at 0 health.</summary>
+    /// <summary>A player, a bot or a monster in a round. It is dead at 0 health.</summary>
     [Table(Durable = false)]
     public partial record Fighter(
         [Key] int Seat,
         PeerId Player,
         Team Team,
-        int BodyId = 0,
         int Health = 0,
         int Ammo = 0,
         int Kills = 0,
@@ -117,7 +118,8 @@ public sealed partial class Skirmish : Game
 
     public override int PlayersMax => 16;
 
-    public override IReadOnlyList<Module> Modules => [new PhysicsModule()];
+    public override IReadOnlyList<Module> Modules =>
+        [new PhysicsModule(), new NpcsModule(new Bot(_level), new Monster(_level))];
 
     protected override IMotion Motion =>
         new TopDown
@@ -128,30 +130,35 @@ public sealed partial class Skirmish : Game
             RewindMs = 250,
         };
 
-    private int BotSeats => 2 * _spawns[0].Count;
-
     private bool IsPlaying => Rounds.Find(0) is { Winner: null };
 
     protected override void OnJoin(ReducerContext ctx)
     {
         if (Members.Contains(ctx.Sender))
             return;
-        var seat = Enumerable.Range(0, PlayersMax + 1).Except(Members.Rows.Select(member => member.Seat)).First();
+        var seat = Enumerable.Range(0, PlayersMax + 1).Except(People(ctx).Select(member => member.Seat)).First();
         if (seat == PlayersMax)
             throw ctx.Reject("The arena is full. Add ?room=NAME to the address to open another one.");
-        Members.Put(new Member(ctx.Sender, seat));
+        if (Members.Rows.FirstOrDefault(member => member.Seat == seat) is { } bot)
+            Unseat(ctx, bot);
         Seat(ctx, seat, ctx.Sender);
-        Bench(ctx, seat);
+        SeatNpcs(ctx);
     }
 
     protected override void OnLeave(ReducerContext ctx)
     {
         if (Members.Find(ctx.Sender) is not { } member)
             return;
-        Members.Delete(ctx.Sender);
         Forfeit(ctx, Fighters.Find(member.Seat));
-        Seat(ctx, member.Seat, default);
-        Bench(ctx, member.Seat);
+        Unseat(ctx, member);
+        if (People(ctx).Any())
+        {
+            SeatNpcs(ctx);
+            return;
+        }
+
+        foreach (var npc in Members.Rows)
+            Unseat(ctx, npc);
     }
 
     [Query]
@@ -186,14 +193,10 @@ public sealed partial class Skirmish : Game
         PlaceCrates();
         foreach (var wound in Wounds.Rows)
             Wounds.Delete(wound.Seat);
-        var players = Members.Rows.ToDictionary(member => member.Seat, member => member.Player);
-        foreach (var seat in Enumerable.Range(0, PlayersMax))
-            Seat(ctx, seat, players.GetValueOrDefault(seat));
-        foreach (var seat in Enumerable.Range(FirstMonsterSeat, _spawns[(int)Team.Monsters].Count))
-            Seat(ctx, seat, default);
+        foreach (var (player, seat) in Members.Rows)
+            Spawn(ctx, new Fighter(seat, player, TeamOf(seat)));
     }
 
-    // The only transaction of a round that is written to the journal.
     private void EndRound(ReducerContext ctx, Round round)
     {
         var winner = round.Blue > round.Red ? Team.Blue : Team.Red;
@@ -202,7 +205,7 @@ public sealed partial class Skirmish : Game
             Rockets.Delete(rocket.Id);
         foreach (var grenade in Grenades.Rows)
             Grenades.Delete(grenade.Id);
-        foreach (var member in Members.Rows.Where(member => TeamOf(member.Seat) == winner))
+        foreach (var member in People(ctx).Where(member => TeamOf(member.Seat) == winner))
             Careers.Put(new Career(member.Player, (Careers.Find(member.Player)?.Wins ?? 0) + 1));
     }
 
@@ -211,7 +214,7 @@ public sealed partial class Skirmish : Game
         foreach (var fighter in Fighters.Rows)
         {
             // A disconnected player has no position.
-            if (!fighter.Player.IsNone && ctx.PositionOf(fighter.Player) is null)
+            if (ctx.PositionOf(fighter.Player) is null)
                 Forfeit(ctx, fighter);
             else if (fighter.Health == 0 && ctx.WorldTimeMs >= fighter.RespawnAtMs)
                 Respawn(ctx, fighter);
@@ -225,36 +228,42 @@ public sealed partial class Skirmish : Game
         FlyRockets(ctx, living);
         foreach (var grenade in Grenades.Rows.Where(grenade => ctx.WorldTimeMs >= grenade.ExplodesAtMs))
             Explode(ctx, grenade, living);
-        foreach (var (seat, _, _) in living)
-        {
-            // Read the rows again: an earlier bot may have hit this one.
-            if (Fighters.Find(seat) is { } fighter && Bodies.Find(fighter.BodyId) is { } body)
-                Think(ctx, fighter, body, living);
-        }
     }
 
-    /// <summary>Gives a seat to a player, or with <c>default</c> to a bot or a monster, if the map has one.</summary>
-    private void Seat(ReducerContext ctx, int seat, PeerId player)
+    private IEnumerable<Member> People(ReducerContext ctx) => Members.Rows.Where(member => !ctx.IsNpc(member.Player));
+
+    /// <summary>Gives each spawn point's seat to a bot or a monster, unless it is taken.</summary>
+    private void SeatNpcs(ReducerContext ctx)
     {
-        Bodies.Delete(Fighters.Find(seat)?.BodyId ?? 0);
-        Fighters.Delete(seat);
-        if (!player.IsNone || seat < BotSeats || seat >= FirstMonsterSeat)
-            Spawn(ctx, new Fighter(seat, player, TeamOf(seat)));
+        var taken = Members.Rows.Select(member => member.Seat).ToList();
+        foreach (var seat in Enumerable.Range(0, 2 * _spawns[(int)Team.Blue].Count).Except(taken))
+            Seat(ctx, seat, ctx.Spawn<Bot>($"{BotNames[seat % BotNames.Length]} (bot)", SpawnPoint(seat)));
+        foreach (var seat in Enumerable.Range(FirstMonsterSeat, _spawns[(int)Team.Monsters].Count).Except(taken))
+            Seat(ctx, seat, ctx.Spawn<Monster>("Monster", SpawnPoint(seat)));
     }
 
     /// <summary>During a round, a seat's new fighter waits like the dead: a new key must not be a new life.</summary>
-    private void Bench(ReducerContext ctx, int seat)
+    private void Seat(ReducerContext ctx, int seat, PeerId player)
     {
-        if (IsPlaying && Fighters.Find(seat) is { } fighter)
-            AwaitRespawn(ctx, fighter);
+        Members.Put(new Member(player, seat));
+        Spawn(ctx, new Fighter(seat, player, TeamOf(seat)));
+        if (IsPlaying)
+            AwaitRespawn(ctx, Fighters.Find(seat)!);
+    }
+
+    /// <summary>Frees a seat. An NPC leaves the world with it.</summary>
+    private void Unseat(ReducerContext ctx, Member member)
+    {
+        Members.Delete(member.Player);
+        Fighters.Delete(member.Seat);
+        ctx.Despawn(member.Player);
     }
 
     private void AwaitRespawn(ReducerContext ctx, Fighter fighter)
     {
         var waitMs = fighter.Team == Team.Monsters ? MonsterRespawnMs : RespawnMs;
-        Fighters.Put(fighter with { Health = 0, RespawnAtMs = ctx.WorldTimeMs + waitMs, BodyId = 0 });
-        if (!Bodies.Delete(fighter.BodyId))
-            ctx.Change<TopDownState>(fighter.Player, state => state with { StunMs = RespawnMs });
+        Fighters.Put(fighter with { Health = 0, RespawnAtMs = ctx.WorldTimeMs + waitMs });
+        ctx.Change<TopDownState>(fighter.Player, state => state with { StunMs = (ushort)waitMs });
     }
 
     private void Respawn(ReducerContext ctx, Fighter fighter)
@@ -266,20 +275,8 @@ public sealed partial class Skirmish : Game
     private void Spawn(ReducerContext ctx, Fighter fighter, int health = 100)
     {
         var isMonster = fighter.Team == Team.Monsters;
-        var spawns = _spawns[(int)fighter.Team];
-        var at = spawns[(isMonster ? fighter.Seat : fighter.Seat / 2) % spawns.Count];
-        if (fighter.Player.IsNone)
-        {
-            // A new key keeps clients from interpolating between the grave and the spawn point.
-            var body = new Body(0, Vec.Of(at), default, ctx.Random.Next(_pickups.Length), 0);
-            fighter = fighter with { BodyId = Bodies.Insert(body).Id };
-        }
-        else
-        {
-            ctx.Teleport(fighter.Player, at);
-            ctx.Change<TopDownState>(fighter.Player, state => state with { StunMs = 0, BoostPercent = 0 });
-        }
-
+        ctx.Teleport(fighter.Player, SpawnPoint(fighter.Seat));
+        ctx.Change<TopDownState>(fighter.Player, state => state with { StunMs = 0, BoostPercent = 0 });
         Fighters.Put(
             fighter with
             {
@@ -293,15 +290,19 @@ public sealed partial class Skirmish : Game
         );
     }
 
+    private Position SpawnPoint(int seat)
+    {
+        var spawns = _spawns[(int)TeamOf(seat)];
+        return spawns[(seat >= FirstMonsterSeat ? seat : seat / 2) % spawns.Count];
+    }
+
     /// <summary>The fighters that are alive and connected, with their newest positions.</summary>
     private List<Target> Living(ReducerContext ctx)
     {
         List<Target> living = [];
         foreach (var fighter in Fighters.Rows.Where(fighter => fighter.Health > 0))
         {
-            if (Bodies.Find(fighter.BodyId) is { } body)
-                living.Add(new Target(fighter.Seat, fighter.Team, body.At));
-            else if (ctx.PositionOf(fighter.Player) is { } at)
+            if (ctx.PositionOf(fighter.Player) is { } at)
                 living.Add(new Target(fighter.Seat, fighter.Team, Vec.Of(at)));
         }
 

@@ -2,6 +2,7 @@ using Egregore.Testing;
 using Egregore.Wire;
 using Egregore.World;
 using static Skirmish;
+using Npc = Egregore.Npcs.NpcsModule.Npc;
 
 namespace Egregore.Authority.Tests;
 
@@ -204,7 +205,7 @@ public sealed class SkirmishTests
     }
 
     [Fact]
-    public void The_rows_of_bots_do_not_crowd_out_the_snapshots_of_players()
+    public void Bots_do_not_crowd_out_the_snapshots_of_players()
     {
         _world = new TestWorld(
             () => new Skirmish(),
@@ -249,13 +250,14 @@ public sealed class SkirmishTests
         _world.Join("Bob");
         _ada.FrameMs = 1_000 / 60.0;
         var shots = 0;
-        for (var endMs = _world.NowMs + 90_000; _world.NowMs < endMs; _world.Advance(seconds: 0.9))
+        for (var endMs = _world.NowMs + 90_000; _world.NowMs < endMs; _world.Advance(seconds: 0.3))
         {
             var here = _ada.Position;
-            if (_ada.Smoothed<Body, int>() is not [var monster] || Of(_ada).Health <= 15)
+            var monster = _world.Rows<Fighter>().Single(one => one.Team == Team.Monsters);
+            if (monster.Health == 0 || _ada.Draws(monster.Player) is not { } at || Of(_ada).Health <= 15)
                 continue;
-            var (x, y) = (monster.At.X - here.X, monster.At.Y - here.Y);
-            if ((x * x) + (y * y) is < 4 or > 81 || monster.At.Y > 4.5)
+            var (x, y) = (at.X - here.X, at.Y - here.Y);
+            if ((x * x) + (y * y) is < 4 or > 81 || at.Y > 4.5)
                 continue;
             _ada.Call(Calls.Shoot((ushort)(int)Math.Round(Math.Atan2(y, x) / Math.Tau * 65_536)));
             shots++;
@@ -318,9 +320,7 @@ public sealed class SkirmishTests
 
         _world.AdvanceUntil(() => _ada.Sees<Round>(0)?.Winner is not null);
 
-        Assert.Equal(7, _world.Rows<Fighter>().Count(one => one.Player.IsNone && one.Team != Team.Monsters));
-        // Bots often shoot a monster before it can bite.
-        _world.AdvanceUntil(() => _ada.Events<Hit>().Any(hit => _ada.Sees<Fighter>(hit.By)?.Team == Team.Monsters));
+        Assert.Equal(7, _world.Rows<Npc>().Count(npc => npc.Kind == "bot"));
         Assert.Empty(_world.Log);
         Assert.True(JournalReplay.Run(WorldDefinition.Of(new Skirmish { KillsToWin = 3 }), _world.Journal("")).IsEqual);
     }
@@ -332,9 +332,32 @@ public sealed class SkirmishTests
         _bob.IsOffline = true;
 
         _world.Restart();
-        _world.AdvanceUntil(() => _world.Rows<Member>().Count == 1, secondsMax: 180);
+        _world.AdvanceUntil(() => _world.Rows<Npc>().Count == 1, secondsMax: 180);
 
-        Assert.Equal([_ada.Id, default], _world.Rows<Fighter>().Select(fighter => fighter.Player));
+        Assert.Equal([_ada.Id, _world.Rows<Npc>()[0].Id], _world.Rows<Fighter>().Select(fighter => fighter.Player));
+    }
+
+    [Fact]
+    public void A_bot_walks_through_a_door_to_a_pickup_and_leaves_with_the_last_player()
+    {
+        _world = new TestWorld(() => new Skirmish("##############\n#b#*...+....r#\n##############"));
+        _ada = _world.Join("Ada");
+
+        _world.Advance(seconds: 2.8);
+        Assert.Equal(1, Assert.Single(_ada.Events<Gain>()).Seat);
+        _ada.Leave();
+
+        _world.AdvanceUntil(() => _world.Rows<Npc>().Count == 0 && _world.Rows<Round>().Count == 0);
+    }
+
+    [Fact]
+    public void A_monster_bites_and_a_player_cannot()
+    {
+        Duel("b..m#r");
+
+        Assert.Contains(_ada.Events<Hit>(), hit => hit is { By: 100, Seat: 0, Damage: 15 });
+        var error = Assert.Throws<ReducerRejectedException>(() => _ada.Call(Calls.Bite()));
+        Assert.Equal("Only monsters bite.", error.Message);
     }
 
     private static string Corridor(string row)

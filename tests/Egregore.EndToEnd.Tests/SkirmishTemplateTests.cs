@@ -25,7 +25,7 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
 
         await using var ada = await EnterAsync(maker.Address, "Ada", isPhone: false);
         await using var bob = await EnterAsync(maker.Address, "Bob", isPhone: true);
-        await ada.UntilAsync($"{World}.bodies.size > 0");
+        await ada.UntilAsync($"{World}.players.some((p) => p.name.endsWith('(bot)'))");
         await bob.Page.EvaluateAsync(
             $$"""
             async () => {

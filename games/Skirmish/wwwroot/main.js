@@ -7,7 +7,6 @@ import { COLOURS, View } from './view.js';
 const RIFLE_RANGE = 10;
 const HIT_RADIUS = 0.55;
 const RELOAD_MS = { shoot: 220, launch: 600, lob: 220 };
-const BOTS = ['Bolt', 'Fang', 'Echo', 'Grit', 'Nova', 'Hex', 'Pip', 'Rust'];
 
 const $ = (selector) => document.querySelector(selector);
 const world = await enter();
@@ -22,6 +21,7 @@ let briefingUntilMs = 0;
 let killer = '';
 
 const myself = () => world.fighters.find((fighter) => fighter.player === world.self);
+const nameOf = ({ player }) => world.nameOf(player) ?? 'Guest';
 const playAt = (sound, { x, y }) => play(sound, x - world.me.x, y - world.me.y);
 const angleTo = (from, to) => Math.atan2(to.y - from.y, to.x - from.x);
 const turnBetween = (from, to) => Math.atan2(Math.sin(to - from), Math.cos(to - from));
@@ -73,9 +73,7 @@ world.onFrame(() => {
 
 /** A living fighter with its position. It faces its last shot for a moment, and otherwise where it walks. */
 function figureOf(fighter, now, seconds) {
-  const at = fighter.player
-    ? world.players.find(({ id }) => id === fighter.player)
-    : world.bodies.get(fighter.bodyId)?.at;
+  const at = world.players.find(({ id }) => id === fighter.player);
   if (!at || fighter.health === 0) return [];
   const pose = poseOf(fighter.seat);
   if (Math.hypot(at.x - pose.x, at.y - pose.y) > seconds && !(now < pose.shotAtMs + 700)) {
@@ -83,11 +81,6 @@ function figureOf(fighter, now, seconds) {
   }
   Object.assign(pose, { x: at.x, y: at.y });
   return [{ ...fighter, ...pose, name: nameOf(fighter), isFlashing: now < pose.hitAtMs + 80 }];
-}
-
-function nameOf({ player, seat, team }) {
-  if (player) return world.nameOf(player) ?? 'Guest';
-  return team === 'Monsters' ? 'Monster' : `${BOTS[seat % BOTS.length]} (bot)`;
 }
 
 /** A thumb is less precise than a mouse, so it snaps to an enemy within 15 degrees. */
@@ -125,7 +118,7 @@ function fire(input, mine, enemies, now) {
 world.onShot(({ seat, from, to }) => {
   const shooter = world.fighters.get(seat);
   if (!shooter || shooter.player === world.self) return;
-  // Bots are drawn slightly in the past, so the tracer starts at the drawn figure.
+  // Others are drawn slightly in the past, so the tracer starts at the drawn figure.
   const pose = Object.assign(poseOf(seat), { angle: angleTo(from, to), shotAtMs: performance.now() });
   view.tracer({ x: pose.x ?? from.x, y: pose.y ?? from.y }, to, COLOURS[shooter.team]);
   playAt('shot', from);
@@ -164,10 +157,9 @@ world.onHit(({ by, seat, at, damage, isKill }) => {
   if (victim.team !== 'Monsters') announce(attacker, victim);
 });
 
-world.onDesertion(({ by, seat }) => {
-  const [attacker, victim] = [world.fighters.get(by), world.fighters.get(seat)];
-  if (attacker?.player !== world.self) return;
-  view.float(world.me, victim?.player ? `+1 KILL: ${nameOf(victim)} fled` : '+1 KILL: your target fled', '#ffd45e');
+world.onDesertion(({ by }) => {
+  if (by !== myself()?.seat) return;
+  view.float(world.me, '+1 KILL: your target fled', '#ffd45e');
   play('kill');
 });
 
@@ -235,7 +227,7 @@ function showScores(me) {
     .filter(({ team }) => team !== 'Monsters')
     .sort((a, b) => a.team.localeCompare(b.team) || b.kills - a.kills)
     .map((fighter) => {
-      const wins = fighter.player ? (world.careers.get(fighter.player)?.wins ?? 0) : '';
+      const wins = world.careers.get(fighter.player)?.wins ?? '';
       const cells = [nameOf(fighter), fighter.kills, fighter.deaths, wins].map((value) => element('td', '', value));
       return element('tr', `${fighter.team} ${fighter === me ? 'me' : ''}`, ...cells);
     });

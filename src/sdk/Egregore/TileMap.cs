@@ -52,6 +52,12 @@ public sealed class TileMap
     /// <summary>Opens doors. Default null: they are closed.</summary>
     public DoorRule? IsOpen { get; init; }
 
+    /// <summary>
+    /// Set it if your rules open a door when a player comes near. In a <see cref="TopDown"/> game, the paths of NPCs
+    /// then lead through closed doors. Default false: they lead around them.
+    /// </summary>
+    public bool HasAutomaticDoors { get; init; }
+
     /// <summary>The centres of the spawn points, or of all free tiles if the map has none.</summary>
     internal IReadOnlyList<Position> Spawns { get; }
 

@@ -158,7 +158,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotio
             : Map?[x, z] switch
             {
                 '#' => null,
-                '+' when Map.IsOpen?.Invoke(step, x, z) != true => null,
+                '+' when !Map.HasAutomaticDoors && Map.IsOpen?.Invoke(step, x, z) != true => null,
                 _ => 0,
             };
 
