@@ -62,8 +62,8 @@ internal static class Quests
             [
                 new(
                     Deed.Fence,
-                    12,
-                    "Place blocks on top of the fence, under the marker.",
+                    6,
+                    "Go to the marker, and place blocks. They snap onto the fence.",
                     "That will do. Odo will have the rest of this fence raised.",
                     VillagePlan.Fields[1].Porch
                 ),

@@ -299,7 +299,8 @@ public partial class VoxelArenaGame
             ProgressOf(errand, player),
             step.Count,
             IsQuest: true,
-            IsSite: step.Deed is not (Deed.Return or Deed.Fence)
+            IsSite: step.Deed is not (Deed.Return or Deed.Fence),
+            IsGap: step.Deed == Deed.Fence
         );
     }
 }

@@ -82,6 +82,7 @@ public partial class VoxelArenaGame
     /// <param name="Count">0 if there is nothing to count.</param>
     /// <param name="IsQuest">Whether the player can give it up.</param>
     /// <param name="IsSite">Whether deeds count within <see cref="SiteBlocks"/> of <paramref name="At"/>.</param>
+    /// <param name="IsGap">Whether the place is the foot of a fence that needs a block on top.</param>
     [Table]
     public partial record Objective(
         [Key, Owner] PeerId Player,
@@ -92,7 +93,8 @@ public partial class VoxelArenaGame
         int Progress = 0,
         int Count = 0,
         bool IsQuest = false,
-        bool IsSite = false
+        bool IsSite = false,
+        bool IsGap = false
     );
 
     /// <summary>Version 1 also had experience, and the progress of a quest that was done by walking.</summary>
@@ -230,7 +232,7 @@ public partial class VoxelArenaGame
         new(
             player.Player,
             "Defend the field",
-            "Stand in it, and strike the goblins. Each crop pays 1 gold at dawn.",
+            "Jump its fence and strike the goblins. Each crop pays 1 gold at dawn.",
             VillagePlan.Fields[village.Target].Middle,
             IsQuest: isOnQuest
         );

@@ -57,8 +57,14 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
             await Expect(page.Locator("#item-stone")).ToHaveTextAsync($"{dug}");
         }
 
-        await ArenaVillage.TalkAsync(ada, "Odo", "It is done.");
+        await ArenaVillage.TalkAsync(ada, "Odo", "It is done.", "Do you have work?", "I will do it.");
         await Expect(gold).ToHaveTextAsync("15");
+        // Blocks snap onto the fence, wherever she aims.
+        await village.SetHourAsync(6);
+        await ArenaVillage.WalkAsync(ada, "({ x: 7.5, z: 9.5 })", within: 1);
+        await ada.UntilAsync(
+            "(egregore.look(0, 1), egregore.act('place'), parseInt(window['goal-count'].innerText) >= 2)"
+        );
         await village.SetHourAsync(6);
         await ArenaVillage.TalkAsync(ada, "Mira");
         await Expect(page.Locator(".egregore-dialog")).ToContainTextAsync("How is the pickaxe, Ada?");
@@ -106,7 +112,9 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         await using var ada = await browser.OpenOnPhoneAsync(village.Server.Address, "Ada");
         await using var bob = await browser.OpenAsync(village.Server.Address, "Bob");
         await Expect(ada.Page.Locator("#goal")).ToBeVisibleAsync();
-        await Expect(ada.Page.Locator("#helping summary")).ToBeVisibleAsync();
+        await Expect(bob.Page.Locator("#helping summary")).ToBeVisibleAsync();
+        await Expect(ada.Page.Locator("#helping summary")).ToBeAttachedAsync();
+        await Expect(ada.Page.Locator("#helping")).ToBeHiddenAsync();
 
         await ada.Page.TapAsync("#open-chat");
         await ada.Page.Keyboard.TypeAsync("<b>Hello</b>");
@@ -125,10 +133,8 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
             Assert.Empty(await ada.EvaluateAsync<string[]>(Overlaps));
         }
 
-        // On a low screen, no touch button covers an open panel, and the menu and the help begin at their tops.
+        // On a low screen, the menu and the help begin at their tops.
         await ada.Page.SetViewportSizeAsync(740, 360);
-        await ada.Page.TapAsync("#helping summary");
-        await ada.Page.TapAsync("#helping #decline");
         await ada.Page.TapAsync("#open-menu");
         await Expect(ada.Page.Locator("#menu-title")).ToBeInViewportAsync();
         await ada.Page.TapAsync("#menu-help");

@@ -7,13 +7,14 @@ import { BodyRows } from './body';
 import { debugHandle } from './debug';
 import { faced } from './facing';
 import { probeGraphics } from './graphics';
-import { element, Hud } from './hud';
+import { element, Hud, isTouch } from './hud';
 import { Action, Button, Input } from './input';
 import { PhotoMode } from './photo';
 import { AutoQuality, FIRST, helpedDistance, LEVELS, SOFTWARE_MAX } from './quality';
 import { WorldScene } from './scene';
 import { Screens } from './screens';
 import { loadSettings, type Settings } from './settings';
+import { isStepAhead } from './sight';
 import type { Things } from './things';
 import { Village } from './village';
 
@@ -82,12 +83,17 @@ export async function startGame(): Promise<void> {
   void offerToHelp(hud);
 }
 
-/** The corner shows whether the player helps. The menu has the same control, since the pointer is free there. */
+/** The menu always has the control. The corner has it while the player helps, and to ask at a computer. */
 async function offerToHelp(hud: Hud): Promise<void> {
   try {
     const help = await helping();
     help.showControl(element('helping'));
     help.showControl(element('menu-helping'));
+    const show = () => {
+      element('helping').hidden = help.status === 'declined' || (help.status === 'unasked' && isTouch());
+    };
+    help.onChange(show);
+    show();
   } catch {
     hud.toast('warning', 'A part of the game did not load. Reload the page.');
   }
@@ -222,10 +228,19 @@ export class VoxelArena {
   private held(): Held {
     const { input } = this;
     return {
-      buttons: this.walkingAfterMs > 0 ? input.buttons(performance.now()) : 0,
+      buttons: this.walkingAfterMs > 0 ? this.buttons() : 0,
       yaw: Math.round((input.yaw / (2 * Math.PI)) * 65_536) & 0xffff,
       pitch: Math.round((input.pitch / (Math.PI / 2)) * 127),
     };
+  }
+
+  /** Both thumbs are busy on a touch screen, so there the player jumps onto a block by walking against it. */
+  private buttons(): number {
+    const buttons = this.input.buttons(performance.now());
+    const mayJump = (buttons & Button.Forward) !== 0 && isTouch();
+    return mayJump && isStepAhead(this.world.me, this.input.yaw, this.scene.chunks.solid)
+      ? buttons | Button.Jump
+      : buttons;
   }
 
   private frame(now: number): void {
@@ -258,6 +273,12 @@ export class VoxelArena {
     const { world, input, scene } = this;
     const { yaw, pitch } = this.held() as Required<Held>;
     if (action === Action.Throw) return this.call(world.throwCrate(yaw, pitch));
+    const { gap } = this.village;
+    if (action === Action.Place && gap) {
+      // The marker moves on a moment after its gap is filled.
+      if (!scene.chunks.solid(...gap)) this.call(world.placeBlock(...gap, this.selected.name));
+      return;
+    }
     const target = scene.aim(world.me, input.yaw, input.pitch, action === Action.Blast ? BLAST_BLOCKS : undefined);
     if (action === Action.Blast) {
       const isWide = (input.buttons(performance.now()) & Button.Run) !== 0;
@@ -301,8 +322,7 @@ export class VoxelArena {
     }
     this.walkingAfterMs = performance.now();
     this.screens.loading(null);
-    if (document.body.classList.contains('touch'))
-      this.hud.toast('info', 'Drag on the left to walk, on the right to look.');
+    if (isTouch()) this.hud.toast('info', 'Drag on the left to walk, on the right to look.');
     else
       this.hud.toast(
         'info',

@@ -127,6 +127,10 @@ export function setText(target: Element, text: string): boolean {
   return true;
 }
 
+export function isTouch(): boolean {
+  return document.body.classList.contains('touch');
+}
+
 export function element(id: string): HTMLElement {
   const found = document.getElementById(id);
   if (!found) throw new Error(`no element #${id} in the page`);

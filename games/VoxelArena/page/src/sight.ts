@@ -9,6 +9,7 @@ const VILLAGE_BLOCKS = 20;
 const LOOK_AHEAD_BLOCKS = 12;
 /** A wall this near to the goal may be the goal's own house or fence. */
 const OWN_WALL_BLOCKS = 6;
+const STEP_BLOCKS = 0.8;
 const DETOUR_RADIANS = [0.2, 0.4, 0.6, 0.8, 1, 1.3, 1.6].flatMap((turn) => [turn, -turn]);
 
 /** The first block between the heads of two figures, or null. */
@@ -17,6 +18,12 @@ export function wallBetween(from: Point, to: Point, solid: Solid) {
   if (way === 0) return null;
   const [dx, dy, dz] = [(to.x - from.x) / way, (to.y - from.y) / way, (to.z - from.z) / way];
   return aimedBlock({ x: from.x, y: from.y + HEAD_BLOCKS, z: from.z, dx, dy, dz }, solid, way);
+}
+
+/** Whether a jump would clear what stands right ahead: one block, with room above it. */
+export function isStepAhead(me: Point, yaw: number, solid: Solid): boolean {
+  const { x, y, z } = ahead(me, yaw, STEP_BLOCKS);
+  return solid(x, y + 0.5, z) && !solid(x, y + 1.5, z) && !solid(x, y + 2.5, z);
 }
 
 /** The yaw in which to walk to a goal: straight at it, or past a house or fence of the village that is in the way. */

@@ -6,7 +6,7 @@ import { Chat } from './chat';
 import { daysAt, hourOf, type Calendar } from './clock';
 import { ahead, apart, distanceBetween, faced, turnBetween, yawTowards, type Point } from './facing';
 import { Hand } from './hand';
-import { element, type Hud, type ToastLevel } from './hud';
+import { element, isTouch, type Hud, type ToastLevel } from './hud';
 import { Action, type Input } from './input';
 import { Landmarks, SAFE_BLOCKS } from './landmarks';
 import { Particles, type BurstName } from './particles';
@@ -29,6 +29,11 @@ const GOBLIN_HEALTH = 6;
 const LESSON_MS = 10_000;
 /** The player draws the sword when a goblin is this near. */
 const SWORD_BLOCKS = 12;
+/** With a goblin this near, a blow that misses does not dig. */
+const FIGHT_BLOCKS = 6;
+/** A block snaps to the marked gap of a fence within reach, unless the player stands in that gap. */
+const GAP_BLOCKS = { min: 1.6, max: 4.5 };
+const DUSK_WARNING_HOUR = 19;
 /** How far beside the crosshair an NPC may be for the prompt and for a blow, and for a click that talks. */
 const FACING_RADIANS = 1;
 const AIMING_RADIANS = 0.16;
@@ -91,6 +96,8 @@ export class Village {
   private attacker: Point | null = null;
   private hasExplainedFights = false;
   private turn: { to: Point; pitch: number; untilMs: number } | null = null;
+  private isFighting = false;
+  private isEvening = false;
   private isTalking = false;
   private hasFacedGoal = false;
   private lookedMs = 0;
@@ -115,6 +122,15 @@ export class Village {
   /** Whether a conversation or the chat's field is open. */
   get isOpen(): boolean {
     return this.dialog.isOpen || this.chat.isOpen;
+  }
+
+  /** The block of a fence that the quest asks for, if the player can place it from here. */
+  get gap(): [x: number, y: number, z: number] | null {
+    const { at, isGap } = this.world.objectives.get(this.world.self) ?? {};
+    if (!at || !isGap) return null;
+    const blocks = distanceBetween(this.world.me, at);
+    const isInside = this.world.me.y > at.y + 0.5 && blocks < GAP_BLOCKS.min;
+    return blocks > GAP_BLOCKS.max || isInside ? null : [Math.floor(at.x), Math.floor(at.y) + 1, Math.floor(at.z)];
   }
 
   /** The NPCs in sight. */
@@ -146,16 +162,17 @@ export class Village {
     const isRested = nowMs - this.swungMs >= STRIKE_MS;
     if (this.foe && !isRested) return true;
     // A villager who walks past does not interrupt digging.
-    const aimed = !this.foe && isRested && Math.abs(this.input.pitch) < 0.6 && this.speaker(AIMING_RADIANS);
+    const aimed = !this.isFighting && isRested && Math.abs(this.input.pitch) < 0.6 && this.speaker(AIMING_RADIANS);
     if (aimed && distanceBetween(this.world.me, aimed) < (this.scene.target?.way ?? Infinity)) {
       void this.dialog.start(aimed.id);
       return true;
     }
-    this.swungMs = nowMs;
+    // A miss does not delay the next blow.
+    if (this.foe || !this.isFighting) this.swungMs = nowMs;
     this.hand.swing();
-    if (!this.foe) return false;
+    if (!this.isFighting) return false;
     this.sound.play('swing');
-    this.call(this.world.strike(this.foe.id));
+    if (this.foe) this.call(this.world.strike(this.foe.id));
     return true;
   }
 
@@ -237,7 +254,7 @@ export class Village {
 
   private explainFights(): void {
     this.hasExplainedFights = true;
-    const how = document.body.classList.contains('touch') ? 'Dig turns into Strike' : 'click, or press E, to strike';
+    const how = isTouch() ? 'Dig turns into Strike' : 'click, or press E, to strike';
     this.hud.toast('warning', `A goblin! Get close and face it: ${how}.`, LESSON_MS);
   }
 
@@ -254,14 +271,15 @@ export class Village {
     const near = goblins.filter((at) => distanceBetween(me, at) < SWORD_BLOCKS);
     const exposed = near.filter((at) => !wallBetween(me, at, scene.chunks.solid));
     this.foe = faced(me, input.yaw, exposed, STRIKE_BLOCKS, FACING_RADIANS);
+    this.isFighting = exposed.some((at) => distanceBetween(me, at) < FIGHT_BLOCKS);
     if (near.length > 0 && !this.hasExplainedFights) this.explainFights();
     if (this.attacker) display.aimHit(turnBetween(input.yaw, yawTowards(me, this.attacker)));
     const npc = this.speaker(FACING_RADIANS);
     this.offer = npc
       ? { text: `Talk to ${world.npcs.get(npc.id)?.name}`, use: () => void this.dialog.start(npc.id) }
       : this.otherOffer();
-    display.showFight(this.foe !== null);
-    display.showPrompt(input.menu || this.isTalking || this.foe ? undefined : this.offer?.text);
+    display.showFight(this.isFighting, this.foe !== null);
+    display.showPrompt(input.menu || this.isTalking || this.isFighting || this.gap ? undefined : this.offer?.text);
 
     const own = world.adventurers.get(world.self);
     const isArmed = own?.hasSword && (!own.hasPickaxe || near.length > 0);
@@ -274,6 +292,9 @@ export class Village {
     const village = world.villages.get(0);
     if (!village) return;
     display.showTime(daysAt(this.calendar, world.timeMs), village.isNight);
+    const isEvening = Math.floor(this.hour) === DUSK_WARNING_HOUR;
+    if (isEvening && !this.isEvening) this.hud.toast('info', 'The sun is setting. Goblins come at 21:00.');
+    this.isEvening = isEvening;
     display.showCrops(village.isNight || village.crops < CROPS_MAX ? village.crops : null);
     const isSafe = village.isNight && Math.hypot(me.x, me.z) <= SAFE_BLOCKS;
     display.showStanding(scene.people.outlaws.has(world.self) ? 'Outlaw' : isSafe ? 'Safe' : '');

@@ -70,9 +70,10 @@ export class VillageHud {
     if (text) setText(element('near-text'), text);
   }
 
-  showFight(isFighting: boolean): void {
+  showFight(isFighting: boolean, canHit: boolean): void {
     setText(element('touch-dig'), isFighting ? 'Strike' : 'Dig');
     element('hud').classList.toggle('fighting', isFighting);
+    element('hud').classList.toggle('can-hit', canHit);
   }
 
   /** Shows the arrow towards an attacker for a moment. */

@@ -6,7 +6,7 @@ import { ahead, apart, distanceBetween, faced, turnBetween, yawTowards } from '.
 import { outfitOf } from '../src/outfits';
 import { Particles } from '../src/particles';
 import { parseSettings } from '../src/settings';
-import { wallBetween, yawAround } from '../src/sight';
+import { isStepAhead, wallBetween, yawAround } from '../src/sight';
 import { hear } from '../src/sound';
 
 const at = (x: number, z: number, y = 0) => ({ x, y, z });
@@ -78,6 +78,13 @@ describe('walls', () => {
     expect(wallBetween(at(1.5, -6.5), at(1.5, -9), house)).toMatchObject({ x: 1, z: -8 });
     expect(wallBetween(at(0.5, -6.5), at(0.5, -9), house)).toBeNull();
     expect(wallBetween(at(1.5, -6.5), at(1.5, -9), (x, y, z) => y < 1 && house(x, y, z))).toBeNull();
+  });
+
+  it('are jumped only if they are one block high, and right ahead', () => {
+    const wall = (height: number) => (_x: number, y: number, z: number) => y < height && z < -1;
+    expect(isStepAhead(at(0, -0.6), 0, wall(1))).toBe(true);
+    expect(isStepAhead(at(0, -0.6), 0, wall(2))).toBe(false);
+    expect(isStepAhead(at(0, -0.6), Math.PI, wall(1))).toBe(false);
   });
 
   it('are passed by a player who follows the arrow', () => {
