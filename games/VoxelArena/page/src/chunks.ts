@@ -189,8 +189,10 @@ export class ChunkField {
         continue;
       }
       const visible = away <= viewDistance;
-      if (chunk.opaque) chunk.opaque.visible = visible;
-      if (chunk.translucent) chunk.translucent.visible = visible;
+      // With helpers, a panorama shows the corners of the square.
+      const isDrawn = visible && (!this.helpers || blocksTo(chunk, x, z) < viewDistance * SIZE);
+      if (chunk.opaque) chunk.opaque.visible = isDrawn;
+      if (chunk.translucent) chunk.translucent.visible = isDrawn;
       if (chunk.dirty && !chunk.meshing && visible && this.surrounded(chunk)) ready.push(chunk);
     }
     const room = this.workers.length * IN_FLIGHT_MAX - this.waiting.size;
@@ -314,6 +316,12 @@ export class ChunkField {
     this.group.add(made);
     return made;
   }
+}
+
+/** The distance from a point to a chunk's nearest column. */
+function blocksTo(chunk: Chunk, x: number, z: number): number {
+  const along = (start: number, at: number) => Math.max(0, start - at, at - start - SIZE);
+  return Math.hypot(along(chunk.x * SIZE, x), along(chunk.z * SIZE, z));
 }
 
 /** Which neighbours a change can be seen from: those whose region holds a changed block. */

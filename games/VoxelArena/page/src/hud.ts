@@ -97,10 +97,10 @@ export class Hud {
 }
 
 /** A small cube seen from a corner, drawn from the block's tiles. */
-function blockIcon(tiles: Uint8Array<ArrayBuffer>, kind: BlockKind): HTMLCanvasElement {
+function blockIcon(tiles: Uint8Array<ArrayBuffer>, kind: BlockKind): HTMLImageElement {
   const look = LOOKS[kind.texture] ?? LOOKS['stone']!;
   const canvas = Object.assign(document.createElement('canvas'), { width: 72, height: 72 });
-  const context = canvas.getContext('2d')!;
+  const context = canvas.getContext('2d', { willReadFrequently: true })!;
   context.imageSmoothingEnabled = false;
   const face = (tile: string, brightness: number, a: number, b: number, c: number, d: number, e: number, f: number) => {
     const source = Object.assign(document.createElement('canvas'), { width: TILE, height: TILE });
@@ -109,7 +109,7 @@ function blockIcon(tiles: Uint8Array<ArrayBuffer>, kind: BlockKind): HTMLCanvasE
     for (let y = 0; y < TILE; y++)
       pixels.data.set(tiles.subarray(from + (TILE - 1 - y) * TILE * 4, from + (TILE - y) * TILE * 4), y * TILE * 4);
     for (let i = 0; i < pixels.data.length; i++) if (i % 4 !== 3) pixels.data[i]! *= brightness;
-    source.getContext('2d')!.putImageData(pixels, 0, 0);
+    source.getContext('2d', { willReadFrequently: true })!.putImageData(pixels, 0, 0);
     context.setTransform(a, b, c, d, e, f);
     context.drawImage(source, 0, 0);
   };
@@ -117,7 +117,8 @@ function blockIcon(tiles: Uint8Array<ArrayBuffer>, kind: BlockKind): HTMLCanvasE
   face(look.top, 1, 30 * s, 15 * s, -30 * s, 15 * s, 36, 4);
   face(look.side, 0.82, 30 * s, 15 * s, 0, 33 * s, 6, 19);
   face(look.side, 0.64, 30 * s, -15 * s, 0, 33 * s, 36, 34);
-  return canvas;
+  // Each canvas would be a layer for the browser to composite.
+  return Object.assign(new Image(), { src: canvas.toDataURL(), alt: '', draggable: false });
 }
 
 /** Writes only what differs, and returns whether it did. */

@@ -7,6 +7,7 @@ import {
   HemisphereLight,
   LineBasicMaterial,
   LineSegments,
+  NearestMipmapNearestFilter,
   PerspectiveCamera,
   PCFShadowMap,
   Scene,
@@ -102,11 +103,19 @@ export class WorldScene {
     this.distant = new DistantView(scenery);
     this.drawn = drawn;
     this.software = probeGraphics().software;
-    this.renderer = new WebGLRenderer({ canvas, antialias: !this.software, powerPreference: 'high-performance' });
+    // three's own context has an alpha channel, which the browser would blend with the page in every frame.
+    const context = canvas.getContext('webgl2', {
+      alpha: false,
+      antialias: !this.software,
+      powerPreference: 'high-performance',
+    })!;
+    this.renderer = new WebGLRenderer({ canvas, context });
     this.still = matchMedia('(prefers-reduced-motion: reduce)').matches;
     this.renderer.shadowMap.type = PCFShadowMap;
     const texture = tileTexture();
-    texture.anisotropy = this.software ? 1 : 4;
+    // On a processor, filtering eight texels costs a quarter of the frame.
+    if (this.software) texture.minFilter = NearestMipmapNearestFilter;
+    else texture.anisotropy = 4;
     this.chunks = new ChunkField(
       source,
       kinds,
@@ -126,6 +135,7 @@ export class WorldScene {
     box.right = box.top = SHADOW_BLOCKS;
     box.near = 1;
     box.far = 220;
+    this.scene.background = this.daylight.horizon;
     this.scene.fog = this.fog;
     this.scene.add(
       this.ambient,
@@ -163,6 +173,9 @@ export class WorldScene {
       this.sun.shadow.map = null;
     }
     this.renderer.setPixelRatio(Math.min(devicePixelRatio, level.pixelRatioMax));
+    // Repeating pixels is cheaper than filtering them, but looks even only at a whole factor.
+    const isRepeated = this.software && Number.isInteger(devicePixelRatio / this.renderer.getPixelRatio());
+    this.renderer.domElement.style.imageRendering = isRepeated ? 'pixelated' : '';
     this.resize();
   }
 

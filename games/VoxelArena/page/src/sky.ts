@@ -17,7 +17,6 @@ uniform vec3 zenith;
 uniform vec3 clouds;
 uniform float night;
 uniform float time;
-uniform int octaves;
 varying vec3 vDirection;
 
 float dice(vec2 p) { return fract(sin(dot(p, vec2(127.1, 311.7))) * 43758.5453); }
@@ -28,8 +27,7 @@ float soft(vec2 p) {
 }
 float cloud(vec2 p) {
   float sum = 0.0, weight = 0.5;
-  for (int i = 0; i < 4; i++) {
-    if (i >= octaves) break;
+  for (int i = 0; i < OCTAVES; i++) {
     sum += weight * soft(p);
     p = p * 2.13 + 17.0;
     weight *= 0.5;
@@ -54,14 +52,15 @@ void main() {
   vec3 colour = mix(horizon, zenith, 1.0 - pow(1.0 - up, 2.6));
   float toSun = max(dot(direction, sun), 0.0);
   float above = smoothstep(0.0, 0.04, up);
-  colour += vec3(1.0, 0.78, 0.5) * (0.18 * pow(toSun, 12.0) + 0.35 * pow(toSun, 180.0)) * (1.0 - night);
+  colour += vec3(1.0, 0.78, 0.5) * (0.18 * pow(toSun, 12.0) + 0.35 * pow(toSun, 180.0)) * (1.0 - night) * above;
   colour = mix(colour, vec3(1.0, 0.97, 0.86) * 1.6, smoothstep(0.9990, 0.9994, toSun) * above);
   if (night > 0.0) colour += nightSky(direction) * night * above;
   if (direction.y > 0.02) {
     vec2 p = direction.xz / (direction.y + 0.12) * 1.35 + time * vec2(0.006, 0.003);
     float density = cloud(p);
     float cover = smoothstep(0.5, 0.78, density - 0.1 * night);
-    float lit = 0.86 + 0.14 * smoothstep(0.5, 0.9, cloud(p + sun.xz * 0.18) - density + 0.62);
+    float lit = 0.89;
+    if (OCTAVES > 1) lit = 0.86 + 0.14 * smoothstep(0.5, 0.9, cloud(p + sun.xz * 0.18) - density + 0.62);
     colour = mix(colour, clouds * lit, cover * 0.88 * smoothstep(0.02, 0.22, direction.y));
   }
   gl_FragColor = vec4(colour, 1.0);
@@ -70,7 +69,7 @@ void main() {
 
 /**
  * The dome: gradient, sun, moon, stars and drifting clouds. Follows the camera by ignoring its position. Colours are
- * linear.
+ * linear. It ends at the horizon, below which the scene's background shows.
  */
 export class Sky {
   readonly mesh: Mesh;
@@ -82,6 +81,7 @@ export class Sky {
       fragmentShader: FRAGMENT,
       side: BackSide,
       depthWrite: false,
+      defines: { OCTAVES: 3 },
       uniforms: {
         sun: { value: daylight.sun },
         horizon: { value: daylight.horizon },
@@ -89,17 +89,17 @@ export class Sky {
         clouds: { value: daylight.cloud },
         night: NIGHT,
         time: { value: 0 },
-        octaves: { value: 3 },
       },
     });
-    this.mesh = new Mesh(new SphereGeometry(1, 32, 20), this.material);
+    this.mesh = new Mesh(new SphereGeometry(1, 32, 10, 0, 2 * Math.PI, 0, Math.PI / 2), this.material);
     this.mesh.frustumCulled = false;
     // After what is opaque, so that only the visible sky is computed; before what is translucent.
     this.mesh.renderOrder = 1;
   }
 
   set octaves(count: number) {
-    this.material.uniforms['octaves']!.value = count;
+    this.material.defines['OCTAVES'] = count;
+    this.material.needsUpdate = true;
   }
 
   set time(seconds: number) {
