@@ -11,7 +11,8 @@ namespace Egregore.Client;
 /// <summary>
 /// Performs the I/O of a native client core: one WebSocket to the server, direct links over WebRTC, and signing.
 /// Without links, connection attempts fail and the mesh relays through the server. Call <see cref="Pump"/> and all
-/// other members from one thread; the socket's tasks only fill and drain queues.
+/// other members from one thread; the socket's tasks only fill and drain queues. They never resume on that
+/// thread's synchronization context, because <see cref="GameClient.Dispose"/> blocks it while it waits for them.
 /// </summary>
 /// <param name="room">The room's name; empty for the main world.</param>
 /// <param name="login">This host's own login, which tracks the node that runs the world.</param>
@@ -212,7 +213,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
     }
 
     private async Task<ClientWebSocket> DialAsync(Handoff next) =>
-        await DialAsync(login.SocketAt(next.Node, next.Path), _stop.Token);
+        await DialAsync(login.SocketAt(next.Node, next.Path), _stop.Token).ConfigureAwait(false);
 
     private static async Task<ClientWebSocket> DialAsync(Uri socketUri, CancellationToken cancel)
     {
@@ -221,7 +222,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
         // A server that hangs accepts connections all the same.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(ConnectMsMax);
-        await socket.ConnectAsync(socketUri, limit.Token);
+        await socket.ConnectAsync(socketUri, limit.Token).ConfigureAwait(false);
         return socket;
     }
 
@@ -341,7 +342,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
                     );
                 }
 
-                await socket.SendAsync(message, WebSocketMessageType.Binary, true, _stop.Token);
+                await socket.SendAsync(message, WebSocketMessageType.Binary, true, _stop.Token).ConfigureAwait(false);
                 at = next;
             }
         }
@@ -366,7 +367,7 @@ public sealed class NativeHost(string room, TruthLogin login, EcdsaP256 key, Dir
                 ValueWebSocketReceiveResult result;
                 do
                 {
-                    result = await socket.ReceiveAsync(buffer.AsMemory(length), _stop.Token);
+                    result = await socket.ReceiveAsync(buffer.AsMemory(length), _stop.Token).ConfigureAwait(false);
                     length += result.Count;
                 } while (!result.EndOfMessage && length < buffer.Length);
 

@@ -1,4 +1,4 @@
-using System.Reflection;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Egregore.Wire;
@@ -13,7 +13,10 @@ namespace Egregore;
 /// </summary>
 /// <typeparam name="TState">A player's position and velocity: integers and enums, without padding.</typeparam>
 /// <typeparam name="TInput">A player's input for one tick: integers and enums, without padding.</typeparam>
-public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
+public abstract class Motion<
+    [DynamicallyAccessedMembers(MotionLayout.Members)] TState,
+    [DynamicallyAccessedMembers(MotionLayout.Members)] TInput
+> : IMotion, IValidatedMotion
     where TState : unmanaged
     where TInput : unmanaged
 {
@@ -33,10 +36,10 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
     protected Motion() => _smoothFields = SmoothField.Of(typeof(TState), StateFields);
 
     /// <inheritdoc/>
-    public IReadOnlyList<MotionField> StateFields { get; } = FieldsOf(typeof(TState), StateBytes);
+    public IReadOnlyList<MotionField> StateFields { get; } = MotionLayout.FieldsOf<TState>();
 
     /// <inheritdoc/>
-    public IReadOnlyList<MotionField> InputFields { get; } = FieldsOf(typeof(TInput), Unsafe.SizeOf<TInput>());
+    public IReadOnlyList<MotionField> InputFields { get; } = MotionLayout.FieldsOf<TInput>();
 
     /// <inheritdoc/>
     public int InputSizeBytes => Unsafe.SizeOf<TInput>();
@@ -269,54 +272,4 @@ public abstract class Motion<TState, TInput> : IMotion, IValidatedMotion
 
         return (ushort)(hash >> 16);
     }
-
-    private static MotionField[] FieldsOf(Type type, int sizeBytes)
-    {
-        // A number alone has no name.
-        if (type.IsPrimitive)
-            return NameOf(type) is null ? throw Unsupported("A motion's state or input", type) : [];
-        var fields = type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-            .Select(field =>
-            {
-                // A record's or property's own field is named <X>k__BackingField.
-                var name = field.Name is ['<', .. var rest] ? rest[..rest.IndexOf('>')] : field.Name;
-                var typeName = NameOf(field.FieldType) ?? throw Unsupported($"{type.Name}.{name}", field.FieldType);
-                return new MotionField(name, typeName, (int)Marshal.OffsetOf(type, field.Name));
-            })
-            .OrderBy(field => field.Offset)
-            .ToArray();
-        return fields.Sum(field => field.SizeBytes) == sizeBytes
-            ? fields
-            : throw new ArgumentException(
-                $"{type.Name} has gaps between or after its fields, and states are compared byte by byte: mark it "
-                    + "[StructLayout(LayoutKind.Sequential, Pack = 1)]."
-            );
-    }
-
-    private static ArgumentException Unsupported(string name, Type type)
-    {
-        var reason = Type.GetTypeCode(type) switch
-        {
-            TypeCode.Boolean => "A client can send any byte for a bool, so use a byte and compare it with 0.",
-            TypeCode.Single or TypeCode.Double =>
-                "Floating-point results can differ between machines, so count in 1/256 unit, for example.",
-            _ when type == typeof(Position) => "Fields cannot be nested, so store its RawX and RawY in two ints.",
-            _ => "Pages and stored positions support no other type.",
-        };
-        return new ArgumentException($"{name} is a {type.Name}: use an integer or an enum. {reason}");
-    }
-
-    private static string? NameOf(Type type) =>
-        Type.GetTypeCode(type) switch
-        {
-            TypeCode.SByte => "byte",
-            TypeCode.Byte => "ubyte",
-            TypeCode.Int16 => "short",
-            TypeCode.UInt16 => "ushort",
-            TypeCode.Int32 => "int",
-            TypeCode.UInt32 => "uint",
-            TypeCode.Int64 => "long",
-            TypeCode.UInt64 => "ulong",
-            _ => null,
-        };
 }

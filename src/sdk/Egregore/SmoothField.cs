@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Egregore;
 
 /// <summary>A little-endian field of a motion's state that has <see cref="SmoothAttribute"/>.</summary>
@@ -5,7 +7,10 @@ internal readonly struct SmoothField(int offset, int sizeBytes, bool wraps)
 {
     /// <summary>Finds the marked parameters of a state's constructor among its fields.</summary>
     /// <exception cref="ArgumentException">A marked parameter cannot be interpolated.</exception>
-    public static SmoothField[] Of(Type state, IReadOnlyList<MotionField> fields)
+    public static SmoothField[] Of(
+        [DynamicallyAccessedMembers(MotionLayout.Members)] Type state,
+        IReadOnlyList<MotionField> fields
+    )
     {
         List<SmoothField> found = [];
         foreach (var constructor in state.GetConstructors())
