@@ -39,6 +39,9 @@ need_debian() {
     # A screen and a keyboard for the desktop window.
     command -v Xvfb >/dev/null || missing+=(xvfb)
     command -v xdotool >/dev/null || missing+=(xdotool)
+    # Exported clients: C and C++, and Mono with .NET Standard.
+    command -v g++ >/dev/null || missing+=(g++)
+    [ -e /usr/lib/mono/4.5/Facades/netstandard.dll ] || missing+=(mono-devel)
     # The proxies of docs/guides/operations.md.
     [ -x /usr/sbin/nginx ] || missing+=(nginx)
     command -v caddy >/dev/null || missing+=(caddy)

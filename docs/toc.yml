@@ -27,6 +27,12 @@
       href: guides/client.md
     - name: Use React and Vite
       href: guides/react.md
+    - name: Export for C and engines
+      href: guides/engines.md
+    - name: Use Unity
+      href: guides/unity.md
+    - name: Use Godot 4
+      href: guides/godot.md
     - name: Test a game
       href: guides/testing.md
     - name: Change a game that has data

@@ -4,9 +4,12 @@ using Microsoft.Xna.Framework;
 using Microsoft.Xna.Framework.Graphics;
 using Microsoft.Xna.Framework.Input;
 
-if (args is not [var address, var name] || !Uri.TryCreate(address, UriKind.Absolute, out var server))
+if (
+    args is not [var address, var name, .. { Length: <= 1 } room]
+    || !Uri.TryCreate(address, UriKind.Absolute, out var server)
+)
 {
-    Console.Error.WriteLine("usage: CoinRush.Desktop http://HOST:PORT NAME");
+    Console.Error.WriteLine("usage: CoinRush.Desktop http://HOST:PORT NAME [ROOM]");
     return 64;
 }
 
@@ -14,7 +17,7 @@ try
 {
     // No await: a window must stay in the program's first thread.
     using var world = GameClient
-        .JoinAsync(server, new CoinRush(), new GameClientOptions { Name = name })
+        .JoinAsync(server, new CoinRush(), new GameClientOptions { Name = name, Room = room.FirstOrDefault() })
         .GetAwaiter()
         .GetResult();
     using var window = new CoinRushWindow(world);

@@ -6,10 +6,10 @@ namespace Egregore.EndToEnd.Tests;
 internal static class Guide
 {
     /// <summary>The first block of a language that holds a text.</summary>
-    public static string Block(string language, string with = "") =>
+    public static string Block(string language, string with = "", string guide = "operations") =>
         Regex
             .Matches(
-                File.ReadAllText(Path.Combine(Root(), "docs/guides/operations.md")),
+                File.ReadAllText(Path.Combine(Root(), $"docs/guides/{guide}.md")),
                 $"```{language}\n(.*?)```",
                 RegexOptions.Singleline
             )

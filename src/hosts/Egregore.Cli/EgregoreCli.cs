@@ -77,6 +77,7 @@ public static class EgregoreCli
             new SchemaCommand(),
             new TypesCommand(),
             new BrowserCommand(),
+            new ExportCommand(),
             new DoctorCommand(),
         ];
 

@@ -42,33 +42,31 @@ internal sealed class ServerCodeStripper
     /// <returns>The copy, without symbols, and the names of the assemblies that it still uses.</returns>
     public static (byte[] Image, HashSet<string> References) Strip(byte[] image, string folder, bool isGame)
     {
-        using var resolver = new DefaultAssemblyResolver();
-        resolver.AddSearchDirectory(folder);
-        resolver.AddSearchDirectory(AppContext.BaseDirectory);
         HashSet<string> used = [];
-        image = Rewrite(image, module => new ServerCodeStripper(module, isGame).Sweep());
+        image = Rewrite(image, folder, module => new ServerCodeStripper(module, isGame).Sweep());
         // Writing has dropped the unused references to types, but not those to assemblies.
-        image = Rewrite(image, module =>
+        image = Rewrite(image, folder, module =>
         {
             used.UnionWith(module.GetTypeReferences().Select(type => type.Scope.Name));
             used.UnionWith(module.ExportedTypes.Select(type => type.Scope.Name));
             RemoveWhere(module.AssemblyReferences, reference => !used.Contains(reference.Name));
         });
         return (image, used);
+    }
 
-        byte[] Rewrite(byte[] bytes, Action<ModuleDefinition> change)
-        {
-            using var module = ModuleDefinition.ReadModule(
-                new MemoryStream(bytes),
-                new() { AssemblyResolver = resolver }
-            );
-            change(module);
-            // ReadyToRun code is not written.
-            module.Attributes = (module.Attributes | ModuleAttributes.ILOnly) & ~ModuleAttributes.ILLibrary;
-            using var output = new MemoryStream();
-            module.Write(output);
-            return output.ToArray();
-        }
+    /// <summary>Changes a copy of an assembly whose references are in <paramref name="folder"/>.</summary>
+    public static byte[] Rewrite(byte[] bytes, string folder, Action<ModuleDefinition> change)
+    {
+        using var resolver = new DefaultAssemblyResolver();
+        resolver.AddSearchDirectory(folder);
+        resolver.AddSearchDirectory(AppContext.BaseDirectory);
+        using var module = ModuleDefinition.ReadModule(new MemoryStream(bytes), new() { AssemblyResolver = resolver });
+        change(module);
+        // ReadyToRun code is not written.
+        module.Attributes = (module.Attributes | ModuleAttributes.ILOnly) & ~ModuleAttributes.ILLibrary;
+        using var output = new MemoryStream();
+        module.Write(output);
+        return output.ToArray();
     }
 
     private void Sweep()
@@ -194,12 +192,7 @@ internal sealed class ServerCodeStripper
         method.Parameters.FirstOrDefault()?.ParameterType.FullName == typeof(ReducerContext).FullName
         && IsGenerated(method.DeclaringType)
         && !IsRegistration(method)
-        && !method.CustomAttributes.Any(attribute =>
-            attribute.AttributeType.FullName == typeof(ReducerAttribute).FullName
-            && attribute.Properties.Any(one =>
-                one is { Name: nameof(ReducerAttribute.Predicted), Argument.Value: true }
-            )
-        )
+        && !IsReducer(method, nameof(ReducerAttribute.Predicted))
         // A predicted reducer of another assembly could call any other virtual or visible method.
         && (
             method.IsVirtual
@@ -214,10 +207,25 @@ internal sealed class ServerCodeStripper
             TypeDefinition type when _isGame => IsGame(type),
             TypeDefinition type => type.IsPublic
                 || (type is { IsNested: true, IsNestedPrivate: false } && IsUsedFromOutside(type.DeclaringType)),
+            MethodDefinition method when IsPlayersCall(method) => true,
             MethodDefinition { IsPrivate: false } or FieldDefinition { IsPrivate: false } => !_isGame
                 && IsUsedFromOutside(member.DeclaringType),
             _ => false,
         };
+
+    /// <summary>Whether it makes a call that players may send. C# clients compile against the stripped game.</summary>
+    private static bool IsPlayersCall(MethodDefinition method) =>
+        method is { IsPublic: true, DeclaringType: { Name: "Calls", DeclaringType: { } game } }
+        && game.Methods.Any(reducer =>
+            reducer.Name == method.Name && IsReducer(reducer) && !IsReducer(reducer, nameof(ReducerAttribute.Internal))
+        );
+
+    /// <summary>Whether it has <c>[Reducer]</c>, with <paramref name="flag"/> set if one is given.</summary>
+    private static bool IsReducer(MethodDefinition method, string? flag = null) =>
+        method.CustomAttributes.Any(attribute =>
+            attribute.AttributeType.FullName == typeof(ReducerAttribute).FullName
+            && (flag is null || attribute.Properties.Any(one => one.Name == flag && one.Argument.Value is true))
+        );
 
     private static bool IsGame(TypeDefinition type) =>
         IsGenerated(type)

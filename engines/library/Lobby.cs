@@ -1,0 +1,80 @@
+using Egregore.Client;
+using static Egregore.Interop.Boundary;
+
+namespace Egregore.Interop;
+
+/// <summary>The functions that need no client: the room list, room options and joining.</summary>
+internal static class Lobby
+{
+    [ThreadStatic]
+    private static Arena? _rooms;
+
+    [ThreadStatic]
+    private static Arena? _defaults;
+
+    /// <summary>A FlatBuffers table without fields, which reads as the defaults of any record.</summary>
+    private static ReadOnlySpan<byte> EmptyTable => [8, 0, 0, 0, 4, 0, 4, 0, 4, 0, 0, 0];
+
+    private static IRecordBinding RoomOptions =>
+        GameBindings.RoomOptions ?? throw new ArgumentException("The game has no room options.");
+
+    public static Status ListRooms(Uri server, out CList rooms)
+    {
+        (_rooms ??= new()).Reset();
+        rooms = GameBindings.Listing?.ListRooms(_rooms, server)
+            ?? _rooms.List(GameClient.ListRoomsAsync(server).GetAwaiter().GetResult(), WriteRoom);
+        return Status.Ok;
+    }
+
+    public static CRoom WriteRoom(Arena arena, ListedRoom room) =>
+        new()
+        {
+            Name = arena.Text(room.Room),
+            Players = room.Players,
+            PlayersMax = room.PlayersMax,
+            Spectators = room.Spectators,
+            SpectatorsMax = room.SpectatorsMax,
+            IsLocked = Marshalling.Write(room.IsLocked),
+        };
+
+    public static Status DefaultRoomOptions(nint options, nuint size)
+    {
+        (_defaults ??= new()).Reset();
+        RoomOptions.Decode(_defaults, EmptyTable, options, size, "room_options");
+        return Status.Ok;
+    }
+
+    public static Status Join(ulong abi, nint options, nint roomOptions, nuint size, out ulong client)
+    {
+        if (abi != Marshalling.Abi)
+        {
+            throw new EgregoreException(
+                Status.Version,
+                "The library is from another export than its header or bindings. Export again and rebuild. Restart "
+                    + "an editor that has loaded the old library."
+            );
+        }
+
+        var given = At<COptions>(options, "options");
+        var server = Server(given.Server);
+        var settings = new GameClientOptions
+        {
+            Name = OptionalText(given.Name) ?? "",
+            Room = OptionalText(given.Room),
+            KeyFile = OptionalText(given.KeyFile),
+            Token = OptionalText(given.Token),
+            ModulesFolder = OptionalText(given.ModulesFolder),
+            Party = OptionalText(given.Party) is { } party ? new MatchParty(party, given.PartySize) : null,
+            LoadSlot = given.LoadSlot == 0 ? null : At<int>(given.LoadSlot, "load_slot"),
+            Create = given.CreatePublic != 0,
+            Private = given.CreatePrivate != 0,
+            Match = given.Match != 0,
+            Spectate = given.Spectate != 0,
+            Direct = given.RelayOnly == 0,
+            HideAddress = given.HideAddress != 0,
+            RoomOptions = roomOptions == 0 ? null : RoomOptions.Read(roomOptions, size, "room_options"),
+        };
+        client = Sessions.Add(() => new Session(server, settings));
+        return Status.Ok;
+    }
+}

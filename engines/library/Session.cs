@@ -1,0 +1,169 @@
+using Egregore.Client;
+
+namespace Egregore.Interop;
+
+/// <summary>One client, from the start of its join. The caller holds its lock.</summary>
+internal sealed class Session
+{
+    private readonly CancellationTokenSource _cancel = new();
+    private readonly Task<GameClient> _joining;
+    private readonly SortedSet<int> _watched = [];
+    private readonly List<(ulong Id, int Reducer, Task Answer)> _calls = [];
+
+    /// <summary>Each update empties it. Between updates, only chat and the 256 pending calls add to it.</summary>
+    private readonly List<Func<CMessage>> _messages = [];
+    private GameClient? _client;
+    private ulong _lastCall;
+
+    public Session(Uri server, GameClientOptions options) =>
+        _joining = Task.Run(() => GameClient.JoinAsync(server, GameBindings.Create(), options, null, _cancel.Token));
+
+    /// <summary>Holds all that C has received since the last update.</summary>
+    public Arena Arena { get; } = new();
+
+    public OpenLeaderboards Leaderboards => field ??= new(this);
+
+    public GameClient Client => _client!;
+
+    /// <summary>The client for sending. Rows stay readable after the server has ended the session.</summary>
+    public GameClient Sender =>
+        Client.Refusal is { } reason ? throw new EgregoreException(Status.Ended, reason) : Client;
+
+    public bool HasJoined() =>
+        _joining.Exception?.InnerException is { } failure
+            ? throw new EgregoreException(Status.Connect, failure.Message)
+            : _client is not null;
+
+    public Status Update(ref CFrame frame)
+    {
+        if (_client is null && _joining.IsCompletedSuccessfully)
+            Attach(_joining.Result);
+        if (!HasJoined())
+            return Status.Joining;
+        Client.Update();
+        PostAnswers();
+        Arena.Reset();
+        frame = new CFrame
+        {
+            Messages = TakeMessages(),
+            Self = Marshalling.Write(Client.Self),
+            TimeMs = Client.TimeMs,
+            Room = Arena.Text(Client.Room),
+            Players = Arena.List(Client.Players, WritePlayer),
+            DirectLinks = Client.DirectLinkCount,
+            IsLive = Marshalling.Write(Client.IsLive),
+        };
+        return Client.Refusal is { } reason ? throw new EgregoreException(Status.Ended, reason) : Status.Ok;
+    }
+
+    /// <summary>Adds a message to the next frame. It is written then, after the arena has been reset.</summary>
+    public void Post(MessageKind kind, string text, Func<CMessage> write) =>
+        _messages.Add(() => write() with { Kind = kind, Text = Arena.Text(text) });
+
+    public Status Watch(int table)
+    {
+        var binding = Boundary.Item(GameBindings.Tables, table, "table");
+        if (_watched.Add(table) && _client is not null)
+            binding.Watch(this, table);
+        return Status.Ok;
+    }
+
+    public ulong Call(int reducer, nint arguments, nuint size)
+    {
+        var binding = Boundary.Item(GameBindings.Reducers, reducer, "reducer");
+        var call = binding.Encode(arguments, size);
+        try
+        {
+            _calls.Add((++_lastCall, reducer, binding.Result?.Call(Sender, call) ?? Sender.CallAsync(call)));
+            return _lastCall;
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new EgregoreException(Status.Limit, e.Message);
+        }
+    }
+
+    public void Leave()
+    {
+        _cancel.Cancel();
+        if (_client is not null)
+            _client.Dispose();
+        else
+            _joining.ContinueWith(joined => joined.Result.Dispose(), TaskContinuationOptions.OnlyOnRanToCompletion);
+    }
+
+    private static CPlayer WritePlayer(Arena arena, GamePlayer player) =>
+        new()
+        {
+            Id = Marshalling.Write(player.Id),
+            Position = new CPosition
+            {
+                X = player.X,
+                Y = player.Y,
+                Z = player.Z,
+            },
+            Name = arena.Text(player.Name),
+            State = arena.Box(GameBindings.StateOf(player.State.Span)),
+            Input = arena.Box(GameBindings.InputOf(player.State.Span[^GameBindings.InputBytes..])),
+        };
+
+    private void Attach(GameClient client)
+    {
+        _client = client;
+        client.Said += (peer, text) => Post(MessageKind.Chat, text, () => new() { Peer = Marshalling.Write(peer) });
+        client.NoticeReceived += text => Post(MessageKind.Notice, text, () => default);
+        client.ModuleFailed += (module, e) =>
+            Post(MessageKind.ModuleFailure, $"{module}: {Boundary.Describe(e)}", () => default);
+        client.ModuleMessageReceived += (module, message) =>
+        {
+            var bytes = message.ToArray();
+            Post(MessageKind.Module, module, () => new() { Value = Arena.Bytes(bytes).Items, Size = bytes.Length });
+        };
+        for (var i = 0; i < GameBindings.Events.Length; i++)
+            GameBindings.Events[i].Listen(this, i);
+        foreach (var table in _watched)
+            GameBindings.Tables[table].Watch(this, table);
+    }
+
+    private CList TakeMessages()
+    {
+        try
+        {
+            return Arena.List(_messages, static (_, write) => write());
+        }
+        finally
+        {
+            _messages.Clear();
+        }
+    }
+
+    private void PostAnswers()
+    {
+        for (var i = 0; i < _calls.Count; i++)
+        {
+            if (!_calls[i].Answer.IsCompleted)
+                continue;
+            PostAnswer(_calls[i].Id, _calls[i].Reducer, _calls[i].Answer);
+            _calls.RemoveAt(i--);
+        }
+    }
+
+    private void PostAnswer(ulong call, int reducer, Task answer)
+    {
+        var failure = answer.Exception?.InnerException;
+        var status = failure switch
+        {
+            null => Status.Ok,
+            ReducerRejectedException => Client.Refusal is null ? Status.Rejected : Status.Ended,
+            _ => Status.NoAnswer,
+        };
+        var result = failure is null ? GameBindings.Reducers[reducer].Result : null;
+        Post(MessageKind.Answer, failure?.Message ?? "", () => new()
+            {
+                Call = call,
+                Index = reducer,
+                Status = status,
+                Value = result?.BoxAnswer(Arena, answer) ?? 0,
+            });
+    }
+}

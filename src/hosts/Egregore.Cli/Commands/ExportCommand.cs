@@ -1,0 +1,106 @@
+using System.CommandLine;
+using System.Runtime.InteropServices;
+using Egregore.Cli.Export;
+using Egregore.Server;
+
+namespace Egregore.Cli.Commands;
+
+/// <summary><c>egregore export</c>: a game's client for C, Unity or Godot (docs/guides/engines.md).</summary>
+internal sealed class ExportCommand : Command
+{
+    private readonly Argument<string?> _game = new("game")
+    {
+        Description = "The game's library, such as bin/Release/net10.0/MyGame.dll" + GameLibrary.DefaultHelp,
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private readonly Option<string> _for = new("--for")
+    {
+        Description = "c: a native library with headers; unity: a UPM package; godot: a C# addon",
+        DefaultValueFactory = _ => "c",
+    };
+    private readonly Option<string> _out = new("--out")
+    {
+        Description = "A new or empty folder, or that of an earlier export",
+        Required = true,
+    };
+    private readonly Option<string?> _runtime = new("--runtime")
+    {
+        Description = "The native library's platform, such as osx-x64 [default: this machine's]",
+    };
+
+    public ExportCommand()
+        : base("export", "Build the game's client for C, Unity or Godot, without the server's code")
+    {
+        _for.AcceptOnlyFromAmong("c", "unity", "godot");
+        _runtime.AcceptLegalFileNamesOnly();
+        Add(_game);
+        Add(_for);
+        Add(_out);
+        Add(_runtime);
+        SetAction(RunAsync);
+    }
+
+    private async Task<int> RunAsync(ParseResult result, CancellationToken cancel)
+    {
+        var game = GameLibrary.Load(GameLibrary.Find(result.GetValue(_game)));
+        var (target, folder) = (result.GetValue(_for)!, result.GetValue(_out)!);
+        try
+        {
+            Claim(folder, target);
+            if (target == "godot")
+                ExportAddon(game, folder);
+            else
+                await ExportNativeAsync(game, folder, target == "unity", result.GetValue(_runtime), cancel);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new EgregoreEnvironmentException($"cannot export to {folder}: {e.Message}", e);
+        }
+
+        Console.WriteLine($"Exported {game.GetType().Name} to {folder}");
+        return ExitCodes.Success;
+    }
+
+    /// <summary>Marks the folder, so that an export never overwrites files of other origin.</summary>
+    private static void Claim(string folder, string target)
+    {
+        var marker = Path.Combine(folder, $".egregore-{target}");
+        if (Directory.CreateDirectory(folder).EnumerateFileSystemInfos().Any() && !File.Exists(marker))
+            throw new IOException($"it is neither empty nor an earlier export for {target}; name a new folder");
+        File.WriteAllText(marker, "`egregore export` overwrites the files in this folder.\n");
+    }
+
+    private static void ExportAddon(Game game, string folder)
+    {
+        var files = ExportTargets.Godot(game.GetType());
+        files.WriteTo(folder);
+        files.Prune(folder, ExportTargets.GodotAssemblies);
+    }
+
+    private static async Task ExportNativeAsync(
+        Game game,
+        string folder,
+        bool isUnity,
+        string? runtime,
+        CancellationToken cancel
+    )
+    {
+        runtime ??= PortableRuntime();
+        var api = new GameApi(game);
+        var (files, below) = isUnity ? (ExportTargets.Unity(api), $"Plugins/{runtime}/") : (ExportTargets.C(api), "");
+        Console.WriteLine($"Compiling the client for {runtime}. The first time takes a minute or more.");
+        foreach (var library in await NativeBuild.RunAsync(api, runtime, cancel))
+        {
+            if (!isUnity || Path.GetExtension(library) != ".lib")
+                files[below + Path.GetFileName(library)] = await File.ReadAllBytesAsync(library, cancel);
+        }
+
+        files.WriteTo(folder);
+    }
+
+    /// <summary>A Linux distribution's own .NET calls its platform <c>ubuntu.24.04-x64</c>, for example.</summary>
+    private static string PortableRuntime() =>
+        RuntimeInformation.RuntimeIdentifier.Split('-') is [var system, .., var processor] && system.Contains('.')
+            ? $"linux-{processor}"
+            : RuntimeInformation.RuntimeIdentifier;
+}

@@ -1,0 +1,166 @@
+using System.Text;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>
+/// <c>egregore export</c> from the packages. Each export and each build must be free of warnings. The programs in
+/// tests/engines have further assertions.
+/// </summary>
+[Trait("Suite", "Full")]
+[Collection(nameof(Alone))]
+public sealed class ExportTests(ExportedGames games, BrowserFixture browser)
+    : IClassFixture<ExportedGames>,
+        IClassFixture<BrowserFixture>
+{
+    private const string Library = "libegregore_client.so";
+    private const string Players = $"(await {CoinRushPlayer.World}).players";
+
+    [Fact]
+    public async Task C_Mono_MonoGame_and_a_browser_play_in_one_room_over_direct_links()
+    {
+        var export = await games.ExportAsync("CoinRush", "c");
+        Assert.InRange(new FileInfo(Path.Combine(export, Library)).Length, 1, 10_000_000);
+        var inC = await games.BuildCAsync(export, "games/CoinRush.C/main.c");
+        var inMono = await games.BuildMonoAsync("CoinRush", "MonoPlayer", "**/*.cs");
+        using var screen = await VirtualScreen.StartAsync();
+        using var server = await games.ServeAsync("CoinRush");
+        await using var ada = await browser.VisitAsync($"{server.Address}/?name=Ada&room=blue");
+        var window = ServerProcess.Game("CoinRush.Desktop");
+        using var bob = games.Start("dotnet", [window, server.Address, "Bob", "blue"], screen.Display);
+        using var mo = games.Start("mono", [inMono, server.Address, "Mo", "blue"]);
+        await mo.SaysAsync("Mo has scored.");
+        using var cy = games.Start(inC, [server.Address, "Cy", "blue"]);
+
+        // Together, these are all six links.
+        await cy.SaysAsync("4 players, 3 direct links");
+        await mo.SaysAsync("4 players, 3 direct links");
+        await ada.UntilAsync($"(async () => {Players}.filter((p) => p.way === 'direct').length === 3)()");
+        await cy.SaysAsync("Took a coin.");
+        await mo.SaysAsync("Cy has scored.");
+        await cy.SaysAsync("has won the round.");
+        await mo.SaysAsync("has won the round.");
+
+        await server.KillAsync();
+        await ada.UntilAsync(CoinRushPlayer.IsConnecting);
+        await SeesMoveAsync(ada, "Cy", await XOfAsync(ada, "Cy"));
+        await SeesMoveAsync(ada, "Mo", await XOfAsync(ada, "Mo"));
+        var x = await XOfAsync(ada, "Bob");
+        var key = x < 20 ? "Right" : "Left";
+        await screen.DoAsync("search", "--sync", "--name", "Coin Rush", "windowfocus", "--sync", "keydown", key);
+        await SeesMoveAsync(ada, "Bob", x);
+        Assert.Empty(ada.Errors);
+    }
+
+    [Theory]
+    [InlineData("values")]
+    [InlineData("misuse")]
+    [InlineData("threads")]
+    public async Task The_C_API_keeps_its_contract(string part)
+    {
+        var program = await games.BuildCAsync(await games.ExportAsync("Pantry", "c"), "tests/engines/pantry.c");
+        using var server = await games.ServeAsync("Pantry");
+        await games.RunAsync(program, server.Address, part);
+    }
+
+    [Theory]
+    [InlineData("c", "c99")]
+    [InlineData("c++", "c++11")]
+    [InlineData("c++", "c++20")]
+    public async Task The_header_is_standard(string language, string standard)
+    {
+        var header = Path.Combine(await games.ExportAsync("Pantry", "c"), "pantry.h");
+        await games.RunAsync("gcc", "-x", language, $"-std={standard}", "-pedantic", "-Wall", "-fsyntax-only", header);
+    }
+
+    [Fact]
+    public async Task The_code_in_the_guides_compiles()
+    {
+        await File.WriteAllTextAsync(games.PathOf("guide.c"), Guide.Block("c", guide: "engines"));
+        await games.RunAsync(
+            "gcc",
+            "-Wall",
+            "-fsyntax-only",
+            "-I",
+            await games.ExportAsync("CoinRush", "c"),
+            "guide.c"
+        );
+        var project = Directory.CreateDirectory(games.PathOf("MonoPlayer")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(project, "Guide.cs"), Guide.Block("c#", guide: "unity"));
+        await games.BuildMonoAsync("CoinRush", "MonoPlayer", "**/*.cs");
+    }
+
+    [Fact]
+    public async Task The_Unity_bindings_work_under_Mono()
+    {
+        var program = await games.BuildMonoAsync("Pantry", "MonoBindings", "Runtime/**/*.cs");
+        using var server = await games.ServeAsync("Pantry");
+        await games.RunAsync("mono", program, server.Address);
+    }
+
+    [Theory]
+    [InlineData("c")]
+    [InlineData("unity")]
+    [InlineData("godot")]
+    public async Task An_export_has_the_predicted_rules_and_no_server_code(string target)
+    {
+        var files = Directory.GetFiles(await games.ExportAsync("Pantry", target), "*", SearchOption.AllDirectories);
+        Assert.Contains(files, file => Has(file, "known to clients"));
+        Assert.DoesNotContain(files, file => Has(file, "known to the server") || Has(file, "A jar needs a label"));
+
+        static bool Has(string file, string text) =>
+            File.ReadAllBytes(file).AsSpan().IndexOf(Encoding.Unicode.GetBytes(text).AsSpan(..^1)) >= 0;
+    }
+
+    [Fact]
+    public async Task The_Godot_sample_compiles_and_the_addons_session_plays()
+    {
+        var addon = await games.ExportAsync("CoinRush", "godot", games.PathOf("Godot/addons/egregore"));
+        foreach (var file in Directory.GetFiles(ExportedGames.Source("engines/godot/sample")))
+            File.Copy(file, games.PathOf($"Godot/{Path.GetFileName(file)}"));
+        await games.RunAsync("dotnet", "build", "Godot");
+
+        var program = await games.BuildCSharpAsync(
+            "GodotSession",
+            $"""
+            <PropertyGroup><TargetFramework>net8.0</TargetFramework><RollForward>Major</RollForward></PropertyGroup>
+            <ItemGroup>
+              <PackageReference Include="Egregore.Client" Version="0.1.0" />
+              <Compile Include="{addon}/*.cs" Exclude="{addon}/EgregoreConnection.cs" />
+            </ItemGroup>
+            <Import Project="{addon}/Egregore.props" />
+            """
+        );
+        using var server = await games.ServeAsync("CoinRush");
+        using var session = games.Start("dotnet", [program, server.Address]);
+        await session.SaysAsync("Ready to lose the server.");
+        await server.KillAsync();
+        await session.EndsAsync();
+    }
+
+    [Fact]
+    public async Task The_arena_with_its_modules_exports_and_plays()
+    {
+        var (built, export) = (Path.GetDirectoryName(ServerProcess.Game("VoxelArena"))!, games.PathOf("Arena for c"));
+        Directory.CreateDirectory(games.PathOf("Arena"));
+        foreach (var file in Directory.GetFiles(built))
+            File.Copy(file, games.PathOf($"Arena/{Path.GetFileName(file)}"));
+        await games.RunAsync("dotnet", ServerProcess.Cli, "export", "Arena/VoxelArena.dll", "--out", export);
+        using var server = await ServerProcess.StartAsync("--set", "Config:Village=on");
+        await games.RunAsync(await games.BuildCAsync(export, "tests/engines/arena.c"), server.Address);
+    }
+
+    [Fact]
+    public async Task A_folder_with_other_files_is_refused()
+    {
+        string[] arguments = [ServerProcess.Cli, "export", ServerProcess.Game("CoinRush"), "--out", "Pantry"];
+        using var export = games.Start("dotnet", arguments);
+        await export.SaysAsync("error: cannot export to Pantry: it is neither empty nor an earlier export for c");
+    }
+
+    private static string XOf(string name) => $"(async () => {Players}.find((p) => p.name === '{name}').x)()";
+
+    private static Task<double> XOfAsync(Player viewer, string name) => viewer.EvaluateAsync<double>(XOf(name));
+
+    private static Task SeesMoveAsync(Player viewer, string name, double from) =>
+        viewer.UntilAsync($"{XOf(name)}.then((x) => Math.abs(x - {from:0.###}) > 2)");
+}

@@ -1,0 +1,112 @@
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>
+/// Games that a maker builds from the packages and exports, each at most once: CoinRush from the template, for .NET 8,
+/// and tests/engines/Pantry.cs.
+/// </summary>
+public sealed class ExportedGames : IAsyncLifetime, IDisposable
+{
+    private readonly Maker _maker = new() { Name = "CoinRush" };
+    private readonly Dictionary<string, Task> _steps = [];
+
+    public static string Source(string path) => Path.Combine(ServerProcess.Root(), path);
+
+    public string PathOf(string path) => Path.Combine(_maker.Folder, path);
+
+    public async Task InitializeAsync()
+    {
+        await _maker.NewGameAsync();
+        Directory.CreateDirectory(PathOf("Pantry"));
+        File.Copy(PathOf("CoinRush/CoinRush.csproj"), PathOf("Pantry/Pantry.csproj"));
+        File.Copy(Source("tests/engines/Pantry.cs"), PathOf("Pantry/Pantry.cs"));
+        // Clients need Calls.Take, even if only server code of the game uses it.
+        await File.WriteAllTextAsync(
+            PathOf("CoinRush/Leaving.cs"),
+            "partial class CoinRush { protected override void OnLeave(ReducerContext ctx) => Calls.Take(0); }"
+        );
+        await _maker.ChangeAsync("CoinRush.csproj", text =>
+            text.Replace("net10.0", "net8.0", StringComparison.Ordinal)
+        );
+    }
+
+    /// <summary>Returns the export's folder.</summary>
+    public async Task<string> ExportAsync(string game, string target, string? folder = null)
+    {
+        folder ??= PathOf($"{game} for {target}");
+        await OnceAsync("build", game);
+        await OnceAsync("run", "--no-build", "--project", game, "--", "export", "--for", target, "--out", folder);
+        return folder;
+    }
+
+    /// <summary>Compiles a C program against an export, with all warnings, and returns its path.</summary>
+    public async Task<string> BuildCAsync(string export, string source)
+    {
+        var program = PathOf(Path.GetFileNameWithoutExtension(source) + ".out");
+        string[] link = ["-L", export, "-legregore_client", "-lm", "-pthread", $"-Wl,-rpath,{export}"];
+        await RunAsync("gcc", ["-Wall", "-Wextra", Source(source), "-I", export, "-o", program, .. link]);
+        return program;
+    }
+
+    /// <summary>Compiles a program with a game's Unity package, for Unity's language version and API level.</summary>
+    public async Task<string> BuildMonoAsync(string game, string name, string sources)
+    {
+        var package = await ExportAsync(game, "unity");
+        return await BuildCSharpAsync(
+            name,
+            $"""
+            <PropertyGroup>
+              <TargetFramework>netstandard2.1</TargetFramework>
+              <LangVersion>9</LangVersion>
+              <AllowUnsafeBlocks>true</AllowUnsafeBlocks>
+            </PropertyGroup>
+            <ItemGroup>
+              <Compile Include="{package}/{sources};{Source("tests/engines/UnityEngine.cs")}" />
+              <None Include="{package}/Plugins/*/*.so" Link="%(Filename).so" CopyToOutputDirectory="Always" />
+            </ItemGroup>
+            """
+        );
+    }
+
+    /// <summary>Compiles a program of tests/engines, and returns its path.</summary>
+    public async Task<string> BuildCSharpAsync(string name, string settings)
+    {
+        var sources = Source("tests/engines");
+        Directory.CreateDirectory(PathOf(name));
+        await File.WriteAllTextAsync(
+            PathOf($"{name}/{name}.csproj"),
+            $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><OutputType>Exe</OutputType><UseAppHost>false</UseAppHost></PropertyGroup>
+              <ItemGroup><Compile Include="{sources}/{name}.cs;{sources}/Check.cs" /></ItemGroup>
+              {settings}
+            </Project>
+            """
+        );
+        await RunAsync("dotnet", "build", name, "-o", $"{name}/bin");
+        return PathOf($"{name}/bin/{name}.dll");
+    }
+
+    /// <summary>Runs a program, which must succeed without a warning.</summary>
+    public async Task RunAsync(string program, params string[] arguments)
+    {
+        using var command = Start(program, arguments);
+        await command.EndsAsync();
+        Assert.False(command.Output.Contains("warning", StringComparison.Ordinal), command.Output);
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    public void Dispose() => _maker.Dispose();
+
+    internal MakerCommand Start(string program, string[] arguments, string display = "") =>
+        new(_maker.Folder, _maker.Folder, arguments, program, new() { ["DISPLAY"] = display });
+
+    internal Task<ServerProcess> ServeAsync(string game) =>
+        ServerProcess.StartAsync($"{Directory.GetDirectories(PathOf($"{game}/bin/Debug")).Single()}/{game}.dll");
+
+    private Task OnceAsync(params string[] arguments)
+    {
+        var key = string.Join(' ', arguments);
+        return _steps.TryGetValue(key, out var step) ? step : _steps[key] = RunAsync("dotnet", arguments);
+    }
+}
