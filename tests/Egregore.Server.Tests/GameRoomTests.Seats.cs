@@ -92,6 +92,20 @@ public sealed partial class GameRoomTests
     }
 
     [Fact]
+    public async Task A_room_cannot_have_the_name_of_a_device_of_Windows()
+    {
+        await using var server = await StartAsync();
+        foreach (var name in "con PRN aux nul com1 lpt9".Split(' '))
+        {
+            using var answer = await server.Http.PostAsJsonAsync("/api/rooms", new RoomRequest(name));
+            Assert.Contains("bad-room-name", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        }
+
+        foreach (var name in "console com10".Split(' '))
+            Assert.Equal(name, (await AskAsync(server, new RoomRequest(name))).Room);
+    }
+
+    [Fact]
     public async Task Case_and_spaces_do_not_count_in_a_code_and_wrong_codes_are_limited()
     {
         await using var server = await StartAsync(change: options => options with { WrongCodesPerMinute = 2 });

@@ -252,9 +252,15 @@ internal sealed partial class GameRooms(
     /// <summary>Names and codes are typed by hand, so case and surrounding spaces do not count.</summary>
     public static string Normalize(string name) => name.Trim().ToLowerInvariant();
 
-    /// <summary>Lower-case letters, digits and hyphens.</summary>
+    /// <summary>
+    /// Lower-case letters, digits and hyphens. A room is a folder, so the names of Windows' devices are refused. That
+    /// holds on every system, so that a data folder can move between them.
+    /// </summary>
     public static bool IsName(string name) =>
-        name.Length is > 0 and <= NameMax && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-');
+        name.Length is > 0 and <= NameMax
+        && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-')
+        && name is not ("con" or "prn" or "aux" or "nul")
+        && name is not [.. ("com" or "lpt"), >= '0' and <= '9'];
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {

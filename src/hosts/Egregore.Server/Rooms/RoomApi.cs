@@ -230,7 +230,8 @@ internal static class RoomApi
             RoomRefusal.BadName => Problem(
                 StatusCodes.Status400BadRequest,
                 "bad-room-name",
-                $"a room's name has 1 to {GameRooms.NameMax} letters (a to z), digits and hyphens"
+                $"a room's name has 1 to {GameRooms.NameMax} letters (a to z), digits and hyphens, and is not "
+                    + "a reserved word such as con, nul or com1"
             ),
             RoomRefusal.NotOffered => Problem(
                 StatusCodes.Status404NotFound,
