@@ -45,6 +45,9 @@ need_debian() {
     # The proxies of docs/guides/operations.md.
     [ -x /usr/sbin/nginx ] || missing+=(nginx)
     command -v caddy >/dev/null || missing+=(caddy)
+    # A game's container image.
+    command -v buildah >/dev/null || missing+=(buildah)
+    command -v docker-registry >/dev/null || missing+=(docker-registry)
     # Two NATs in network namespaces.
     [ -x /usr/sbin/nft ] || missing+=(nftables)
     [ -x /usr/sbin/ip ] || missing+=(iproute2)
