@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
-import type { Plugin } from 'vite';
+import { build, type Plugin, type Rolldown } from 'vite';
 import { defineConfig } from 'vitest/config';
 
 /** Writes each text file's `.br` form beside it, a quarter smaller than what a server makes on the way. */
@@ -20,6 +20,51 @@ const compressed: Plugin = {
   },
 };
 
+const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
+
+/** Builds one script without imports. */
+async function bundle(entry: string, define = {}, outDir?: string): Promise<string> {
+  const [{ output }] = (await build({
+    configFile: false,
+    publicDir: false,
+    logLevel: 'warn',
+    define,
+    // Rolldown inlines the members of enums only if it compiles the TypeScript itself.
+    oxc: false,
+    build: {
+      target: 'es2022',
+      write: outDir !== undefined,
+      outDir,
+      lib: { entry: path(entry), formats: ['es'], fileName: '[name]' },
+      rolldownOptions: {
+        treeshake: { moduleSideEffects: false },
+        optimization: { inlineConst: { mode: 'all' } },
+        output: { minify: true, comments: false, topLevelVar: false },
+      },
+    },
+  })) as [Rolldown.RolldownOutput];
+  return output[0].code;
+}
+
+/**
+ * /egregore.js shares no chunk with the engine's pages, since each import would cost a round trip. The client for Node
+ * goes to dist-node, from where ./pack takes it.
+ */
+const client: Plugin = {
+  name: 'client',
+  apply: 'build',
+  async generateBundle() {
+    const emit = async (name: string, entry: string) =>
+      `./${this.getFileName(this.emitFile({ type: 'asset', name, source: await bundle(entry) }))}`;
+    const BUNDLES = {
+      runtime: await emit('runtime.js', 'src/runtime/main.ts'),
+      distance: await emit('distance.js', 'src/edge/distance.ts'),
+    };
+    this.emitFile({ type: 'asset', fileName: 'egregore.js', source: await bundle('src/client/main.ts', { BUNDLES }) });
+    await bundle('src/client/node.ts', {}, path('dist-node'));
+  },
+};
+
 /** Entry points by name. A page is served at `/NAME`, and a script at `/NAME.js`. */
 type Entries = Record<string, string>;
 
@@ -27,7 +72,6 @@ const ENGINE: Entries = {
   appeal: 'appeal.html',
   dashboard: 'dashboard.html',
   inspect: 'inspect.html',
-  egregore: 'src/client/main.ts',
 };
 
 /**
@@ -46,13 +90,12 @@ const MODULES: Record<string, Entries> = {
 export default defineConfig(({ mode }) => {
   const [entries, root, outDir] =
     mode in MODULES ? [MODULES[mode]!, `src/modules/${mode}`, `dist-modules/${mode}`] : [ENGINE, '.', 'dist'];
-  const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
   return {
     appType: 'mpa',
     root: path(root),
     // Relative addresses, so that a proxy can serve everything under a path prefix.
     base: './',
-    plugins: [compressed],
+    plugins: [!(mode in MODULES) && client, compressed],
     build: {
       target: 'es2022',
       outDir: path(outDir),

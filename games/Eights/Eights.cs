@@ -29,6 +29,10 @@ public sealed partial class Eights : Game
     [Table]
     public partial record Hand([Key] int Seat, [Owner] PeerId Player, ImmutableArray<Card> Cards);
 
+    /// <summary>The one row with the cards that may be played in this turn. The page highlights them.</summary>
+    [Table]
+    public partial record Hint([Key] int Id, [Owner] PeerId Player, ImmutableArray<Card> Cards);
+
     [Table(Private = true)]
     public partial record Deck([Key] int Id, ImmutableArray<Card> Cards);
 
@@ -125,7 +129,7 @@ public sealed partial class Eights : Game
     }
 
     /// <summary>Plays a card. <c>suit</c> is the suit that an 8 asks for.</summary>
-    [Reducer(Predicted = true)]
+    [Reducer]
     private void Play(ReducerContext ctx, Card card, Suit suit)
     {
         var seat = RequireTurn(ctx);
@@ -148,12 +152,8 @@ public sealed partial class Eights : Game
         Move(ctx, Seats.Find(round.Turn)!, choices.FirstOrDefault(), suits.MaxBy(suit => suit.Value).Key);
     }
 
-    /// <summary>The cards that a seat may play now. The page highlights them.</summary>
-    [Query]
     private ImmutableArray<Card> Playable(int seat) =>
-        Running is { } round && round.Turn == seat && Hands.Find(seat) is { } hand
-            ? hand.Cards.RemoveAll(card => card.Rank != Wild && card.Rank != round.Top.Rank && card.Suit != round.Suit)
-            : [];
+        Hands.Find(seat)!.Cards.RemoveAll(c => c.Rank != Wild && c.Rank != Running!.Top.Rank && c.Suit != Running.Suit);
 
     /// <summary>Runs on the server after the win is stored, and is retried if it fails.</summary>
     [Effect]
@@ -186,14 +186,13 @@ public sealed partial class Eights : Game
     {
         var endsAtMs = ctx.WorldTimeMs + (IsBot(Seats.Find(seat.Number)!) ? BotDelayMs : Settings.TurnSeconds * 1_000);
         Rounds.Put(Running! with { Turn = seat.Number, EndsAtMs = endsAtMs });
+        Hints.Put(new(0, Seats.Find(seat.Number)!.Player, Playable(seat.Number)));
         ctx.Schedule(Calls.TimeUp(), endsAtMs);
     }
 
     private void Win(ReducerContext ctx, Seat seat)
     {
         Rounds.Put(Running! with { IsOver = true });
-        if (ctx.IsPrediction)
-            return;
         ctx.UnlockRoom();
         if (IsBot(seat))
             return;

@@ -14,6 +14,16 @@ internal static class CoinRushPlayer
     /// <summary>Whether the page looks for the server.</summary>
     public const string IsConnecting = $"(async () => (await {World}).status === 'connecting')()";
 
+    /// <summary>Makes the page wait for .NET before it joins, as that of a game with queries does.</summary>
+    public static Task WaitForDotnetAsync(Player player) => player.Page.RouteAsync("**/main.js", async route =>
+        {
+            var script = await File.ReadAllTextAsync(
+                Path.Combine(ServerProcess.Root(), "games/CoinRush/wwwroot/main.js")
+            );
+            var body = script.Replace("join({", "join({ runtime: 'first',", StringComparison.Ordinal);
+            await route.FulfillAsync(new() { ContentType = "text/javascript", Body = body });
+        });
+
     /// <summary>Walks a little, and waits until another page shows it.</summary>
     public static async Task MovesAsync(Player mover, Player viewer, string name)
     {
@@ -34,6 +44,7 @@ internal static class CoinRushPlayer
                 $$"""
                 (async () => {
                   const world = await {{World}};
+                  await world.loadRuntime();
                   const until = async (isDone) => {
                     do await new Promise(requestAnimationFrame);
                     while (!isDone());

@@ -106,6 +106,7 @@ public sealed class CoinRushTests(BrowserFixture browser)
         var game = ServerProcess.Game("CoinRush");
         using var server = await ServerProcess.StartAsync(game);
         await using var ada = await browser.VisitAsync(server.Address + "/icon.svg");
+        await CoinRushPlayer.WaitForDotnetAsync(ada);
         await ada.Page.RouteAsync("**/_egregore/Egregore.Mesh*", async route =>
         {
             await server.KillAsync();

@@ -65,7 +65,6 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         Player[] all = [.. players, sam];
         for (var i = 0; i < 5; i++)
             await MoveAsync(players);
-        // Nothing that is only predicted is compared.
         foreach (var player in players)
             await player.UntilAsync($"(await {CoinRushPlayer.World}).waiting === 0");
         var hands = await Task.WhenAll(players.Select(HandAsync));
@@ -89,6 +88,8 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
             winner = await MoveAsync(players);
         }
 
+        foreach (var player in all)
+            Assert.False(await player.EvaluateAsync<bool>(ThinClientTests.HasRequestedDotnet));
         var name = new[] { "Ada", "Bob", "Cay" }[Array.IndexOf(players, winner)];
         foreach (var other in all.Except([winner]))
             await Expect(other.Page.Locator(".result h1")).ToHaveTextAsync($"{name} wins");

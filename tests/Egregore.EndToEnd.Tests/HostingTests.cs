@@ -125,6 +125,7 @@ public sealed class HostingTests(BrowserFixture browser) : IClassFixture<Browser
             server.Address + "/icon.svg",
             "onerror = (...all) => void (window.failure ??= all[4]?.code)"
         );
+        await CoinRushPlayer.WaitForDotnetAsync(ada);
         await ada.Page.RouteAsync(new Regex(path), route => route.FulfillAsync(
                 new()
                 {

@@ -6,11 +6,18 @@ public sealed class OrchardTests(BrowserFixture browser) : IClassFixture<Browser
 {
     private const string World = CoinRushPlayer.World;
 
-    [Fact]
-    public async Task A_player_walks_over_a_border_and_only_sees_the_land_go_on()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_player_walks_over_a_border_and_only_sees_the_land_go_on(bool hasDotnet)
     {
         using var server = await ServerProcess.StartAsync(ServerProcess.Game("Orchard"));
-        await using var ada = await browser.PlayAsync(server.Address, "Ada");
+        await using var ada = await browser.VisitAsync(server.Address + "/icon.svg");
+        if (!hasDotnet)
+            await ada.Page.RouteAsync("**/dotnet.js", route => route.AbortAsync());
+        await ada.Page.GotoAsync(server.Address + "/?name=Ada");
+        if (hasDotnet)
+            await ada.UntilAsync($"(await {World}).hasRuntime");
         await ada.EvaluateAsync<string>(
             $$"""
             (async () => {

@@ -122,6 +122,7 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
     {
         using var server = await ServerProcess.StartAsync(game.Library);
         await using var ada = await JoinAsync(server);
+        await ada.UntilAsync("world.hasRuntime");
         var error = await ada.Page.RunAndWaitForConsoleMessageAsync(
             () => ada.Page.EvaluateAsync("world.slip(1)"),
             new() { Predicate = message => message.Text.Contains("slips", Ordinal), Timeout = 60_000 }

@@ -24,15 +24,14 @@ public sealed class FrameFormatTests
         [
             "// Generated from src/hosts/Egregore.Tab/FrameFormat.cs by:",
             $"// {Command}",
-            "import { fixedValue } from './values';",
+            "import { fixedValue } from '../client/values';",
             .. Constants<RecordType>(),
-            .. Constants<TruthState>(),
             .. Constants<NeighbourPath>(),
             .. heads.SelectMany(Reader),
             "",
         ];
         var generated = string.Join('\n', lines);
-        var path = Path.Combine(Folder(), "../../web/src/client/frame_generated.ts");
+        var path = Path.Combine(Folder(), "../../web/src/runtime/frame_generated.ts");
         if (Environment.GetEnvironmentVariable("EGREGORE_UPDATE_GOLDEN") == "1")
             File.WriteAllText(path, generated);
         Assert.True(File.ReadAllText(path) == generated, $"frame_generated.ts is out of date. Run: {Command}");

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Text.Json;
 using Egregore.Server.Pages;
 using Egregore.Server.Tests.Support;
 using Egregore.Storage.Sqlite;
@@ -33,7 +31,8 @@ public sealed class ValueTests
         using var reopened = new SqliteJournalStore(file);
         var db = new GameRun(new ValuesGame(), reopened).Db;
         Assert.Equal(written, db.StateHash());
-        var echoes = await EchoAsync(
+        var echoes = await NodeScript.RunAsync<string[][]>(
+            "test/echo-rows.mjs",
             new
             {
                 Game = GameDescription.Of(new ValuesGame(), db.Definition, "Values", [], [], [], "0"),
@@ -176,27 +175,5 @@ public sealed class ValueTests
         string Text() => string.Concat(Some(() => OneOf("\0", "\uFEFF", "\uFFFD", "😀", "é", "__proto__", "1")));
         PeerId Player() => new((ulong)Bits(), (ulong)Bits());
         Point AnyPoint() => new(OneOf(-0f, random.NextSingle()), OneOf(Mood.Calm, Mood.Angry));
-    }
-
-    /// <summary>Runs web/test/echo-rows.mjs; gives a reducer's name and its arguments for each row.</summary>
-    private static async Task<string[][]> EchoAsync(object input)
-    {
-        var root = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(root, "egregore.slnx")))
-            root = Path.GetDirectoryName(root)!;
-        var start = new ProcessStartInfo("node", ["test/echo-rows.mjs"])
-        {
-            WorkingDirectory = Path.Combine(root, "web"),
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var node = Process.Start(start)!;
-        var (output, errors) = (node.StandardOutput.ReadToEndAsync(), node.StandardError.ReadToEndAsync());
-        await node.StandardInput.WriteAsync(JsonSerializer.Serialize(input, GameFiles.Json));
-        node.StandardInput.Close();
-        await node.WaitForExitAsync();
-        Assert.True(node.ExitCode == 0, await errors);
-        return JsonSerializer.Deserialize<string[][]>(await output)!;
     }
 }

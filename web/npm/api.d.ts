@@ -5,6 +5,7 @@ export type ErrorCode =
   | 'bad-response'
   | 'no-websocket'
   | 'load-failed'
+  | 'no-runtime'
   | 'insecure-context'
   | 'origin-refused'
   | 'server-full'
@@ -58,6 +59,11 @@ export interface JoinOptions extends LoadOptions {
   timeoutMs?: number;
   /** The display name, at most 32 characters; `Guest` by default. */
   name?: string;
+  /**
+   * When to load .NET, which adds prediction, queries and the mesh: before joining, after it, or only for
+   * `world.loadRuntime()`. By default, the game's rules decide.
+   */
+  runtime?: 'first' | 'later' | 'never';
   /** A JSON Web Token from your own server, which signs this device in to an account. It needs `AccountsModule`. */
   token?: string;
   /** A room's name, or a private room's code. A named room is created if it is missing. */
@@ -275,6 +281,13 @@ export interface Members {
   readonly events: Events;
   /** The estimated time of the server in this frame, in milliseconds since the Unix epoch, as in `ctx.WorldTimeMs`. */
   readonly timeMs: number;
+  /** Whether .NET runs. Until it does, the page shows the server's positions and rows, without prediction. */
+  readonly hasRuntime: boolean;
+  /**
+   * Loads .NET if necessary, and resolves when `hasRuntime` is true, which needs a live connection. If it rejects, the
+   * game goes on without .NET.
+   */
+  loadRuntime(): Promise<void>;
   /** Whether this page only watches. */
   readonly isSpectator: boolean;
   /** The spectators of this world. `onChange` reports changes. */
@@ -373,7 +386,7 @@ export interface Module {
   onMessage(listener: (message: Uint8Array) => void): () => void;
   /**
    * Downloads the modules that load on demand, and starts their C# client parts. Queries that use their code work from
-   * then on. For other modules it resolves at once. `send` and `onMessage` do not need it.
+   * then on. It loads .NET first, if necessary. `send` and `onMessage` do not need it.
    */
   load(): Promise<Module>;
   /** Calls the module's C# client part, which answers at once. Throws if that part is not running. */

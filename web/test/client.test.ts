@@ -1,10 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
 import { camelCase, type GameDescription } from '../src/client/description';
-import { NeighbourPath } from '../src/client/frame_generated';
+import type { CoreHost, Identity } from '../src/client/core';
 import { inputWriter, Players } from '../src/client/players';
 import { RowFormat } from '../src/client/rows';
 import { Table } from '../src/client/table';
+import { NeighbourPath, RecordType } from '../src/runtime/frame_generated';
+import { FrameReader } from '../src/runtime/records';
 
 /** Written by tests/Egregore.Server.Tests/ClientGoldenTests.cs: a game with fields of every kind, and two rows. */
 const GOLDEN = JSON.parse(readFileSync(new URL('golden/client-rows.json', import.meta.url), 'utf8')) as {
@@ -171,30 +173,35 @@ describe('players', () => {
     view.setUint8(42, jump);
     return [...new Uint8Array(view.buffer)];
   };
-  const frame = (...players: number[][]) => new DataView(Uint8Array.from(players.flat()).buffer);
+  const BOB = 'bb'.repeat(16);
+  const identity = { game: { ...GOLDEN.game, motion }, self: 'aa', name: 'Ada' };
+  const record = (type: number, body: number[]) => [0, 0, type, 0, body.length, 0, 0, 0, ...body];
+  const frame = (...players: number[][]) =>
+    new FrameReader(identity as Partial<Identity> as Identity, {} as CoreHost).read(
+      Uint8Array.of(
+        ...record(RecordType.Person, [...Buffer.from(BOB, 'hex'), 1, 0, 0, 0, ...Buffer.from('Bob')]),
+        ...record(RecordType.Players, players.flat()),
+      ),
+    ).players;
 
   it('come, stay the same objects, and go', () => {
     const players = new Players(motion, 'aa', 'Ada');
-    players.introduce(1, 'bb', 'Bob');
-    const { came } = players.read(frame(player(0, 1.5, 7, 0), player(1, 2.5, 0, 1)));
+    const { came } = players.show(frame(player(0, 1.5, 7, 0), player(1, 2.5, 0, 1)));
     const reached = { way: 'relay', latencyMs: 12.5, isStale: false, isCorrected: false };
-    expect(came).toEqual([{ id: 'bb', name: 'Bob', x: 2.5, y: 0, z: 0, speed: 0, jump: 1, ...reached }]);
+    expect(came).toEqual([{ id: BOB, name: 'Bob', x: 2.5, y: 0, z: 0, speed: 0, jump: 1, ...reached }]);
     expect(players.all).toEqual([players.me, came[0]]);
     const own = { way: null, latencyMs: null, isStale: false, isCorrected: false };
     expect(players.me).toEqual({ id: 'aa', name: 'Ada', x: 1.5, y: 0, z: 0, speed: 7, jump: 0, ...own });
-    expect(players.read(frame(player(0, 2, 0, 0), player(1, 3, 0, 0)))).toEqual({ came: [], went: [] });
+    expect(players.show(frame(player(0, 2, 0, 0), player(1, 3, 0, 0)))).toEqual({ came: [], went: [] });
     expect(came[0]!.x).toBe(3);
-    expect(players.read(frame(player(0, 2, 0, 0))).went).toEqual(came);
+    expect(players.show(frame(player(0, 2, 0, 0))).went).toEqual(came);
     expect(players.all).toEqual([players.me]);
   });
 
   it('have a name for each way that the C# side tells', () => {
     const players = new Players(motion, 'aa', 'Ada');
-    players.introduce(1, 'bb', 'Bob');
     const ways = Object.values(NeighbourPath).map((path) => {
-      const view = frame(player(1, 0, 0, 0));
-      view.setUint8(32, path);
-      players.read(view);
+      players.show(frame(player(1, 0, 0, 0).with(32, path)));
       return players.all[0]!.way;
     });
     expect(ways).toEqual(['direct', 'relay', 'server', 'others']);

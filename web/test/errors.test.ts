@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { Progress } from '../src/client/progress';
-import { readRefusal, startError } from '../src/edge/away';
-import { request, sessionAddress, sessionFindPlayer, sessionUse, type Refused } from '../src/edge/session';
+import { startError } from '../src/edge/away';
+import { request, sessionAddress, sessionFindPlayer, sessionUse } from '../src/edge/session';
 
 afterEach(() => {
   vi.unstubAllGlobals();
@@ -29,11 +29,9 @@ it.each([
   expect(error.message).toMatch(message);
 });
 
-it('keeps the code of a refusal on its way through C#', async () => {
+it("keeps the server's code of a refusal", async () => {
   serve(403, '{"detail":"no: not you","code":"origin-refused"}');
-  const { code, message } = (await request('/where', {}).catch((error: unknown) => error)) as Refused;
-  const reason = message.slice(message.indexOf(': ') + 2);
-  expect(readRefusal(code, reason)).toEqual({ code, text: 'no: not you', errorCode: 'origin-refused' });
+  await expect(request('/where', {})).rejects.toMatchObject({ text: 'no: not you', errorCode: 'origin-refused' });
   expect(sessionAddress('/ws/blue')).toBe('https://play.example/game/ws/blue');
 });
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Egregore;
 using Egregore.Testing;
 using Xunit;
@@ -168,17 +167,13 @@ public sealed class EightsTests
     }
 
     [Fact]
-    public void The_last_card_ends_the_round_on_its_players_page_before_the_server_answers()
+    public void Only_the_player_whose_turn_it_is_sees_the_hint()
     {
-        var players = Deal(new Rules(HandSize: 1));
-        ImmutableArray<Card> Playable() => players[Round.Turn].Query<ImmutableArray<Card>>("Playable", Round.Turn);
-        while (Hands[Round.Turn].Cards.Length > 1 || Playable().IsEmpty)
-            Move(players);
+        var players = Deal();
+        Move(players);
 
-        players[Round.Turn].BeginCall(Calls.Play(Playable()[0], default));
-
-        Assert.False(Round.IsOver);
-        Assert.True(players[Round.Turn].Sees<Round>(0)!.IsOver);
+        Assert.Single(players[Round.Turn].Rows<Hint>());
+        Assert.Empty(players[1 - Round.Turn].Rows<Hint>());
     }
 
     /// <summary>Begins a round of two players; their seats are 0 and 1.</summary>
@@ -194,7 +189,7 @@ public sealed class EightsTests
     private Card? Move(TestPlayer[] players)
     {
         var player = players[Round.Turn];
-        var card = player.Query<ImmutableArray<Card>>("Playable", Round.Turn).Cast<Card?>().FirstOrDefault();
+        var card = player.Sees<Hint>(0)!.Cards.Cast<Card?>().FirstOrDefault();
         player.Call(card is { } played ? Calls.Play(played, OtherSuit(played)) : Calls.Draw());
         _world.Advance(seconds: 0.2);
         return card;

@@ -118,6 +118,7 @@ internal sealed partial class WorldAuthority
         session.Login = greeting.Login;
         session.DetachedMs = 0;
         session.IsOpen = true;
+        session.OffMeshUntilMs = hello.IsThin ? long.MaxValue : 0;
         connection.Allowance = session.Allowance ??= _sessions.TakeAllowance(session.Peer) ?? connection.Allowance;
         _truth.SetBudget(session.Id, connection.Allowance.Subscriptions);
         connection.Session = session;
@@ -127,7 +128,20 @@ internal sealed partial class WorldAuthority
         ReportPresence(session.Peer, isDropped: false, now);
         Welcome(session, opening.Resumed);
         _crowd?.Join(session, Zone?.Ghosts.Release(session.Peer));
+        if (hello.SubscribesAll)
+            SubscribeToAll(session, now);
         _unflushed.Add(session);
+    }
+
+    private void SubscribeToAll(Session session, long nowMs)
+    {
+        var id = 0u;
+        foreach (var table in Definition.Tables.Where(table => !table.IsHidden))
+        {
+            id++;
+            if (!table.HasCells)
+                OnSubscribe(this, session, new Subscribe { Id = id, TableName = table.Name }.ToArray(), nowMs);
+        }
     }
 
     /// <summary>Returns when the player's position was stored; null if the game's motion failed to spawn it.</summary>

@@ -261,6 +261,29 @@ public sealed class ClientCore
         Server.OnOpened(ticket, nowMs);
     }
 
+    /// <summary>
+    /// Continues the live session of a thin client on its open socket, in place of <see cref="TruthOpened"/>. Subscribe
+    /// to the same rows first.
+    /// </summary>
+    /// <param name="session">The state of the session.</param>
+    /// <param name="known">A batch of messages that repeat the server's rows, results and players.</param>
+    /// <param name="nowMs">The host's clock.</param>
+    /// <exception cref="ArgumentException">The welcome is malformed, or a call names no reducer.</exception>
+    public void TakeOver(Takeover session, ReadOnlySpan<byte> known, long nowMs)
+    {
+        if (Welcome.TryRead(session.Welcome.Span, out var welcome) != VerifyError.None)
+            throw new ArgumentException("The session has no valid welcome.", nameof(session));
+        NowMs = nowMs;
+        Server.Send(Kind.Upgrade, []);
+        OnWelcome(welcome! with { Resumed = false, State = default });
+        Server.TakeOver(session);
+        Cache.TakeOver(session);
+        for (var messages = new BatchReader(known); messages.TryNext(out var message); )
+            _serverMessages.Receive(message, nowMs);
+        // Last, since steps read rows.
+        Player.TakeOver(session.StateTick, session.State.Span, session.Inputs.Span);
+    }
+
     /// <summary>The host could not connect. The refusal is null if the server did not answer.</summary>
     public void TruthMissed(Refusal? refusal) => Server.OnMissed(refusal);
 

@@ -9,7 +9,7 @@ namespace Egregore.Browser;
 
 /// <summary>
 /// Carries out what a client core decides, by the browser's WebSocket, RTCPeerConnection and WebCrypto, and brings it
-/// what they have received. One thread; drained once a step.
+/// what they have received. The page connects and reconnects. One thread; drained once a step.
 /// </summary>
 public sealed class TabHost : IClientCoreHost
 {
@@ -18,13 +18,6 @@ public sealed class TabHost : IClientCoreHost
 
     /// <summary>The queue of the links holds something.</summary>
     public const int LinksQueue = 2;
-
-    private const int RetryFirstMs = 500;
-    private const int RetryMaxMs = 8_000;
-    private const int ConnectMsMax = 5_000;
-
-    /// <summary>A session that lived for less is no sign that all is well: the next pause goes on growing.</summary>
-    private const int SteadyMs = 10_000;
 
     /// <summary>
     /// What is gathered for truth before it goes out although the step goes on; truth takes messages of 64 KiB.
@@ -39,8 +32,6 @@ public sealed class TabHost : IClientCoreHost
 
     private readonly Dictionary<PeerId, int> _indexes = [];
     private readonly Dictionary<int, (PeerId Peer, uint Connection)> _links = [];
-    private string _socketUrl;
-    private Handoff? _next;
 
     // Few: those that the game brings along.
     private readonly Dictionary<ReadOnlyMemory<byte>, int> _kernels = [];
@@ -54,15 +45,6 @@ public sealed class TabHost : IClientCoreHost
     private byte[] _buffer = new byte[256 * 1024];
     private int _batchBytes;
     private int _batchCount;
-    private int _socket = -1;
-    private bool _connecting;
-    private int _retryMs = RetryFirstMs;
-    private long _retryAtMs;
-    private long _openedAtMs;
-    private long _openingAtMs;
-    private string _ticket = "";
-
-    public TabHost(string socketUrl) => _socketUrl = socketUrl;
 
     /// <summary>Set once, right after both are made.</summary>
     public ClientCore ClientCore { get; set; } = null!;
@@ -70,11 +52,7 @@ public sealed class TabHost : IClientCoreHost
     /// <summary>The host's clock of this step.</summary>
     public long NowMs { get; set; }
 
-    /// <summary>Milliseconds until the next attempt to reach truth; 0: none is planned.</summary>
-    public int RetryInMs =>
-        ClientCore.TruthState == TruthState.Down && !_connecting ? (int)Math.Max(1, _retryAtMs - NowMs) : 0;
-
-    /// <summary>Takes what came and reconnects when it is time.</summary>
+    /// <summary>Passes what has arrived to the client core.</summary>
     /// <param name="nowMs">The page's clock.</param>
     /// <param name="queues">Which of the page's queues hold something, <see cref="SocketQueue"/> and
     /// <see cref="LinksQueue"/>.</param>
@@ -91,43 +69,14 @@ public sealed class TabHost : IClientCoreHost
             ClientCore.LinkClosed(failed.Peer, failed.Connection, nowMs);
         if ((queues & LinksQueue) != 0)
             DrainLinks();
-        if (ClientCore.TakeTruthAhead() is { } ahead)
-            Socket.Prepare(ahead.Node + ahead.Path);
-        if (ClientCore.IsTruthSilent)
-        {
-            Socket.Close();
-            _socket = -1;
-            Discard();
-            _retryAtMs = nowMs;
-            ClientCore.TruthClosed(nowMs);
-        }
-
-        // A server that hangs accepts connections all the same.
-        if (_connecting && nowMs - _openingAtMs > ConnectMsMax)
-        {
-            Socket.Close();
-            _socket = -1;
-            Missed(null);
-        }
-
-        if (ClientCore.TruthState == TruthState.Down && !_connecting && nowMs >= _retryAtMs)
-            _ = ConnectAsync();
     }
 
-    /// <summary>
-    /// The page goes: neighbours and truth hear of it at once. If it comes back, out of the browser's cache, the next
-    /// <see cref="Pump"/> connects again.
-    /// </summary>
+    /// <summary>Says goodbye to neighbours and to the server. The page then closes the socket.</summary>
     public void Leave(long nowMs, bool mayReturn)
     {
         NowMs = nowMs;
         ClientCore.Leave(nowMs, mayReturn);
         Flush();
-        Socket.Close();
-        _socket = -1;
-        _connecting = false;
-        _retryAtMs = nowMs;
-        ClientCore.TruthClosed(nowMs);
     }
 
     /// <summary>
@@ -259,39 +208,6 @@ public sealed class TabHost : IClientCoreHost
         _verified.Enqueue((request, valid));
     }
 
-    private async Task ConnectAsync()
-    {
-        _connecting = true;
-        _openingAtMs = long.MaxValue;
-        try
-        {
-            var next = _next;
-            _next = null;
-            _ticket = next is { Ticket.Length: > 0 } ? next.Ticket : await Session.TicketAsync(_socketUrl);
-            _socket = Socket.Open(next?.Node + _socketUrl);
-            _openingAtMs = NowMs;
-        }
-        catch (System.Runtime.InteropServices.JavaScript.JSException e)
-        {
-            Missed(Session.RefusalOf(e.Message));
-        }
-    }
-
-    private void Missed((int Code, string Text)? answer)
-    {
-        ClientCore.TruthMissed(
-            answer is { } refused ? new Refusal { Code = (RefusalCode)refused.Code, Text = refused.Text } : null
-        );
-        RetryLater();
-    }
-
-    private void RetryLater()
-    {
-        _connecting = false;
-        _retryAtMs = NowMs + _retryMs;
-        _retryMs = Math.Min(_retryMs * 2, RetryMaxMs);
-    }
-
     private void Track(PeerId peer, uint connection, int index)
     {
         if (index < 0)
@@ -318,36 +234,18 @@ public sealed class TabHost : IClientCoreHost
         var records = new RecordReader(Drain(Socket.Drain));
         while (records.Next())
         {
-            if (records.Source != (_socket & 0xffff))
-                continue;
             switch (records.Type)
             {
                 case Socket.Opened:
-                    _connecting = false;
-                    _openedAtMs = NowMs;
                     Discard();
-                    ClientCore.TruthOpened(_ticket, NowMs);
+                    ClientCore.TruthOpened(Encoding.UTF8.GetString(records.Body), NowMs);
                     break;
                 case Socket.Message:
                     ClientCore.ReceiveTruth(records.Body, NowMs);
-                    if (ClientCore.TruthState != TruthState.Down)
-                        break;
-                    // A refusal ends the attempt. The server's close would arrive later, and count as another failure.
-                    Socket.Close();
-                    goto default;
-                default:
-                    _socket = -1;
+                    break;
+                case Socket.Closed:
                     Discard();
-                    if (ClientCore.TruthLive && NowMs - _openedAtMs > SteadyMs)
-                        _retryMs = RetryFirstMs;
-                    var code = BinaryPrimitives.ReadUInt16LittleEndian(records.Body) - Socket.Refused;
-                    if (_connecting)
-                        Missed(code > 0 ? (code, Encoding.UTF8.GetString(records.Body[2..])) : null);
-                    else
-                        RetryLater();
                     ClientCore.TruthClosed(NowMs);
-                    if (ClientCore.TruthMoved is { } next)
-                        (_next, _socketUrl, _retryAtMs) = (next, next.Path, NowMs);
                     break;
             }
         }

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using Egregore.Authority;
 using Egregore.Authority.Identity;
@@ -19,6 +20,7 @@ using Egregore.Server.Telemetry;
 using Egregore.World;
 using Egregore.World.Journal;
 using Microsoft.AspNetCore.HttpOverrides;
+using Microsoft.AspNetCore.ResponseCompression;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using OpenTelemetry;
@@ -144,6 +146,8 @@ public static class EgregoreServices
                 }
             ));
         services.AddResponseCompression(compression => compression.EnableForHttps = true);
+        // A game's own pages are not compressed ahead of time, and Brotli's default level saves little.
+        services.Configure<BrotliCompressionProviderOptions>(brotli => brotli.Level = CompressionLevel.Optimal);
         services.AddSingleton<RateLimits>();
         AddTelemetry(services);
         return services;

@@ -3,16 +3,16 @@ using Egregore.Peer;
 
 namespace Egregore.Tab;
 
-/// <summary>web/src/client/frame.ts: the one crossing a frame, and the rare ones beside it.</summary>
+/// <summary>web/src/runtime/frame.ts: the one crossing a frame, and the rare ones beside it.</summary>
 internal static partial class Frame
 {
     private static GameTab? s_tab;
 
-    /// <summary>Loads the game and begins to connect; gives the player's id.</summary>
+    /// <summary>Creates the game and its client core.</summary>
     /// <param name="type">The assembly-qualified name of the game's class. The page has loaded the assembly.</param>
     /// <param name="seed">The world's seed, as decimal text.</param>
     /// <param name="name">The player's name.</param>
-    /// <param name="socket">Path of the world's WebSocket.</param>
+    /// <param name="room">The room's name; empty for the main world.</param>
     /// <param name="tables">Names of the tables that the page wants; records name a table by its place here.</param>
     /// <param name="modules">Names of the game's modules; records name a module by its index here.</param>
     /// <param name="defersModules">Whether the modules' assemblies are loaded later.</param>
@@ -20,11 +20,11 @@ internal static partial class Frame
     /// <param name="roomOptions">A FlatBuffer for the game's <c>OnCreate</c>; empty for the defaults.</param>
     /// <param name="nowMs">The page's clock.</param>
     [JSExport]
-    internal static string Start(
+    internal static void Start(
         string type,
         string seed,
         string name,
-        string socket,
+        string room,
         string[] tables,
         string[] modules,
         bool defersModules,
@@ -36,9 +36,13 @@ internal static partial class Frame
         var game = (Game)Activator.CreateInstance(Type.GetType(type, throwOnError: true)!, nonPublic: true)!;
         game.AreModulesDeferred = defersModules;
         var options = new ClientCoreOptions { IsSpectator = isSpectator, RoomOptions = roomOptions };
-        s_tab = new GameTab(game, ulong.Parse(seed), name, options, socket, tables, modules, (long)nowMs);
-        return s_tab.Self;
+        s_tab = new GameTab(game, ulong.Parse(seed), name, options, room, tables, modules, (long)nowMs);
     }
+
+    /// <summary>See <see cref="GameTab.TakeOver"/>.</summary>
+    [JSExport]
+    internal static void TakeOver(byte[] session, byte[] known, double nowMs) =>
+        Tab.TakeOver(session, known, (long)nowMs);
 
     [JSExport]
     internal static byte[] Step(double nowMs, int queues, byte[] input) => Tab.Step(nowMs, queues, input);
@@ -61,6 +65,9 @@ internal static partial class Frame
     /// <summary>Moves a spectator's camera to a position in units.</summary>
     [JSExport]
     internal static void LookAt(double x, double y, double z) => Tab.LookAt(Position.At(x, y, z));
+
+    [JSExport]
+    internal static double TopSpeed() => Tab.TopSpeed;
 
     /// <summary>See <see cref="LinkMetrics.ToJson"/>.</summary>
     [JSExport]

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Egregore.Peer;
 using Egregore.Wire;
 
-// The one definition of what a frame sends to the page. FrameFormatTests generates web/src/client/frame_generated.ts
+// The one definition of what a frame sends to the page. FrameFormatTests generates web/src/runtime/frame_generated.ts
 // from this file. A record's body starts with the struct named here, packed and little-endian. Texts are UTF-8.
 namespace Egregore.Tab.Format;
 
@@ -17,7 +17,7 @@ internal enum RecordType : byte
     /// <summary>A <see cref="ResultHead"/>, then the return value or the reason for a refusal.</summary>
     Result,
 
-    /// <summary>A <see cref="StatusHead"/> and the reason why there is no session.</summary>
+    /// <summary>A <see cref="StatusHead"/> and the reason why the session has ended for good.</summary>
     Status,
 
     /// <summary>A <see cref="PersonHead"/> and a name: before a player's first frame, and after a rename.</summary>
@@ -86,10 +86,11 @@ internal struct StatusHead
     /// <summary>The round trip to the server; -1 if unknown.</summary>
     public float RttMs;
 
-    /// <summary>The time until the next attempt to connect; 0 if none is planned.</summary>
-    public int RetryInMs;
+    /// <summary>Why the session has ended for good, if it has.</summary>
     public RefusalCode Code;
-    public TruthState State;
+
+    /// <summary>See <see cref="ClientCore.IsTruthSilent"/>.</summary>
+    public bool IsSilent;
 
     /// <summary>Whether the player has a position, and all rows have arrived.</summary>
     public bool IsReady;

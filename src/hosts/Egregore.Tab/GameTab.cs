@@ -26,13 +26,14 @@ internal sealed class GameTab
     private StateTrace? _trace;
     private long _rowTimeMs;
     private long _nowMs;
+    private bool _isTakingOver;
 
     public GameTab(
         Game game,
         ulong seed,
         string name,
         ClientCoreOptions options,
-        string socket,
+        string room,
         string[] tables,
         string[] modules,
         long nowMs
@@ -40,10 +41,9 @@ internal sealed class GameTab
     {
         _game = game;
         _modules = modules;
-        var room = socket["/ws".Length..].TrimStart('/');
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed, Room = room });
         _nowMs = nowMs;
-        _host = new TabHost(socket);
+        _host = new TabHost();
         _core = new ClientCore(
             Crypto.PublicKey(),
             name,
@@ -79,14 +79,30 @@ internal sealed class GameTab
         _rows = new RelevantRows(_core, tables.Select((table, i) => Watch(world, table, i)).ToArray());
     }
 
-    /// <summary>The player's id.</summary>
-    public string Self => _core.Self.ToString();
+    /// <summary>An upper bound of the player's speed in its current state, in units a second.</summary>
+    public double TopSpeed => _core.World.Motion!.Reach(_own.Now) / 256.0 * _core.World.Motion.TickRateHz;
 
     /// <summary>How players are reached.</summary>
     public LinkMetrics Links { get; }
 
     /// <summary>How far rows are watched, in cells around the player's own.</summary>
     public int View { get; set; } = RelevantRows.RadiusDefault;
+
+    /// <summary>Continues the session of the page's thin client; see <see cref="ClientCore.TakeOver"/>.</summary>
+    /// <exception cref="ArgumentException">The page is of another version. Nothing was sent.</exception>
+    public void TakeOver(byte[] takeover, byte[] known, long nowMs)
+    {
+        if (Takeover.TryRead(takeover, out var session) is var error and not VerifyError.None)
+            throw new ArgumentException($"The page's session is malformed: {error}.", nameof(takeover));
+        _nowMs = nowMs;
+        _rows.Follow(Position.FromRaw(session!.AreaX, session.AreaY, session.AreaZ), session.AreaCells);
+        _isTakingOver = true;
+        _core.TakeOver(session, known, nowMs);
+        _isTakingOver = false;
+        if (!_rows.AreHere)
+            throw new ArgumentException("The page's rows do not fit the game.", nameof(known));
+        _host.Flush();
+    }
 
     /// <summary>One frame: takes what came, runs the ticks that are due, and tells what changed.</summary>
     public byte[] Step(double nowMs, int queues, ReadOnlySpan<byte> input)
@@ -224,6 +240,9 @@ internal sealed class GameTab
             ?? throw new ArgumentException($"{world.Name} has no table {name}.", nameof(name));
         _core.Cache.Watch(table, (row, isThere) =>
         {
+            // These rows come from the page.
+            if (_isTakingOver)
+                return;
             if (_rowTimeMs != _core.Cache.SmoothTimeMs)
             {
                 _rowTimeMs = _core.Cache.SmoothTimeMs;
@@ -268,15 +287,14 @@ internal sealed class GameTab
 
     private void TellStatus()
     {
+        var failure = _core.TruthState == TruthState.Refused ? _core.TruthRefusal : null;
         var head = new StatusHead
         {
-            // The page does not see a zone handoff as a lost connection.
-            State = _core.TruthMoved is null ? _core.TruthState : TruthState.Greeting,
-            Code = _core.TruthRefusal?.Code ?? RefusalCode.None,
+            Code = failure?.Code ?? RefusalCode.None,
             IsReady = _own.HasBegun && _rows.AreHere,
+            IsSilent = _core.IsTruthSilent,
             RttMs = (float)_core.TruthRttMs,
-            RetryInMs = _host.RetryInMs,
         };
-        _records.Add(RecordType.Status, head, _core.TruthRefusal?.Text ?? "");
+        _records.Add(RecordType.Status, head, failure?.Text ?? "");
     }
 }

@@ -38,7 +38,7 @@ internal sealed class LinkMetrics(ClientCore core)
         return -1;
     }
 
-    /// <summary>JSON of the page's <c>Figures</c>, as far as they are known here (web/src/client/frame.ts).</summary>
+    /// <summary>JSON of the page's <c>Figures</c>, as far as they are known here (web/src/client/core.ts).</summary>
     public string ToJson()
     {
         _count = core.CopyLinks(_links);

@@ -31,7 +31,7 @@ public sealed class TabArea : IBenchArea
         new(
             "start, download and frame time of the game in a tab",
             "Node, Chromium, built pages and packages",
-            Seconds: 180
+            Seconds: 220
         );
 
     /// <inheritdoc/>
@@ -92,6 +92,9 @@ public sealed class TabArea : IBenchArea
     {
         await using var server = game.Serve();
         var url = await server.ReadAsync("http", Patience, cancellation).ConfigureAwait(false);
+        foreach (var measure in await PlayableMeasures.RunAsync(url, context, cancellation).ConfigureAwait(false))
+            yield return measure;
+
         await using var tab = StartTab(context, url, "game");
         var starts = await MeasureStartsAsync("tab.small_", tab, context, cancellation).ConfigureAwait(false);
         foreach (var measure in starts)

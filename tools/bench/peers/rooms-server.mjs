@@ -1,5 +1,5 @@
 // The peer of rooms.cpu and rooms.memory: Colyseus with small rooms, in which everybody sees everybody, without the
-// views that large ones need. Prints "ready PORT".
+// views that large ones need. Prints "ready PORT". With PAGE set, it serves a page, too.
 import { createServer } from 'node:http';
 import { Server, Room } from '@colyseus/core';
 import { WebSocketTransport } from '@colyseus/ws-transport';
@@ -31,6 +31,7 @@ class Field extends Room {
 const http = createServer();
 const server = new Server({
   greet: false,
+  express: process.env.PAGE && (await import('./colyseus-page.mjs')).servePage,
   transport: new WebSocketTransport({ server: http, perMessageDeflate: false }),
 });
 server.define('field', Field);

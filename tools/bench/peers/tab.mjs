@@ -4,7 +4,7 @@
 //   {"startS", "bytes", "encodings"} for each of RUNS; {"others"} while others come;
 //   {"drawn", "meanMs", "medianMs", "p95Ms", "fps", "others", "frames"} for the frames, drawn and not.
 //
-// With `game`, the page is that of a game that uses /egregore.js: it has walked in when `join` resolves, a frame is all
+// With `game`, the page is that of a game that uses /egregore.js: it has walked in when .NET runs, a frame is all
 // that the page does in it, and the last line is left out.
 //
 //   node tab.mjs URL RUNS OTHERS SECONDS [game]
@@ -28,6 +28,7 @@ function watchGame() {
     });
   addEventListener('DOMContentLoaded', async () => {
     const world = await (await import('/egregore.js')).join();
+    await world.loadRuntime();
     const walkingAfterMs = performance.now();
     window.egregore = {
       walking: () => true,

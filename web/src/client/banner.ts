@@ -2,7 +2,7 @@ let banner: HTMLElement | null = null;
 
 /** For pages that do not say themselves how they are connected: a sentence at the bottom, or nothing. */
 export function showBanner(text: string): void {
-  if (!text) {
+  if (!text || !globalThis.document) {
     banner?.remove();
     banner = null;
     return;

@@ -16,6 +16,11 @@ export interface GameDescription {
   seed: string;
   tickRateHz: number;
   flat: boolean;
+  /** Whether the game has no motion. */
+  still: boolean;
+  smoothDelayMs: number;
+  /** When a page loads .NET, unless it says otherwise. With `required`, it has no choice. */
+  runtime: 'required' | 'first' | 'later' | 'never';
   motion: MotionDescription;
   tables: TableDescription[];
   /** A reducer's return value is the one field of `result`; a void reducer has none. */
@@ -44,6 +49,10 @@ export interface TableDescription {
   fields: Field[];
   /** The fields that the page interpolates. */
   smooth: string[];
+  /** How a delete encodes the key; missing if only the game's code knows. */
+  keyType?: Scalar | 'string' | 'peer' | 'cell';
+  /** Whether a page subscribes only to the rows around its player. */
+  hasCells: boolean;
 }
 
 /** A field of a FlatBuffers table. */

@@ -1,5 +1,5 @@
 import type { Row } from './rows';
-import { call, type Table } from './table';
+import { call, logError, type Table } from './table';
 
 /** The bounds of `LeaderboardViews`. */
 const SLOTS_MAX = 8;
@@ -129,7 +129,7 @@ export class Leaderboard {
       }, RETRY_MS);
     };
     this.#watch(this.#request).then(checkLater, (error: Error & { code?: string }) => {
-      if (error.code === 'rejected' || error.code === 'bad-arguments') reportError(error);
+      if (error.code === 'rejected' || error.code === 'bad-arguments') logError(error);
       else checkLater();
     });
   }

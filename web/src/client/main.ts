@@ -1,31 +1,26 @@
 import type { Account, Helping } from '../../npm/api';
 import { startError } from '../edge/away';
-import { bootFrame, type Booted } from '../edge/boot';
-import { carryFrom } from '../edge/carry';
-import { cryptoStart } from '../edge/crypto';
+import { carryBy } from '../edge/carry';
+import { cryptoStart, playerKey } from '../edge/crypto';
 import { EgregoreError, type ErrorCode } from '../edge/errors';
-import { rtcHideAddress } from '../edge/rtc';
 import {
-  Refused,
-  request,
-  sessionAddress,
-  sessionFind,
   sessionFindPlayer,
   sessionRoom,
   sessionSeat,
-  sessionTicket,
   sessionUse,
-  unreachable,
   type RoomInfo,
   type RoomRequest,
 } from '../edge/session';
-import { RefusalCode } from '../wire/egregore_generated';
 import { accountSession, checkAccount, logIn } from './accounts';
+import { importBundle } from './bundles';
 import type { GameDescription } from './description';
-import type { TabExports } from './frame';
+import { describe, logInEarly, pageLogin } from './login';
+import { runInPage } from './loop';
 import { matchSearch, type Party } from './matches';
+import { playerId } from './players';
 import { Progress } from './progress';
 import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './rooms';
+import { dotnet, loadRuntime } from './runtime';
 import { fetchSaveFile, fetchSaves, loadSave, type SavedRoom } from './saves';
 import { connectScript, lacksScript } from './scripts';
 import { DETOUR, tabValue } from '../edge/store';
@@ -46,6 +41,8 @@ export interface LoadOptions {
  */
 export interface JoinOptions extends RoomRequest, LoadOptions {
   name?: string;
+  /** When to load .NET. By default, the game's rules decide. */
+  runtime?: 'first' | 'later' | 'never';
   /** For the game's `OnCreate`, if this player creates the room. */
   options?: Record<string, unknown>;
   /** Whether to use matchmaking, with `options` as the criteria. */
@@ -77,20 +74,15 @@ export interface JoinOptions extends RoomRequest, LoadOptions {
 
 type Named = Pick<RoomInfo, 'room'>;
 
-/** The tab's program for any game. */
-const PROGRAM = 'Egregore.Tab';
-
 const TIMEOUT_MS = 600_000;
 
 /** A server that went while the page was loading is asked again after so many milliseconds. */
 const BACK_EVERY_MS = 2_000;
 
-/** While the page loads, it looks so often whether the server is still there. */
-const LOADING_LOOK_MS = 5_000;
+/** The page draws its first frames before .NET competes for the processor. */
+const FIRST_FRAMES_MS = 200;
 
 const SEARCHING = 'Looking for a match…';
-
-const DESCRIPTION = '/_egregore/game.json';
 
 /** In `sessionStorage`: the room in which a match put this tab. */
 const MATCH = 'match';
@@ -110,16 +102,12 @@ const SCRIPT = import.meta.url;
 
 let server = new URL('.', SCRIPT).href;
 let prepared: Promise<unknown> | null = null;
-let loaded: Promise<[GameDescription, Booted<TabExports>]> | null = null;
-/** .NET starts once in a page: from then on, the server cannot change, and only a reload repairs a failure. */
-let hasBooted = false;
+let loaded: Promise<GameDescription> | null = null;
 let joined: { world: Promise<World>; wanted: string; spectates: boolean } | null = null;
 let world: World | null = null;
 /** The player of the current join. It outlasts `signed-out`, since the server may notice a sign-in before the page. */
 let player: string | null = null;
 let helper: Promise<Helping> | null = null;
-/** Counts the joins that have ended, so that their last requests cannot disturb the next one. */
-let ended = 0;
 /** The room that the page's address names, until the player has left it or it was refused. */
 let invited = new URLSearchParams(location.search).get('room');
 /** A page that is back from a sign-in continues as a reloaded one does. */
@@ -132,7 +120,10 @@ sessionUse(server);
 export async function load(options: LoadOptions = {}): Promise<void> {
   try {
     useServer(options);
-    await start();
+    const game = await start();
+    const runtime = runtimeOf(game, options);
+    if (runtime === 'first') await loadRuntime(game);
+    else if (runtime === 'later') await loadRuntime(game).catch(console.warn);
   } catch (error) {
     throw startError(error);
   }
@@ -259,7 +250,12 @@ export async function downloadSave(slot: number, options: LoadOptions = {}): Pro
 }
 
 function prepare(): Promise<unknown> {
-  return (prepared ??= Promise.all([cryptoStart(location.search), carryFrom(location.search)]));
+  const { search } = location;
+  return (prepared ??= Promise.all([
+    cryptoStart(search),
+    /[?&](latency|jitter|loss)=/.test(search) &&
+      importBundle('distance').then(({ distance }) => carryBy(distance(search))),
+  ]));
 }
 
 function useServer(options: LoadOptions): void {
@@ -273,27 +269,26 @@ function useServer(options: LoadOptions): void {
   sessionUse((server = url.href));
 }
 
-function start(): NonNullable<typeof loaded> {
-  loaded ??= (async () => {
-    const [game] = await Promise.all([describe(), prepare()]);
-    hasBooted = true;
-    const booting = bootFrame<TabExports>({
-      program: PROGRAM,
-      files: game.files,
-      later: game.onDemand,
-      imports: { sessionTicket: (socket: string) => currentTicket(game.hash, socket) },
-    });
-    return [game, await Promise.race([booting, serverGone(booting)])];
-  })();
-  loaded.catch(() => hasBooted || (loaded = null));
+/** Fetches the game's description and the player's key, once. */
+function start(): Promise<GameDescription> {
+  loaded ??= Promise.all([describe(), prepare()]).then(([game]) => game);
+  loaded.catch(() => (loaded = null));
   return loaded;
+}
+
+/** When .NET is loaded. */
+function runtimeOf(game: GameDescription, { runtime, early }: JoinOptions): NonNullable<JoinOptions['runtime']> {
+  if (runtime && !['first', 'later', 'never'].includes(runtime))
+    throw new EgregoreError('bad-arguments', `runtime is '${runtime}'; it must be first, later or never.`);
+  return game.runtime === 'required' || early ? 'first' : (runtime ?? game.runtime);
 }
 
 async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const { name = 'Guest', hideAddress = false, early = false, onStatus } = options;
   useServer(options);
-  if (hideAddress) rtcHideAddress();
-  const [game, { frame, load: loadLater }] = await startWhenBack(progress);
+  dotnet.hidesAddress ||= hideAddress;
+  if (!loaded) logInEarly(prepare());
+  const game = await startWhenBack(options, progress);
   progress.begin('Joining the world…');
   const roomOptions = writeRoomOptions(game, options.options);
   // A token may change the player, which is no reason to reload before this join.
@@ -310,13 +305,14 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   const room = await findRoom({ ...wanted, spectate: options.spectate }, search, progress, onStatus !== undefined);
   if (!room && roomOptions.length > 0)
     throw new EgregoreError('bad-arguments', 'The main world takes no options: add create, private or room.');
-  progress.signal.throwIfAborted();
-  const entered = await enterWorld(game, frame, {
-    name,
-    loadOnDemand: () => Promise.all(game.onDemand.map(loadLater)),
-    room: room?.room ?? null,
-    isSpectator: options.spectate ?? false,
-    roomOptions,
+  const self = await playerId(playerKey());
+  const identity = { game, self, name, room: room?.room ?? null, isSpectator: options.spectate ?? false, roomOptions };
+  const runtime = runtimeOf(game, options);
+  const entered = await enterWorld(identity, {
+    login: pageLogin(game, () => !!world?.tellsLoss),
+    run: runInPage,
+    runtime: runtime === 'never' ? undefined : dotnet.loaded,
+    loadRuntime: () => sleep(FIRST_FRAMES_MS).then(() => loadRuntime(game)),
     early,
     onStatus,
     progress,
@@ -330,6 +326,7 @@ async function enter(options: JoinOptions, progress: Progress): Promise<World> {
   });
   world = entered;
   player = entered.self;
+  if (runtime === 'later') entered.loadRuntime().catch((error) => entered.status === 'refused' || console.warn(error));
   return entered;
 }
 
@@ -358,9 +355,11 @@ async function findRoom(
   }
 }
 
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+
 /** Waits before the next attempt; rejects when the time for joining is up. */
 async function pause(progress: Progress): Promise<void> {
-  await new Promise((resolve) => setTimeout(resolve, BACK_EVERY_MS));
+  await sleep(BACK_EVERY_MS);
   progress.signal.throwIfAborted();
 }
 
@@ -371,41 +370,29 @@ function forget(reason: ErrorCode): void {
   else player = null;
   const old = world;
   joined = world = null;
-  ended++;
   old?.leave();
-}
-
-/** Rejects when the server goes before all is loaded: .NET's loader sometimes waits for ever then. */
-function serverGone(loading: Promise<unknown>): Promise<never> {
-  return new Promise((_, reject) => {
-    // Without a time limit: on a slow connection, the downloads delay the answer.
-    const timer = setInterval(() => void describe('', { signal: null }).catch(stop), LOADING_LOOK_MS);
-    const stop = (error?: unknown) => {
-      clearInterval(timer);
-      if (error) reject(error as Error);
-    };
-    loading.then(() => stop(), stop);
-  });
 }
 
 /**
  * Loads the game, and waits while the server is unreachable. If the server went while .NET was loading, the page is
  * loaded anew as soon as it is back, with the game that it has then.
  */
-async function startWhenBack(progress: Progress): NonNullable<typeof loaded> {
+async function startWhenBack(options: JoinOptions, progress: Progress): Promise<GameDescription> {
   const isOutage = (error: unknown) => startError(error).code === 'unreachable';
   const isAway = () => describe().then(() => false, isOutage);
   for (;;) {
     progress.begin('Loading the game…');
     try {
-      return await start();
+      const game = await start();
+      if (runtimeOf(game, options) === 'first') await loadRuntime(game);
+      return game;
     } catch (error) {
-      if (!isOutage(error) && !(hasBooted && (await isAway()))) throw error;
+      if (!isOutage(error) && !(dotnet.loading && (await isAway()))) throw error;
     }
     progress.tell('Server unreachable. The game begins when it is back.');
     do await pause(progress);
     while (await isAway());
-    if (!hasBooted) continue;
+    if (!dotnet.loading) continue;
     location.reload();
     return new Promise(() => {});
   }
@@ -447,38 +434,4 @@ function seatIn(room: string): Promise<Named | null> {
   return sessionSeat(room).catch((error: unknown) =>
     ['room-not-found', 'room-full'].includes(startError(error).code) ? null : Promise.reject(error),
   );
-}
-
-/** A world that has ended meanwhile gets no ticket: its socket would replace that of the next world. */
-async function currentTicket(hash: string, socket: string): Promise<string> {
-  const before = ended;
-  const ticket = await ticketFor(hash, socket);
-  if (ended !== before) throw unreachable();
-  return ticket;
-}
-
-/**
- * A server that came back with another game gets the page anew, not its old rules. Where calls would be lost, a page
- * that can tell its player so does that first.
- */
-async function ticketFor(hash: string, socket: string): Promise<string> {
-  // In this order, since the server may come back in between. Without a game for pages, it says itself what has
-  // changed.
-  await sessionFind(socket);
-  const ticket = await sessionTicket();
-  const game = await describe(sessionAddress('/')).catch((error: unknown) => {
-    if (error instanceof Refused) return null;
-    throw error;
-  });
-  if (!game || game.hash === hash) return ticket;
-  // While nodes are upgraded one by one, this page's own may not have those rules: it would load for ever.
-  if ((await describe()).hash !== game.hash) throw unreachable();
-  if (world?.tellsLoss) throw new Refused(RefusalCode.VersionMismatch, 'another version');
-  location.reload();
-  return new Promise(() => {});
-}
-
-/** Asks a node for its game; by default, the server that this page loads from. */
-function describe(node = '', init: RequestInit = {}): Promise<GameDescription> {
-  return request<GameDescription>(DESCRIPTION, { cache: 'no-cache', ...init }, node);
 }

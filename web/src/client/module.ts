@@ -1,7 +1,13 @@
-import type { TabExports } from './frame';
 import { call } from './table';
 
 type Listener = (bytes: Uint8Array) => void;
+
+/** What a module needs of its world. */
+interface ModuleWorld {
+  send(message: Uint8Array): boolean;
+  request(request: Uint8Array): Uint8Array;
+  load(): Promise<void>;
+}
 
 /** One of the game's modules, as a page sees it. Each module defines what its bytes mean. */
 export class Module {
@@ -9,18 +15,14 @@ export class Module {
   readonly messages = new Listeners();
   /** Listeners of `onEvent`. */
   readonly events = new Listeners();
-  readonly #name: string;
-  readonly #tab: () => TabExports;
-  readonly #load: () => Promise<void>;
+  readonly #world: ModuleWorld;
 
-  constructor(name: string, tab: () => TabExports, load: () => Promise<void>) {
-    this.#name = name;
-    this.#tab = tab;
-    this.#load = load;
+  constructor(world: ModuleWorld) {
+    this.#world = world;
   }
 
   send(message: Uint8Array): boolean {
-    return this.#tab().sendToModule(this.#name, message);
+    return this.#world.send(message);
   }
 
   onMessage(listener: Listener): () => void {
@@ -28,12 +30,12 @@ export class Module {
   }
 
   async load(): Promise<this> {
-    await this.#load();
+    await this.#world.load();
     return this;
   }
 
   request(request: Uint8Array): Uint8Array {
-    return this.#tab().requestModule(this.#name, request);
+    return this.#world.request(request);
   }
 
   onEvent(listener: Listener): () => void {

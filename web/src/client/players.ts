@@ -1,13 +1,11 @@
+import { toHex, viewOf } from '../edge/bytes';
 import { camelCase, type FixedField, type MotionDescription } from './description';
-import { NeighbourPath, PLAYER_HEAD_BYTES, readPlayerHead } from './frame_generated';
 import { clamped, fixedValue } from './values';
 
-const WAYS = {
-  [NeighbourPath.Direct]: 'direct',
-  [NeighbourPath.Relay]: 'relay',
-  [NeighbourPath.Truth]: 'server',
-  [NeighbourPath.RelayedPosition]: 'others',
-} as const satisfies Record<(typeof NeighbourPath)[keyof typeof NeighbourPath], string>;
+/** A position in the game's units. */
+export type Point = { x: number; y: number; z: number };
+
+export const distance = (a: Point, b: Point) => Math.hypot(a.x - b.x, a.y - b.y, a.z - b.z);
 
 /**
  * A player in sight: the same object from frame to frame. It also has what the game's state and input are made of;
@@ -25,7 +23,7 @@ export interface Player {
    * How the newest word of the player came: from browser to browser, through the server, from the server itself, or
    * from others who hear the player.
    */
-  way: (typeof WAYS)[keyof typeof WAYS] | null;
+  way: 'direct' | 'relay' | 'server' | 'others' | null;
   /** Round trip by that way; null while it is unknown, and for the own player. */
   latencyMs: number | null;
   /** Nothing was heard of the player for a second. */
@@ -35,71 +33,55 @@ export interface Player {
   [field: string]: unknown;
 }
 
-/** What every player has: the game's own fields of these names are left out. */
-const OWN = ['id', 'name', 'x', 'y', 'z', 'way', 'latencyMs', 'isStale', 'isCorrected'];
+/** The fields that describe a player's route, as they are for the local player. */
+export const UNLINKED = { way: null, latencyMs: null, isStale: false, isCorrected: false };
 
-/** Those in sight, read from each frame. */
+/** A player in one frame. `state` is its motion state, followed by its last input. */
+export type Sighting = Point & Pick<Player, 'id' | 'name' | keyof typeof UNLINKED> & { state: DataView };
+
+/** The visible players. */
 export class Players {
   /** All, the own player first. A spectator is not among them. */
   readonly all: Player[] = [];
   readonly me: Player;
-  private readonly motion: MotionDescription;
-  private readonly isSpectator: boolean;
-  private readonly known = new Map<number, Player>();
-  private readonly fields: readonly { name: string; read: (view: DataView, at: number) => unknown; at: number }[];
+  readonly #isSpectator: boolean;
+  readonly #fields = new Map<string, (state: DataView) => unknown>();
+  #others = new Map<string, Player>();
 
   constructor(motion: MotionDescription, id: string, name: string, isSpectator = false) {
-    this.motion = motion;
-    this.isSpectator = isSpectator;
-    this.me = newPlayer(id, name);
-    this.known.set(0, this.me);
-    const fields = new Map<string, (typeof this.fields)[number]>();
-    const add = ({ name: field, type, offset }: FixedField, start: number) => {
-      const key = camelCase(field);
-      const at = start + offset;
-      if (!OWN.includes(key)) fields.set(key, { name: key, read: fixedValue(type).read, at });
+    this.#isSpectator = isSpectator;
+    this.me = { id, name, x: 0, y: 0, z: 0, ...UNLINKED };
+    const add = ({ name, type, offset }: FixedField, start: number) => {
+      const [key, { read }] = [camelCase(name), fixedValue(type)];
+      if (!(key in this.me)) this.#fields.set(key, (state) => read(state, start + offset));
     };
-    for (const field of motion.input) add(field, PLAYER_HEAD_BYTES + motion.stateBytes);
-    for (const field of motion.state) add(field, PLAYER_HEAD_BYTES);
-    this.fields = [...fields.values()];
+    for (const field of motion.input) add(field, motion.stateBytes);
+    for (const field of motion.state) add(field, 0);
   }
 
-  introduce(handle: number, id: string, name: string): void {
-    const player = this.known.get(handle);
-    if (player) player.name = name;
-    else this.known.set(handle, newPlayer(id, name));
-  }
-
-  /** Reads a players record; gives who came and who went. */
-  read(view: DataView): { came: Player[]; went: Player[] } {
-    const size = PLAYER_HEAD_BYTES + this.motion.stateBytes + this.motion.inputBytes;
-    const before = new Set(this.all);
-    const came: Player[] = [];
+  /** Applies a frame, and returns who has come and who has gone. */
+  show(sightings: readonly Sighting[]): { came: Player[]; went: Player[] } {
+    const [before, came] = [this.#others, [] as Player[]];
+    this.#others = new Map();
     this.all.length = 0;
-    for (let at = 0; at + size <= view.byteLength; at += size) {
-      const head = readPlayerHead(view, at);
-      const player = this.known.get(head.handle)!;
-      player.x = head.x;
-      player.y = head.y;
-      player.z = head.z;
-      if (player !== this.me) {
-        player.latencyMs = head.rttMs < 0 ? null : head.rttMs;
-        player.way = WAYS[head.path as keyof typeof WAYS];
-        player.isStale = head.isStale;
-        player.isCorrected = head.isCorrected;
-      }
-      for (const field of this.fields) player[field.name] = field.read(view, at + field.at);
-      if (!before.delete(player) && player !== this.me) came.push(player);
-      if (player !== this.me || !this.isSpectator) this.all.push(player);
+    for (const { state, ...seen } of sightings) {
+      const isMe = seen.id === this.me.id;
+      const player: Player = Object.assign(isMe ? this.me : (before.get(seen.id) ?? {}), seen);
+      for (const [name, read] of this.#fields) player[name] = read(state);
+      if (!isMe || !this.#isSpectator) this.all.push(player);
+      if (isMe) continue;
+      this.#others.set(seen.id, player);
+      if (!before.delete(seen.id)) came.push(player);
     }
-    if (before.size === 0) return { came, went: [] };
-    for (const [handle, player] of this.known) if (before.has(player)) this.known.delete(handle);
-    return { came, went: [...before] };
+    return { came, went: [...before.values()] };
   }
 }
 
-function newPlayer(id: string, name: string): Player {
-  return { id, name, x: 0, y: 0, z: 0, way: null, latencyMs: null, isStale: false, isCorrected: false };
+/** The player of a public key: the one that its certificate names, or else its hash (`PeerId.FromPublicKey`). */
+export async function playerId(key: Uint8Array): Promise<string> {
+  const POINT_BYTES = 65;
+  if (key.length > POINT_BYTES) return fixedValue('peer').read(viewOf(key), POINT_BYTES) as string;
+  return toHex(new Uint8Array(await crypto.subtle.digest('SHA-256', key.slice()), 0, 16));
 }
 
 /** Writes what a player wants: numbers that the motion's input can hold, and 0 for what is not said. */

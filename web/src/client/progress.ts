@@ -72,8 +72,8 @@ export class Progress {
   fail(error: EgregoreError, end?: StatusChange['end']): void {
     if (this.#isOver) return;
     this.finish();
-    addEventListener('error', (event) => event.error === error && showBanner(error.message));
-    addEventListener('unhandledrejection', (event) => event.reason === error && showBanner(error.message));
+    globalThis.addEventListener?.('error', (event) => event.error === error && showBanner(error.message));
+    globalThis.addEventListener?.('unhandledrejection', (event) => event.reason === error && showBanner(error.message));
     end ??= { title: 'The game cannot begin', text: error.message, button: 'Try again' };
     this.#onStatus?.({ status: 'refused', text: error.message, code: error.code, end });
   }

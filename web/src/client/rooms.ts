@@ -28,10 +28,7 @@ export function writeRoomOptions(game: GameDescription, given: Row | undefined):
   try {
     const unknown = Object.keys(given).find((name) => !format.names.includes(name));
     if (unknown) throw new TypeError(`OnCreate takes ${format.names.join(', ') || 'no options'}, not ${unknown}.`);
-    return format.write(
-      format.names.map((name) => given[name]),
-      true,
-    );
+    return format.write(format.valuesOf(given), true);
   } catch (error) {
     throw new EgregoreError('bad-arguments', messageOf(error));
   }

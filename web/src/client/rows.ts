@@ -1,37 +1,37 @@
-import { Builder, ByteBuffer } from 'flatbuffers';
+import { fromUtf8, toUtf8, viewOf } from '../edge/bytes';
 import { camelCase, type Field, type FieldType } from './description';
-import { fixedValue, shown, type FixedValue } from './values';
+import { fixedValue, shown } from './values';
 
 /** A row, or the arguments of a reducer, as JavaScript has them: values by camelCase name. */
 export type Row = Record<string, unknown>;
 
-/** Reads and writes FlatBuffers tables of one kind by their description: rows, and what reducers take. */
+/** The protocol's messages also have lists of tables, which a game's rows do not. */
+export type WireType = FieldType | { vector: { table: readonly WireField[] } };
+export type WireField = Omit<Field, 'type'> & { type: WireType };
+
+/**
+ * Reads and writes FlatBuffers tables of one kind by their description: rows, arguments and messages. The flatbuffers
+ * library would add a tenth to every page's download.
+ */
 export class RowFormat {
   /** The fields' names, in the order of their declaration. */
   readonly names: readonly string[];
-  private readonly fields: readonly (Codec & { name: string; id: number; default: unknown })[];
-  private readonly slots: number;
+  readonly #fields: readonly (Codec & { name: string; slot: number })[];
+  readonly #vtableBytes: number;
 
-  constructor(fields: readonly Field[]) {
-    this.fields = fields.map((field) => {
+  constructor(fields: readonly WireField[]) {
+    this.#fields = fields.map((field) => {
       const codec = codecOf(field.type);
-      return { ...codec, name: camelCase(field.name), id: field.id, default: defaultOf(field, codec.empty) };
+      return { ...codec, name: camelCase(field.name), slot: 4 + 2 * field.id, empty: defaultOf(field, codec.empty) };
     });
-    this.names = this.fields.map(({ name }) => name);
-    this.slots = Math.max(0, ...fields.map(({ id }) => id + 1));
+    this.names = this.#fields.map(({ name }) => name);
+    this.#vtableBytes = Math.max(4, ...this.#fields.map(({ slot }) => slot + 2));
   }
 
-  /** `bytes` are the server's, or of this page's own .NET part, which has verified them. */
+  /** `bytes` are the server's, or of this page's own .NET. Throws a `RangeError` for an offset beyond them. */
   read(bytes: Uint8Array): Row {
-    const buffer = new ByteBuffer(bytes);
-    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    const table = buffer.readInt32(0);
-    const row: Row = {};
-    for (const field of this.fields) {
-      const offset = buffer.__offset(table, 4 + 2 * field.id);
-      row[field.name] = offset === 0 ? field.default : field.read(buffer, view, table + offset);
-    }
-    return row;
+    const view = viewOf(bytes);
+    return this.readTable(view, view.getUint32(0, true));
   }
 
   /**
@@ -39,111 +39,149 @@ export class RowFormat {
    * `hasDefaults`, a field without a value gets its default.
    */
   write(values: readonly unknown[], hasDefaults = false): Uint8Array {
-    const builder = new Builder(256);
-    // Texts and lists lie outside of the table, and come first.
-    const isLeftOut = this.fields.map(
-      (field, i) =>
-        (field.default === null && (values[i] ?? null) === null) || (hasDefaults && values[i] === undefined),
-    );
-    const prepared = this.fields.map((field, i) => !isLeftOut[i] && field.prepare(builder, values[i], field.name));
-    builder.startObject(this.slots);
-    this.fields.forEach((field, i) => {
-      if (isLeftOut[i]) return;
-      field.add(builder, prepared[i], field.name);
-      builder.slot(field.id);
+    const out = new Output();
+    out.link(out.add(4, 4), this.writeTable(out, values, hasDefaults));
+    return out.bytes.subarray(0, out.length);
+  }
+
+  valuesOf(row: Row): unknown[] {
+    return this.names.map((name) => row[name]);
+  }
+
+  readTable(view: DataView, table: number): Row {
+    const vtable = table - view.getInt32(table, true);
+    const row: Row = {};
+    for (const { name, slot, empty, read } of this.#fields) {
+      const offset = slot < view.getUint16(vtable, true) && view.getUint16(vtable + slot, true);
+      row[name] = offset ? read(view, table + offset) : empty;
+    }
+    return row;
+  }
+
+  /** Appends the vtable, the table, and then its texts and lists. Returns the table's position. */
+  writeTable(out: Output, values: readonly unknown[], hasDefaults: boolean): number {
+    const [vtable, table] = [out.add(this.#vtableBytes, 2), out.add(4, 4)];
+    const places = this.#fields.map(({ empty, size, align }, i) => {
+      const isLeftOut = (empty === null && (values[i] ?? null) === null) || (hasDefaults && values[i] === undefined);
+      return isLeftOut ? 0 : out.add(size, align);
     });
-    builder.finish(builder.endObject());
-    return builder.asUint8Array();
+    out.view.setUint16(vtable, this.#vtableBytes, true);
+    out.view.setUint16(vtable + 2, out.length - table, true);
+    out.view.setInt32(table, table - vtable, true);
+    this.#fields.forEach(({ name, slot, write }, i) => {
+      if (!places[i]) return;
+      out.view.setUint16(vtable + slot, places[i] - table, true);
+      write(out, places[i], values[i], name);
+    });
+    return table;
   }
 }
 
+/** A buffer that grows at its end. */
+class Output {
+  bytes = new Uint8Array(256);
+  view = viewOf(this.bytes);
+  length = 0;
+
+  /** Appends aligned zeros, with room for `before` more bytes in front of them. Returns their position. */
+  add(size: number, align: number, before = 0): number {
+    const at = Math.ceil((this.length + before) / align) * align;
+    this.length = at + size;
+    if (this.length > this.bytes.length) {
+      const larger = new Uint8Array(2 * this.length);
+      larger.set(this.bytes);
+      this.view = viewOf((this.bytes = larger));
+    }
+    return at;
+  }
+
+  /** Appends a vector of zeros. Returns the position of its length, which the items follow. */
+  addVector(count: number, size: number, align: number): number {
+    const at = this.add(count * size, Math.max(4, align), 4) - 4;
+    this.view.setUint32(at, count, true);
+    return at;
+  }
+
+  link(from: number, to: number): void {
+    this.view.setUint32(from, to - from, true);
+  }
+}
+
+/** A value in a table or a vector. `what` names it in errors. */
 interface Codec {
+  size: number;
+  align: number;
   empty: unknown;
-  read(buffer: ByteBuffer, view: DataView, at: number): unknown;
-  prepare(builder: Builder, value: unknown, what: string): unknown;
-  add(builder: Builder, prepared: unknown, what: string): void;
+  read(view: DataView, at: number): unknown;
+  write(out: Output, at: number, value: unknown, what: string): void;
 }
 
-function codecOf(type: FieldType): Codec {
-  if (type === 'string') {
-    return {
-      empty: '',
-      read: (buffer, _, at) => readText(buffer, at),
-      prepare: createText,
-      add: (builder, offset) => builder.addOffset(offset as number),
-    };
+function codecOf(type: WireType | { table: readonly WireField[] }): Codec {
+  if (type === 'string') return indirect('', (view, at) => fromUtf8(readBytes(view, at)), appendText);
+  if (typeof type === 'object' && 'vector' in type)
+    return type.vector === 'ubyte' ? indirect(new Uint8Array(), readBytes, appendBytes) : listOf(codecOf(type.vector));
+  if (typeof type === 'object' && 'table' in type) {
+    const format = new RowFormat(type.table);
+    return indirect(
+      null,
+      (view, at) => format.readTable(view, at),
+      (out, row) => format.writeTable(out, format.valuesOf(row as Row), true),
+    );
   }
-  if (typeof type === 'object' && 'vector' in type) return type.vector === 'ubyte' ? bytes : listOf(type.vector);
   const value = fixedValue(type);
+  return { ...value, write: (out, at, given, what) => value.write(out.view, at, given, what) };
+}
+
+/** A value that lies elsewhere, behind an offset. `append` returns its position. */
+function indirect(
+  empty: unknown,
+  read: Codec['read'],
+  append: (out: Output, value: unknown, what: string) => number,
+): Codec {
   return {
-    empty: value.empty,
-    read: (_, view, at) => value.read(view, at),
-    prepare: (_, given) => given,
-    add: (builder, given, what) => addFixed(builder, value, given, what),
+    size: 4,
+    align: 4,
+    empty,
+    read: (view, at) => read(view, at + view.getUint32(at, true)),
+    write: (out, at, value, what) => out.link(at, append(out, value, what)),
   };
 }
 
-const bytes: Codec = {
-  empty: new Uint8Array(),
-  read(buffer, _, at) {
-    const start = buffer.__vector(at);
-    return buffer.bytes().slice(start, start + buffer.__vector_len(at));
-  },
-  prepare(builder, given, what) {
-    if (!(given instanceof Uint8Array)) throw new TypeError(`${what} is a Uint8Array, not ${shown(given)}.`);
-    return builder.createByteVector(given);
-  },
-  add: (builder, offset) => builder.addOffset(offset as number),
-};
-
-function listOf(type: Parameters<typeof fixedValue>[0] | 'string'): Codec {
-  const value = type === 'string' ? null : fixedValue(type);
-  const size = value?.size ?? 4;
-  return {
-    empty: [],
-    read(buffer, view, at) {
-      const start = buffer.__vector(at);
-      return Array.from({ length: buffer.__vector_len(at) }, (_, i) =>
-        value ? value.read(view, start + i * size) : readText(buffer, start + i * size),
-      );
-    },
-    prepare(builder, given, what) {
+function listOf({ size, align, read, write }: Codec): Codec {
+  return indirect(
+    [],
+    (view, at) => Array.from({ length: view.getUint32(at, true) }, (_, i) => read(view, at + 4 + i * size)),
+    (out, given, what) => {
       if (!Array.isArray(given)) throw new TypeError(`${what} is a list, not ${shown(given)}.`);
-      const offsets = value ? [] : Array.from(given, (text, i) => createText(builder, text, `${what}[${i}]`));
-      builder.startVector(size, given.length, value?.align ?? 4);
-      // A buffer is written from its end.
-      for (let i = given.length - 1; i >= 0; i--) {
-        if (value) addFixed(builder, value, given[i], `${what}[${i}]`);
-        else builder.addOffset(offsets[i]!);
-      }
-      return builder.endVector();
+      const at = out.addVector(given.length, size, align);
+      for (let i = 0; i < given.length; i++) write(out, at + 4 + i * size, given[i], `${what}[${i}]`);
+      return at;
     },
-    add: (builder, offset) => builder.addOffset(offset as number),
-  };
+  );
 }
 
-/** The default decoder drops a byte order mark at the start of a string. */
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-
-function readText(buffer: ByteBuffer, at: number): string {
-  const start = buffer.__vector(at);
-  return decoder.decode(buffer.bytes().subarray(start, start + buffer.__vector_len(at)));
+/** A copy, so that what is kept does not hold the whole message. */
+function readBytes(view: DataView, at: number): Uint8Array {
+  return new Uint8Array(view.buffer, view.byteOffset + at + 4, view.getUint32(at, true)).slice();
 }
 
-function createText(builder: Builder, value: unknown, what: string): number {
-  if (typeof value !== 'string') throw new TypeError(`${what} is a text, not ${shown(value)}.`);
-  if (/\p{Cs}/u.test(value)) throw new TypeError(`${what} contains half of a surrogate pair, which UTF-8 cannot hold.`);
-  return builder.createString(value);
+function appendBytes(out: Output, given: unknown, what: string): number {
+  if (!(given instanceof Uint8Array)) throw new TypeError(`${what} is a Uint8Array, not ${shown(given)}.`);
+  const at = out.addVector(given.length, 1, 1);
+  out.bytes.set(given, at + 4);
+  return at;
 }
 
-function addFixed(builder: Builder, value: FixedValue, given: unknown, what: string): void {
-  const bytes = new DataView(new ArrayBuffer(value.size));
-  value.write(bytes, 0, given, what);
-  builder.prep(value.align, value.size);
-  for (let i = value.size - 1; i >= 0; i--) builder.writeInt8(bytes.getInt8(i));
+function appendText(out: Output, given: unknown, what: string): number {
+  if (typeof given !== 'string') throw new TypeError(`${what} is a text, not ${shown(given)}.`);
+  if (/\p{Cs}/u.test(given)) throw new TypeError(`${what} contains half of a surrogate pair, which UTF-8 cannot hold.`);
+  const at = appendBytes(out, toUtf8(given), what);
+  // The terminating zero.
+  out.add(1, 1);
+  return at;
 }
 
-function defaultOf({ type, default: given }: Field, empty: unknown): unknown {
+function defaultOf({ type, default: given }: WireField, empty: unknown): unknown {
   if (given === undefined) return empty;
   if (given === 'null') return null;
   if (type === 'string') return JSON.parse(given);

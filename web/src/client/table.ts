@@ -70,7 +70,7 @@ export class Table implements Iterable<Row> {
 }
 
 /** A key as a `Map` can compare it: a struct by its fields in any order, and `2n` as `2`. */
-function comparable(key: unknown): unknown {
+export function comparable(key: unknown): unknown {
   if (typeof key === 'bigint') return Number.isSafeInteger(Number(key)) ? Number(key) : key;
   if (typeof key !== 'object' || key === null) return key;
   const fields = Object.entries(key).map(([name, value]) => `${name}:${String(comparable(value))}`);
@@ -82,6 +82,11 @@ export function call(run: () => void): void {
   try {
     run();
   } catch (error) {
-    reportError(error);
+    logError(error);
   }
+}
+
+/** Node has no `reportError`. */
+export function logError(error: unknown): void {
+  (globalThis.reportError ?? console.error)(error);
 }

@@ -1,25 +1,25 @@
 import { awayText, endMessage, endText, readRefusal } from '../edge/away';
 import { clockNow } from '../edge/clock';
 import { callCode, EgregoreError, messageOf, type ErrorCode } from '../edge/errors';
-import { Loop } from '../edge/loop';
-import { readRecords } from '../edge/queue';
-import { rtcLinks, type LinkStats } from '../edge/rtc';
-import { socketClose, socketCounters } from '../edge/socket';
+import type { LinkStats } from '../edge/rtc';
 import { storeOnDegraded } from '../edge/store';
+import type { StateTrace, TabExports } from '../runtime/frame';
+import type { Runtime } from '../runtime/main';
 import { showBanner } from './banner';
+import { Connection, type Login } from './connection';
+import { VIEW_DEFAULT, type Core, type CoreHost, type Frame, type Identity, type LinkMetrics } from './core';
+import { Cores } from './cores';
 import { camelCase, type GameDescription } from './description';
 import { GameEvent, type OnEvent } from './events';
-import type { LinkMetrics, StateTrace, TabExports } from './frame';
-import * as format from './frame_generated';
-import { RecordType, TruthState } from './frame_generated';
 import { Leaderboard, type LeaderboardOptions } from './leaderboard';
+import type { Program } from './loop';
 import { Module } from './module';
 import { inputWriter, Players, type Player } from './players';
 import type { Progress } from './progress';
 import { RowFormat } from './rows';
 import { parsed, SharedMap } from './shared';
 import { Smoother } from './smooth';
-import { call, Table } from './table';
+import { call, logError, Table } from './table';
 
 /** Steps that may fail one after the other before the page gives up. */
 const FAILED_STEPS_MAX = 5;
@@ -27,8 +27,6 @@ const FAILED_STEPS_MAX = 5;
 const REFUSALS_MAX = 3;
 /** Notices that wait for somebody to listen. */
 const NOTICES_MAX = 8;
-/** Cells around the player's own whose rows are watched: `RelevantRows.RadiusDefault`. */
-const VIEW_DEFAULT = 6;
 
 export type Status = 'live' | 'connecting' | 'refused';
 
@@ -73,28 +71,25 @@ export type Wish = Record<string, unknown> | (() => Record<string, unknown>);
 export interface Figures extends LinkMetrics {
   /** Round trip to the server. */
   serverMs: number | null;
-  /** Counters since the page opened. */
+  /** Counters since the player joined. */
   socket: Record<string, number>;
-  rtc: Record<string, number>;
 }
 
 export interface EnterOptions {
-  name: string;
-  /** Downloads the assemblies that are loaded on demand. */
-  loadOnDemand: () => Promise<unknown>;
-  /** Null: the server's own world. */
-  room: string | null;
-  isSpectator: boolean;
-  /** A FlatBuffer for the game's `OnCreate`; empty for the defaults. */
-  roomOptions: Uint8Array;
+  login: Login;
+  /** Calls the program for each frame. Returns a function that stops. */
+  run: (program: Program) => () => void;
+  /** .NET, if it is to run the session from the start. */
+  runtime?: Runtime;
+  loadRuntime: () => Promise<Runtime>;
   /** Whether the page has use for a world that the server has not answered yet. */
-  early: boolean;
+  early?: boolean;
   /** As `onStatus`, from the beginning; with it, a full server is waited for. */
   onStatus: ((change: StatusChange) => void) | undefined;
   /** Reports the wait until the player is in, and ends it when the time is up. */
   progress: Progress;
   /** Called once, when the world has ended for this page. */
-  onEnd: (code: ErrorCode) => void;
+  onEnd?: (code: ErrorCode) => void;
 }
 
 interface Entering {
@@ -113,12 +108,9 @@ interface Listeners {
   status: Set<(change: StatusChange) => void>;
 }
 
-/** The world that the tab's program runs now. */
-let current: object | null = null;
-
 /** Resolves once the player and all rows are here; rejects with a sentence where the server does not let them in. */
-export function enterWorld(game: GameDescription, tab: TabExports, options: EnterOptions): Promise<World> {
-  return new Promise((resolve, reject) => new World(game, tab, options, { resolve, reject }));
+export function enterWorld(identity: Identity, options: EnterOptions): Promise<World> {
+  return new Promise((resolve, reject) => new World(identity, options, { resolve, reject }));
 }
 
 /** The world as a page sees it. The game's tables, reducers and queries are members, too, by their camelCase names. */
@@ -141,17 +133,19 @@ export class World {
   /** The names of the game's modules. */
   readonly modules: readonly string[];
   readonly #modules: readonly Module[];
-  #areModulesStarted = false;
-  readonly #program: TabExports;
+  readonly #cores: Cores;
+  readonly #connection: Connection;
+  /** What the core has reported since the last frame. Each applies a change, and returns what tells the listeners. */
+  readonly #reported: (() => () => void)[] = [];
+  #haveRowsChanged = false;
   readonly #options: EnterOptions;
   readonly #inSight: Players;
-  readonly #formats: readonly RowFormat[];
   readonly #live: readonly Table[];
   readonly #smoothers: readonly (Smoother | undefined)[];
   readonly #events: readonly GameEvent[];
   readonly #calls = new Map<number, { resolve: (value: Uint8Array) => void; reject: (reason: Error) => void }>();
   readonly #writeInput: (input: Record<string, unknown>) => Uint8Array;
-  readonly #loop: Loop;
+  readonly #stopLoop: () => void;
   readonly #listeners: Listeners = {
     change: new Set(),
     frame: new Set(),
@@ -165,11 +159,8 @@ export class World {
   #input: () => Uint8Array;
   #change: StatusChange = { status: 'connecting', text: '' };
   #rttMs: number | null = null;
-  #clock = { timeMs: clockNow(), smoothTimeMs: 0, delayMs: 0 };
-  #rowTimeMs = 0;
+  #timeMs = clockNow();
   #failedSteps = 0;
-  #receivedMs = 0;
-  #stepMs = 0;
   #view = VIEW_DEFAULT;
   #notices: string[] = [];
   #entering: Entering | null;
@@ -177,25 +168,21 @@ export class World {
   #wasOpen = false;
   #retryInMs = 0;
 
-  constructor(game: GameDescription, tab: TabExports, options: EnterOptions, entering: Entering) {
-    const { name, room, early, progress } = options;
-    current = options;
-    this.#program = tab;
-    this.#options = options;
-    this.modules = game.modules;
+  constructor(identity: Identity, options: EnterOptions, entering: Entering) {
+    const { game, self, name, room, isSpectator } = identity;
+    const { early, progress } = options;
+    progress.signal.throwIfAborted();
+    [this.self, this.room, this.isSpectator, this.modules] = [self, room, isSpectator, game.modules];
+    [this.#options, this.#entering] = [options, entering];
     this.#modules = game.modules.map(
       (module) =>
-        new Module(
-          module,
-          () => this.#tab,
-          () => this.#loadModules(),
-        ),
+        new Module({
+          send: (message) => this.#core.sendToModule(module, message),
+          request: (request) => this.#tab.requestModule(module, request),
+          load: () => this.loadRuntime().then(() => this.#cores.runtime!.loadModules()),
+        }),
     );
-    this.#entering = entering;
-    this.room = room;
-    this.isSpectator = options.isSpectator;
     storeOnDegraded((reason) => this.#notice(reason));
-    this.#formats = game.tables.map(({ fields }) => new RowFormat(fields));
     this.#smoothers = game.tables.map(({ smooth }) =>
       smooth.length > 0 ? new Smoother(smooth.map(camelCase)) : undefined,
     );
@@ -214,30 +201,20 @@ export class World {
     this.#writeInput = inputWriter(game.motion);
     const nothing = this.#writeInput({});
     this.#input = () => nothing;
-    this.self = tab.start(
-      game.class,
-      game.seed,
-      name,
-      room === null ? '/ws' : `/ws/${room}`,
-      game.tables.map((table) => table.name),
-      game.modules,
-      game.onDemand.length > 0,
-      options.isSpectator,
-      options.roomOptions,
-      clockNow(),
-    );
-    if (game.onDemand.length === 0) this.#startModules();
-    this.shared = new SharedMap((key, value) => tab.share(key, value));
-    this.#inSight = new Players(game.motion, this.self, name, options.isSpectator);
-    this.#loop = new Loop({
-      step: (now, queues) => this.#step(now, queues),
-      receive: (now, queues) => {
-        const before = performance.now();
-        tab.receive(now, queues);
-        this.#receivedMs += performance.now() - before;
-      },
+    this.shared = new SharedMap((key, value) => this.#core.share(key, value));
+    this.#inSight = new Players(game.motion, self, name, isSpectator);
+    const connection = (this.#connection = new Connection(identity, options.login, () => this.#cores.current));
+    this.#cores = new Cores(identity, this.#host(game), connection.socket, options.runtime);
+    // `join` resolves before the next frame, so that the page can draw in it.
+    connection.onDelta = () => void (this.#entering && !this.hasRuntime && this.#step());
+    connection.step(clockNow());
+    this.#stopLoop = options.run({
+      step: () => this.#step(),
       draw: () => this.#tell('frame', undefined),
-      leave: (now) => tab.leave(now, true),
+      leave: () => {
+        this.#core.leave(true);
+        connection.drop();
+      },
     });
     progress.signal.onabort = () => {
       const { code, message } = progress.signal.reason as EgregoreError;
@@ -246,10 +223,29 @@ export class World {
     if (early) this.#enter();
   }
 
-  /** After another `join`, the program runs that world, and this one must not act in it. */
+  /** After another `join`, .NET runs that world, and this one must not act in it. */
+  get #core(): Core {
+    if (this.#cores.runtime?.isReplaced)
+      throw new EgregoreError('left', 'This world has ended; use the one joined since.');
+    return this.#cores.current;
+  }
+
   get #tab(): TabExports {
-    if (current !== this.#options) throw new EgregoreError('left', 'This world has ended; use the one joined since.');
-    return this.#program;
+    const { runtime } = this.#cores;
+    if (this.#core !== runtime)
+      throw new EgregoreError('no-runtime', 'This needs .NET: await world.loadRuntime() first.');
+    return runtime!.tab;
+  }
+
+  /** Whether .NET runs the session: with prediction, queries and the mesh. */
+  get hasRuntime(): boolean {
+    return this.#cores.runtime !== null;
+  }
+
+  /** Resolves when {@link hasRuntime} is true. If it rejects, the game goes on without .NET. */
+  async loadRuntime(): Promise<void> {
+    this.#throwIfEnded();
+    await this.#cores.upgrade(this.#options.loadRuntime);
   }
 
   /** The own player, ahead of the server. */
@@ -271,7 +267,7 @@ export class World {
   lookAt({ x, y, z = 0 }: { x: number; y: number; z?: number }): void {
     if (!this.isSpectator) throw new TypeError('Only a spectator has a camera: join({ spectate: true }).');
     if (![x, y, z].every(Number.isFinite)) throw new TypeError('lookAt takes a position, such as { x: 1, y: 2 }.');
-    this.#tab.lookAt(x, y, z);
+    this.#core.lookAt({ x, y, z });
   }
 
   get status(): Status {
@@ -292,7 +288,7 @@ export class World {
 
   /** The estimated time of the server in this frame, in milliseconds since the Unix epoch. */
   get timeMs(): number {
-    return this.#clock.timeMs;
+    return this.#timeMs;
   }
 
   /** Calls that the server has not answered yet. */
@@ -307,7 +303,7 @@ export class World {
 
   /** How long .NET took in the last step, with what it did since the step before. */
   get stepMs(): number {
-    return this.#stepMs;
+    return this.#cores.runtime?.stepMs ?? 0;
   }
 
   /** How far rows that have a place are watched, in cells of 16 units around the player's own. */
@@ -317,7 +313,7 @@ export class World {
 
   set view(cells: number) {
     this.#view = Math.max(0, Math.min(14, Math.round(cells) || 0));
-    this.#tab.view(this.#view);
+    this.#core.view(this.#view);
   }
 
   /**
@@ -371,7 +367,7 @@ export class World {
    * False: there is no server, the player is not near, or the reason does not fit.
    */
   report(id: string, reason: string): boolean {
-    return this.#tab.report(id, reason);
+    return this.#core.report(id, reason);
   }
 
   /** What another player needs for {@link meet}. It changes a moment after this page has taken that player's code. */
@@ -389,7 +385,7 @@ export class World {
 
   /** Says something to all players; false: it is empty, longer than 1,024 bytes, or too soon after the last. */
   say(text: string): boolean {
-    return this.#tab.say(text);
+    return this.#core.say(text);
   }
 
   /** A player says something, this one included. */
@@ -403,7 +399,7 @@ export class World {
    */
   broadcast(value: unknown): boolean {
     const text = JSON.stringify(value);
-    return text !== undefined && this.#tab.broadcast(text);
+    return text !== undefined && this.#core.broadcast(text);
   }
 
   /** Another player's page tells something. */
@@ -427,27 +423,26 @@ export class World {
 
   figures(): Figures {
     return {
-      ...(JSON.parse(this.#tab.figures()) as LinkMetrics),
+      ...this.#core.figures(),
       serverMs: this.#rttMs,
-      socket: { ...socketCounters() },
-      rtc: { ...rtcLinks().counters },
+      socket: { ...this.#connection.socket.counters },
     };
   }
 
   /** What the browser says of each direct link. */
-  links(): Promise<LinkStats[]> {
-    return rtcLinks().stats();
+  async links(): Promise<LinkStats[]> {
+    return this.#cores.runtime?.links.stats() ?? [];
   }
 
   /** When states left and came since the last call, at most 4,096 of each; the first call turns it on. */
   trace(): StateTrace {
-    return JSON.parse(this.#tab.trace()) as StateTrace;
+    return this.hasRuntime ? (JSON.parse(this.#tab.trace()) as StateTrace) : { sent: [], heard: [] };
   }
 
   /** Ends it for this page; `join` can then enter another world. */
   leave(): void {
     if (this.status === 'refused') return;
-    this.#tab.leave(clockNow(), false);
+    this.#core.leave(false);
     this.#end('left', 'You have left');
   }
 
@@ -458,8 +453,8 @@ export class World {
       new Promise<unknown>((resolve, reject) => {
         if (args.length !== format.names.length)
           throw new TypeError(`${camelCase(name)} takes ${format.names.join(', ') || 'nothing'}.`);
-        if (this.#change.code) throw new EgregoreError(this.#change.code, this.#change.text);
-        const request = this.#tab.act(name, format.write(args));
+        this.#throwIfEnded();
+        const request = this.#core.call(name, format.write(args));
         if (request === 0) throw new EgregoreError('too-many-calls', 'Too much waits for the server already.');
         this.#calls.set(request, { resolve: (value) => resolve(answer?.read(value)[answer.names[0]!]), reject });
       }).catch((error: Error) => {
@@ -468,15 +463,8 @@ export class World {
       });
   }
 
-  async #loadModules(): Promise<void> {
-    await this.#options.loadOnDemand();
-    this.#startModules();
-  }
-
-  #startModules(): void {
-    if (this.#areModulesStarted) return;
-    this.#areModulesStarted = true;
-    this.#tab.startModules();
+  #throwIfEnded(): void {
+    if (this.#change.code) throw new EgregoreError(this.#change.code, this.#change.text);
   }
 
   #query({ name, arguments: fields, result }: GameDescription['queries'][number]): Query {
@@ -488,92 +476,78 @@ export class World {
     };
   }
 
-  #step(now: number, queues: number): void {
-    let bytes: Uint8Array;
+  #host({ smoothDelayMs }: GameDescription): CoreHost {
+    const later = (tell: () => void) => this.#reported.push(() => tell);
+    return {
+      now: clockNow,
+      send: (message) => this.#connection.socket.send(message),
+      row: (table, row, isThere, atMs) => {
+        this.#haveRowsChanged = true;
+        this.#reported.push(() => this.#live[table]!.change(row, isThere, atMs, smoothDelayMs));
+      },
+      settle: (...result) => later(() => this.#settle(...result)),
+      event: (event, body) => later(() => this.#events[event]?.raise(body)),
+      said: (id, text) => later(() => this.#tell('say', { id, name: this.nameOf(id), text })),
+      broadcast: (id, json) => {
+        const value = parsed(json);
+        if (value !== undefined) later(() => this.#tell('broadcast', { id, name: this.nameOf(id), value }));
+      },
+      shared: (key, json) => this.#reported.push(() => this.shared.take(key, json)),
+      module: (module, kind, body) => later(() => this.#modules[module]?.[kind].raise(body)),
+      notice: (text) => later(() => this.#notice(text)),
+      giveUp: (code, text) => {
+        this.#core.leave(false);
+        this.#connection.stop(readRefusal(code, text));
+      },
+    };
+  }
+
+  #step(): void {
+    let frame: Frame;
     try {
-      const input = this.#input();
-      const before = performance.now();
-      bytes = this.#tab.step(now, queues, input);
-      this.#stepMs = performance.now() - before + this.#receivedMs;
-      this.#receivedMs = 0;
+      this.#connection.step(clockNow());
+      frame = this.#cores.step(clockNow(), this.#input());
       this.#failedSteps = 0;
     } catch (error) {
-      reportError(error);
+      logError(error);
       if (++this.#failedSteps < FAILED_STEPS_MAX) return;
       this.#end('game-error', 'The game stopped', `${messageOf(error)}.`);
       return;
     }
-    this.#read(bytes);
+    if (frame.isSilent) this.#connection.drop();
+    this.#show(frame);
   }
 
-  /** All of a frame is taken before anybody is told of it. */
-  #read(bytes: Uint8Array): void {
-    const told: (() => void)[] = [];
-    let changed = false;
-    for (const { source, type, body } of readRecords(bytes)) {
-      const view = new DataView(body.buffer);
-      if (type === RecordType.Row || type === RecordType.RowGone) {
-        changed = true;
-        const row = this.#formats[source]!.read(body);
-        told.push(this.#live[source]!.change(row, type === RecordType.Row, this.#rowTimeMs, this.#clock.delayMs));
-      } else if (type === RecordType.RowTime) this.#rowTimeMs = format.readRowTimeHead(view).atMs;
-      else if (type === RecordType.Clock) this.#clock = format.readClockHead(view);
-      else if (type === RecordType.Event) told.push(() => this.#events[source]!.raise(body));
-      else if (type === RecordType.Result) told.push(() => this.#settle(view, body.slice(format.RESULT_HEAD_BYTES)));
-      else if (type === RecordType.Status)
-        told.push(() => this.#readStatus(view, text(body, format.STATUS_HEAD_BYTES)));
-      else if (type === RecordType.Person) this.#introduce(view, text(body, format.PERSON_HEAD_BYTES));
-      else if (type === RecordType.Said)
-        told.push(() => this.#hear(format.readSenderHead(view).id, text(body, format.SENDER_HEAD_BYTES)));
-      else if (type === RecordType.Broadcast) {
-        const [id, value] = [format.readSenderHead(view).id, parsed(text(body, format.SENDER_HEAD_BYTES))];
-        if (value !== undefined) told.push(() => this.#tell('broadcast', { id, name: this.nameOf(id), value }));
-      } else if (type === RecordType.Shared) {
-        const { keyLength, isRemoved } = format.readSharedHead(view);
-        const all = text(body, format.SHARED_HEAD_BYTES);
-        told.push(this.shared.take(all.slice(0, keyLength), isRemoved ? null : all.slice(keyLength)));
-      } else if (type === RecordType.Refused) told.push(() => this.#notice(text(body, 0)));
-      else if (type === RecordType.GameError) console.error(text(body, 0));
-      else if (type === RecordType.ModuleMessage) told.push(() => this.#modules[source]!.messages.raise(body));
-      else if (type === RecordType.ModuleEvent) told.push(() => this.#modules[source]!.events.raise(body));
-      else if (type === RecordType.Players) {
-        const { came, went } = this.#inSight.read(view);
-        for (const player of came) told.push(() => this.#tell('join', player));
-        for (const player of went) told.push(() => this.#tell('leave', player));
-      }
-    }
-    for (const smoother of this.#smoothers) smoother?.draw(this.#clock.smoothTimeMs);
+  /** All of a frame is applied before any listener hears of it. */
+  #show({ timeMs, smoothTimeMs, rttMs, isReady, players }: Frame): void {
+    const haveRowsChanged = this.#haveRowsChanged;
+    [this.#timeMs, this.#rttMs, this.#haveRowsChanged] = [timeMs, rttMs, false];
+    const told = this.#reported.splice(0).map((apply) => apply());
+    const { came, went } = this.#inSight.show(players);
+    for (const smoother of this.#smoothers) smoother?.draw(smoothTimeMs);
     for (const tell of told) tell();
-    if (changed) this.#tell('change', undefined);
+    this.#followConnection(isReady);
+    for (const player of came) this.#tell('join', player);
+    for (const player of went) this.#tell('leave', player);
+    if (haveRowsChanged) this.#tell('change', undefined);
   }
 
-  #introduce(view: DataView, name: string): void {
-    const { handle, id } = format.readPersonHead(view);
-    this.#inSight.introduce(handle, id, name);
-  }
-
-  #hear(id: string, text: string): void {
-    this.#tell('say', { id, name: this.nameOf(id), text });
-  }
-
-  /** `rest` is the return value, or the reason for a refusal. */
-  #settle(view: DataView, rest: Uint8Array): void {
-    const { request, code } = format.readResultHead(view);
+  #settle(request: number, code: number, text: string, value: Uint8Array): void {
     const waiting = this.#calls.get(request);
     this.#calls.delete(request);
-    if (code === 0) waiting?.resolve(rest);
-    else waiting?.reject(new EgregoreError(callCode(code), text(rest, 0) || `The server refused it (${code}).`));
+    if (code === 0) waiting?.resolve(value);
+    else waiting?.reject(new EgregoreError(callCode(code), text || `The server refused it (${code}).`));
   }
 
-  #readStatus(view: DataView, reason: string): void {
-    const { state: truth, code, rttMs, retryInMs, isReady } = format.readStatusHead(view);
-    this.#rttMs = rttMs < 0 ? null : rttMs;
+  #followConnection(isReady: boolean): void {
     // A listener of the same frame may have left the world.
     if (this.status === 'refused') return;
-    const refusal = readRefusal(code, reason, this.room !== null);
+    const { state, retryAtMs, isMoving } = this.#connection;
+    const refusal = this.#connection.refusal ?? readRefusal(0, '');
+    const retryInMs = Math.max(0, retryAtMs - clockNow());
     const hasFailed = retryInMs > this.#retryInMs;
     this.#retryInMs = retryInMs;
-    if (truth === TruthState.Refused) {
+    if (state === 'refused') {
       this.#end(refusal.errorCode, ...endText(refusal, this.#calls.size));
       return;
     }
@@ -582,15 +556,15 @@ export class World {
       return;
     }
     if (isReady) this.#enter();
-    if (truth === TruthState.Live) this.#become({ status: 'live', text: '' });
-    else if (truth === TruthState.Down) {
+    if (state === 'live') this.#become({ status: 'live', text: '' });
+    else if (state === 'down' && !isMoving) {
       const seconds = Math.ceil(retryInMs / 1000);
       const text = `${awayText(refusal)}. Trying again${seconds > 0 ? ` in ${seconds} s.` : '…'}`;
       // The first attempt is still under way: nothing has failed yet.
       if (this.#change.text || this.status === 'live' || retryInMs > 0 || this.#wasOpen)
         this.#become({ status: 'connecting', text });
     }
-    this.#wasOpen ||= truth !== TruthState.Down;
+    this.#wasOpen ||= state !== 'down';
   }
 
   /** Whether `join` rejects after a failed attempt. It waits out an outage, and a full server if the page asks. */
@@ -611,15 +585,15 @@ export class World {
   }
 
   #end(code: ErrorCode, title: string, explained = '', button = 'Reload'): void {
-    this.#loop.stop();
-    socketClose();
-    rtcLinks().closeAll();
     const error = new EgregoreError(code, endMessage(code, title, explained));
+    this.#stopLoop();
+    this.#connection.stop();
+    this.#cores.stop(error);
     const end = { title, text: explained, button };
     const change = { status: 'refused', text: error.message, code, end } as const;
     // In this order: a listener may join again at once.
     this.#change = change;
-    this.#options.onEnd(code);
+    this.#options.onEnd?.(code);
     // These calls may have run, whatever ended the world.
     for (const { reject } of this.#calls.values()) reject(new EgregoreError('outcome-unknown', error.message));
     this.#calls.clear();
@@ -660,10 +634,4 @@ export class World {
   #tell(kind: keyof Listeners, what: unknown): void {
     for (const listener of this.#listeners[kind]) call(() => (listener as (what: unknown) => void)(what));
   }
-}
-
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-
-function text(body: Uint8Array, start: number): string {
-  return decoder.decode(body.subarray(start));
 }

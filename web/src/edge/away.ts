@@ -1,6 +1,6 @@
 import { RefusalCode } from '../wire/egregore_generated';
 import { EgregoreError, messageOf, sessionCode, type ErrorCode } from './errors';
-import { CODE_END, Refused } from './session';
+import { Refused } from './session';
 
 /** What the server said when it gave no session, or ended it; `RefusalCode.None`: it did not answer. */
 export interface Refusal {
@@ -9,10 +9,8 @@ export interface Refusal {
   errorCode: ErrorCode;
 }
 
-/** Reads a refusal as C# reports it; one that came by HTTP has its error code before the text. */
+/** Reads a refusal that came over the socket. */
 export function readRefusal(code: number, reason: string, isInRoom = false): Refusal {
-  const end = reason.indexOf(CODE_END);
-  if (end >= 0) return { code, text: reason.slice(end + 1), errorCode: reason.slice(0, end) as ErrorCode };
   const isRoomFull = isInRoom && code === RefusalCode.Overloaded;
   return { code, text: reason, errorCode: isRoomFull ? 'room-full' : sessionCode(code) };
 }

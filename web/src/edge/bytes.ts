@@ -28,3 +28,14 @@ export function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   const raw = atob(text.replaceAll('-', '+').replaceAll('_', '/'));
   return Uint8Array.from(raw, (c) => c.charCodeAt(0));
 }
+
+export const viewOf = (bytes: Uint8Array) => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+
+export const toHex = (bytes: Uint8Array) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+
+export const toUtf8 = (text: string) => new TextEncoder().encode(text);
+
+/** The default decoder drops a byte order mark at the start of a string. */
+const decoder = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
+
+export const fromUtf8 = (bytes: Uint8Array) => decoder.decode(bytes);

@@ -4,9 +4,7 @@ export type Carry = (way: 'in' | 'out', mayBeLost: boolean, deliver: () => void)
 /** At once, unless the page plays from far away. */
 export let carry: Carry = (_way, _mayBeLost, deliver) => deliver();
 
-/**
- * Puts the page as far away as its address says: `?latency=150&jitter=40&loss=2`. Call it before anything connects.
- */
-export async function carryFrom(address: string): Promise<void> {
-  if (/[?&](latency|jitter|loss)=/.test(address)) carry = (await import('./distance')).distance(address);
+/** Call it before anything connects. */
+export function carryBy(other: Carry): void {
+  carry = other;
 }

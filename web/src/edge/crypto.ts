@@ -1,6 +1,6 @@
 import { toBase64, type ByteView } from './bytes';
 import { EgregoreError } from './errors';
-import { readValue, tabValue, writeValue } from './store';
+import { readValue, storeOpen, tabValue, writeValue } from './store';
 
 /**
  * The peer's identity: an ECDSA P-256 key pair in WebCrypto. The private key cannot be exported; IndexedDB keeps the
@@ -39,11 +39,14 @@ export async function cryptoStart(query: string, shares = false): Promise<string
       'insecure-context',
       'From another device this needs HTTPS: serve with --lan, and open the address shown.',
     );
+  // On a first visit, the login waits for all of these.
+  void storeOpen();
+  const fresh = createKeys();
   const asked = new URLSearchParams(query).get('identity');
   if (asked) name = `named:${asked.slice(0, 64)}`;
   else name = shares ? (tabValue('egregore.identity') ?? 'tab:1') : await tabIdentity();
   const kept = (await readValue(PREFIX + name)) as Identity | undefined;
-  await useKeys(kept?.keys);
+  await useKeys(kept?.keys ?? (await fresh));
   // A key that could not be read this time is not written over.
   if (!kept?.keys) await storeKeys(kept === undefined ? 'add' : 'put');
   return name;
@@ -75,8 +78,8 @@ export function playerKey(): Uint8Array {
 }
 
 async function useKeys(pair?: CryptoKeyPair): Promise<void> {
-  keys = pair ?? ((await crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify'])) as CryptoKeyPair);
-  rawPublicKey = new Uint8Array(await crypto.subtle.exportKey('raw', keys.publicKey));
+  keys = pair ?? (await createKeys());
+  rawPublicKey = await exportKey(keys);
   certifiedKey = null;
 }
 
@@ -102,7 +105,20 @@ export async function cryptoSign(bytes: ByteView): Promise<string> {
 /** For TypeScript callers: the same, as bytes. */
 export async function sign(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   if (!keys) throw new Error('cryptoStart comes first');
-  return new Uint8Array(await crypto.subtle.sign(SIGNATURE, keys.privateKey, bytes));
+  return signWith(keys, bytes);
+}
+
+export function createKeys(): Promise<CryptoKeyPair> {
+  return crypto.subtle.generateKey(ALGORITHM, false, ['sign', 'verify']);
+}
+
+/** The public key as an uncompressed point. */
+export async function exportKey(pair: CryptoKeyPair): Promise<Uint8Array<ArrayBuffer>> {
+  return new Uint8Array(await crypto.subtle.exportKey('raw', pair.publicKey));
+}
+
+export async function signWith(pair: CryptoKeyPair, bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
+  return new Uint8Array(await crypto.subtle.sign(SIGNATURE, pair.privateKey, bytes));
 }
 
 /** False for a wrong signature and for a malformed key alike. */

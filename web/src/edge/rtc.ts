@@ -1,8 +1,7 @@
 import type { ByteView } from './bytes';
 import { carry } from './carry';
-import { nextTask } from './clock';
 import { RecordQueue, readRecords } from './queue';
-import { socketHost } from './socket';
+import { nextTask } from './task';
 
 /**
  * Direct links: one RTCPeerConnection for each neighbour, with two negotiated data channels: id 0 `reliable` (ordered)
@@ -381,12 +380,11 @@ export function rtcHideAddress(): void {
 }
 
 /**
- * `urls`: ICE servers, separated by line feeds; empty for none. See {@link RtcLinks.configure}. `stunPort`: where the
- * host of the WebSocket answers STUN, or 0. `relayOnly`: as {@link rtcHideAddress}.
+ * `urls`: ICE servers, separated by line feeds; empty for none. See {@link RtcLinks.configure}. `relayOnly`: as
+ * {@link rtcHideAddress}.
  */
-export function rtcConfigure(urls: string, user: string, password: string, stunPort: number, relayOnly: boolean): void {
+export function rtcConfigure(urls: string, user: string, password: string, relayOnly: boolean): void {
   const servers = urls.split('\n').filter((url) => url.length > 0);
-  if (stunPort > 0) servers.push(`stun:${socketHost()}:${stunPort}`);
   if (relayOnly) rtcHideAddress();
   links.configure(servers, user, password);
 }
@@ -419,11 +417,6 @@ export function rtcClose(index: number): void {
 /** See {@link RecordQueue.drain}. */
 export function rtcDrain(destination: ByteView): number {
   return links.drain(destination);
-}
-
-/** Resolves to a JSON array of {@link LinkStats}. */
-export async function rtcStats(): Promise<string> {
-  return JSON.stringify(await links.stats());
 }
 
 /** For TypeScript callers: whether something waits to be drained. */

@@ -7,9 +7,6 @@ import { EgregoreError, sessionCode, type ErrorCode } from './errors';
 const TIMEOUT_MS = 10_000;
 const NODES_MAX = 16;
 
-/** Parts the error code from the text of a refusal that passes through C#. */
-export const CODE_END = '\u001f';
-
 const CODE_OF_STATUS: Readonly<Record<number, number>> = {
   401: RefusalCode.Unauthenticated,
   403: RefusalCode.Forbidden,
@@ -21,14 +18,14 @@ const CODE_OF_STATUS: Readonly<Record<number, number>> = {
   503: RefusalCode.Overloaded,
 };
 
-/** The server answered, and said no. C# reads the message. */
+/** The server answered, and said no. */
 export class Refused extends Error {
   readonly code: number;
   readonly text: string;
   readonly errorCode: ErrorCode;
 
   constructor(code: number, text: string, errorCode = sessionCode(code)) {
-    super(`refused ${code}: ${errorCode}${CODE_END}${text}`);
+    super(text);
     this.code = code;
     this.text = text;
     this.errorCode = errorCode;
@@ -86,14 +83,18 @@ export function sessionTicket(): Promise<string> {
 }
 
 /** As {@link sessionTicket}, for another key than this page's. */
-export async function sessionTicketFor(key: Uint8Array, signWithKey: typeof sign): Promise<string> {
+export async function sessionTicketFor(key: Uint8Array, signWithKey: typeof sign, at = node): Promise<string> {
   const publicKey = toBase64Url(key);
-  const { challenge } = await post<{ challenge: string }>('/api/session/challenge', { publicKey });
+  const { challenge } = await post<{ challenge: string }>('/api/session/challenge', { publicKey }, at);
   // The prefix keeps the signature from counting as a checkpoint, as gossip, or as a login to another server.
-  const host = new URL(sessionAddress('')).hostname;
+  const host = new URL(sessionAddress('', at)).hostname;
   const prefix = new TextEncoder().encode(`egregore login 2\n${host}\n`);
   const signature = toBase64Url(await signWithKey(new Uint8Array([...prefix, ...fromBase64(challenge)])));
-  const { ticket } = await post<{ ticket: string }>('/api/session/ticket', { publicKey, challenge, signature, host });
+  const { ticket } = await post<{ ticket: string }>(
+    '/api/session/ticket',
+    { publicKey, challenge, signature, host },
+    at,
+  );
   return ticket;
 }
 
@@ -162,12 +163,16 @@ export async function sessionWhyNoSocket(path: string): Promise<Refused | null> 
 }
 
 /** Sends JSON, and resolves to the answer. Rejects as {@link sessionTicket} does. */
-export function post<T>(path: string, body: unknown): Promise<T> {
-  return request<T>(path, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(body),
-  });
+export function post<T>(path: string, body: unknown, at = node): Promise<T> {
+  return request<T>(
+    path,
+    {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(body),
+    },
+    at,
+  );
 }
 
 /** Asks a node for JSON, or for a `Blob`. Rejects as {@link sessionTicket} does. */

@@ -77,8 +77,7 @@ async function run<T>(
   mode: IDBTransactionMode,
   request: (table: IDBObjectStore) => IDBRequest<T>,
 ): Promise<{ value: T } | null> {
-  database ??= open();
-  const opened = await database;
+  const opened = await storeOpen();
   if (!opened) return null;
   try {
     return await new Promise((resolve, reject) => {
@@ -96,6 +95,11 @@ async function run<T>(
     );
     return null;
   }
+}
+
+/** Opens the database, once. Null if the browser refuses. */
+export function storeOpen(): Promise<IDBDatabase | null> {
+  return (database ??= open());
 }
 
 function open(): Promise<IDBDatabase | null> {

@@ -303,7 +303,8 @@ async function callReducer(): Promise<void> {
 
 /** Reducers have a sender, so the first call makes this page a player; until then nobody notices it. */
 async function joined(): Promise<World> {
-  const { join } = await import('../client/main');
+  const client = new URL('egregore.js', location.href).href;
+  const { join } = (await import(/* @vite-ignore */ client)) as typeof import('../client/main');
   const player = await join({ name: 'Inspector' });
   text('caller', 'This page is a player named Inspector until you close it.');
   return player;

@@ -62,7 +62,9 @@ export enum Kind {
   Introductions = 63,
   Event = 65,
   Receipts = 68,
-  Camera = 69
+  Camera = 69,
+  OwnState = 70,
+  Upgrade = 71
 }
 
 export enum AuthorityMode {
@@ -445,8 +447,18 @@ player(obj?:PeerId):PeerId|null {
   return offset ? (obj || new PeerId()).__init(this.bb_pos + offset, this.bb!) : null;
 }
 
+isThin():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 26);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+subscribesAll():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 28);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startHello(builder:flatbuffers.Builder) {
-  builder.startObject(11);
+  builder.startObject(13);
 }
 
 static addTicket(builder:flatbuffers.Builder, ticketOffset:flatbuffers.Offset) {
@@ -515,6 +527,14 @@ static addIsSpectator(builder:flatbuffers.Builder, isSpectator:boolean) {
 
 static addPlayer(builder:flatbuffers.Builder, playerOffset:flatbuffers.Offset) {
   builder.addFieldStruct(10, playerOffset, 0);
+}
+
+static addIsThin(builder:flatbuffers.Builder, isThin:boolean) {
+  builder.addFieldInt8(11, +isThin, +false);
+}
+
+static addSubscribesAll(builder:flatbuffers.Builder, subscribesAll:boolean) {
+  builder.addFieldInt8(12, +subscribesAll, +false);
 }
 
 static endHello(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -1509,8 +1529,13 @@ isNpc():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
+isThin():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startNeighbour(builder:flatbuffers.Builder) {
-  builder.startObject(7);
+  builder.startObject(8);
 }
 
 static addPeer(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset) {
@@ -1541,13 +1566,17 @@ static addIsNpc(builder:flatbuffers.Builder, isNpc:boolean) {
   builder.addFieldInt8(6, +isNpc, +false);
 }
 
+static addIsThin(builder:flatbuffers.Builder, isThin:boolean) {
+  builder.addFieldInt8(7, +isThin, +false);
+}
+
 static endNeighbour(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // peer
   return offset;
 }
 
-static createNeighbour(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, handle:number, x:number, y:number, z:number, isNpc:boolean):flatbuffers.Offset {
+static createNeighbour(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, handle:number, x:number, y:number, z:number, isNpc:boolean, isThin:boolean):flatbuffers.Offset {
   Neighbour.startNeighbour(builder);
   Neighbour.addPeer(builder, peerOffset);
   Neighbour.addName(builder, nameOffset);
@@ -1556,6 +1585,7 @@ static createNeighbour(builder:flatbuffers.Builder, peerOffset:flatbuffers.Offse
   Neighbour.addY(builder, y);
   Neighbour.addZ(builder, z);
   Neighbour.addIsNpc(builder, isNpc);
+  Neighbour.addIsThin(builder, isThin);
   return Neighbour.endNeighbour(builder);
 }
 }
@@ -2732,6 +2762,357 @@ static createCamera(builder:flatbuffers.Builder, x:number, y:number, z:number):f
   Camera.addY(builder, y);
   Camera.addZ(builder, z);
   return Camera.endCamera(builder);
+}
+}
+
+export class OwnState {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):OwnState {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsOwnState(bb:flatbuffers.ByteBuffer, obj?:OwnState):OwnState {
+  return (obj || new OwnState()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsOwnState(bb:flatbuffers.ByteBuffer, obj?:OwnState):OwnState {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new OwnState()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+tick():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+state(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+stateLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+stateArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+x():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+y():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+z():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+static startOwnState(builder:flatbuffers.Builder) {
+  builder.startObject(5);
+}
+
+static addTick(builder:flatbuffers.Builder, tick:bigint) {
+  builder.addFieldInt64(0, tick, BigInt('0'));
+}
+
+static addState(builder:flatbuffers.Builder, stateOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, stateOffset, 0);
+}
+
+static createStateVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startStateVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addX(builder:flatbuffers.Builder, x:number) {
+  builder.addFieldInt32(2, x, 0);
+}
+
+static addY(builder:flatbuffers.Builder, y:number) {
+  builder.addFieldInt32(3, y, 0);
+}
+
+static addZ(builder:flatbuffers.Builder, z:number) {
+  builder.addFieldInt32(4, z, 0);
+}
+
+static endOwnState(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createOwnState(builder:flatbuffers.Builder, tick:bigint, stateOffset:flatbuffers.Offset, x:number, y:number, z:number):flatbuffers.Offset {
+  OwnState.startOwnState(builder);
+  OwnState.addTick(builder, tick);
+  OwnState.addState(builder, stateOffset);
+  OwnState.addX(builder, x);
+  OwnState.addY(builder, y);
+  OwnState.addZ(builder, z);
+  return OwnState.endOwnState(builder);
+}
+}
+
+export class Takeover {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Takeover {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsTakeover(bb:flatbuffers.ByteBuffer, obj?:Takeover):Takeover {
+  return (obj || new Takeover()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsTakeover(bb:flatbuffers.ByteBuffer, obj?:Takeover):Takeover {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Takeover()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+welcome(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+welcomeLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+welcomeArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+offsetMs():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+rttMs():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+calls(index: number, obj?:ActionRequest):ActionRequest|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? (obj || new ActionRequest()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+callsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+lastRequest():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+lastSent():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+state(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+stateLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+stateArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+stateTick():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+inputs(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+inputsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+inputsArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+areaX():number {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+areaY():number {
+  const offset = this.bb!.__offset(this.bb_pos, 24);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+areaZ():number {
+  const offset = this.bb!.__offset(this.bb_pos, 26);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+areaCells():number {
+  const offset = this.bb!.__offset(this.bb_pos, 28);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+static startTakeover(builder:flatbuffers.Builder) {
+  builder.startObject(13);
+}
+
+static addWelcome(builder:flatbuffers.Builder, welcomeOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, welcomeOffset, 0);
+}
+
+static createWelcomeVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startWelcomeVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addOffsetMs(builder:flatbuffers.Builder, offsetMs:bigint) {
+  builder.addFieldInt64(1, offsetMs, BigInt('0'));
+}
+
+static addRttMs(builder:flatbuffers.Builder, rttMs:number) {
+  builder.addFieldInt32(2, rttMs, 0);
+}
+
+static addCalls(builder:flatbuffers.Builder, callsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, callsOffset, 0);
+}
+
+static createCallsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startCallsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addLastRequest(builder:flatbuffers.Builder, lastRequest:number) {
+  builder.addFieldInt32(4, lastRequest, 0);
+}
+
+static addLastSent(builder:flatbuffers.Builder, lastSent:number) {
+  builder.addFieldInt32(5, lastSent, 0);
+}
+
+static addState(builder:flatbuffers.Builder, stateOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(6, stateOffset, 0);
+}
+
+static createStateVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startStateVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addStateTick(builder:flatbuffers.Builder, stateTick:bigint) {
+  builder.addFieldInt64(7, stateTick, BigInt('0'));
+}
+
+static addInputs(builder:flatbuffers.Builder, inputsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(8, inputsOffset, 0);
+}
+
+static createInputsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startInputsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addAreaX(builder:flatbuffers.Builder, areaX:number) {
+  builder.addFieldInt32(9, areaX, 0);
+}
+
+static addAreaY(builder:flatbuffers.Builder, areaY:number) {
+  builder.addFieldInt32(10, areaY, 0);
+}
+
+static addAreaZ(builder:flatbuffers.Builder, areaZ:number) {
+  builder.addFieldInt32(11, areaZ, 0);
+}
+
+static addAreaCells(builder:flatbuffers.Builder, areaCells:number) {
+  builder.addFieldInt32(12, areaCells, 0);
+}
+
+static endTakeover(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createTakeover(builder:flatbuffers.Builder, welcomeOffset:flatbuffers.Offset, offsetMs:bigint, rttMs:number, callsOffset:flatbuffers.Offset, lastRequest:number, lastSent:number, stateOffset:flatbuffers.Offset, stateTick:bigint, inputsOffset:flatbuffers.Offset, areaX:number, areaY:number, areaZ:number, areaCells:number):flatbuffers.Offset {
+  Takeover.startTakeover(builder);
+  Takeover.addWelcome(builder, welcomeOffset);
+  Takeover.addOffsetMs(builder, offsetMs);
+  Takeover.addRttMs(builder, rttMs);
+  Takeover.addCalls(builder, callsOffset);
+  Takeover.addLastRequest(builder, lastRequest);
+  Takeover.addLastSent(builder, lastSent);
+  Takeover.addState(builder, stateOffset);
+  Takeover.addStateTick(builder, stateTick);
+  Takeover.addInputs(builder, inputsOffset);
+  Takeover.addAreaX(builder, areaX);
+  Takeover.addAreaY(builder, areaY);
+  Takeover.addAreaZ(builder, areaZ);
+  Takeover.addAreaCells(builder, areaCells);
+  return Takeover.endTakeover(builder);
 }
 }
 

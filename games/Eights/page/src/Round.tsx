@@ -1,5 +1,5 @@
 import type { Game } from 'egregore';
-import { useEvent, useRow, useRows, useTime, useWorld, useWorldValue } from 'egregore/react';
+import { useEvent, useRow, useRows, useTime, useWorld } from 'egregore/react';
 import { useEffect, useState, type CSSProperties } from 'react';
 import { Card, labelOf, rankOf, Suit, WILD } from './Card';
 import { Hand } from './Hand';
@@ -11,7 +11,7 @@ export function Round({ round, attempt }: { round: Game.Round; attempt: Attempt 
   const world = useWorld();
   const seats = useRows('seats');
   const own = seats.find((seat) => seat.player === world.self);
-  const playable = useWorldValue((world) => (own ? world.playable(own.number) : []));
+  const playable = useRow('hints', 0)?.cards ?? [];
   const isOwnTurn = own?.number === round.turn;
   const mustDraw = isOwnTurn && playable.length === 0;
   // In the order of play, beginning after the player's own seat.

@@ -178,6 +178,10 @@ public sealed class InterestManager
     /// <summary>Whether a body is in a viewer's relevant set. The handle may have any value.</summary>
     public bool Attends(ushort viewer, ushort handle) => IndexOf(ViewerOf(viewer), handle) >= 0;
 
+    /// <summary>As <see cref="Attends"/>, but false if the viewer knows an earlier body under that handle.</summary>
+    internal bool Knows(ushort viewer, ushort handle) =>
+        IndexOf(ViewerOf(viewer), handle) is >= 0 and var index && ViewerOf(viewer).List[index].Life == _life[handle];
+
     /// <summary>
     /// Whether a body was among the <see cref="InterestOptions.Focus"/> nearest at the last look around.
     /// </summary>

@@ -47,8 +47,14 @@ internal sealed class LinkHost(LinkPolicy policy, SessionTable sessions, RandomS
         for (var i = 0; i < DrawnMax; i++)
         {
             var other = all[random.Next(all.Length)];
-            if (other != session && other is { Connection: not null, IsSpectator: false } && !drawn.Contains(other))
+            if (
+                other != session
+                && other is { Connection: not null, IsSpectator: false, IsThin: false }
+                && !drawn.Contains(other)
+            )
+            {
                 drawn.Add(other);
+            }
         }
 
         // The messages leave with the next tick.

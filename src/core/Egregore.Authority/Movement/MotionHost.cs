@@ -143,6 +143,11 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
         _byHandle[handle] = session;
         if (session.LastState.Length > 0)
             Place(session);
+        if (!session.IsThin)
+            return;
+        SendOwnState(session);
+        // Viewers of a player who has lingered or crossed a border know it already.
+        Reintroduce(session);
     }
 
     /// <summary>Makes a player stream for a few seconds, because another zone needs its position.</summary>
@@ -306,6 +311,7 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
         session.Motion!.State.CopyTo(session.LastState);
         (session.MovedMs, session.MovedSinceKept, session.LooksSoon) = (nowMs, true, true);
         session.Motion.ShownMs = 0;
+        session.IsOwedState = true;
         Place(session);
         // Distant viewers would extrapolate its walk until their next update, and then pull it back.
         if (hasNpcStopped)
@@ -383,6 +389,9 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
             IntroduceToNeighbours(session);
         else if (isNew)
             UrgeNeighbours(session);
+        if (session is { IsThin: true, IsOwedState: true })
+            SendOwnState(session);
+        IsAsked |= session.IsThin && _rules is not Still;
         var viewer = session.Handle;
         var (queued, charged) = (connection.BytesQueued, session.ChargedBytes);
         session.ChargedBytes = queued;
@@ -390,8 +399,8 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
             return;
         IsAsked = true;
 
-        // A fight has many rows and events, and needs recent states all the more.
-        if (_rules.RewindMs == 0)
+        // A fight has many rows and events, and needs recent states all the more. A joining page waits for them.
+        if (_rules.RewindMs == 0 && !(isNew && session.IsThin))
             _crowd.Charge(viewer, (int)Math.Clamp(queued - charged, 0, int.MaxValue));
         var written = _crowd.Compose(viewer, MotionSnapshotCodec.WireOverheadBytes, _records);
         if (written == 0)
@@ -421,6 +430,7 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
     {
         var sinceMs = nowMs - session.LookedAroundMs;
         var isUrgent = session.LookedAroundMs == 0 || (session.IsUrgedToLook && sinceMs >= UrgentLookAroundMs);
+        isUrgent |= session.IsThin && SeesTooFar(session.Handle);
         // Players do not see a spectator, so they cannot urge it to look when they come or go.
         if ((Feeds is null || session.IsSpectator) && !isUrgent && !_mustCheckVisibility)
             return _crowd.LookAround(session.Handle, _frameNumber);
@@ -470,21 +480,8 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
         var peers = ImmutableArray.CreateBuilder<Neighbour>(_crowd.Entered.Length);
         foreach (var handle in _crowd.Entered)
         {
-            if (_byHandle[handle] is { } other && TryPosition(handle, out var x, out var y, out var z))
-            {
-                peers.Add(
-                    new Neighbour
-                    {
-                        Peer = other.Peer,
-                        Name = other.Name,
-                        Handle = handle,
-                        X = x,
-                        Y = y,
-                        Z = z,
-                        IsNpc = other.Npc is not null,
-                    }
-                );
-            }
+            if (_byHandle[handle] is { } other && Introduce(session, other) is { } neighbour)
+                peers.Add(neighbour);
         }
 
         session.Send(
@@ -492,6 +489,25 @@ internal sealed partial class MotionHost : PlayerSimulation.IOutput
             new Neighbours { Peers = peers.DrainToImmutable(), Left = [.. _crowd.Left] }.ToArray()
         );
         ServerFeeds.OnEntered(session, _crowd.Entered, _world.NowMs);
+    }
+
+    /// <summary>What a viewer is told of a player; null if the player has no position.</summary>
+    private Neighbour? Introduce(Session viewer, Session other)
+    {
+        if (!TryPosition(other, out var x, out var y, out var z))
+            return null;
+        Feeds?.OnIntroduced(viewer, other, _world.NowMs);
+        return new Neighbour
+        {
+            Peer = other.Peer,
+            Name = other.Name,
+            Handle = other.Handle,
+            X = x,
+            Y = y,
+            Z = z,
+            IsNpc = other.Npc is not null,
+            IsThin = other.IsThin,
+        };
     }
 
     private bool IsVisible(ushort viewerHandle, ushort targetHandle)

@@ -276,6 +276,8 @@ internal sealed class PlayerSimulation : IPlayerSimulation
             // An idle client leaves its ticks out.
             if (!motion.IsAtRest)
                 motion.NoteLate(Due(motion, nowMs) - 1 - motion.Tick);
+            // A thin client has no prediction to correct.
+            motion.NeedsCorrection &= !session.IsThin;
             if (motion.NeedsCorrection && nowMs - motion.CorrectedMs >= CorrectionIntervalMs)
                 Correct(session, nowMs);
             var isNearTrigger = _triggers.CanReach(motion, _clock.TickAt(TriggerHorizonMs));

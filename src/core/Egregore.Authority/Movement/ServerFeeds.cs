@@ -37,6 +37,9 @@ internal sealed class ServerFeeds(
     /// <summary>The duration of a first feed.</summary>
     public const int FeedMsMin = 4_000;
 
+    /// <summary>Players who have come near each other take this long to learn of it and to link.</summary>
+    public const int LinkMs = 5_000;
+
     private const int ConfirmedMs = 3_500;
     private const int ReceiptsWaitingMax = 3 * ProtocolLimits.ReceiptsMax;
 
@@ -59,8 +62,6 @@ internal sealed class ServerFeeds(
     private const int LongFeedMsMin = 30_000;
     private const int FeedMsMax = 60_000;
 
-    // Players who have come near each other take this long to learn of it and to link.
-    private const int LinkMs = 5_000;
     private const int RenewMs = 500;
 
     private readonly MotionClock _clock = new(rules.TickRateHz);
@@ -171,6 +172,13 @@ internal sealed class ServerFeeds(
         }
     }
 
+    /// <summary>A viewer is told of a player. If one of them is not in the mesh, a feed begins.</summary>
+    public void OnIntroduced(Session viewer, Session target, long nowMs)
+    {
+        if (LacksMesh(viewer, target, nowMs))
+            StateOf(viewer).HasChanged = HasNewFeed = true;
+    }
+
     /// <summary>Viewers keep their feeds of a player who starts a new session or crosses the zone's border.</summary>
     public void OnJoined(Session session)
     {
@@ -221,10 +229,9 @@ internal sealed class ServerFeeds(
                 _wanted.Add(handle);
         }
 
-        // A spectator has no mesh.
-        for (var i = 0; viewer.IsSpectator && i < interest.AttendedCount(viewer.Handle); i++)
+        for (var i = 0; i < interest.AttendedCount(viewer.Handle); i++)
         {
-            if (byHandle[interest.Attended(viewer.Handle, i)] is { } player)
+            if (byHandle[interest.Attended(viewer.Handle, i)] is { } player && LacksMesh(viewer, player, nowMs))
                 _wanted.Add(player.Handle);
         }
 
@@ -234,6 +241,11 @@ internal sealed class ServerFeeds(
         (state.HasChanged, state.RenewedMs) = (false, nowMs);
         return state.IsFed = _wanted.Count > 0;
     }
+
+    /// <summary>NPCs are in all snapshots anyway.</summary>
+    private bool LacksMesh(Session viewer, Session target, long nowMs) =>
+        viewer.IsSpectator
+        || (nowMs < Math.Max(viewer.OffMeshUntilMs, target.OffMeshUntilMs) && rules is not Still && target.Npc is null);
 
     /// <summary>Returns false if the receipt has to wait.</summary>
     private bool TryCheck(Session viewer, long tick, uint salt, in MotionReceipt receipt, long nowMs)

@@ -131,6 +131,13 @@ internal static class MessageKinds
             Urgency = Urgency.NextTick,
             IsForSpectators = true,
         },
+        new(Kind.Upgrade, "upgrade")
+        {
+            IsValid = (_, payload) => payload.IsEmpty,
+            OnLoop = (world, session, _, nowMs) => world.Crowd?.Upgrade(session, nowMs),
+            Urgency = Urgency.NextTick,
+            IsForSpectators = true,
+        },
         new(Kind.Vote, "vote")
         {
             IsValid = (_, payload) =>

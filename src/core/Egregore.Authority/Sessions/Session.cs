@@ -98,6 +98,15 @@ internal sealed class Session(ulong id, PeerId peer, string name, long openedMs)
     /// <summary>Null for a player with a client.</summary>
     public NpcBody? Npc { get; set; }
 
+    /// <summary>Whether its client has no game rules, so that it neither predicts nor is in the mesh.</summary>
+    public bool IsThin => OffMeshUntilMs == long.MaxValue;
+
+    /// <summary>Until this time, snapshots show it all players, and show it to them.</summary>
+    public long OffMeshUntilMs { get; set; }
+
+    /// <summary>Whether <see cref="LastState"/> has changed since a thin client was sent it.</summary>
+    public bool IsOwedState { get; set; }
+
     /// <summary>Where a spectator looks; null for a player.</summary>
     public Position? Camera { get; set; }
 

@@ -180,6 +180,20 @@ public sealed class OwnMotion
         return true;
     }
 
+    /// <summary>Starts from the server's state after a tick, and replays inputs that have been sent already.</summary>
+    internal void TakeOver(long tick, ReadOnlySpan<byte> state, ReadOnlySpan<byte> inputs)
+    {
+        Reconcile(tick, state);
+        (_settledTick, _advancedMs) = (0, _client.NowMs);
+        for (; !inputs.IsEmpty; inputs = inputs[_motion.InputSizeBytes..])
+        {
+            inputs[.._motion.InputSizeBytes].CopyTo(InputAt(++Tick));
+            Step(Tick);
+        }
+
+        _client.Inputs.Restart(Tick);
+    }
+
     private void SendCamera(double nowMs)
     {
         if (

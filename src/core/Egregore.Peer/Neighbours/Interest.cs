@@ -68,7 +68,7 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
             neighbour.IsInSight = one.Handle != 0;
             neighbour.SightedMs = nowMs;
             Introduced(neighbour, one, nowMs);
-            if (one.IsNpc)
+            if (one.IsNpc || one.IsThin)
                 continue;
             client.Signalling.OnIntroduced(one.Peer);
             client.Permissions.Introduce(one.Peer);

@@ -143,6 +143,10 @@ internal sealed class ServerSession(ClientCore client)
         return isSameSession;
     }
 
+    /// <summary>Continues with the measurements of a thin client.</summary>
+    public void TakeOver(Takeover session) =>
+        (client.Mesh.TimeOffsetMs, _leastRttMs, RttMs) = (session.OffsetMs, session.RttMs, session.RttMs);
+
     public void OnRefusal(Refusal refusal, long nowMs)
     {
         // The first final reason stands.

@@ -66,7 +66,7 @@ public sealed class ClientCache
     /// </summary>
     public PeerStates States { get; }
 
-    /// <summary>The last transaction of truth in the cache (for Hello.last_transaction).</summary>
+    /// <summary>The last transaction of truth in the cache (for Hello.last_transaction); 0 during a resync.</summary>
     public ulong Transaction { get; private set; }
 
     /// <summary>
@@ -307,7 +307,8 @@ public sealed class ClientCache
         _answered.Clear();
         _batchIsOpen = false;
         _batchTransaction = Transaction;
-        _resync = !resumed && (_subscriptions.Count > 0 || Transaction > 0);
+        // A resync that the last connection has not finished begins again.
+        _resync |= !resumed && (_subscriptions.Count > 0 || Transaction > 0);
         if (!resumed)
         {
             _cancelled.Clear();
@@ -318,9 +319,14 @@ public sealed class ClientCache
         {
             send.Add((Kind.Subscribe, subscribe.ToArray()));
         }
-        if (!resumed)
+        if (_resync && _subscriptions.Count > 0)
         {
             _awaited.UnionWith(_subscriptions.Select(subscribe => subscribe.Id));
+            // The old number may be another world's, so the next hello must not ask for the changes since then.
+            Transaction = 0;
+        }
+        if (!resumed)
+        {
             // Another truth may count its transactions otherwise: what was confirmed comes with all rows.
             _pending.FindAll(action => action.Transaction != 0).ForEach(action => action.Transaction = 1);
         }
@@ -334,6 +340,20 @@ public sealed class ClientCache
             ApplyBatch(Transaction);
         }
         return send;
+    }
+
+    /// <summary>Continues the calls of a thin client under their numbers. They are not predicted.</summary>
+    /// <exception cref="ArgumentException">The game has no such reducer.</exception>
+    public void TakeOver(Takeover session)
+    {
+        _request = session.LastRequest;
+        foreach (var call in session.Calls)
+        {
+            var reducer = Db.Definition.FindReducer(call.Reducer)
+                ?? throw new ArgumentException($"No reducer {call.Reducer}.", nameof(session));
+            var wasSent = call.Request <= session.LastSent;
+            _pending.Add(new PendingAction(call, reducer, null) { WasSent = wasSent, IsInFlight = wasSent });
+        }
     }
 
     /// <summary>The oldest action that waits to be sent, which counts as sent from now on.</summary>

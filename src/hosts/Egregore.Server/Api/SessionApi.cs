@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using Egregore.Authority.Identity;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
+using Egregore.Server.Security;
 using Egregore.Wire;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -13,6 +14,7 @@ internal static class SessionApi
     public static void Map(RouteGroupBuilder api)
     {
         var session = api.MapGroup("/session").WithTags("session").WithMetadata(new RateLimited(RateOf.Identity));
+        session.AddEndpointFilter(SecurityHeaders.ReduceToJson);
         session
             .MapPost("/challenge", Challenge)
             .WithSummary("A challenge for the holder of a public key")

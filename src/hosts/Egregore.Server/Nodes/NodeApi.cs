@@ -3,6 +3,7 @@ using Egregore.Server.Access;
 using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Rooms;
+using Egregore.Server.Security;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Http.HttpResults;
 
@@ -25,7 +26,7 @@ internal static class NodeApi
     public static void Map(IEndpointRouteBuilder app)
     {
         var where = app.MapGroup("/where").WithMetadata(new RateLimited(RateOf.Way)).ExcludeFromDescription();
-        where.AddEndpointFilter(AnswerOutageAsync);
+        where.AddEndpointFilter(AnswerOutageAsync).AddEndpointFilter(SecurityHeaders.ReduceToJson);
         where.MapGet("", (HttpContext context, CancellationToken cancel) => FindAsync(null, context, cancel));
         where.MapGet("/{room}", FindAsync);
         if (app.ServiceProvider.GetService<INodes>() is { } nodes)

@@ -52,6 +52,15 @@ internal sealed record GameDescription(
     /// <summary>The game's fields in the room list; null if it has none.</summary>
     public ImmutableArray<FieldDescription>? RoomListing { get; init; }
 
+    /// <summary>When a page loads .NET; see <see cref="RuntimeNeed"/>.</summary>
+    public string Runtime { get; init; } = RuntimeNeed.First;
+
+    /// <summary>Whether the game has no motion.</summary>
+    public bool Still { get; init; }
+
+    /// <summary>See <see cref="Game.SmoothDelayMs"/>.</summary>
+    public int SmoothDelayMs { get; init; }
+
     public static GameDescription Of(
         Game game,
         WorldDefinition world,
@@ -86,6 +95,9 @@ internal sealed record GameDescription(
             [.. world.Events.Select(DescribeEvent)]
         )
         {
+            Runtime = RuntimeNeed.Of(game, world),
+            Still = motion is Still,
+            SmoothDelayMs = game.SmoothDelayMs,
             RoomOptions = game.OptionsRecord is { } options ? Fields(options.Schema, options.Type) : null,
             RoomListing = game.ListingRecord is { } listing ? Fields(listing.Schema, listing.Type) : null,
         };
@@ -98,8 +110,22 @@ internal sealed record GameDescription(
             table.Name,
             KeyOf(row, table.Schema),
             Fields(table.Schema, row),
-            table.SmoothFields
+            table.SmoothFields,
+            KeyTypeOf(table),
+            table.HasCells
         );
+    }
+
+    /// <summary>How a delete encodes a key. Null if only the game's code can convert the key field to it.</summary>
+    public static string? KeyTypeOf(TableDefinition table)
+    {
+        var (row, key) = (table.GetType().GenericTypeArguments[0], table.GetType().GenericTypeArguments[1]);
+        var name = KeyOf(row, table.Schema);
+        var declared = PropertyOf(row, table.Schema.Fields.First(field => field.Name == name)).PropertyType;
+        return key == typeof(PeerId) ? "peer"
+            : key != declared ? null
+            : key == typeof(Cell) ? "cell"
+            : ScalarOf(key);
     }
 
     private static EventDescription DescribeEvent(EventDefinition declared) =>
@@ -284,7 +310,9 @@ internal sealed record TableDescription(
     string Name,
     string Key,
     ImmutableArray<FieldDescription> Fields,
-    IReadOnlyList<string> Smooth
+    IReadOnlyList<string> Smooth,
+    string? KeyType,
+    bool HasCells
 );
 
 /// <summary>An event that reducers emit.</summary>

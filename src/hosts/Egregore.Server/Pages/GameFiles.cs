@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Egregore.Modules;
 using Egregore.World;
 
 namespace Egregore.Server.Pages;
@@ -56,7 +55,9 @@ internal sealed class GameFiles
         _description = new(() =>
         {
             var all = _files.Value;
-            var atStart = modules.All(CanWait) ? BrowserAssembly.Collect(assembly, other => !IsOnDemand(other)) : all;
+            var atStart = modules.All(RuntimeNeed.CanWait)
+                ? BrowserAssembly.Collect(assembly, other => !RuntimeNeed.IsOnDemand(other))
+                : all;
             return JsonSerializer.SerializeToUtf8Bytes(
                 description with
                 {
@@ -106,21 +107,5 @@ internal sealed class GameFiles
             Convert
                 .ToHexString(SHA256.HashData(File.ReadAllBytes(file.FullName)))
                 .Equals(hash, StringComparison.OrdinalIgnoreCase);
-    }
-
-    private static bool IsOnDemand(Assembly assembly) => assembly.IsDefined(typeof(LoadOnDemandAttribute));
-
-    /// <summary>Whether a browser can join before it has created the module.</summary>
-    private static bool CanWait(Module module)
-    {
-        var type = module.GetType();
-        return !Overrides("Register", typeof(WorldBuilder))
-            && (IsOnDemand(type.Assembly) || !Overrides(nameof(Module.CreateClient)));
-
-        bool Overrides(string method, params Type[] parameters)
-        {
-            const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-            return type.GetMethod(method, Instance, parameters)!.DeclaringType != typeof(Module);
-        }
     }
 }

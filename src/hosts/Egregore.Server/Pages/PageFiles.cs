@@ -64,6 +64,7 @@ internal sealed partial class PageFiles : IDisposable
             path = "/icon.svg";
         if (path == GameFiles.Description)
         {
+            SecurityHeaders.ReduceTo(context.Response, SecurityHeaders.Json);
             context.Response.Headers.CacheControl = "no-cache";
             await TypedResults.Bytes(_game.DescriptionJson, "application/json; charset=utf-8").ExecuteAsync(context);
             return true;

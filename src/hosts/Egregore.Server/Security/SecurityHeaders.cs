@@ -11,6 +11,8 @@ namespace Egregore.Server.Security;
 /// </summary>
 internal sealed class SecurityHeaders
 {
+    public const string Json = "application/json";
+
     private const string FrameAncestors = "frame-ancestors";
     private const string None = "'none'";
 
@@ -107,7 +109,7 @@ internal sealed class SecurityHeaders
     public static void ReduceTo(HttpResponse response, string contentType)
     {
         var isScript = contentType.StartsWith("text/javascript", StringComparison.Ordinal);
-        if (!isScript && contentType is not ("application/wasm" or "application/octet-stream"))
+        if (!isScript && contentType is not ("application/wasm" or "application/octet-stream" or Json))
             return;
         var headers = response.Headers;
         headers.Remove(HeaderNames.XFrameOptions);
@@ -118,6 +120,13 @@ internal sealed class SecurityHeaders
             return;
         headers.Remove(HeaderNames.ContentSecurityPolicy);
         headers.Remove("Referrer-Policy");
+    }
+
+    /// <summary>An endpoint filter that does the same for the JSON that a page waits for before it can play.</summary>
+    public static ValueTask<object?> ReduceToJson(EndpointFilterInvocationContext call, EndpointFilterDelegate next)
+    {
+        ReduceTo(call.HttpContext.Response, Json);
+        return next(call);
     }
 
     private bool IsProtectedPage(PathString path) =>

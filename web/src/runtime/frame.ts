@@ -3,19 +3,21 @@
 
 /** What C# exports; `boot.ts` takes the methods with C#'s capital initials. */
 export interface TabExports {
-  /** Connects, and returns the player's id. Records name tables and modules by their indexes in these lists. */
+  /** Creates the client core. Records name tables and modules by their indexes in these lists. */
   start(
     type: string,
     seed: string,
     name: string,
-    socket: string,
+    room: string,
     tables: string[],
     modules: string[],
     defersModules: boolean,
     isSpectator: boolean,
     roomOptions: Uint8Array,
     nowMs: number,
-  ): string;
+  ): void;
+  /** See takeover.ts. */
+  takeOver(session: Uint8Array, known: Uint8Array, nowMs: number): void;
   step(nowMs: number, queues: number, input: Uint8Array): Uint8Array;
   /** Between two steps: what has come is read, and answered where an answer is due. */
   receive(nowMs: number, queues: number): void;
@@ -27,7 +29,9 @@ export interface TabExports {
   view(cells: number): void;
   /** Moves a spectator's camera, in units. */
   lookAt(x: number, y: number, z: number): void;
-  /** JSON of {@link LinkMetrics}. */
+  /** An upper bound of the local player's speed, in units a second. */
+  topSpeed(): number;
+  /** JSON of `LinkMetrics`. */
   figures(): string;
   /** JSON of {@link StateTrace}. */
   trace(): string;
@@ -47,22 +51,8 @@ export interface TabExports {
   sendToModule(module: string, message: Uint8Array): boolean;
   /** Throws if the module has no client part running. */
   requestModule(module: string, request: Uint8Array): Uint8Array;
-  /** The page goes. The next step, if there is one, connects again. */
+  /** Says goodbye to the server and to other players. */
   leave(nowMs: number, mayReturn: boolean): void;
-}
-
-/** How other players are reached. */
-export interface LinkMetrics {
-  /** Movement ticks since the player came. */
-  tick: number;
-  /** Who decides movement. */
-  authority: 'Server' | 'Hybrid';
-  /** Players with a direct link, and players that the server relays. */
-  direct: number;
-  relayed: number;
-  /** Round trip to them over direct links, and by way of the server, median; null: unknown. */
-  directMs: number | null;
-  viaServerMs: number | null;
 }
 
 /** When own states left and others' newest were read, in milliseconds since the Unix epoch. */

@@ -1,44 +1,11 @@
-import type { ByteView } from './bytes';
-import { clockNow } from './clock';
-import { cryptoRandom, cryptoSign, cryptoVerify, ownKey, playerKey } from './crypto';
-import { messageOf } from './errors';
-import { kernelLoad, kernelRun } from './kernel';
-import { rtcClose, rtcConfigure, rtcDrain, rtcOffer, rtcSend, rtcSignal, rtcStats } from './rtc';
-import { sessionAddress, sessionTicket } from './session';
-import { socketClose, socketDrain, socketOpen, socketPrepare, socketSend } from './socket';
-import { storeLoad, storeSave, storeTake } from './store';
+import { messageOf } from '../edge/errors';
+import type { TabExports } from './frame';
+import type { Page } from './main';
 
-/** What C# imports, under the module name `egregore`. */
-export const edgeImports = {
-  clockNow,
-  cryptoPublicKey: playerKey,
-  cryptoRandom,
-  cryptoSign,
-  cryptoVerify,
-  kernelLoad,
-  kernelRun,
-  rtcClose,
-  rtcConfigure,
-  rtcDrain,
-  rtcOffer,
-  rtcSend,
-  rtcSignal,
-  rtcStats,
-  // C# also says which WebSocket it is for.
-  sessionTicket: sessionTicket as (socket: string) => Promise<string>,
-  socketClose,
-  socketDrain,
-  socketOpen,
-  socketPrepare,
-  socketSend,
-  storeLoad: (key: string) => storeLoad(ownKey(key)),
-  storeSave: (key: string, bytes: ByteView) => storeSave(ownKey(key), bytes),
-  storeTake: (key: string) => storeTake(ownKey(key)),
-};
+/** The tab's program for any game, and its namespace. */
+const PROGRAM = 'Egregore.Tab';
 
-/** The loader that the .NET SDK writes; it names the other files, and their names carry hashes. */
-const LOADER = '/_egregore/dotnet.js';
-
+/** `dotnet.js`, which the .NET SDK writes. It names the other files, and their names carry hashes. */
 interface Loader {
   dotnet: DotnetBuilder;
 }
@@ -60,47 +27,35 @@ interface DotnetRuntime {
   INTERNAL: { loadLazyAssembly(name: string): Promise<boolean> };
 }
 
-export interface BootOptions {
-  /** The tab's program, such as `Egregore.Tab`: its namespace, too. */
-  program: string;
-  /** Assemblies under `/_egregore/game/` that it loads when it runs. */
-  files?: readonly string[];
-  /** The same, loaded when the page asks for them. */
-  later?: readonly string[];
-  imports?: Partial<typeof edgeImports>;
-}
-
-export interface Booted<Exports> {
+export interface Booted {
   /** What the program's class `Frame` exports. */
-  frame: Exports;
+  tab: TabExports;
   /** Loads an assembly that was left for later, once. */
   load(assembly: string): Promise<boolean>;
 }
 
-/** Starts .NET in the tab. Rejects with a sentence for the player. */
-export async function bootFrame<Exports>({
-  program,
-  files = [],
-  later = [],
-  imports,
-}: BootOptions): Promise<Booted<Exports>> {
+/** Starts .NET with the functions that C# imports. Rejects with a sentence for the player. */
+export async function bootTab({ game, folder, loader }: Page, imports: object): Promise<Booted> {
   let exported: unknown;
   let runtime: DotnetRuntime;
   try {
-    const { dotnet } = (await import(/* @vite-ignore */ sessionAddress(LOADER, ''))) as Loader;
-    runtime = await create(dotnet.withOnConfigLoaded(({ resources }) => addGame(resources, files, later)));
-    runtime.setModuleImports('egregore', { ...edgeImports, ...imports });
-    exported = await runtime.getAssemblyExports(`${program}.dll`);
+    const { dotnet } = (await loader) as Loader;
+    runtime = await create(
+      dotnet.withOnConfigLoaded(({ resources }) => addGame(resources, game.files, game.onDemand)),
+      folder,
+    );
+    runtime.setModuleImports('egregore', imports);
+    exported = await runtime.getAssemblyExports(`${PROGRAM}.dll`);
   } catch (error) {
     throw new Error(`The game's .NET part did not start (${messageOf(error)}).`);
   }
-  const frame = [...program.split('.'), 'Frame'].reduce<unknown>(
+  const frame = [...PROGRAM.split('.'), 'Frame'].reduce<unknown>(
     (inside, name) => (inside as Record<string, unknown> | undefined)?.[name],
     exported,
   );
   if (!frame) throw new Error("The game's .NET part has no Frame: it is of another version than this page.");
   return {
-    frame: lowerInitials(frame as Record<string, unknown>) as Exports,
+    tab: lowerInitials(frame as Record<string, unknown>) as unknown as TabExports,
     load: (assembly) => runtime.INTERNAL.loadLazyAssembly(assembly),
   };
 }
@@ -115,11 +70,10 @@ function addGame(resources: Resources, files: readonly string[], later: readonly
 }
 
 /** If an assembly fails to download, the loader's promise stays pending: only an unhandled rejection tells. */
-function create(builder: DotnetBuilder): Promise<DotnetRuntime> {
+function create(builder: DotnetBuilder, folder: string): Promise<DotnetRuntime> {
   const done = new AbortController();
   return new Promise<DotnetRuntime>((resolve, reject) => {
-    const watch = ({ reason }: PromiseRejectionEvent) =>
-      messageOf(reason).includes(sessionAddress('/_egregore/', '')) && reject(reason);
+    const watch = ({ reason }: PromiseRejectionEvent) => messageOf(reason).includes(folder) && reject(reason);
     addEventListener('unhandledrejection', watch, { signal: done.signal });
     builder.withModuleConfig({ onAbort: reject }).create().then(resolve, reject);
   }).finally(() => done.abort());

@@ -1,6 +1,6 @@
 // Generated from src/hosts/Egregore.Tab/FrameFormat.cs by:
 // EGREGORE_UPDATE_GOLDEN=1 dotnet test tests/Egregore.Peer.Tests --filter FrameFormat
-import { fixedValue } from './values';
+import { fixedValue } from '../client/values';
 
 export const RecordType = {
   Row: 0,
@@ -19,13 +19,6 @@ export const RecordType = {
   Event: 13,
   RowTime: 14,
   Clock: 15,
-} as const;
-
-export const TruthState = {
-  Down: 0,
-  Greeting: 1,
-  Live: 2,
-  Refused: 3,
 } as const;
 
 export const NeighbourPath = {
@@ -82,11 +75,10 @@ export const readSharedHead = (view: DataView, at = 0) => ({
   isRemoved: view.getUint8(at + 4) !== 0,
 });
 
-export const STATUS_HEAD_BYTES = 11;
+export const STATUS_HEAD_BYTES = 7;
 export const readStatusHead = (view: DataView, at = 0) => ({
   rttMs: view.getFloat32(at + 0, true),
-  retryInMs: view.getInt32(at + 4, true),
-  code: view.getUint8(at + 8),
-  state: view.getUint8(at + 9),
-  isReady: view.getUint8(at + 10) !== 0,
+  code: view.getUint8(at + 4),
+  isSilent: view.getUint8(at + 5) !== 0,
+  isReady: view.getUint8(at + 6) !== 0,
 });

@@ -1,0 +1,73 @@
+using Egregore.Authority.Sessions;
+using Egregore.Wire;
+
+namespace Egregore.Authority.Movement;
+
+// A thin client has no game rules, so it draws the server's positions, also that of its own player.
+internal sealed partial class MotionHost
+{
+    /// <summary>A thin client has loaded the game's rules: it predicts from now on, and joins the mesh.</summary>
+    public void Upgrade(Session session, long nowMs)
+    {
+        if (!session.IsThin)
+            return;
+        session.OffMeshUntilMs = nowMs + ServerFeeds.LinkMs;
+        // Its prediction starts from a state that is a round trip old.
+        session.Motion?.NeedsCorrection = true;
+        Reintroduce(session);
+    }
+
+    /// <summary>Tells the viewers of a player whether they can link to it.</summary>
+    private void Reintroduce(Session session)
+    {
+        if (Feeds is null || session.Handle == 0)
+            return;
+        foreach (var viewer in _byHandle)
+        {
+            if (
+                viewer is { Connection: not null }
+                && _crowd.Knows(viewer.Handle, session.Handle)
+                && Introduce(viewer, session) is { } neighbour
+            )
+            {
+                _world.Send(viewer, Kind.Neighbours, new Neighbours { Peers = [neighbour] }.ToArray());
+            }
+        }
+    }
+
+    /// <summary>
+    /// Whether a player has got so far out of sight, as by a teleport, that its position in a snapshot would wrap.
+    /// </summary>
+    private bool SeesTooFar(ushort viewer)
+    {
+        const int RangeRaw = 120 * 256;
+        _crowd.TryPosition(viewer, out var x, out _, out var z);
+        for (var i = 0; i < _crowd.AttendedCount(viewer); i++)
+        {
+            if (
+                _crowd.TryPosition(_crowd.Attended(viewer, i), out var otherX, out _, out var otherZ)
+                && Math.Max(Math.Abs((long)otherX - x), Math.Abs((long)otherZ - z)) >= RangeRaw
+            )
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void SendOwnState(Session session)
+    {
+        session.IsOwedState = false;
+        var position = _rules.Position(session.LastState);
+        var own = new OwnState
+        {
+            Tick = session.Motion?.Tick ?? 0,
+            State = session.LastState,
+            X = position.RawX,
+            Y = position.RawY,
+            Z = position.RawZ,
+        };
+        session.Send(Kind.OwnState, _frame.AsSpan(0, own.Write(_frame)));
+    }
+}

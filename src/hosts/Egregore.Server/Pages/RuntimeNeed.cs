@@ -1,0 +1,53 @@
+using System.Reflection;
+using Egregore.Modules;
+using Egregore.World;
+using Egregore.World.Interest;
+
+namespace Egregore.Server.Pages;
+
+/// <summary>Decides when a game's pages load .NET. docs/guides/client.md lists the rules for game developers.</summary>
+internal static class RuntimeNeed
+{
+    /// <summary>Only the game's code can decode what the server sends, so no page can join without it.</summary>
+    public const string Required = "required";
+
+    /// <summary>Before joining, since the page may call C# synchronously.</summary>
+    public const string First = "first";
+
+    /// <summary>After joining, for prediction and the mesh.</summary>
+    public const string Later = "later";
+
+    /// <summary>Only if the page asks for it.</summary>
+    public const string Never = "never";
+
+    public static string Of(Game game, WorldDefinition world)
+    {
+        if (
+            world.Motion is IStateCompression
+            || world.Tables.Any(table => !table.IsHidden && GameDescription.KeyTypeOf(table) is null)
+        )
+        {
+            return Required;
+        }
+
+        if (world.Queries.Any() || game.ActiveModules.Any(StartsWithPage))
+            return First;
+        var hasMesh = world.Motion is not Still || game.NeedsMesh || game.ActiveModules.Any(module => module.NeedsMesh);
+        return hasMesh || world.Reducers.Any(reducer => reducer.IsPredicted) ? Later : Never;
+    }
+
+    public static bool IsOnDemand(Assembly assembly) => assembly.IsDefined(typeof(LoadOnDemandAttribute));
+
+    /// <summary>Whether .NET in a browser can join before it has created the module.</summary>
+    public static bool CanWait(Module module) =>
+        !Overrides(module, "Register", typeof(WorldBuilder)) && !StartsWithPage(module);
+
+    private static bool StartsWithPage(Module module) =>
+        !IsOnDemand(module.GetType().Assembly) && Overrides(module, nameof(Module.CreateClient));
+
+    private static bool Overrides(Module module, string method, params Type[] parameters)
+    {
+        const BindingFlags Instance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+        return module.GetType().GetMethod(method, Instance, parameters)!.DeclaringType != typeof(Module);
+    }
+}

@@ -1,0 +1,95 @@
+using Egregore.Peer;
+using Egregore.Wire;
+using Egregore.World;
+
+namespace Egregore.Server.Tests.Conversations;
+
+/// <summary>Plays a conversation to the C# client. web/test/replay.ts does the same in TypeScript.</summary>
+internal sealed class Replay : IClientCoreHost
+{
+    private readonly ClientCore _core;
+    private readonly RelevantRows _rows;
+    private readonly List<string> _lines = [];
+
+    public Replay(byte[] key, long nowMs)
+    {
+        var world = WorldDefinition.Of(new Bazaar());
+        var tables = world.Tables.Where(table => !table.IsHidden).ToArray();
+        _core = new ClientCore(key, "Ada", world, new(), seed: 1, this, nowMs);
+        _rows = new RelevantRows(_core, tables);
+        foreach (var table in tables)
+            _core.Cache.Watch(table, (row, isThere) =>
+                _lines.Add($"{(isThere ? "put" : "delete")} {table.Name} {Text(row)}")
+            );
+        _core.Cache.Settled = result =>
+            _lines.Add($"settle {result.Request} {result.Code} {result.Text}{Text(result.Value)}");
+        _core.Events.Received += (index, _, bytes) => _lines.Add($"event {index} {Text(bytes)}");
+        _core.Heard += (player, text) => _lines.Add($"said {player} {text}");
+    }
+
+    public void TakeOver(byte[] takeover, byte[] known, long nowMs)
+    {
+        Assert.Equal(VerifyError.None, Takeover.TryRead(takeover, out var session));
+        _rows.Follow(Position.FromRaw(session!.AreaX, session.AreaY, session.AreaZ), session.AreaCells);
+        _core.TakeOver(session, known, nowMs);
+        Assert.True(_rows.AreHere);
+        Assert.Equal(0, _core.Stats.TruthRefused);
+    }
+
+    /// <summary>A line for each changed row, sent or settled call, event, chat message and moved player.</summary>
+    public string[] Run(Step step)
+    {
+        _lines.Clear();
+        if (step.What == "open")
+            _core.TruthOpened("ticket", step.AtMs);
+        else if (step.What == "close")
+            _core.TruthClosed(step.AtMs);
+        else if (step.What == "receive")
+            Receive(step);
+        else
+            _core.Act(new ReducerCall(step.What["call ".Length..], step.Bytes), step.AtMs);
+        _core.Tick(step.AtMs);
+        // Also before the welcome, so that the first rows of all tables are applied together, as in a page.
+        _rows.Follow(_core.Player.Position);
+        return [.. _lines];
+    }
+
+    public void SendTruth(ReadOnlySpan<byte> message)
+    {
+        EnvelopeCodec.TryRead(message, out var envelope);
+        if (envelope.Header.Kind == Kind.Action && ActionRequest.TryRead(envelope.Payload, out var call) == default)
+            _lines.Add($"send {call!.Request} {call.Reducer}");
+        if (envelope.Header.Kind == Kind.Hello && Hello.TryRead(envelope.Payload, out var hello) == default)
+            _lines.Add($"hello {hello!.Game} {hello.Protocol} {hello.Session} {hello.LastTransaction}");
+    }
+
+    public void SendLink(PeerId peer, LinkChannel channel, ReadOnlySpan<byte> message) { }
+
+    public void Dial(PeerId peer, uint connection) { }
+
+    public void RemoteSignal(PeerId peer, uint connection, SignalType type, string data, string mid) { }
+
+    public void HangUp(PeerId peer) { }
+
+    public void Sign(uint request, ReadOnlySpan<byte> bytes) { }
+
+    public void Verify(
+        uint request,
+        ReadOnlySpan<byte> publicKey,
+        ReadOnlySpan<byte> signature,
+        ReadOnlySpan<byte> bytes
+    ) { }
+
+    private void Receive(Step step)
+    {
+        _core.ReceiveTruth(step.Bytes, step.AtMs);
+        EnvelopeCodec.TryRead(step.Bytes, out var envelope);
+        foreach (var other in envelope.Header.Kind == Kind.Snapshot ? _core.Neighbours : [])
+        {
+            var at = _core.World.Motion!.Position(other.Track.Newest);
+            _lines.Add($"see {other.Name} {at.RawX} {at.RawY} {Text(other.Track.Newest.ToArray())}");
+        }
+    }
+
+    private static string Text(ReadOnlyMemory<byte> bytes) => Convert.ToBase64String(bytes.Span);
+}

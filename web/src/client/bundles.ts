@@ -1,0 +1,12 @@
+interface Bundles {
+  runtime: typeof import('../runtime/main');
+  distance: typeof import('../edge/distance');
+}
+
+/** Their addresses, relative to /egregore.js. vite.config.ts defines it. */
+declare const BUNDLES: Record<keyof Bundles, string>;
+
+/** Loads a part of the client that not every page needs. */
+export function importBundle<Name extends keyof Bundles>(name: Name): Promise<Bundles[Name]> {
+  return import(/* @vite-ignore */ BUNDLES[name]);
+}

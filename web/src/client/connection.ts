@@ -1,0 +1,161 @@
+import { readRefusal, type Refusal } from '../edge/away';
+import { clockNow } from '../edge/clock';
+import { Refused } from '../edge/session';
+import { Socket } from '../edge/socket';
+import { Kind, RefusalCode } from '../wire/egregore_generated';
+import * as wire from '../wire/messages';
+import type { Core, Identity } from './core';
+
+const RETRY_MS_FIRST = 500;
+const RETRY_MS_MAX = 8_000;
+/** A server that hangs accepts connections all the same. */
+const HANDSHAKE_MS_MAX = 5_000;
+/** After a shorter session, the delay between attempts goes on growing. */
+const STEADY_MS = 10_000;
+
+/** These end a live session too, in which other refusals are of one message. */
+const ENDS_SESSION = [
+  RefusalCode.Replaced,
+  RefusalCode.Removed,
+  RefusalCode.RoomClosed,
+  RefusalCode.SignedOut,
+  RefusalCode.SignInRequired,
+];
+/** Another attempt would end the same way. */
+const FINAL = [
+  ...ENDS_SESSION,
+  RefusalCode.VersionMismatch,
+  RefusalCode.Forbidden,
+  RefusalCode.Rejected,
+  RefusalCode.BadArguments,
+  RefusalCode.RoomLocked,
+  RefusalCode.RoomNotFound,
+  RefusalCode.Internal,
+];
+
+/** The HTTP side of connecting. A path is that of a world's WebSocket. */
+export interface Login {
+  /** Finds the world's node and logs in. It may call `onFound` in between, so that the handshake begins early. */
+  ticket(path: string, onFound: () => void): Promise<string>;
+  /** The address of a path on that node. */
+  address(path: string): string;
+}
+
+/** Keeps a core connected: it logs in, reconnects with exponential backoff, and follows zone handoffs. */
+export class Connection {
+  readonly socket = new Socket();
+  /** `refused` is final. */
+  state: 'down' | 'greeting' | 'live' | 'refused' = 'down';
+  /** Why there is no session; null if there is one, or if the server did not answer. */
+  refusal: Refusal | null = null;
+  /** When the next attempt begins; 0 during an attempt or a session. */
+  retryAtMs = 1;
+  /** Called after the core has received rows. */
+  onDelta = () => {};
+  readonly #identity: Identity;
+  readonly #login: Login;
+  readonly #core: () => Core;
+  #path: string;
+  #handoff: wire.Read<typeof wire.Handoff> | null = null;
+  /** The last message, if it was a refusal: the server gives its reason before it closes. */
+  #lastWord: Refusal | null = null;
+  #retryMs = RETRY_MS_FIRST;
+  #dialedMs = Infinity;
+  #attempt = 0;
+
+  constructor(identity: Identity, login: Login, core: () => Core) {
+    [this.#identity, this.#login, this.#core] = [identity, login, core];
+    this.#path = identity.room === null ? '/ws' : `/ws/${identity.room}`;
+  }
+
+  /** Whether the session is on its way to another zone. */
+  get isMoving(): boolean {
+    return this.refusal?.code === RefusalCode.Moved;
+  }
+
+  /** Runs the timers. */
+  step(nowMs: number): void {
+    if (this.state !== 'down') return;
+    if (nowMs - this.#dialedMs > HANDSHAKE_MS_MAX) this.#fail(null);
+    else if (this.retryAtMs && nowMs >= this.retryAtMs) void this.#connect();
+  }
+
+  /** Closes the socket. The next step connects again. */
+  drop(): void {
+    if (this.state === 'refused') return;
+    const wasOpen = this.state !== 'down';
+    this.stop();
+    [this.state, this.retryAtMs, this.#dialedMs] = ['down', 1, Infinity];
+    if (wasOpen) this.#core().closed();
+  }
+
+  /** Closes the socket for good. The first reason stands. */
+  stop(refusal = this.refusal): void {
+    if (this.state === 'refused') return;
+    this.#attempt++;
+    this.socket.close();
+    [this.state, this.refusal] = ['refused', refusal];
+  }
+
+  async #connect(): Promise<void> {
+    const [attempt, next] = [this.#attempt, this.#handoff];
+    [this.retryAtMs, this.#handoff] = [0, null];
+    const path = (this.#path = next?.path ?? this.#path);
+    const address = () => this.#login.address((next?.node ?? '') + path);
+    try {
+      const ticket = next?.ticket || (await this.#login.ticket(path, () => this.socket.prepare(address())));
+      if (attempt !== this.#attempt) return;
+      this.#dialedMs = clockNow();
+      this.socket.open(address(), {
+        open: () => {
+          [this.state, this.#lastWord] = ['greeting', null];
+          this.#core().opened(ticket);
+        },
+        message: (bytes) => this.#receive(bytes),
+        close: (refused) => this.#fail(this.state === 'live' ? this.#lastWord : refused),
+      });
+    } catch (error) {
+      if (attempt === this.#attempt) this.#fail(error instanceof Refused ? error : null);
+    }
+  }
+
+  #receive(bytes: Uint8Array): void {
+    const envelope = wire.Envelope.read(bytes);
+    const { header, payload } = envelope;
+    this.#lastWord = null;
+    if (header.kind === Kind.Welcome) [this.state, this.refusal] = ['live', null];
+    if (header.kind === Kind.Handoff) this.#onHandoff(wire.Handoff.read(payload));
+    else if (header.kind !== Kind.Refusal || !this.#onRefusal(wire.Refusal.read(payload)))
+      this.#core().receive(envelope, bytes);
+    if (header.kind === Kind.Delta) this.onDelta();
+  }
+
+  #onHandoff(handoff: wire.Read<typeof wire.Handoff>): void {
+    if (handoff.isAhead) this.socket.prepare(this.#login.address(handoff.node + handoff.path));
+    else this.#handoff = handoff;
+  }
+
+  /** Returns whether it has ended the connection. */
+  #onRefusal({ code, text, target }: wire.Read<typeof wire.Refusal>): boolean {
+    if (target && target !== this.#identity.self) return false;
+    this.#lastWord = readRefusal(code, text, this.#identity.room !== null);
+    const isLast = [...ENDS_SESSION, RefusalCode.Stopping, RefusalCode.Moved].includes(code);
+    if (this.state === 'live' && !isLast) return false;
+    this.#fail(this.#lastWord);
+    return true;
+  }
+
+  #fail(refusal: Refusal | null): void {
+    const wasLive = this.state === 'live';
+    if (wasLive && clockNow() - this.#dialedMs > STEADY_MS) this.#retryMs = RETRY_MS_FIRST;
+    this.drop();
+    // A server that has announced its stop is not expected to answer.
+    if (refusal || this.refusal?.code !== RefusalCode.Stopping) this.refusal = refusal;
+    if (refusal && (wasLive ? ENDS_SESSION : FINAL).includes(refusal.code)) this.stop();
+    else if (this.#handoff) void this.#connect();
+    else {
+      this.retryAtMs = clockNow() + this.#retryMs;
+      this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+    }
+  }
+}

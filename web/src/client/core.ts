@@ -1,0 +1,94 @@
+// A page has two client cores, and runs one at a time: thin/ needs no game rules, and runtime/ is .NET.
+// See docs/internals/browser.md.
+import type { Envelope, Read } from '../wire/messages';
+import type { GameDescription } from './description';
+import type { Point, Sighting } from './players';
+import type { Row } from './rows';
+
+/** Who joins what. */
+export interface Identity {
+  game: GameDescription;
+  /** The player's id. */
+  self: string;
+  name: string;
+  /** Null for the main world. */
+  room: string | null;
+  isSpectator: boolean;
+  /** A FlatBuffer for the game's `OnCreate`; empty for the defaults. */
+  roomOptions: Uint8Array;
+}
+
+/** What a core needs, and where its results go. Numbers for tables, events and modules index the game's description. */
+export interface CoreHost {
+  /** Milliseconds since the Unix epoch. It never decreases. */
+  now(): number;
+  /** Sends one envelope to the server. */
+  send(message: Uint8Array): void;
+  /** `atMs` is the server time of the row's smoothed fields; with 0, they apply at once. */
+  row(table: number, row: Row, isThere: boolean, atMs: number): void;
+  /** `code` is a `RefusalCode`. A call that has succeeded is settled after its rows. */
+  settle(request: number, code: number, text: string, value: Uint8Array): void;
+  event(event: number, body: Uint8Array): void;
+  said(id: string, text: string): void;
+  broadcast(id: string, json: string): void;
+  shared(key: string, json: string | null): void;
+  module(module: number, kind: 'messages' | 'events', body: Uint8Array): void;
+  notice(text: string): void;
+  /** Ends the session, for a reason that another attempt would meet again. */
+  giveUp(code: number, text: string): void;
+}
+
+/** What a core shows at one moment. */
+export interface Frame {
+  /** The estimated time of the server, and the earlier one at which smoothed fields are drawn. */
+  timeMs: number;
+  smoothTimeMs: number;
+  rttMs: number | null;
+  /** Whether the player has a position, and all rows have arrived. */
+  isReady: boolean;
+  /** Whether the server has stopped answering on an open socket. */
+  isSilent: boolean;
+  /** The local player first; empty until it has a position. */
+  players: Sighting[];
+}
+
+/** Speaks the server's protocol over the sockets that a `Connection` opens. */
+export interface Core {
+  /** Sends the hello. */
+  opened(ticket: string): void;
+  receive(envelope: Read<typeof Envelope>, bytes: Uint8Array): void;
+  closed(): void;
+  /** Says goodbye. With `mayReturn`, the player only drops. */
+  leave(mayReturn: boolean): void;
+  /** Runs the timers, and the motion ticks that are due. */
+  step(nowMs: number, input: Uint8Array): Frame;
+  /** Returns the request's number, or 0 if too many calls wait. */
+  call(reducer: string, args: Uint8Array): number;
+  view(cells: number): void;
+  lookAt(position: Point): void;
+  say(text: string): boolean;
+  broadcast(json: string): boolean;
+  share(key: string, json: string | null): boolean;
+  report(id: string, reason: string): boolean;
+  sendToModule(module: string, message: Uint8Array): boolean;
+  figures(): LinkMetrics;
+}
+
+/** How other players are reached. */
+export interface LinkMetrics {
+  /** The newest motion tick. */
+  tick: number;
+  /** Who decides movement. */
+  authority: 'Server' | 'Hybrid';
+  /** Players with a direct link, and players that the server relays. */
+  direct: number;
+  relayed: number;
+  /** Round trip to them over direct links, and by way of the server, median; null: unknown. */
+  directMs: number | null;
+  viaServerMs: number | null;
+  /** The counters of direct links, since the page opened. */
+  rtc: Record<string, number>;
+}
+
+/** Cells around the player's own whose rows are watched: `RelevantRows.RadiusDefault`. */
+export const VIEW_DEFAULT = 6;

@@ -1,0 +1,64 @@
+import { startError } from '../edge/away';
+import type { EgregoreError } from '../edge/errors';
+import type { Socket } from '../edge/socket';
+import type { RuntimeCore } from '../runtime/core';
+import type { Runtime } from '../runtime/main';
+import { ThinCore } from '../thin/core';
+import type { Core, CoreHost, Frame, Identity } from './core';
+
+/** Runs a world's thin core until .NET has taken its session over. */
+export class Cores {
+  /** Null until .NET runs the session. */
+  runtime: RuntimeCore | null = null;
+  #thin: ThinCore | null = null;
+  readonly #create: (runtime: Runtime) => RuntimeCore;
+  #lastFrame: Frame | undefined;
+  #switched: Promise<RuntimeCore> | undefined;
+  #waiting: { core?: RuntimeCore; resolve(core: RuntimeCore): void; reject(error: unknown): void } | null = null;
+
+  /** With `runtime`, there is no thin core. */
+  constructor(identity: Identity, host: CoreHost, socket: Socket, runtime: Runtime | undefined) {
+    this.#create = (runtime) => runtime(identity, host, socket);
+    if (runtime) this.#switched = Promise.resolve((this.runtime = this.#create(runtime)));
+    else this.#thin = new ThinCore(identity, host);
+  }
+
+  get current(): Core {
+    return this.runtime ?? this.#thin!;
+  }
+
+  /** Resolves when .NET runs the session. If it rejects, the thin core goes on. */
+  upgrade(load: () => Promise<Runtime>): Promise<RuntimeCore> {
+    return (this.#switched ??= new Promise<RuntimeCore>((resolve, reject) => {
+      this.#thin!.forMesh = [];
+      this.#waiting = { resolve, reject };
+      load()
+        .then((runtime) => this.#waiting && (this.#waiting.core = this.#create(runtime)))
+        .catch(reject);
+    }).catch((error: unknown) => {
+      this.#waiting = this.#thin!.forMesh = null;
+      throw startError(error);
+    }));
+  }
+
+  step(nowMs: number, input: Uint8Array): Frame {
+    const frame = this.current.step(nowMs, input);
+    const [waiting, shown] = [this.#waiting, this.#lastFrame ?? frame];
+    this.#lastFrame = frame;
+    try {
+      if (!waiting?.core?.takeOver(this.#thin!, shown, nowMs)) return frame;
+    } catch (error) {
+      waiting!.reject(error);
+      return frame;
+    }
+    this.#thin = this.#waiting = null;
+    waiting.resolve((this.runtime = waiting.core));
+    return this.runtime.step(nowMs, input);
+  }
+
+  stop(reason: EgregoreError): void {
+    this.runtime?.stop();
+    this.#waiting?.reject(reason);
+    this.#waiting = null;
+  }
+}

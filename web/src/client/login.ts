@@ -1,0 +1,58 @@
+import { clockNow } from '../edge/clock';
+import { Refused, request, sessionAddress, sessionFind, sessionTicket, unreachable } from '../edge/session';
+import { RefusalCode } from '../wire/egregore_generated';
+import type { Login } from './connection';
+import type { GameDescription } from './description';
+
+/** For this long after the page has begun to load the game, a login relies on what it learned then. */
+const FRESH_MS = 2_000;
+
+let early: { isAlone: Promise<boolean>; ticket: Promise<string>; atMs: number } | null = null;
+
+/** Asks a node for its game; by default, the server that this page loads from. */
+export function describe(node = '', init: RequestInit = {}): Promise<GameDescription> {
+  return request<GameDescription>('/_egregore/game.json', { cache: 'no-cache', ...init }, node);
+}
+
+/** Logs in while the game's description loads. Except in a cluster, that saves three round trips. */
+export function logInEarly(hasKey: Promise<unknown>): void {
+  const isAlone = request<{ node?: string }>('/where', {}, '').then(
+    ({ node }) => !node,
+    () => false,
+  );
+  early = { isAlone, ticket: hasKey.then(sessionTicket), atMs: clockNow() };
+  early.ticket.catch(() => {});
+}
+
+/**
+ * If the server comes back with another game, the page reloads. While `wouldLose` is true, the login is refused
+ * instead, so that the page can tell its player first.
+ */
+export function pageLogin({ hash, modules }: GameDescription, wouldLose: () => boolean): Login {
+  return {
+    address: (path) => sessionAddress(path),
+    async ticket(path, onFound) {
+      const first = early;
+      early = null;
+      if (first && clockNow() - first.atMs < FRESH_MS && (await first.isAlone)) {
+        onFound();
+        // A sign-in may have replaced the device's key.
+        return modules.includes('accounts') ? sessionTicket() : first.ticket;
+      }
+      // In this order, since the server may come back in between. Without a game for pages, it says itself what has
+      // changed.
+      await sessionFind(path);
+      const ticket = await sessionTicket();
+      const game = await describe(sessionAddress('/')).catch((error: unknown) => {
+        if (error instanceof Refused) return null;
+        throw error;
+      });
+      if (!game || game.hash === hash) return ticket;
+      // While nodes are upgraded one by one, this page's own may not have those rules: it would load for ever.
+      if ((await describe()).hash !== game.hash) throw unreachable();
+      if (wouldLose()) throw new Refused(RefusalCode.VersionMismatch, 'another version');
+      location.reload();
+      return new Promise(() => {});
+    },
+  };
+}

@@ -1,0 +1,43 @@
+import { clockNow, clockTicker, TICK_MS } from '../edge/clock';
+
+/** When frames stall this long (hidden tab, covered window) the worker's ticks step instead. */
+const STALLED_MS = 120;
+
+export interface Program {
+  step(): void;
+  /** After a step, when the browser draws a frame. */
+  draw(): void;
+  /** The last moment of a page; it may come back out of the browser's cache. */
+  leave(): void;
+}
+
+/** Runs a step for each frame, or every 50 ms while the tab is hidden. Returns a function that stops it for good. */
+export function runInPage(program: Program): () => void {
+  let [steppedAtMs, isStopped, hasLeft] = [0, false, false];
+  const runs = () => !isStopped && !hasLeft;
+  const step = () => {
+    steppedAtMs = clockNow();
+    if (runs()) program.step();
+  };
+  // After this event, a closed tab runs nothing more.
+  addEventListener('pagehide', () => {
+    if (runs()) program.leave();
+    hasLeft = true;
+  });
+  addEventListener('pageshow', () => (hasLeft = false));
+  // Ticks that piled up while the page was frozen are one.
+  const stopTicker = clockTicker(
+    () => clockNow() - steppedAtMs > (document.hidden ? TICK_MS / 2 : STALLED_MS) && step(),
+  );
+  const frame = () => {
+    if (isStopped) return;
+    requestAnimationFrame(frame);
+    step();
+    if (runs()) program.draw();
+  };
+  requestAnimationFrame(frame);
+  return () => {
+    isStopped = true;
+    stopTicker();
+  };
+}

@@ -1,0 +1,65 @@
+// `egregore/node`: the thin client for tests and tools. Each `connect` is another player.
+import type { ConnectOptions } from '../../npm/node';
+import { startError } from '../edge/away';
+import { createKeys, exportKey, signWith } from '../edge/crypto';
+import { EgregoreError } from '../edge/errors';
+import { post, request, sessionAddress, sessionTicketFor, type RoomInfo } from '../edge/session';
+import type { Login } from './connection';
+import { describe } from './login';
+import type { Program } from './loop';
+import { playerId } from './players';
+import { Progress } from './progress';
+import { writeRoomOptions } from './rooms';
+import { enterWorld, type World } from './world';
+
+const TIMEOUT_MS = 30_000;
+const FRAME_MS = 16;
+
+export async function connect(server: string | URL, options: ConnectOptions = {}): Promise<World> {
+  if (!/^https?:\/\//.test(String(server)))
+    throw new EgregoreError('bad-arguments', `server is '${server}'; it must be an http or https address.`);
+  if (!globalThis.WebSocket)
+    throw new EgregoreError('no-websocket', 'There is no WebSocket: use Node 22, or pass --experimental-websocket.');
+  const progress = new Progress(options.timeoutMs ?? TIMEOUT_MS, options.onStatus, options.signal);
+  try {
+    return await Promise.race([enter(String(server), options, progress), progress.timeout]);
+  } catch (error) {
+    throw startError(error);
+  } finally {
+    progress.finish();
+  }
+}
+
+async function enter(server: string, options: ConnectOptions, progress: Progress): Promise<World> {
+  const { name = 'Guest', room, create, spectate = false, onStatus, keys = await createKeys() } = options;
+  const [game, key] = await Promise.all([describe(server), exportKey(keys)]);
+  if (game.runtime === 'required')
+    throw new EgregoreError('no-runtime', `Only .NET can read the messages of ${game.name}: use Egregore.Client.`);
+  const roomOptions = writeRoomOptions(game, { ...options.options });
+  const wanted = { room, create, private: options.private, spectate };
+  const found = room || create || wanted.private ? await post<RoomInfo>('/api/rooms', wanted, server) : null;
+  let node = server;
+  const login: Login = {
+    address: (path) => sessionAddress(path, node),
+    async ticket(path) {
+      node = (await request<{ node?: string }>(path.replace('/ws', '/where'), {}, server)).node ?? server;
+      return sessionTicketFor(key, (bytes) => signWith(keys, bytes), node);
+    },
+  };
+  const self = await playerId(key);
+  return enterWorld(
+    { game, self, name, room: found?.room ?? null, isSpectator: spectate, roomOptions },
+    {
+      login,
+      run,
+      onStatus,
+      progress,
+      loadRuntime: () => Promise.reject(new EgregoreError('no-runtime', '.NET runs only in browsers.')),
+    },
+  );
+}
+
+function run(program: Program): () => void {
+  const timer = setInterval(() => (program.step(), program.draw()), FRAME_MS);
+  return () => clearInterval(timer);
+}

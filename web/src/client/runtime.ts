@@ -1,0 +1,47 @@
+import type { ByteView } from '../edge/bytes';
+import { carry } from '../edge/carry';
+import { cryptoSign, ownKey, playerKey } from '../edge/crypto';
+import { storeLoad, storeSave, storeTake } from '../edge/store';
+import { sessionAddress } from '../edge/session';
+import type { Runtime } from '../runtime/main';
+import { importBundle } from './bundles';
+import type { GameDescription } from './description';
+import { describe } from './login';
+
+/** While .NET loads, the page checks this often that the server is still there, in milliseconds. */
+const CHECK_MS = 5_000;
+
+/** .NET starts once in a page, and only a reload repairs a failure. */
+export const dotnet: { loading?: Promise<Runtime>; loaded?: Runtime; hidesAddress?: boolean } = {};
+
+export function loadRuntime(game: GameDescription): Promise<Runtime> {
+  return (dotnet.loading ??= new Promise((resolve, reject) => {
+    // .NET's loader sometimes waits for ever if the server goes. The request has no time limit, since on a slow
+    // connection the downloads delay its answer.
+    const fail = (error: Error) => (clearInterval(timer), reject(error));
+    const timer = setInterval(() => describe('', { signal: null }).catch(fail), CHECK_MS);
+    boot(game).then((runtime) => (clearInterval(timer), resolve((dotnet.loaded = runtime))), fail);
+  }));
+}
+
+async function boot(game: GameDescription): Promise<Runtime> {
+  const folder = sessionAddress('/_egregore/', '');
+  const loader = import(/* @vite-ignore */ `${folder}dotnet.js`);
+  // The bundle reports its failure.
+  loader.catch(() => {});
+  const imports = {
+    cryptoPublicKey: playerKey,
+    cryptoSign,
+    storeLoad: (key: string) => storeLoad(ownKey(key)),
+    storeSave: (key: string, bytes: ByteView) => storeSave(ownKey(key), bytes),
+    storeTake: (key: string) => storeTake(ownKey(key)),
+  };
+  return (await importBundle('runtime')).boot({
+    game,
+    folder,
+    loader,
+    carry,
+    imports,
+    hidesAddress: () => !!dotnet.hidesAddress,
+  });
+}

@@ -1,0 +1,169 @@
+import type { Core, CoreHost, Frame, Identity, LinkMetrics } from '../client/core';
+import type { Point } from '../client/players';
+import { toUtf8 } from '../edge/bytes';
+import { onArrival, RecordQueue } from '../edge/queue';
+import { rtcLinks, rtcWaiting } from '../edge/rtc';
+import { nextTask } from '../edge/task';
+import type { ThinCore } from '../thin/core';
+import type { Booted } from './boot';
+import type { TabExports } from './frame';
+import { Glide } from './glide';
+import { FrameReader } from './records';
+import { canTakeOver, writeTakeover } from './takeover';
+
+/** The types of the records that C# drains: `Socket` in Egregore.Browser. */
+const SocketEvent = { Message: 0, Opened: 1, Closed: 2 } as const;
+/** Queues that hold something; C# does not ask the others. */
+const QueueFlag = { Socket: 1, Links: 2 } as const;
+/**
+ * What arrives is read at once, but not again within this time: each reading costs some hundredths of a millisecond,
+ * however little it reads.
+ */
+const RECEIVE_MS = 8;
+/** Creating the core blocks the page. It gets this long to catch up before the takeover blocks it again. */
+const RECOVER_MS = 250;
+
+/** The C# client core, which adds prediction, queries, the mesh and client modules. A page runs one at a time. */
+export class RuntimeCore implements Core {
+  readonly tab: TabExports;
+  readonly links = rtcLinks();
+  /** The server's messages. */
+  readonly queue = new RecordQueue(8192, 16 * 1024 * 1024);
+  /** The time that .NET took in the last step, and since the step before. */
+  stepMs = 0;
+  /** Whether .NET runs another world by now. */
+  isReplaced = false;
+  readonly #booted: Booted;
+  readonly #identity: Identity;
+  readonly #host: CoreHost;
+  readonly #reader: FrameReader;
+  readonly #glide = new Glide(() => this.tab.topSpeed());
+  readonly #createdMs: number;
+  /** Whether players of this game may begin as thin clients. */
+  #glides: boolean;
+  #areModulesStarted = false;
+  #isStopped = false;
+  #isReceiving = false;
+  #receivedAtMs = 0;
+  #receivingMs = 0;
+
+  constructor(booted: Booted, identity: Identity, host: CoreHost) {
+    const { game, name, room, isSpectator, roomOptions } = identity;
+    [this.tab, this.#booted, this.#identity, this.#host] = [booted.tab, booted, identity, host];
+    this.#reader = new FrameReader(identity, host);
+    const [tables, defersModules] = [game.tables.map((table) => table.name), game.onDemand.length > 0];
+    this.tab.start(
+      game.class,
+      game.seed,
+      name,
+      room ?? '',
+      tables,
+      game.modules,
+      defersModules,
+      isSpectator,
+      roomOptions,
+      host.now(),
+    );
+    if (!defersModules) this.#startModules();
+    [this.#createdMs, this.#glides] = [host.now(), game.runtime === 'later'];
+    onArrival(() => this.#receiveSoon());
+  }
+
+  /**
+   * Continues the thin client's session, right after its step, and from the last frame that the page has shown.
+   * Returns false if that has to wait. If it throws, the server has heard nothing, and the thin client can go on.
+   */
+  takeOver(thin: ThinCore, shown: Frame, nowMs: number): boolean {
+    if (nowMs - this.#createdMs < RECOVER_MS || !canTakeOver(thin)) return false;
+    this.tab.takeOver(...writeTakeover(thin, this.#identity), nowMs);
+    this.view(thin.cells);
+    if (thin.camera) this.lookAt(thin.camera);
+    for (const send of thin.forMesh ?? []) send(this);
+    this.#glide.from(shown.players, shown.timeMs);
+    this.#glides = true;
+    return true;
+  }
+
+  /** Downloads the assemblies that are loaded on demand, and starts their client parts. */
+  async loadModules(): Promise<void> {
+    await Promise.all(this.#identity.game.onDemand.map(this.#booted.load));
+    if (!this.#isStopped) this.#startModules();
+  }
+
+  /** The world has ended. .NET may run another one from now on. */
+  stop(): void {
+    this.#isStopped = true;
+    this.links.closeAll();
+  }
+
+  opened(ticket: string): void {
+    this.#deliver(SocketEvent.Opened, toUtf8(ticket));
+  }
+
+  receive(_: unknown, bytes: Uint8Array): void {
+    if (!this.queue.push(0, SocketEvent.Message, bytes)) this.#deliver(SocketEvent.Message, bytes);
+  }
+
+  closed(): void {
+    this.#deliver(SocketEvent.Closed, new Uint8Array());
+  }
+
+  leave(mayReturn: boolean): void {
+    this.tab.leave(this.#host.now(), mayReturn);
+  }
+
+  step(nowMs: number, input: Uint8Array): Frame {
+    const before = performance.now();
+    const records = this.tab.step(nowMs, this.#waiting(), input);
+    this.stepMs = performance.now() - before + this.#receivingMs;
+    this.#receivingMs = 0;
+    const frame = this.#reader.read(records);
+    // A spectator's camera goes where the page puts it.
+    if (this.#glides) this.#glide.apply(frame.players.slice(this.#identity.isSpectator ? 1 : 0), frame.timeMs);
+    return frame;
+  }
+
+  call = (reducer: string, args: Uint8Array) => this.tab.act(reducer, args);
+  view = (cells: number) => this.tab.view(cells);
+  lookAt = ({ x, y, z }: Point) => this.tab.lookAt(x, y, z);
+  say = (text: string) => this.tab.say(text);
+  broadcast = (json: string) => this.tab.broadcast(json);
+  share = (key: string, json: string | null) => this.tab.share(key, json);
+  report = (id: string, reason: string) => this.tab.report(id, reason);
+  sendToModule = (module: string, message: Uint8Array) => this.tab.sendToModule(module, message);
+  figures = () => ({ ...JSON.parse(this.tab.figures()), rtc: { ...this.links.counters } }) as LinkMetrics;
+
+  #startModules(): void {
+    if (!this.#areModulesStarted) this.tab.startModules();
+    this.#areModulesStarted = true;
+  }
+
+  /** Hands over a record and all earlier ones now, so that .NET never sends to a socket that it does not know. */
+  #deliver(type: number, body: Uint8Array): void {
+    this.queue.push(0, type, body, true);
+    while (this.queue.count > 0) this.#receiveNow();
+  }
+
+  /** In a task of its own, so that what arrives together is read together. */
+  #receiveSoon(): void {
+    if (this.#isReceiving) return;
+    this.#isReceiving = true;
+    const receive = () => {
+      this.#isReceiving = false;
+      if (!this.#isStopped && this.#waiting()) this.#receiveNow();
+    };
+    const waitMs = this.#receivedAtMs + RECEIVE_MS - this.#host.now();
+    if (waitMs > 0) setTimeout(receive, waitMs);
+    else void nextTask().then(receive);
+  }
+
+  #receiveNow(): void {
+    this.#receivedAtMs = this.#host.now();
+    this.tab.receive(this.#receivedAtMs, this.#waiting());
+    this.#receivingMs += this.#host.now() - this.#receivedAtMs;
+  }
+
+  #waiting(): number {
+    return (this.queue.count > 0 ? QueueFlag.Socket : 0) | (rtcWaiting() ? QueueFlag.Links : 0);
+  }
+}

@@ -1,0 +1,52 @@
+import { distance, type Sighting } from '../client/players';
+
+/** A player catches up by this many units a second, and by no more than the second value in one frame. */
+const CATCH_UP_SPEED = 6;
+const CATCH_UP_MAX = 0.2;
+/** A longer gap is a teleport, in units. */
+const GAP_MAX = 16;
+/** A page stutters while .NET warms up, so its player is corrected, and the server may overrule the mesh. */
+const UNSTEADY_MS = 8_000;
+
+/**
+ * The thin client draws the past, while prediction and the mesh draw the present. For some seconds after a player has
+ * changed from one to the other, it moves on screen only a little faster than the game allows.
+ */
+export class Glide {
+  readonly #topSpeed: () => number;
+  /** `untilMs` is missing while a player has only been drawn from the server's snapshots. */
+  #tracks = new Map<string, { shown: Sighting; untilMs?: number; isBehind?: boolean }>();
+  #atMs = 0;
+
+  /** `topSpeed` is in units a second. */
+  constructor(topSpeed: () => number) {
+    this.#topSpeed = topSpeed;
+  }
+
+  /** The next frame continues from this one. */
+  from(players: readonly Sighting[], atMs: number): void {
+    this.#tracks = new Map(players.map((shown) => [shown.id, { shown, untilMs: atMs + UNSTEADY_MS }]));
+    this.#atMs = atMs;
+  }
+
+  /** Moves the players of a frame. */
+  apply(players: readonly Sighting[], nowMs: number): void {
+    const [before, seconds] = [this.#tracks, Math.max(0, nowMs - this.#atMs) / 1000];
+    [this.#tracks, this.#atMs] = [new Map(), nowMs];
+    let step: number | undefined;
+    for (const player of players) {
+      const track = before.get(player.id) ?? { shown: player };
+      const { shown } = track;
+      if (player.way !== 'server') track.untilMs ??= shown === player ? 0 : nowMs + UNSTEADY_MS;
+      track.shown = player;
+      this.#tracks.set(player.id, track);
+      if (nowMs >= (track.untilMs ?? 0) && !track.isBehind) continue;
+      step ??= this.#topSpeed() * seconds + Math.min(CATCH_UP_SPEED * seconds, CATCH_UP_MAX);
+      const gap = distance(shown, player);
+      track.isBehind = gap > step && gap < step + GAP_MAX;
+      if (!track.isBehind) continue;
+      for (const axis of ['x', 'y', 'z'] as const)
+        player[axis] = shown[axis] + ((player[axis] - shown[axis]) * step) / gap;
+    }
+  }
+}

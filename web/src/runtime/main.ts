@@ -1,0 +1,61 @@
+// A bundle of its own, which /egregore.js loads with .NET. The two share no state, except through `Page`.
+import type { CoreHost, Identity } from '../client/core';
+import type { GameDescription } from '../client/description';
+import type { ByteView } from '../edge/bytes';
+import { carryBy, type Carry } from '../edge/carry';
+import { cryptoRandom, cryptoVerify } from '../edge/crypto';
+import { kernelLoad, kernelRun } from '../edge/kernel';
+import { rtcClose, rtcConfigure, rtcDrain, rtcHideAddress, rtcOffer, rtcSend, rtcSignal } from '../edge/rtc';
+import type { Socket } from '../edge/socket';
+import { bootTab } from './boot';
+import { RuntimeCore } from './core';
+
+/** What .NET uses of the page's client. */
+export interface Page {
+  game: GameDescription;
+  /** The address of `/_egregore/`, and the import of the SDK's loader in it. */
+  folder: string;
+  loader: Promise<unknown>;
+  carry: Carry;
+  /** The functions for C# that use the player's key and storage. */
+  imports: object;
+  hidesAddress(): boolean;
+}
+
+/** Creates the core for a world. The previous one must have stopped. */
+export type Runtime = (identity: Identity, host: CoreHost, socket: Socket) => RuntimeCore;
+
+/** Starts .NET, once in a page. Rejects with a sentence for the player. */
+export async function boot(page: Page): Promise<Runtime> {
+  let core: RuntimeCore;
+  let socket: Socket;
+  carryBy(page.carry);
+  const booted = await bootTab(page, {
+    ...page.imports,
+    cryptoRandom,
+    cryptoVerify,
+    kernelLoad,
+    kernelRun,
+    rtcClose,
+    rtcDrain,
+    rtcOffer,
+    rtcSend,
+    rtcSignal,
+    // The host of the WebSocket answers STUN.
+    rtcConfigure: (urls: string, user: string, password: string, stunPort: number, relayOnly: boolean) =>
+      rtcConfigure(
+        stunPort && socket.host ? `${urls}\nstun:${socket.host}:${stunPort}` : urls,
+        user,
+        password,
+        relayOnly,
+      ),
+    socketDrain: (destination: ByteView) => core.queue.drain(destination),
+    socketSend: (message: ByteView) => socket.send(message.slice()),
+  });
+  return (identity, host, own) => {
+    socket = own;
+    if (core) core.isReplaced = true;
+    if (page.hidesAddress()) rtcHideAddress();
+    return (core = new RuntimeCore(booted, identity, host));
+  };
+}

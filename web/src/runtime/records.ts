@@ -1,0 +1,102 @@
+import type { CoreHost, Frame, Identity } from '../client/core';
+import { UNLINKED, type Player, type Sighting } from '../client/players';
+import { RowFormat } from '../client/rows';
+import { fromUtf8, viewOf } from '../edge/bytes';
+import { readRecords } from '../edge/queue';
+import * as format from './frame_generated';
+import { NeighbourPath, RecordType } from './frame_generated';
+
+const WAYS = {
+  [NeighbourPath.Direct]: 'direct',
+  [NeighbourPath.Relay]: 'relay',
+  [NeighbourPath.Truth]: 'server',
+  [NeighbourPath.RelayedPosition]: 'others',
+} as const satisfies Record<(typeof NeighbourPath)[keyof typeof NeighbourPath], Player['way']>;
+
+/** Reads the records that a step of .NET returns. */
+export class FrameReader {
+  readonly #host: CoreHost;
+  readonly #formats: readonly RowFormat[];
+  readonly #stateBytes: number;
+  /** By handle; 0 is the local player. */
+  #people: Map<number, { id: string; name: string }>;
+  #rowTimeMs = 0;
+
+  constructor({ game, self, name }: Identity, host: CoreHost) {
+    this.#host = host;
+    this.#formats = game.tables.map(({ fields }) => new RowFormat(fields));
+    this.#stateBytes = game.motion.stateBytes + game.motion.inputBytes;
+    this.#people = new Map([[0, { id: self, name }]]);
+  }
+
+  read(bytes: Uint8Array): Frame {
+    const frame: Frame = { timeMs: 0, smoothTimeMs: 0, rttMs: null, isReady: false, isSilent: false, players: [] };
+    for (const { source, type, body } of readRecords(bytes)) this.#readRecord(frame, source, type, body);
+    return frame;
+  }
+
+  #readRecord(frame: Frame, source: number, type: number, body: Uint8Array): unknown {
+    const [host, view] = [this.#host, viewOf(body)];
+    const text = (start: number) => fromUtf8(body.subarray(start));
+    switch (type) {
+      case RecordType.Row:
+      case RecordType.RowGone:
+        return host.row(source, this.#formats[source]!.read(body), type === RecordType.Row, this.#rowTimeMs);
+      case RecordType.RowTime:
+        return (this.#rowTimeMs = format.readRowTimeHead(view).atMs);
+      case RecordType.Clock:
+        return Object.assign(frame, format.readClockHead(view));
+      case RecordType.Event:
+        return host.event(source, body);
+      case RecordType.Result: {
+        const { request, code } = format.readResultHead(view);
+        const rest = body.slice(format.RESULT_HEAD_BYTES);
+        return host.settle(request, code, code ? fromUtf8(rest) : '', rest);
+      }
+      case RecordType.Status: {
+        const { code, rttMs, isReady, isSilent } = format.readStatusHead(view);
+        Object.assign(frame, { rttMs: rttMs < 0 ? null : rttMs, isReady, isSilent });
+        return code && host.giveUp(code, text(format.STATUS_HEAD_BYTES));
+      }
+      case RecordType.Person: {
+        const { handle, id } = format.readPersonHead(view);
+        return this.#people.set(handle, { id, name: text(format.PERSON_HEAD_BYTES) });
+      }
+      case RecordType.Players:
+        return (frame.players = this.#readPlayers(view));
+      case RecordType.Said:
+        return host.said(format.readSenderHead(view).id, text(format.SENDER_HEAD_BYTES));
+      case RecordType.Broadcast:
+        return host.broadcast(format.readSenderHead(view).id, text(format.SENDER_HEAD_BYTES));
+      case RecordType.Shared: {
+        const { keyLength, isRemoved } = format.readSharedHead(view);
+        const all = text(format.SHARED_HEAD_BYTES);
+        return host.shared(all.slice(0, keyLength), isRemoved ? null : all.slice(keyLength));
+      }
+      case RecordType.Refused:
+        return host.notice(text(0));
+      case RecordType.ModuleMessage:
+        return host.module(source, 'messages', body);
+      case RecordType.ModuleEvent:
+        return host.module(source, 'events', body);
+      case RecordType.GameError:
+        return console.error(text(0));
+      default:
+        throw new RangeError(`.NET has returned a record of the unknown type ${type}`);
+    }
+  }
+
+  #readPlayers(view: DataView): Sighting[] {
+    const [players, people] = [[] as Sighting[], this.#people];
+    this.#people = new Map();
+    for (let at = 0; at < view.byteLength; at += format.PLAYER_HEAD_BYTES + this.#stateBytes) {
+      const { x, y, z, handle, rttMs, path, isStale, isCorrected } = format.readPlayerHead(view, at);
+      const person = people.get(handle)!;
+      this.#people.set(handle, person);
+      const link = { way: WAYS[path as keyof typeof WAYS], latencyMs: rttMs < 0 ? null : rttMs, isStale, isCorrected };
+      const state = new DataView(view.buffer, at + format.PLAYER_HEAD_BYTES);
+      players.push({ ...person, x, y, z, ...(handle ? link : UNLINKED), state });
+    }
+    return players;
+  }
+}

@@ -1,0 +1,80 @@
+import { Ping, Pong } from '../wire/messages';
+
+const PING_MS = 5_000;
+/** One slow answer misleads the clock, so a connection starts with several pings. */
+const BURST_PINGS = 4;
+const BURST_MS = 400;
+const SILENCE_MS = 6_500;
+/** The estimate is never further ahead than this. A larger error is corrected at once. */
+const ERROR_MS_MAX = 250;
+
+/** Estimates the server's time and the round trip from pings, as `ServerSession` and `ServerClock` do in C#. */
+export class ServerClock {
+  /** The server's clock minus the page's. */
+  offsetMs = 0;
+  /** Smoothed; null before the first answer. */
+  rttMs: number | null = null;
+  /** The round trip on which the offset rests. */
+  leastRttMs = 0;
+  #shown = { offsetMs: 0, oneWayMs: 0, atMs: 0 };
+  #sentMs = 0;
+  #pings = 0;
+  /** Null while no answer is due. */
+  #silenceMs: number | null = null;
+
+  get isSilent(): boolean {
+    return (this.#silenceMs ?? 0) >= SILENCE_MS;
+  }
+
+  onHello(nowMs: number): void {
+    [this.#sentMs, this.#silenceMs, this.#pings, this.rttMs] = [nowMs, 0, 0, null];
+  }
+
+  /** A message has arrived, or the socket has closed. */
+  stopWaiting(): void {
+    this.#silenceMs = null;
+  }
+
+  onWelcome(serverMs: number, nowMs: number): void {
+    this.offsetMs = serverMs - nowMs + Math.min(nowMs - this.#sentMs, ERROR_MS_MAX) / 2;
+    this.#sentMs = 0;
+  }
+
+  /** A ping, if one is due. */
+  ping(nowMs: number): Uint8Array | null {
+    if (nowMs - this.#sentMs < (this.#pings < BURST_PINGS ? BURST_MS : PING_MS)) return null;
+    this.#sentMs = nowMs;
+    this.#silenceMs ??= 0;
+    const rttMs = Math.min(Math.ceil(this.rttMs ?? 0), 0xffff);
+    return Ping.write({ id: ++this.#pings, sent: BigInt(Math.floor(nowMs)), rttMs });
+  }
+
+  onPong(payload: Uint8Array, nowMs: number): void {
+    const { sent, received } = Pong.read(payload);
+    const [rttMs, most] = [nowMs - Number(sent), Number(received - sent)];
+    // With each ping, the fastest earlier one counts as 2 ms slower.
+    this.leastRttMs = this.rttMs === null ? rttMs : Math.min(rttMs, this.leastRttMs + 2);
+    this.rttMs = (3 * (this.rttMs ?? rttMs) + rttMs) / 4;
+    // The server's clock lies in an interval as wide as the round trip. A slow answer only confirms the estimate.
+    this.offsetMs =
+      rttMs === this.leastRttMs
+        ? most - rttMs + Math.min(rttMs / 2, ERROR_MS_MAX)
+        : clamp(this.offsetMs, most - rttMs, most);
+  }
+
+  /** The server's time and the one-way delay for a frame. They follow the estimates slowly, so that nothing jumps. */
+  advance(nowMs: number): [timeMs: number, oneWayMs: number] {
+    const shown = this.#shown;
+    // After a machine's sleep, the server's answer is still on its way.
+    const passedMs = Math.min(nowMs - shown.atMs, 1000);
+    if (this.#silenceMs !== null) this.#silenceMs += passedMs;
+    const follow = (value: number, target: number) =>
+      Math.abs(target - value) > ERROR_MS_MAX ? target : clamp(target, value - passedMs / 10, value + passedMs / 10);
+    shown.atMs = nowMs;
+    shown.offsetMs = follow(shown.offsetMs, this.offsetMs);
+    shown.oneWayMs = follow(shown.oneWayMs, this.leastRttMs / 2);
+    return [nowMs + shown.offsetMs, shown.oneWayMs];
+  }
+}
+
+const clamp = (value: number, min: number, max: number) => Math.min(Math.max(value, min), max);

@@ -1,0 +1,123 @@
+import type { Identity } from '../client/core';
+import { distance, UNLINKED, type Point, type Sighting } from '../client/players';
+import { Smoother } from '../client/smooth';
+import { viewOf } from '../edge/bytes';
+import { MotionSnapshot, Neighbours, OwnState, type Neighbour, type Read } from '../wire/messages';
+
+/** Players are drawn two ticks in the past, and this much for jitter, so that the next position has arrived. */
+const JITTER_MS = 20;
+/** By default, the server sends no more often than this, whatever the motion's rate. */
+const SERVER_TICK_MS = 50;
+/** A longer move between two positions is not interpolated, in units. */
+const TELEPORT = 4;
+/** After a welcome, the server lists the players in sight within this time. */
+const LISTED_MS = 1_000;
+
+/** A player's newest state from the server. */
+export interface Body extends Point {
+  tick: number;
+  /** Missing until the first snapshot. */
+  state?: Uint8Array;
+  shown?: Point;
+}
+
+/** The server's positions of all visible players, and their interpolation. */
+export class Crowd {
+  own: Body | undefined;
+  /** By handle. Those of an earlier connection have negative keys. */
+  others = new Map<number, Body & Read<typeof Neighbour>>();
+  readonly #identity: Identity;
+  readonly #ownTrack = new Smoother(['x', 'y', 'z']);
+  readonly #tracks = new Smoother(['x', 'y', 'z']);
+  readonly #tickMs: number;
+  readonly #delayMs: number;
+  readonly #stateBytes: number;
+  #welcomeMs = 0;
+
+  constructor(identity: Identity) {
+    const { tickRateHz, motion } = identity.game;
+    this.#identity = identity;
+    this.#tickMs = 1000 / tickRateHz;
+    this.#delayMs = 2 * Math.max(this.#tickMs, SERVER_TICK_MS) + JITTER_MS;
+    this.#stateBytes = motion.stateBytes + motion.inputBytes;
+  }
+
+  /** Handles belong to one connection. The players stay for a moment, so that they do not flicker at a border. */
+  onWelcome(serverMs: number): void {
+    this.#welcomeMs = serverMs;
+    this.others = new Map(Array.from(this.others.values(), (other, i) => [~i, other]));
+  }
+
+  onOwnState(payload: Uint8Array): void {
+    const own = OwnState.read(payload);
+    const before = this.own;
+    this.#move(this.#ownTrack, 0, (this.own = { ...before, ...own, tick: Number(own.tick) }), before);
+  }
+
+  onNeighbours(payload: Uint8Array): void {
+    const { peers, left } = Neighbours.read(payload);
+    const known = new Map(Array.from(this.others, (entry) => [entry[1].peer, entry]));
+    for (const handle of left) this.others.delete(handle);
+    for (const listed of peers) {
+      const [handle, before] = known.get(listed.peer) ?? [0];
+      if (this.others.get(handle) === before) this.others.delete(handle);
+      // Snapshots are deltas, so only they may move a player.
+      const other = { tick: 0, ...before, ...listed, ...(before && pointOf(before)) };
+      if (this.#identity.game.still) [other.state, other.shown] = [new Uint8Array(this.#stateBytes), pointOf(other)];
+      this.others.set(listed.handle, other);
+    }
+  }
+
+  /** Reads the records that docs/reference/server-protocol.md describes. `nearTick` restores the tick's high bits. */
+  onSnapshot(payload: Uint8Array, nearTick: number): void {
+    const { tick, cellX, cellZ, states } = MotionSnapshot.read(payload);
+    const axes = this.#identity.game.flat ? (['x', 'z', 'y'] as const) : (['x', 'y', 'z'] as const);
+    let [at, handle] = [0, 0];
+    const take = (bytes: number) => states.subarray(at, (at += bytes));
+    const signed = (bytes: number) => bytes && viewOf(take(bytes))[bytes > 1 ? 'getInt16' : 'getInt8'](0, true);
+    while (at < states.length) {
+      let head = 0;
+      for (let shift = 0, byte = 0x80; byte & 0x80; shift += 7) head |= ((byte = states[at++]!) & 0x7f) << shift;
+      const other = this.others.get((handle += head >> 1));
+      const body: Body = other ?? { x: 0, y: 0, z: 0, tick: 0 };
+      const [before, state] = [pointOf(body), (body.state ??= new Uint8Array(this.#stateBytes))];
+      if (head & 1) {
+        // Coordinates are modulo 256 units.
+        [cellX * 16 + 8, body[axes[1]], cellZ * 16 + 8].forEach((near, i) => {
+          body[axes[i]!] = near + (((signed(2) - near * 256) << 16) >> 16) / 256;
+        });
+        state.set(take(state.length));
+      } else {
+        const form = states[at++]!;
+        axes.forEach((axis, i) => (body[axis] += signed((form >> (2 * i)) & 3) / 256));
+        const mask = take(form & 0x40 ? (state.length + 7) >> 3 : 0);
+        for (let i = 0; i < 8 * mask.length; i++) if ((mask[i >> 3]! >> (i & 7)) & 1) state[i] = states[at++]!;
+      }
+      body.tick = nearTick + ((tick - nearTick) | 0);
+      if (other) this.#move(this.#tracks, other.peer, body, before);
+    }
+  }
+
+  /** The players at a time of the server. */
+  show(timeMs: number, oneWayMs: number, camera: Point | undefined): Sighting[] {
+    const { own } = this;
+    if (!own) return [];
+    // The server computes a tick of this player when its input has arrived.
+    this.#ownTrack.draw(timeMs - 2 * oneWayMs - this.#delayMs);
+    this.#tracks.draw(timeMs - oneWayMs - this.#delayMs);
+    const { self, name } = this.#identity;
+    const all: Sighting[] = [{ ...UNLINKED, ...own.shown!, ...camera, id: self, name, state: viewOf(own.state!) }];
+    for (const [handle, { peer, name, state, shown }] of this.others) {
+      if (handle < 0 && timeMs - this.#welcomeMs > LISTED_MS) this.others.delete(handle);
+      else if (state) all.push({ ...UNLINKED, ...shown!, id: peer, name, way: 'server', state: viewOf(state) });
+    }
+    return all;
+  }
+
+  #move(tracks: Smoother, key: unknown, body: Body, before: Point = body): void {
+    const atMs = distance(before, body) > TELEPORT ? 0 : body.tick * this.#tickMs;
+    tracks.change(key, body.shown, (body.shown = pointOf(body)), atMs, this.#delayMs);
+  }
+}
+
+export const pointOf = ({ x, y, z }: Point): Point => ({ x, y, z });

@@ -1,0 +1,40 @@
+/** After a long frame, older ticks get no input: it would reach the server too late. */
+const CATCH_UP_SECONDS = 0.35;
+/** A zone handoff, or .NET when it takes over, needs the inputs that the server has not computed. */
+const KEPT_SECONDS = 1;
+
+/** The player's recent inputs, one for each motion tick. */
+export class Inputs {
+  /** The inputs up to {@link tick}, oldest first. */
+  recent: Uint8Array[] = [];
+  tick = 0;
+  /** The server needs the inputs after this tick. */
+  sentTick = 0;
+  readonly #rateHz: number;
+
+  constructor(rateHz: number) {
+    this.#rateHz = rateHz;
+  }
+
+  tickAt(serverMs: number): number {
+    return Math.floor((serverMs * this.#rateHz) / 1000);
+  }
+
+  /** Records an input for the ticks that are due. */
+  advance(serverMs: number, input: Uint8Array): void {
+    const [due, kept] = [this.tickAt(serverMs), KEPT_SECONDS * this.#rateHz];
+    // The page has slept, or its estimate of the server's clock was wrong.
+    if (Math.abs(due - this.tick) > kept) [this.tick, this.sentTick, this.recent] = [due - 1, due - 1, []];
+    while (this.tick < due)
+      this.recent.push(due - ++this.tick > CATCH_UP_SECONDS * this.#rateHz ? new Uint8Array(input.length) : input);
+    this.recent.splice(0, this.recent.length - kept);
+  }
+
+  /** The payload of `Kind.Inputs` for the ticks that wait, if any: no checksum, and runs of one tick. */
+  take(): Uint8Array | null {
+    if (this.sentTick >= this.tick) return null;
+    const waiting = this.recent.slice(this.sentTick - this.tick);
+    this.sentTick = this.tick;
+    return Uint8Array.of(0, 0, 0, 0, ...waiting.flatMap((input) => [1, ...input]));
+  }
+}

@@ -1,0 +1,162 @@
+// The messages that a page exchanges with the server. flatc's classes for them are several times as large as these
+// descriptions, and would delay every page. test/messages.test.ts compares them with schema/egregore.fbs.
+import { RowFormat, type Row, type WireField, type WireType } from '../client/rows';
+import type { Kind } from './egregore_generated';
+
+/** A table's fields in the order of the schema. Null skips a field that pages do not use. */
+type Shape = Record<string, WireType | null>;
+
+type Value<T> = T extends 'string' | 'peer'
+  ? string
+  : T extends 'bool'
+    ? boolean
+    : T extends 'long' | 'ulong'
+      ? bigint
+      : T extends { vector: 'ubyte' }
+        ? Uint8Array
+        : T extends { vector: { read(bytes: Uint8Array): infer Table } }
+          ? Table[]
+          : T extends { vector: infer Item }
+            ? Value<Item>[]
+            : T extends { struct: unknown }
+              ? { sequence: number; kind: Kind }
+              : number;
+
+type Values<S> = { -readonly [Name in keyof S as S[Name] extends null ? never : Name]: Value<S[Name]> };
+
+export interface Message<S> {
+  readonly table: WireField[];
+  read(bytes: Uint8Array): Values<S>;
+  /** Fields that are left out get their defaults. */
+  write(values: Partial<Values<S>>): Uint8Array;
+}
+
+/** What reading a message returns. */
+export type Read<M extends { read(bytes: Uint8Array): unknown }> = ReturnType<M['read']>;
+
+export function message<const S extends Shape>(shape: S): Message<S> {
+  const table = Object.entries(shape).flatMap(([name, type], id) => (type ? [{ name, id, type }] : []));
+  const format = new RowFormat(table);
+  return {
+    table,
+    read: (bytes) => format.read(bytes) as Values<S>,
+    write: (values) => format.write(format.valuesOf(values as Row), true),
+  };
+}
+
+export const bytes = { vector: 'ubyte' } as const;
+const position = { x: 'length', y: 'length', z: 'length' } as const;
+
+export const Envelope = message({
+  header: {
+    struct: [
+      { name: 'sequence', type: 'uint', offset: 0 },
+      { name: 'kind', type: 'ubyte', offset: 4 },
+    ],
+    size: 8,
+  },
+  payload: bytes,
+  sender: 'peer',
+});
+
+export const envelope = (kind: Kind, payload: Uint8Array, sequence = 0) =>
+  Envelope.write({ header: { sequence, kind }, payload });
+
+export const Hello = message({
+  ticket: 'string',
+  protocol: 'ushort',
+  game: 'string',
+  session: 'ulong',
+  lastTransaction: 'ulong',
+  name: 'string',
+  motion: null,
+  schemas: null,
+  options: bytes,
+  isSpectator: 'bool',
+  player: 'peer',
+  isThin: 'bool',
+  subscribesAll: 'bool',
+});
+
+export const Welcome = message({
+  session: 'ulong',
+  peer: null,
+  world: null,
+  game: null,
+  authority: 'ubyte',
+  seed: null,
+  tickRateHz: null,
+  time: 'ulong',
+  transaction: null,
+  resumed: 'bool',
+  iceServers: null,
+  state: null,
+  turnUsername: null,
+  turnPassword: null,
+  crowd: null,
+  callsPerSecond: 'ushort',
+  messagesPerSecond: 'uint',
+  bytesPerSecond: 'uint',
+  argumentBytesMax: 'uint',
+  links: 'ubyte',
+  stunPort: null,
+  stateTick: 'long',
+  filtersChat: 'bool',
+});
+
+export const Refusal = message({ code: 'ubyte', text: 'string', sequence: null, target: 'peer', subscription: 'uint' });
+export const Handoff = message({ path: 'string', ticket: 'string', node: 'string', isAhead: 'bool' });
+export const Ping = message({ id: 'uint', sent: 'ulong', rttMs: 'ushort' });
+export const Pong = message({ id: 'uint', sent: 'ulong', received: 'ulong' });
+export const PeerLeave = message({ peer: 'peer', reason: 'string' });
+export const Vote = message({ peer: 'peer', offence: 'ubyte', reason: 'string' });
+export const ModuleMessage = message({ name: 'string', body: bytes });
+
+export const ActionRequest = message({
+  request: 'uint',
+  reducer: 'string',
+  arguments: bytes,
+  state: null,
+  tick: 'uint',
+});
+export const ActionResult = message({
+  request: 'uint',
+  transaction: 'ulong',
+  code: 'ubyte',
+  text: 'string',
+  value: bytes,
+});
+export const Subscribe = message({
+  id: 'uint',
+  tableName: 'string',
+  index: null,
+  key: null,
+  cellX: 'int',
+  cellZ: 'int',
+  radius: 'ushort',
+  cancel: null,
+  area: 'bool',
+});
+
+const rows = { vector: message({ bytes }) };
+export const TableDelta = message({ name: 'string', upserts: rows, deletes: rows, reset: 'bool' });
+export const Delta = message({
+  transaction: 'ulong',
+  tables: { vector: TableDelta },
+  initial: 'ushort',
+  more: 'bool',
+  smoothTime: 'long',
+});
+
+export const Neighbour = message({
+  peer: 'peer',
+  name: 'string',
+  handle: 'ushort',
+  ...position,
+  isNpc: 'bool',
+  isThin: 'bool',
+});
+export const Neighbours = message({ peers: { vector: Neighbour }, left: { vector: 'ushort' } });
+export const MotionSnapshot = message({ tick: 'uint', cellX: 'int', cellZ: 'int', states: bytes });
+export const OwnState = message({ tick: 'long', state: bytes, ...position });
+export const Camera = message(position);

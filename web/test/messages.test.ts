@@ -1,0 +1,27 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { camelCase } from '../src/client/description';
+import type { WireType } from '../src/client/rows';
+import { Takeover } from '../src/runtime/takeover';
+import * as wire from '../src/wire/messages';
+
+const SCHEMA = readFileSync(new URL('../../schema/egregore.fbs', import.meta.url), 'utf8').replace(/\/\/.*/g, '');
+const ENUMS = new Map(Array.from(SCHEMA.matchAll(/enum (\w+) : (\w+)/g), ([, name, base]) => [name, base]));
+const MESSAGES = Object.entries({ ...wire, Takeover }).flatMap(([name, one]) =>
+  'table' in one ? [{ name, table: one.table }] : [],
+);
+
+function inSchema(type: WireType | { table: unknown }): string {
+  if (typeof type === 'string') return type === 'peer' ? 'PeerId' : type === 'length' ? 'int' : type;
+  if ('vector' in type) return `[${inSchema(type.vector)}]`;
+  return 'table' in type ? (MESSAGES.find(({ table }) => table === type.table)?.name ?? 'Row') : 'Header';
+}
+
+it.each(MESSAGES)('$name has the fields of the schema', ({ name, table }) => {
+  const body = new RegExp(`table ${name} {([^}]*)}`).exec(SCHEMA)![1]!;
+  const declared = Array.from(
+    body.matchAll(/(\w+): ([\w[\]]+)/g),
+    ([, field, type]) => `${camelCase(field!)}: ${ENUMS.get(type) ?? type}`,
+  );
+  expect(table.map(({ name, type }) => `${name}: ${inSchema(type)}`)).toEqual(table.map(({ id }) => declared[id]));
+});
