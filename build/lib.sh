@@ -48,6 +48,7 @@ need_debian() {
     # A game's container image.
     command -v buildah >/dev/null || missing+=(buildah)
     command -v docker-registry >/dev/null || missing+=(docker-registry)
+    command -v WebKitWebDriver >/dev/null || missing+=(webkit2gtk-driver) # The engine of Safari.
     # Two NATs in network namespaces.
     [ -x /usr/sbin/nft ] || missing+=(nftables)
     [ -x /usr/sbin/ip ] || missing+=(iproute2)

@@ -33,6 +33,8 @@
       href: guides/unity.md
     - name: Use Godot 4
       href: guides/godot.md
+    - name: Phones, portals and app stores
+      href: guides/portals.md
     - name: Test a game
       href: guides/testing.md
     - name: Change a game that has data

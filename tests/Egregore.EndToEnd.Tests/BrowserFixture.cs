@@ -8,6 +8,24 @@ namespace Egregore.EndToEnd.Tests;
 /// </summary>
 public sealed class BrowserFixture : IAsyncLifetime
 {
+    private static readonly string[] Flags =
+    [
+        "--no-sandbox",
+        // To a browser the machine itself is always secure; under this name it is another one.
+        "--host-resolver-rules=MAP another.test 127.0.0.1",
+        "--disable-quic",
+        "--no-first-run",
+        "--disable-background-networking",
+        "--disable-component-update",
+        "--disable-sync",
+        "--use-gl=angle",
+        "--use-angle=swiftshader",
+        "--enable-unsafe-swiftshader",
+        "--disable-background-timer-throttling",
+        "--disable-backgrounding-occluded-windows",
+        "--disable-renderer-backgrounding",
+    ];
+
     private IPlaywright? _playwright;
     private IBrowser? _browser;
     private IBrowser? _helpers;
@@ -93,28 +111,9 @@ public sealed class BrowserFixture : IAsyncLifetime
 
     /// <summary>Starts another Chromium, which the caller disposes of.</summary>
     public Task<IBrowser> LaunchAsync(string path, params string[] arguments) =>
-        _playwright!.Chromium.LaunchAsync(
-            new BrowserTypeLaunchOptions
-            {
-                ExecutablePath = path,
-                Args =
-                [
-                    "--no-sandbox",
-                    // To a browser the machine itself is always secure; under this name it is another one.
-                    "--host-resolver-rules=MAP another.test 127.0.0.1",
-                    "--disable-quic",
-                    "--no-first-run",
-                    "--disable-background-networking",
-                    "--disable-component-update",
-                    "--disable-sync",
-                    "--use-gl=angle",
-                    "--use-angle=swiftshader",
-                    "--enable-unsafe-swiftshader",
-                    "--disable-background-timer-throttling",
-                    "--disable-backgrounding-occluded-windows",
-                    "--disable-renderer-backgrounding",
-                    .. arguments,
-                ],
-            }
-        );
+        _playwright!.Chromium.LaunchAsync(new() { ExecutablePath = path, Args = [.. Flags, .. arguments] });
+
+    /// <summary>The same with a temporary profile, whose windows are not private.</summary>
+    public Task<IBrowserContext> LaunchProfileAsync() =>
+        _playwright!.Chromium.LaunchPersistentContextAsync("", new() { ExecutablePath = Chromium, Args = Flags });
 }

@@ -75,6 +75,7 @@ public static class EgregoreCli
             new MigrateCommand(),
             new ReplayCommand(),
             new SchemaCommand(),
+            new StaticCommand(),
             new TypesCommand(),
             new BrowserCommand(),
             new ExportCommand(),

@@ -12,7 +12,7 @@ internal sealed class BrowserCommand : Command
         Description = "The game's library, such as bin/Release/net10.0/MyGame.dll" + GameLibrary.DefaultHelp,
         Arity = ArgumentArity.ZeroOrOne,
     };
-    private readonly Option<string> _out = new("--out") { Description = "An empty or new folder", Required = true };
+    private readonly Option<string> _out = new("--out") { Description = OutputFolder.Help, Required = true };
 
     public BrowserCommand()
         : base("browser", "Write the game's assemblies as browsers get them, without the server's code")
@@ -26,19 +26,10 @@ internal sealed class BrowserCommand : Command
     {
         var game = GameLibrary.Load(GameLibrary.Find(result.GetValue(_game)));
         var folder = result.GetValue(_out)!;
-        try
-        {
-            // It would overwrite the game in its own folder.
-            if (Directory.CreateDirectory(folder).EnumerateFileSystemInfos().Any())
-                throw new IOException("it is not empty");
-            foreach (var file in BrowserAssembly.Collect(game.GetType().Assembly, static _ => true))
-                File.WriteAllBytes(Path.Combine(folder, file.Name), file.Bytes);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new EgregoreEnvironmentException($"cannot write to {folder}: {e.Message}");
-        }
-
+        var files = BrowserAssembly.Collect(game.GetType().Assembly, static _ => true);
+        OutputFolder.Fill(folder, () =>
+            files.ForEach(file => File.WriteAllBytes(Path.Combine(folder, file.Name), file.Bytes))
+        );
         return ExitCodes.Success;
     }
 }

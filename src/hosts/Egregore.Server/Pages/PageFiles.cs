@@ -70,6 +70,18 @@ internal sealed partial class PageFiles : IDisposable
             return true;
         }
 
+        if (
+            path == "/" + AppManifest.FileName
+            && _gamePages?.GetFileInfo(path).Exists == false
+            && _gamePages.GetFileInfo("index.html") is { Exists: true, PhysicalPath: { } index }
+        )
+        {
+            var manifest = AppManifest.Of(await File.ReadAllTextAsync(index, context.RequestAborted));
+            SecurityHeaders.ReduceTo(context.Response, AppManifest.ContentType);
+            await TypedResults.Text(manifest, AppManifest.ContentType).ExecuteAsync(context);
+            return true;
+        }
+
         if (_game.Find(path) is { } assembly)
         {
             const string Type = "application/octet-stream";

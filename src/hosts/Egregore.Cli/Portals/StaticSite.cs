@@ -1,0 +1,127 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Egregore.Server;
+using Egregore.Server.Pages;
+
+namespace Egregore.Cli.Portals;
+
+/// <summary>
+/// A copy of a game's pages that works on another origin. An import map in each page loads the engine's scripts from
+/// the game's server, so that they always fit its build. See docs/decisions/0098-static-folders.md.
+/// </summary>
+/// <param name="pages">The game's folder of pages.</param>
+/// <param name="server">The server's address, ending in a slash.</param>
+internal sealed partial class StaticSite(string pages, Uri server)
+{
+    public const string Index = "index.html";
+
+    private const string CheckScript = "egregore-check.js";
+    private const RegexOptions Html = RegexOptions.IgnoreCase | RegexOptions.Singleline;
+
+    // A name that ends in a slash maps all that is below it.
+    private static readonly string[] EngineScripts = ["egregore.js", "content.js", "modules/"];
+
+    private readonly HashSet<string> _files = ListFiles(pages);
+
+    /// <summary>What will probably fail on a portal.</summary>
+    public List<string> Warnings { get; } = [];
+
+    public void WriteTo(string folder)
+    {
+        if (server is { Scheme: "http", IsLoopback: false })
+            Warnings.Add($"browsers block {server} in a page that was loaded over HTTPS: serve it with TLS");
+        foreach (var file in _files)
+        {
+            var (from, to) = (Path.Combine(pages, file), Path.Combine(folder, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(to)!);
+            if (file.EndsWith(".html", StringComparison.OrdinalIgnoreCase))
+                File.WriteAllText(to, Rewrite(file, File.ReadAllText(from)));
+            else
+                File.Copy(from, to);
+        }
+
+        if (!_files.Contains(AppManifest.FileName))
+        {
+            var manifest = AppManifest.Of(File.ReadAllText(Path.Combine(pages, Index)));
+            File.WriteAllText(Path.Combine(folder, AppManifest.FileName), manifest);
+        }
+
+        using var script = typeof(StaticSite).Assembly.GetManifestResourceStream(CheckScript)!;
+        using var copy = File.Create(Path.Combine(folder, CheckScript));
+        script.CopyTo(copy);
+    }
+
+    /// <summary>Leaves out hidden files, .NET's runtime, and compressed copies, which would be out of date.</summary>
+    private static HashSet<string> ListFiles(string pages) =>
+        [
+            .. Directory
+                .EnumerateFiles(pages, "*", SearchOption.AllDirectories)
+                .Where(path => Path.GetExtension(path) is not (".br" or ".gz") || !File.Exists(path[..^3]))
+                .Select(path => Path.GetRelativePath(pages, path).Replace('\\', '/'))
+                .Where(file => !file.Split('/').Any(name => name is "_egregore" or ['.', ..])),
+        ];
+
+    private string Rewrite(string file, string html)
+    {
+        var root = "./" + string.Concat(Enumerable.Repeat("../", file.Count(c => c == '/')));
+        var map = ImportMapOf(file, ImportMap().Match(html), root);
+        html = Address().Replace(ImportMap().Replace(html, ""), address => Resolve(file, address.Value, root));
+        if (FirstScript().Matches(html).FirstOrDefault(match => match.Groups["tag"].Success) is not { } first)
+            return html;
+        var tags = $"""
+            <script type="importmap">{map.ToJsonString()}</script>
+            <script type="module" src="{root}{CheckScript}"></script>
+
+            """;
+        return html.Insert(first.Index, tags);
+    }
+
+    /// <summary>Adds to the page's own import map, since some browsers accept only one.</summary>
+    private JsonObject ImportMapOf(string file, Match own, string root)
+    {
+        try
+        {
+            var map = JsonNode.Parse(own.Success ? own.Groups[1].Value : "{}")?.AsObject() ?? [];
+            var imports = (map["imports"] ??= new JsonObject()).AsObject();
+            foreach (var (name, address) in imports.ToList())
+                imports[name] = Resolve(file, (string?)address ?? "", root);
+            foreach (var script in EngineScripts.Concat(_files.Where(IsEngineScript)))
+            {
+                var address = _files.Contains(script) ? root + script : server.AbsoluteUri + script;
+                (imports[root + script], imports["/" + script]) = (address, address);
+            }
+
+            return map;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            throw new EgregoreEnvironmentException($"the import map of {file} is malformed: {e.Message}");
+        }
+    }
+
+    /// <summary>An address in a page: the game's own files stay beside it, and the server has the others.</summary>
+    private string Resolve(string file, string address, string root)
+    {
+        var site = new Uri("https://site.invalid/");
+        if (!Uri.TryCreate(new Uri(site, file), address, out var uri) || uri.Host != site.Host)
+            return address;
+        var (path, whole) = (Uri.UnescapeDataString(uri.AbsolutePath[1..]), uri.PathAndQuery[1..] + uri.Fragment);
+        if (path is not ("" or [.., '/'] or AppManifest.FileName) && !_files.Contains(path))
+            return server.AbsoluteUri + whole;
+        return address.StartsWith('/') ? root + whole : address;
+    }
+
+    private static bool IsEngineScript(string file) =>
+        EngineScripts.Any(script => file.StartsWith(script, StringComparison.Ordinal));
+
+    [GeneratedRegex("""<script[^>]*\btype=["']?importmap[^>]*>(.*?)</script>""", Html)]
+    private static partial Regex ImportMap();
+
+    [GeneratedRegex("""(?<=<\w+\b[^<>]*\s(?:src|href)=["'])[^"'${}]+(?=["'])""", Html)]
+    private static partial Regex Address();
+
+    /// <summary>An import map must precede all modules. Comments match too, so that their contents do not.</summary>
+    [GeneratedRegex(@"<!--.*?-->|(?<tag><script\b|<link[^>]*modulepreload)", Html)]
+    private static partial Regex FirstScript();
+}
