@@ -1,0 +1,19 @@
+// node build/make.mjs STEP [ARGUMENTS]: what the scripts in the root folder run, on Linux, macOS and Windows.
+import { newGame, pack } from './packages.mjs';
+import { buildArena, buildArenaTab, buildTab, buildTools, buildWeb, installNpm, runTools } from './steps.mjs';
+import { fail } from './system.mjs';
+
+const STEPS = {
+  npm: installNpm,
+  web: buildWeb,
+  tab: buildTab,
+  tools: buildTools,
+  arena: buildArena,
+  all: () => [buildWeb, buildTab, buildArena, buildArenaTab].forEach((step) => step()),
+  pack,
+  egregore: (...args) => (args[0] === 'new' ? newGame(...args.slice(1)) : runTools(...args)),
+};
+
+const [step, ...args] = process.argv.slice(2);
+if (!Object.hasOwn(STEPS, step)) fail(`name one of these steps: ${Object.keys(STEPS).join(', ')}`);
+STEPS[step](...args);

@@ -1,0 +1,82 @@
+// Makes the packages from a clone, and new games that use them.
+import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { buildTab, buildWeb, RELEASE } from './steps.mjs';
+import { dotnet, fail, inClone, npm, remove, say } from './system.mjs';
+
+const FEED = inClone('artifacts/packages');
+const VERSION = '0.1.0';
+const TEMPLATES = new Map([
+  ['', 'egregore'],
+  ['--template coinrush', 'egregore'],
+  ['--template skirmish', 'egregore-skirmish'],
+  ['--template eights', 'egregore-eights'],
+]);
+
+/** `--no-tool` leaves out Egregore.Cli, which takes longest because it has Wasmtime for six platforms. */
+export function pack(...args) {
+  const [version = VERSION, ...others] = args.filter((arg) => arg !== '--no-tool');
+  if (others.length > 0 || !/^\d+\.\d+\.\d+(-[\w.-]+)?$/.test(version))
+    fail('usage: pack [--no-tool] [VERSION], with a version such as 1.2.0 or 1.2.0-beta.1');
+  buildPackages(version, { hasTool: !args.includes('--no-tool') });
+  for (const name of readdirSync(FEED)) if (/\.(nupkg|tgz)$/.test(name)) console.log(`artifacts/packages/${name}`);
+}
+
+/** Creates a game in the current folder. */
+export function newGame(name = '', ...options) {
+  if (!/^[A-Z][A-Za-z0-9]*$/.test(name)) fail('name the game like a class in C#: egregore new MyGame');
+  if (/^(con|prn|aux|nul|(com|lpt)\d)$/i.test(name)) fail(`Windows reserves the name ${name}: choose another one`);
+  const template =
+    TEMPLATES.get(options.join(' ')) ??
+    fail('after the name, write --template coinrush (the default), --template skirmish or --template eights');
+  const folder = resolve(name);
+  if (existsSync(folder)) fail(`${name} exists already`);
+  buildPackages(VERSION, { hasTool: false });
+  // The user's own list of templates may have those of another clone.
+  const hive = inClone('artifacts/templates');
+  const dotnetNew = (...args) => dotnet(['new', ...args, '--debug:custom-hive', hive], { stdio: [0, 'ignore', 2] });
+  remove(hive);
+  dotnetNew('install', join(FEED, `Egregore.Templates.${VERSION}.nupkg`));
+  dotnetNew(template, '-n', name, '-o', folder);
+  writeFileSync(join(folder, 'nuget.config'), nugetConfig());
+  // The settings of the engine's own projects end here.
+  if (folder.startsWith(inClone())) {
+    for (const file of ['Directory.Build.props', 'Directory.Build.targets', 'Directory.Packages.props'])
+      writeFileSync(join(folder, file), '<Project />\n');
+    writeFileSync(join(folder, '.editorconfig'), 'root = true\n');
+  }
+  say(`${name} is a game for two or more players. Play it: cd ${name}, then dotnet run`);
+}
+
+function buildPackages(version, { hasTool }) {
+  buildWeb();
+  buildTab();
+  remove(FEED);
+  removeFromCache(version);
+  // The npm package gets the same version, on its own and inside the NuGet package.
+  remove(inClone('artifacts/npm'));
+  cpSync(inClone('web/npm'), inClone('artifacts/npm'), { recursive: true });
+  cpSync(inClone('web/dist-node/node.js'), inClone('artifacts/npm/node.js'));
+  npm('artifacts/npm', `pkg set version=${version}`);
+  const build = ['build', 'src/packages/pack.proj', ...RELEASE];
+  dotnet([...build, '-t:BuildAll', '-p:ForNet8=true']);
+  dotnet([...build, '-t:PackAll', `-p:PackageVersion=${version}`, `-p:NoTool=${!hasTool}`]);
+  npm('artifacts/npm', 'pack --silent --pack-destination ../packages');
+}
+
+/** NuGet never restores a version that it has cached. */
+function removeFromCache(version) {
+  const cache = process.env.NUGET_PACKAGES || join(homedir(), '.nuget/packages');
+  for (const name of existsSync(cache) ? readdirSync(cache) : [])
+    if (/^egregore(\.|$)/.test(name)) remove(join(cache, name, version.toLowerCase()));
+}
+
+function nugetConfig() {
+  return `<configuration>
+  <packageSources>
+    <add key="egregore" value="${FEED.replace(/[&<"]/g, (sign) => `&#${sign.charCodeAt(0)};`)}" />
+  </packageSources>
+</configuration>
+`;
+}

@@ -1,0 +1,92 @@
+// The steps that build the engine and the arena in a clone. Each does nothing if its output is up to date.
+import { createHash } from 'node:crypto';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dotnet, inClone, isStale, npm, read, remove, say, touch } from './system.mjs';
+
+export const RELEASE = ['-c', 'Release', '-nologo', '-v', 'quiet'];
+
+const ARENA = 'games/VoxelArena';
+const ARENA_DLL = inClone(ARENA, 'bin/Release/net10.0/VoxelArena.dll');
+const TOOLS_DLL = inClone('tools/Egregore.Tools/bin/Release/net10.0/Egregore.Tools.dll');
+const CLIENT = 'web/dist/egregore.js';
+const TAB_SOURCES = [
+  'schema',
+  'src/packages/Egregore/tab',
+  'src/sdk/Egregore',
+  'src/sdk/Egregore.Generator',
+  ...['Browser', 'Tab'].map((name) => `src/hosts/Egregore.${name}`),
+  ...['Crdt', 'Immunity', 'Mesh', 'Peer', 'Wire', 'World'].map((name) => `src/core/Egregore.${name}`),
+];
+
+export function installNpm(...folders) {
+  for (const folder of folders) {
+    const [lock, stamp] = [inClone(folder, 'package-lock.json'), inClone(folder, 'node_modules/.installed')];
+    if (read(stamp) === read(lock)) continue;
+    say(`installing npm packages of ${folder}`);
+    npm(folder, 'ci --no-audit --no-fund --loglevel=error');
+    cpSync(lock, stamp);
+  }
+}
+
+/** The engine's pages. Build them before the modules' assemblies, which embed web/dist-modules. */
+export function buildWeb() {
+  installNpm('web');
+  if (!isStale(inClone(CLIENT), ['web'])) return;
+  say('building the pages');
+  npm('web', 'run --silent build');
+}
+
+/** .NET for the browser, for any game, in artifacts/tab. */
+export function buildTab() {
+  const loader = inClone('artifacts/tab/wwwroot/_framework/dotnet.js');
+  if (!isStale(loader, TAB_SOURCES)) return;
+  say('building .NET for the browser');
+  dotnet(['publish', 'src/hosts/Egregore.Tab', ...RELEASE]);
+  touch(loader);
+}
+
+/** The command line and the arena's rules, with all that this command needs. */
+export function buildTools(command) {
+  if (command === 'serve') buildWeb();
+  const hasNewCode = isStale(TOOLS_DLL, ['src', 'games', 'tools', 'schema'], /\.(cs|csproj|fbs)$/);
+  if (!hasNewCode && existsSync(ARENA_DLL) && !isStale(TOOLS_DLL, [CLIENT, 'engines'])) return;
+  dotnet(['build', 'tools/Egregore.Tools', ...RELEASE]);
+  dotnet(['build', ARENA, ...RELEASE]);
+  touch(TOOLS_DLL);
+}
+
+/** Runs the command line in the current folder. Its default game is the arena. */
+export function runTools(...args) {
+  buildTools(args[0]);
+  // Ctrl+C reaches the server too, which then needs time to store its worlds.
+  process.on('SIGINT', () => {});
+  dotnet([TOOLS_DLL, ...args], { cwd: '.', stdio: 'inherit', env: { EGREGORE_GAME: ARENA_DLL, ...process.env } });
+}
+
+/** The arena's page, with types from its rules. */
+export function buildArena() {
+  installNpm(`${ARENA}/page`);
+  buildTools();
+  const types = `${ARENA}/obj/egregore.d.ts`;
+  const [current, next] = [inClone(types), inClone(`${types}.new`)];
+  dotnet([TOOLS_DLL, 'types', ARENA_DLL, '--out', next]);
+  if (read(current) !== read(next)) cpSync(next, current);
+  if (!isStale(inClone(ARENA, 'wwwroot/index.html'), [`${ARENA}/page`, types])) return;
+  say("building the arena's page");
+  npm(`${ARENA}/page`, 'run --silent build');
+}
+
+/** .NET for the browser, trimmed to what the arena uses. Without it, the server sends that of `buildTab`. */
+export function buildArenaTab() {
+  const [tab, obj] = [inClone(ARENA, 'wwwroot/_egregore'), inClone(ARENA, 'obj/tab/')];
+  const [engine, stamp] = ['src/hosts/Egregore.Tab/bin/Release/net10.0/', `${tab}/game.sha256`];
+  const hash = `${createHash('sha256').update(readFileSync(ARENA_DLL)).digest('hex')}  VoxelArena.dll\n`;
+  if (read(stamp) === hash && !isStale(stamp, [`${engine}Egregore.Tab.dll`])) return;
+  say('trimming .NET for the arena');
+  remove(`${obj}publish`);
+  const properties = [`-p:Game=${ARENA_DLL}`, `-p:Engine=${inClone(engine)}`, `-p:ObjFolder=${obj}`];
+  dotnet(['publish', 'src/packages/Egregore/tab/Egregore.GameTab.csproj', ...RELEASE, ...properties]);
+  remove(tab);
+  cpSync(`${obj}publish/wwwroot/_framework`, tab, { recursive: true });
+  writeFileSync(stamp, hash);
+}
