@@ -12,6 +12,8 @@ const RETRY_MS_MAX = 8_000;
 const HANDSHAKE_MS_MAX = 5_000;
 /** After a shorter session, the delay between attempts goes on growing. */
 const STEADY_MS = 10_000;
+/** After a page has woken, its socket has this long and two round trips to prove that it still works. */
+const PROBE_MS = 2_000;
 
 /** These end a live session too, in which other refusals are of one message. */
 const ENDS_SESSION = [
@@ -62,6 +64,7 @@ export class Connection {
   #retryMs = RETRY_MS_FIRST;
   #dialedMs = Infinity;
   #attempt = 0;
+  #probeEndsMs = Infinity;
 
   constructor(identity: Identity, login: Login, core: () => Core) {
     [this.#identity, this.#login, this.#core] = [identity, login, core];
@@ -75,9 +78,21 @@ export class Connection {
 
   /** Runs the timers. */
   step(nowMs: number): void {
+    if (this.state === 'live' && nowMs > this.#probeEndsMs) this.drop();
     if (this.state !== 'down') return;
     if (nowMs - this.#dialedMs > HANDSHAKE_MS_MAX) this.#fail(null);
     else if (this.retryAtMs && nowMs >= this.retryAtMs) void this.#connect();
+  }
+
+  /** The screen was unlocked, or the network has changed. Either can kill a socket without closing it. */
+  wake(rttMs: number | null): void {
+    this.#retryMs = RETRY_MS_FIRST;
+    this.retryAtMs &&= 1;
+    if (this.state !== 'live' || this.#probeEndsMs < Infinity) return;
+    const [nowMs, roundTripMs] = [Math.floor(clockNow()), Math.ceil(rttMs ?? 0)];
+    this.#probeEndsMs = nowMs + PROBE_MS + 2 * roundTripMs;
+    const ping = wire.Ping.write({ sent: BigInt(nowMs), rttMs: Math.min(roundTripMs, 0xffff) });
+    this.socket.send(wire.envelope(Kind.Ping, ping));
   }
 
   /** Closes the socket. The next step connects again. */
@@ -123,6 +138,8 @@ export class Connection {
     const envelope = wire.Envelope.read(bytes);
     const { header, payload } = envelope;
     this.#lastWord = null;
+    // Other messages may have waited in a buffer since before the page slept.
+    if (header.kind === Kind.Pong || header.kind === Kind.Welcome) this.#probeEndsMs = Infinity;
     if (header.kind === Kind.Welcome) [this.state, this.refusal] = ['live', null];
     if (header.kind === Kind.Handoff) this.#onHandoff(wire.Handoff.read(payload));
     else if (header.kind !== Kind.Refusal || !this.#onRefusal(wire.Refusal.read(payload)))

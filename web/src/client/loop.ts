@@ -9,6 +9,8 @@ export interface Program {
   draw(): void;
   /** The last moment of a page; it may come back out of the browser's cache. */
   leave(): void;
+  /** The page is visible again, or its network has changed. */
+  wake(): void;
 }
 
 /** Runs a step for each frame, or every 50 ms while the tab is hidden. Returns a function that stops it for good. */
@@ -25,6 +27,10 @@ export function runInPage(program: Program): () => void {
     hasLeft = true;
   });
   addEventListener('pageshow', () => (hasLeft = false));
+  const wake = () => runs() && program.wake();
+  addEventListener('online', wake);
+  document.addEventListener('visibilitychange', () => document.hidden || wake());
+  (navigator as { connection?: EventTarget }).connection?.addEventListener('typechange', wake);
   // Ticks that piled up while the page was frozen are one.
   const stopTicker = clockTicker(
     () => clockNow() - steppedAtMs > (document.hidden ? TICK_MS / 2 : STALLED_MS) && step(),

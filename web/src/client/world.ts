@@ -211,6 +211,7 @@ export class World {
     this.#stopLoop = options.run({
       step: () => this.#step(),
       draw: () => this.#tell('frame', undefined),
+      wake: () => connection.wake(this.#rttMs),
       leave: () => {
         this.#core.leave(true);
         connection.drop();

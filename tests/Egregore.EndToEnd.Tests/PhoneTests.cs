@@ -1,0 +1,39 @@
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>A phone that is locked, or changes its network, comes back as the same player.</summary>
+[Trait("Suite", "Full")]
+public sealed class PhoneTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+{
+    [Fact]
+    public async Task The_template_goes_on_after_a_network_change_and_after_a_locked_screen()
+    {
+        using var server = await ServerProcess.StartAsync(ServerProcess.Game("CoinRush"));
+        using var network = new MobileNetwork(new Uri(server.Address));
+        await using var ada = await browser.VisitAsync($"{network.Address}/?name=Ada", isPhone: true);
+        await using var bob = await browser.PlayAsync(server.Address, "Bob");
+        await ada.UntilAsync($"(window.world = await {CoinRushPlayer.World}).hasRuntime");
+        await CoinRushPlayer.CollectAsync(ada);
+
+        network.Change();
+        await WakesAsync(ada, "dispatchEvent(new Event('online'))");
+        await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
+
+        await using (await ada.FreezeAsync())
+        {
+            network.Change();
+            await bob.UntilAsync($"(await {CoinRushPlayer.World}).players.length === 1");
+        }
+
+        await WakesAsync(ada, "document.dispatchEvent(new Event('visibilitychange'))");
+        await CoinRushPlayer.MovesAsync(ada, bob, "Ada");
+        await CoinRushPlayer.MovesAsync(bob, ada, "Bob");
+        await ada.UntilAsync("world.scores.get(world.self).coins > 0");
+    }
+
+    /// <summary>A call into the dead socket is answered sooner than a timeout (6.5 s) would allow.</summary>
+    private static async Task WakesAsync(Player player, string signal)
+    {
+        var answer = player.EvaluateAsync<string>($"({signal}, world.take(-1).catch((error) => error.code))");
+        Assert.Equal("rejected", await answer.WaitAsync(TimeSpan.FromSeconds(6)));
+    }
+}
