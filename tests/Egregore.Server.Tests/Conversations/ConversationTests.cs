@@ -31,9 +31,8 @@ public sealed class ConversationTests
             File.WriteAllText(path, json.Replace("{\"atMs", "\n{\"atMs", StringComparison.Ordinal) + "\n");
         }
 
-        foreach (
-            var recorded in JsonSerializer.Deserialize<Suite>(File.ReadAllText(path), GameFiles.Json)!.Conversations
-        )
+        var suite = JsonSerializer.Deserialize<Suite>(File.ReadAllText(path), GameFiles.Json)!;
+        foreach (var recorded in suite.Conversations)
             AssertRest(new Replay(recorded.Key, recorded.Steps[0].AtMs), recorded, from: 0);
     }
 

@@ -18,9 +18,12 @@ internal sealed class Replay : IClientCoreHost
         _core = new ClientCore(key, "Ada", world, new(), seed: 1, this, nowMs);
         _rows = new RelevantRows(_core, tables);
         foreach (var table in tables)
+        {
             _core.Cache.Watch(table, (row, isThere) =>
                 _lines.Add($"{(isThere ? "put" : "delete")} {table.Name} {Text(row)}")
             );
+        }
+
         _core.Cache.Settled = result =>
             _lines.Add($"settle {result.Request} {result.Code} {result.Text}{Text(result.Value)}");
         _core.Events.Received += (index, _, bytes) => _lines.Add($"event {index} {Text(bytes)}");

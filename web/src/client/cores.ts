@@ -13,6 +13,7 @@ export class Cores {
   #thin: ThinCore | null = null;
   readonly #create: (runtime: Runtime) => RuntimeCore;
   #lastFrame: Frame | undefined;
+  #drawnFrame: Frame | undefined;
   #switched: Promise<RuntimeCore> | undefined;
   #waiting: { core?: RuntimeCore; resolve(core: RuntimeCore): void; reject(error: unknown): void } | null = null;
 
@@ -43,7 +44,7 @@ export class Cores {
 
   step(nowMs: number, input: Uint8Array): Frame {
     const frame = this.current.step(nowMs, input);
-    const [waiting, shown] = [this.#waiting, this.#lastFrame ?? frame];
+    const [waiting, shown] = [this.#waiting, this.#drawnFrame ?? frame];
     this.#lastFrame = frame;
     try {
       if (!waiting?.core?.takeOver(this.#thin!, shown, nowMs)) return frame;
@@ -54,6 +55,11 @@ export class Cores {
     this.#thin = this.#waiting = null;
     waiting.resolve((this.runtime = waiting.core));
     return this.runtime.step(nowMs, input);
+  }
+
+  /** The page draws the last step. */
+  onDraw(): void {
+    this.#drawnFrame = this.#lastFrame;
   }
 
   stop(reason: EgregoreError): void {

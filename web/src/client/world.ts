@@ -210,8 +210,11 @@ export class World {
     connection.step(clockNow());
     this.#stopLoop = options.run({
       step: () => this.#step(),
-      draw: () => this.#tell('frame', undefined),
       wake: () => connection.wake(this.#rttMs),
+      draw: () => {
+        this.#cores.onDraw();
+        this.#tell('frame', undefined);
+      },
       leave: () => {
         this.#core.leave(true);
         connection.drop();

@@ -3,6 +3,8 @@ import { distance, type Sighting } from '../client/players';
 /** A player catches up by this many units a second, and by no more than the second value in one frame. */
 const CATCH_UP_SPEED = 6;
 const CATCH_UP_MAX = 0.2;
+/** Steps this far apart may not be drawn, so their catching up would add up to a jump. */
+const STALL_SECONDS = 0.1;
 /** A longer gap is a teleport, in units. */
 const GAP_MAX = 16;
 /** A page stutters while .NET warms up, so its player is corrected, and the server may overrule the mesh. */
@@ -41,7 +43,8 @@ export class Glide {
       track.shown = player;
       this.#tracks.set(player.id, track);
       if (nowMs >= (track.untilMs ?? 0) && !track.isBehind) continue;
-      step ??= this.#topSpeed() * seconds + Math.min(CATCH_UP_SPEED * seconds, CATCH_UP_MAX);
+      step ??=
+        this.#topSpeed() * seconds + (seconds > STALL_SECONDS ? 0 : Math.min(CATCH_UP_SPEED * seconds, CATCH_UP_MAX));
       const gap = distance(shown, player);
       track.isBehind = gap > step && gap < step + GAP_MAX;
       if (!track.isBehind) continue;
