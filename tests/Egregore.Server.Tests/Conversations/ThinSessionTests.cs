@@ -40,6 +40,40 @@ public sealed class ThinSessionTests
         Assert.Equal(NeighbourPath.Direct, bob.ClientCore.FindNeighbour(ada.Id)!.Path);
     }
 
+    [Fact]
+    public void A_thin_player_that_enters_the_mesh_keeps_the_name_that_the_server_gave()
+    {
+        _run.World.Advance(0.3);
+        _run.Bob.ClientCore.Mesh.AddKnownPeer(_run.Ada.Id, "Admin", null, _run.Bob.Client.NowMs);
+        Assert.Equal("Ada", _run.Bob.ClientCore.FindNeighbour(_run.Ada.Id)!.Name);
+    }
+
+    [Fact]
+    public void An_upgrade_that_was_dropped_is_sent_again()
+    {
+        var (ada, upgrades) = (_run.Ada, 0);
+        var welcome = _run.Finish("").Steps.Select(step => step.Bytes).First(bytes => KindOf(bytes) == Kind.Welcome);
+        EnvelopeCodec.TryRead(welcome, out var envelope);
+        var (core, player) = (ada.ClientCore, ada.ClientCore.Player);
+        var session = new Takeover
+        {
+            Welcome = envelope.Payload.ToArray(),
+            OffsetMs = core.TruthOffsetMs,
+            State = player.Now.ToArray(),
+            StateTick = player.Tick,
+        };
+        ada.Client.Filter = (_, message, send) =>
+        {
+            if (KindOf(message) != Kind.Upgrade || ++upgrades > 1)
+                send(message);
+        };
+
+        core.TakeOver(session, [], ada.Client.NowMs);
+        ada.Move(new TopDownInput(20, 0));
+        _run.World.Advance(4);
+        Assert.Equal(2, upgrades);
+    }
+
     private static Kind KindOf(byte[] message) =>
         EnvelopeCodec.TryRead(message, out var envelope) == VerifyError.None ? envelope.Header.Kind : Kind.None;
 }

@@ -142,7 +142,8 @@ internal sealed class MeshOutput(ClientCore client) : IMeshOutput
 
     public void MemberJoined(PeerId peer, string name)
     {
-        if (client.Nearby.Find(peer) is { } neighbour)
+        // The server's name stands. A link can open without one, and a peer can claim any.
+        if (client.Nearby.Find(peer) is { IsInSight: false, Name: "" } neighbour)
             neighbour.Name = name;
     }
 

@@ -89,8 +89,8 @@ internal sealed class ServerMessages(ClientCore client)
             case Kind.ServerFeed when ServerFeedView.TryRead(payload, out var feed) == Ok:
                 client.Interest.OnServerFeed(feed, nowMs);
                 return true;
-            // It was on its way when this client took the session over.
             case Kind.OwnState:
+                client.Server.OnOwnState(nowMs);
                 return true;
             default:
                 return false;

@@ -7,6 +7,7 @@ namespace Egregore.Peer;
 internal sealed class ServerSession(ClientCore client)
 {
     private const int PingsKept = 8;
+    private const int UpgradeRetryMs = 1_000;
 
     /// <summary>At most this much of the time between two ticks counts as silence, in milliseconds.</summary>
     private const int ListenMsMax = 1_000;
@@ -27,6 +28,7 @@ internal sealed class ServerSession(ClientCore client)
     private uint _ping;
     private long _helloMs;
     private long _pingAtMs;
+    private long _upgradeAgainMs = long.MaxValue;
     private long _listenedAtMs;
     private long _silenceMs;
     private bool _isPingOpen;
@@ -144,8 +146,20 @@ internal sealed class ServerSession(ClientCore client)
     }
 
     /// <summary>Continues with the measurements of a thin client.</summary>
-    public void TakeOver(Takeover session) =>
+    public void TakeOver(Takeover session)
+    {
         (client.Mesh.TimeOffsetMs, _leastRttMs, RttMs) = (session.OffsetMs, session.RttMs, session.RttMs);
+        _upgradeAgainMs = client.NowMs + UpgradeRetryMs;
+    }
+
+    /// <summary>The server takes this client for a thin one. A rate limit may have dropped its upgrade.</summary>
+    public void OnOwnState(long nowMs)
+    {
+        if (nowMs < _upgradeAgainMs)
+            return;
+        _upgradeAgainMs = nowMs + UpgradeRetryMs;
+        Send(Kind.Upgrade, []);
+    }
 
     public void OnRefusal(Refusal refusal, long nowMs)
     {
