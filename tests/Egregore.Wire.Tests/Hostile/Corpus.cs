@@ -24,7 +24,7 @@ internal static class Corpus
     public static Specimen? Of(Kind kind) =>
         kind switch
         {
-            Kind.None or Kind.Motion or Kind.Inputs or Kind.Chat or Kind.Batch => null,
+            Kind.None or Kind.Motion or Kind.Inputs or Kind.Chat or Kind.Batch or Kind.Upgrade => null,
             Kind.Reserved14 or Kind.Reserved15 or Kind.Reserved16 => null,
             Kind.Reserved19 or Kind.Reserved45 or Kind.Reserved46 => null,
             Kind.Action => Of(typeof(ActionRequest)),
