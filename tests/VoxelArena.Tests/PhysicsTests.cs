@@ -12,7 +12,8 @@ public sealed class PhysicsTests(Xunit.Abstractions.ITestOutputHelper output)
 {
     private const int Floor = TerrainGenerator.PlazaLevel + 1;
 
-    private readonly TestWorld<VoxelArenaGame> _world = new();
+    // A village would protect the plaza.
+    private readonly TestWorld<VoxelArenaGame> _world = new() { Config = { ["Village"] = "off" } };
 
     [Fact]
     public void A_crate_falls_into_a_hole_and_stays_while_rubble_goes_and_all_of_it_replays()
