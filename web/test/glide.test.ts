@@ -15,6 +15,7 @@ const at = (x: number, way: Sighting['way'] = null): Sighting => ({
 
 function show(glide: Glide, player: Sighting, nowMs: number): number {
   glide.apply([player], nowMs);
+  glide.onDraw();
   return player.x;
 }
 
@@ -24,6 +25,13 @@ it.each([16, 200])('closes a gap of three units by at most a quarter in a frame 
   const xs = Array.from({ length: 200 }, (_, i) => show(glide, at(3), i * frameMs));
   expect([xs[0], xs.at(-1)]).toEqual([0, 3]);
   expect(Math.max(...xs.slice(1).map((x, i) => x - xs[i]!))).toBeLessThan(0.25);
+});
+
+it('does not add up the steps between two drawn frames to a jump', () => {
+  const glide = new Glide(() => 0);
+  glide.from([at(0)], 0);
+  for (const nowMs of [150, 300, 450]) glide.apply([at(3)], nowMs);
+  expect(show(glide, at(3), 500)).toBeCloseTo(0.2);
 });
 
 it("smooths a player's first change from the server to the mesh, but no teleport", () => {

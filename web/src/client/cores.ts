@@ -60,6 +60,7 @@ export class Cores {
   /** The page draws the last step. */
   onDraw(): void {
     this.#drawnFrame = this.#lastFrame;
+    this.runtime?.onDraw();
   }
 
   stop(reason: EgregoreError): void {

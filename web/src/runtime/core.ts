@@ -123,6 +123,7 @@ export class RuntimeCore implements Core {
     return frame;
   }
 
+  onDraw = () => this.#glide.onDraw();
   call = (reducer: string, args: Uint8Array) => this.tab.act(reducer, args);
   view = (cells: number) => this.tab.view(cells);
   lookAt = ({ x, y, z }: Point) => this.tab.lookAt(x, y, z);

@@ -3,8 +3,6 @@ import { distance, type Sighting } from '../client/players';
 /** A player catches up by this many units a second, and by no more than the second value in one frame. */
 const CATCH_UP_SPEED = 6;
 const CATCH_UP_MAX = 0.2;
-/** Steps this far apart may not be drawn, so their catching up would add up to a jump. */
-const STALL_SECONDS = 0.1;
 /** A longer gap is a teleport, in units. */
 const GAP_MAX = 16;
 /** A page stutters while .NET warms up, so its player is corrected, and the server may overrule the mesh. */
@@ -19,6 +17,8 @@ export class Glide {
   /** `untilMs` is missing while a player has only been drawn from the server's snapshots. */
   #tracks = new Map<string, { shown: Sighting; untilMs?: number; isBehind?: boolean }>();
   #atMs = 0;
+  /** A stalled page runs several steps between two drawn frames, and they share this. */
+  #catchUpLeft = CATCH_UP_MAX;
 
   /** `topSpeed` is in units a second. */
   constructor(topSpeed: () => number) {
@@ -31,10 +31,16 @@ export class Glide {
     this.#atMs = atMs;
   }
 
+  onDraw(): void {
+    this.#catchUpLeft = CATCH_UP_MAX;
+  }
+
   /** Moves the players of a frame. */
   apply(players: readonly Sighting[], nowMs: number): void {
     const [before, seconds] = [this.#tracks, Math.max(0, nowMs - this.#atMs) / 1000];
     [this.#tracks, this.#atMs] = [new Map(), nowMs];
+    const catchUp = Math.min(CATCH_UP_SPEED * seconds, this.#catchUpLeft);
+    this.#catchUpLeft -= catchUp;
     let step: number | undefined;
     for (const player of players) {
       const track = before.get(player.id) ?? { shown: player };
@@ -43,8 +49,7 @@ export class Glide {
       track.shown = player;
       this.#tracks.set(player.id, track);
       if (nowMs >= (track.untilMs ?? 0) && !track.isBehind) continue;
-      step ??=
-        this.#topSpeed() * seconds + (seconds > STALL_SECONDS ? 0 : Math.min(CATCH_UP_SPEED * seconds, CATCH_UP_MAX));
+      step ??= this.#topSpeed() * seconds + catchUp;
       const gap = distance(shown, player);
       track.isBehind = gap > step && gap < step + GAP_MAX;
       if (!track.isBehind) continue;
