@@ -18,6 +18,25 @@ public sealed class LinkTests
         Data = "offer",
     };
 
+    [Fact]
+    public void A_player_that_the_server_has_fed_moves_on_over_its_link_when_the_server_is_down()
+    {
+        var world = new TestWorld<Lounge>();
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Advance(3);
+        var feed = new ServerFeed { Handle = bob.ClientCore.FindNeighbour(ada.Id)!.Handle, Ms = 60_000 };
+        bob.ClientCore.ReceiveTruth(Envelopes.Write(Kind.ServerFeed, 0, feed.ToArray()), bob.Client.NowMs);
+        var start = ada.Position;
+
+        world.StopServer();
+        ada.Move(new TopDownInput(30, 0));
+        world.Advance(1.5);
+        Assert.Equal(start, bob.PositionOf(ada));
+        world.Advance(3);
+        Assert.True(ada.Position.DistanceTo(start) > 2);
+        Assert.InRange(bob.PositionOf(ada)!.Value.DistanceTo(ada.Position), 0, 1);
+    }
+
     [Theory]
     [InlineData(AuthorityMode.Hybrid)]
     [InlineData(AuthorityMode.Server)]

@@ -170,6 +170,9 @@ internal sealed class Interest(ClientCore client, IStateCompression crowd)
         for (var i = client.Nearby.All.Count - 1; i >= 0; i--)
         {
             var neighbour = client.Nearby.All[i];
+            // A server that is gone feeds nobody, so the mesh counts again.
+            if (client.Permissions.IsOutage)
+                neighbour.OverruledUntilMs = 0;
             ShowCrowdState(neighbour, nowMs);
             if (!neighbour.IsInSight && nowMs - neighbour.HeardAtMs >= client.Options.NeighbourForgetMs)
                 client.Nearby.Forget(neighbour);
