@@ -9,7 +9,8 @@
  * Errors. A negative status is an error, which egregore_last_error explains. Unless a function returns EGREGORE_OK,
  *   it leaves its outputs unchanged. No exception leaves the library. It checks handles, null pointers, indexes and
  *   sizes, but cannot detect a dangling pointer.
- * Text is UTF-8. Names, chat and strings in rows come from other players: do not trust them.
+ * Text is UTF-8; invalid bytes become U+FFFD, and a null string in a call is empty. Names, chat and strings in rows
+ * come from other players: do not trust them.
  */
 #ifndef EGREGORE_H
 #define EGREGORE_H
@@ -77,7 +78,7 @@ typedef struct egregore_options {
   const int32_t *load_slot;   /* Starts a private room from this save slot. */
   int32_t party_size;
   bool create_public;  /* Creates a public room. */
-  bool create_private; /* Creates a private room. */
+  bool create_private; /* Creates a private room. Like create_public, it ignores `room`. */
   bool match;          /* Waits for a match, with the room options as the criteria. */
   bool spectate;       /* Joins as a spectator. */
   bool relay_only;     /* Opens no direct links. */

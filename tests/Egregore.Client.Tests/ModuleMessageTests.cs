@@ -14,6 +14,7 @@ public sealed partial class ModuleMessageTests
         var answers = new List<string>();
         ada.ModuleMessageReceived += (module, body) => answers.Add($"{module} {Convert.ToHexString(body.Span)}");
 
+        Assert.Throws<ArgumentException>("module", () => ada.SendToModule("ecco", []));
         Assert.True(ada.SendToModule("echo", [1, 2]));
         await GameServer.UntilAsync(() => answers.Count > 0, [ada]);
         Assert.Equal(["echo 0102"], answers);

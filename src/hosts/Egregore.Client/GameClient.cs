@@ -42,6 +42,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     private readonly ConcurrentDictionary<uint, TaskCompletionSource<ReadOnlyMemory<byte>>> _calls = [];
     private readonly Queue<(TaskCompletionSource<ReadOnlyMemory<byte>> Call, ActionResult Result)> _answered = new();
     private readonly byte[] _input;
+    private readonly string[] _moduleNames;
     private readonly ModuleStore? _store;
     private readonly ITimer _idleTimer;
     private int _idleChecks;
@@ -64,6 +65,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
         var world = WorldDefinition.Of(game, new WorldOptions { Seed = seed, Room = room });
         _motion = (IMotion)world.Motion!;
         _input = new byte[_motion.InputSizeBytes];
+        _moduleNames = [.. game.ActiveModules.Select(module => module.Name)];
         var roomOptions = game.EncodeOptions(options.RoomOptions);
         _rtc = options is { Direct: true, Spectate: false } ? OpenRtc(server) : null;
         _host = new NativeHost(
@@ -348,8 +350,11 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     /// <param name="module">The module's name, such as <c>ghost-book</c>.</param>
     /// <param name="message">At most 60,000 bytes.</param>
     /// <returns>False if there is no connection, the message is too long, or the rate limit is reached.</returns>
+    /// <exception cref="ArgumentException">The game has no such module.</exception>
     public bool SendToModule(string module, ReadOnlySpan<byte> message)
     {
+        if (!_moduleNames.Contains(module))
+            throw new ArgumentException($"The game has no module '{module}'.", nameof(module));
         var isSent = ClientCore.Modules.SendToServer(module, message, (long)NowMs);
         _host.Flush();
         return isSent;

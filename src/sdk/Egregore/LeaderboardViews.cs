@@ -55,7 +55,9 @@ internal static class LeaderboardViews
         if (Find(world, watch.Board) is not (var name, { } table, var index))
         {
             var names = string.Join(", ", Of(world).Select(one => one.Name));
-            return $"The game has no such leaderboard, only [{names}].";
+            return names.Length == 0
+                ? "The game has no leaderboards: mark a field of a table as [Ranked]."
+                : $"The game has no such leaderboard, only [{names}].";
         }
 
         var isGrouped = table.Rankings[index].IsGrouped;
