@@ -106,6 +106,7 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await bob.UntilAsync(CoinRushPlayer.IsLive);
         await using var eve = await browser.PlayAsync(maker.Address, "Eve");
         await CoinRushPlayer.MovesAsync(eve, bob, "Eve");
+        await eve.UntilAsync($"(await {CoinRushPlayer.World}).hasRuntime");
         var loaded = await eve.EvaluateAsync<long>(
             "performance.getEntriesByType('resource').reduce((sum, file) => sum + file.transferSize, 0)"
         );

@@ -97,6 +97,8 @@ public sealed class PackagedGameTests(PackagedGame game, BrowserFixture browser)
         var seen = await ada.Page.EvaluateAsync<int[]>(
             """
             async () => {
+              // Starting .NET blocks the page for some frames.
+              await world.loadRuntime();
               const woke = await new Promise((resolve) => (world.onBatWoke(resolve), world.wake(100)));
               const ageMs = world.timeMs - Number(woke.atMs);
               const xs = [];

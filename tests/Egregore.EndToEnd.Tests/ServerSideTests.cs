@@ -92,7 +92,7 @@ public sealed class ServerSideTests(BrowserFixture browser) : IClassFixture<Brow
         var texts = await ada.Page.EvaluateAsync<string[]>(
             """
             async () => {
-              const world = await (await import('/egregore.js')).join({ room: 'den' });
+              const world = await (await import('/egregore.js')).join({ room: 'den', runtime: 'first' });
               const texts = [];
               world.notes.onChange((note) => texts.push(note?.text));
               await world.write(1);
