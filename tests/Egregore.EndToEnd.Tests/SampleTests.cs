@@ -16,7 +16,11 @@ public sealed class SampleTests(BrowserFixture browser) : IClassFixture<BrowserF
     public async Task Every_sample_builds_and_the_arena_blasts_a_hill_in_a_room_that_the_packaged_lend_computes()
     {
         using var maker = new Maker { Name = "VoxelArena" };
-        var samples = new DirectoryInfo(Path.Combine(ServerProcess.Root(), "games")).GetDirectories();
+        // ExportTests builds the sample in C.
+        var samples = new DirectoryInfo(Path.Combine(ServerProcess.Root(), "games"))
+            .GetDirectories()
+            .Where(sample => sample.Name != "CoinRush.C")
+            .ToArray();
         foreach (var sample in samples)
             maker.CopySample(sample.Name);
         var projects = samples.Select(sample => $"""<Project Path="{sample.Name}/{sample.Name}.csproj" />""");
