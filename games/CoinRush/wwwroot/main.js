@@ -27,7 +27,6 @@ world.onFrame(() => {
   for (const coin of world.coins) dot(coin, 9, 'gold');
   for (const player of world.players) dot(player, 14, player === world.me ? 'tomato' : 'skyblue');
 });
-
 world.onWin(({ player }) => (news.textContent = `${world.nameOf(player)} won! New round: grab 10 coins.`));
 world.scores.onChange(() => {
   const best = [...world.scores].sort((a, b) => b.coins - a.coins);
