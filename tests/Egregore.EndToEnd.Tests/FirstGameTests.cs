@@ -41,6 +41,9 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         await CoinRushPlayer.CollectAsync(ada);
         await bob.UntilAsync("/^Ada: [1-9]/m.test(document.querySelector('#scores').innerText)");
 
+        // The speed is measured with .NET, and only a reload would repeat a download that the kill has cut off.
+        await ada.UntilAsync($"(await {CoinRushPlayer.World}).hasRuntime");
+
         // Killed, and started again: both go on, and the score is there.
         first.Kill();
         using var second = maker.Start("watch", "--non-interactive", "run", "--", "--url", maker.Address);
