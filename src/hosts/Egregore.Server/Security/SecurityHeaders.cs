@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using Egregore.Server.Pages;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 
@@ -109,7 +110,8 @@ internal sealed class SecurityHeaders
     public static void ReduceTo(HttpResponse response, string contentType)
     {
         var isScript = contentType.StartsWith("text/javascript", StringComparison.Ordinal);
-        if (!isScript && contentType is not ("application/wasm" or "application/octet-stream" or Json))
+        var isData = contentType is "application/wasm" or "application/octet-stream" or Json or AppManifest.ContentType;
+        if (!isScript && !isData)
             return;
         var headers = response.Headers;
         headers.Remove(HeaderNames.XFrameOptions);
