@@ -110,6 +110,22 @@ public sealed class ArenaControlsTests(BrowserFixture browser, ServerFixture fix
     }
 
     [Fact]
+    public async Task The_start_screen_shows_the_village_and_progress_while_the_runtime_downloads()
+    {
+        const string Progress = "document.querySelector('#start progress').value";
+        await using var ada = await browser.VisitAsync(_address + "/icon.svg");
+        var runtime = new TaskCompletionSource<IRoute>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await ada.Page.RouteAsync("**/dotnet.native*.wasm", runtime.SetResult);
+        var picture = ada.Page.WaitForResponseAsync("**/village-*.webp");
+        await ada.Page.GotoAsync(_address + "/?draw=off");
+
+        Assert.Equal("image/webp", (await picture).Headers["content-type"]);
+        await ada.UntilAsync($"{Progress} > 0.5 && {Progress} < 1");
+        await (await runtime.Task).ContinueAsync();
+        await ada.UntilAsync($"{Progress} === 1");
+    }
+
+    [Fact]
     public async Task A_browser_without_WebGL_is_told_so()
     {
         await using var ada = await browser.VisitAsync(_address, "HTMLCanvasElement.prototype.getContext = () => null");

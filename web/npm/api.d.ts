@@ -103,7 +103,12 @@ export interface JoinOptions extends LoadOptions {
 }
 
 /** Begins to load the game, for pages that ask the player something before they join. Rejects as `join` does. */
-export function load(options?: LoadOptions): Promise<void>;
+export function load(
+  options?: LoadOptions & {
+    /** Gets an estimate of how much has loaded, from 0 to 1. It never falls, and is 1 just before `load` resolves. */
+    onProgress?: (share: number) => void;
+  },
+): Promise<void>;
 
 /**
  * Joins a world: loads the game, connects, and resolves when the player and all tables have arrived. Rejects with an

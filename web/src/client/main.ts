@@ -117,7 +117,8 @@ tabValue(DETOUR, '');
 sessionUse(server);
 
 /** Begins to load the game, for pages that ask the player something before they join. Rejects as `join` does. */
-export async function load(options: LoadOptions = {}): Promise<void> {
+export async function load(options: LoadOptions & { onProgress?: (share: number) => void } = {}): Promise<void> {
+  dotnet.onProgress = options.onProgress ?? dotnet.onProgress;
   try {
     useServer(options);
     const game = await start();
@@ -127,6 +128,7 @@ export async function load(options: LoadOptions = {}): Promise<void> {
   } catch (error) {
     throw startError(error);
   }
+  options.onProgress?.(1);
 }
 
 /**

@@ -12,7 +12,12 @@ import { describe } from './login';
 const CHECK_MS = 5_000;
 
 /** .NET starts once in a page, and only a reload repairs a failure. */
-export const dotnet: { loading?: Promise<Runtime>; loaded?: Runtime; hidesAddress?: boolean } = {};
+export const dotnet: {
+  loading?: Promise<Runtime>;
+  loaded?: Runtime;
+  hidesAddress?: boolean;
+  onProgress?: (share: number) => void;
+} = {};
 
 export function loadRuntime(game: GameDescription): Promise<Runtime> {
   return (dotnet.loading ??= new Promise((resolve, reject) => {
@@ -43,5 +48,6 @@ async function boot(game: GameDescription): Promise<Runtime> {
     carry,
     imports,
     hidesAddress: () => !!dotnet.hidesAddress,
+    onProgress: (share) => dotnet.onProgress?.(share),
   });
 }

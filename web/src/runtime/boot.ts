@@ -5,6 +5,9 @@ import type { Page } from './main';
 /** The tab's program for any game, and its namespace. */
 const PROGRAM = 'Egregore.Tab';
 
+/** For the progress, downloading and starting the runtime itself counts as so many assemblies. */
+const RUNTIME_STEPS = 10;
+
 /** `dotnet.js`, which the .NET SDK writes. It names the other files, and their names carry hashes. */
 interface Loader {
   dotnet: DotnetBuilder;
@@ -12,12 +15,15 @@ interface Loader {
 
 interface Resources {
   assembly: { virtualPath: string }[];
+  coreAssembly?: unknown[];
   lazyAssembly?: { virtualPath: string }[];
 }
 
 interface DotnetBuilder {
   withOnConfigLoaded(change: (config: { resources: Resources }) => void): DotnetBuilder;
-  withModuleConfig(config: { onAbort(reason: unknown): void }): DotnetBuilder;
+  withModuleConfig(
+    config: { onAbort(reason: unknown): void } | { onDownloadResourceProgress(files: number): void },
+  ): DotnetBuilder;
   create(): Promise<DotnetRuntime>;
 }
 
@@ -35,15 +41,20 @@ export interface Booted {
 }
 
 /** Starts .NET with the functions that C# imports. Rejects with a sentence for the player. */
-export async function bootTab({ game, folder, loader }: Page, imports: object): Promise<Booted> {
+export async function bootTab({ game, folder, loader, onProgress }: Page, imports: object): Promise<Booted> {
   let exported: unknown;
   let runtime: DotnetRuntime;
   try {
     const { dotnet } = (await loader) as Loader;
-    runtime = await create(
-      dotnet.withOnConfigLoaded(({ resources }) => addGame(resources, game.files, game.onDemand)),
-      folder,
-    );
+    // The loader's own total grows with each download that it starts.
+    let steps = Infinity;
+    const builder = dotnet
+      .withOnConfigLoaded(({ resources }) => {
+        addGame(resources, game.files, game.onDemand);
+        steps = resources.assembly.length + (resources.coreAssembly?.length ?? 0) + RUNTIME_STEPS;
+      })
+      .withModuleConfig({ onDownloadResourceProgress: (files) => runtime || onProgress(files / steps) });
+    runtime = await create(builder, folder);
     runtime.setModuleImports('egregore', imports);
     exported = await runtime.getAssemblyExports(`${PROGRAM}.dll`);
   } catch (error) {

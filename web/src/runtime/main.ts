@@ -20,6 +20,8 @@ export interface Page {
   /** The functions for C# that use the player's key and storage. */
   imports: object;
   hidesAddress(): boolean;
+  /** Gets the share of .NET that has loaded, below 1. */
+  onProgress(share: number): void;
 }
 
 /** Creates the core for a world. The previous one must have stopped. */

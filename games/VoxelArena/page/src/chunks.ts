@@ -133,12 +133,13 @@ export class ChunkField {
     return true;
   }
 
-  /** Whether the chunk at these blocks has been drawn, and nothing beside it is still to come. */
-  shownNear(x: number, z: number): boolean {
+  /** The share of the nine chunks around a place that have their meshes. */
+  shownNear(x: number, z: number): number {
+    let shown = 0;
     for (let dz = -1; dz <= 1; dz++)
       for (let dx = -1; dx <= 1; dx++)
-        if (!this.chunks.get(keyOf(Math.floor(x / SIZE) + dx, Math.floor(z / SIZE) + dz))?.meshed) return false;
-    return true;
+        if (this.chunks.get(keyOf(Math.floor(x / SIZE) + dx, Math.floor(z / SIZE) + dz))?.meshed) shown++;
+    return shown / 9;
   }
 
   /** A row of a block in it changed. */

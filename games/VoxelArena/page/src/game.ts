@@ -53,7 +53,7 @@ export async function startGame(): Promise<void> {
   }
 
   // .NET loads while the player types a name.
-  const loaded = load();
+  const loaded = load({ onProgress: (share) => screens.downloading(share) });
   loaded.catch(() => {});
   // If the server is away, the links to the account's page remain.
   showAccount().catch(() => {});
@@ -316,8 +316,9 @@ export class VoxelArena {
 
   private showLoading(): void {
     if (this.walkingAfterMs > 0) return;
-    if (!this.scene.chunks.shownNear(this.world.me.x, this.world.me.z)) {
-      this.screens.loading('Laying out the ground…');
+    const shown = this.scene.chunks.shownNear(this.world.me.x, this.world.me.z);
+    if (shown < 1) {
+      this.screens.loading('Laying out the ground…', shown);
       return;
     }
     this.walkingAfterMs = performance.now();

@@ -97,8 +97,15 @@ export class Screens {
     });
   }
 
-  loading(text: string | null): void {
+  /** Shows on the start screen how much of the game has been downloaded, from 0 to 1. */
+  downloading(share: number): void {
+    element('start').querySelector('progress')!.value = share;
+  }
+
+  /** Covers the world while the player joins. `share` is how much of the ground around the player is ready. */
+  loading(text: string | null, share = 0): void {
     element('loading').hidden = text === null;
+    element('loading').querySelector('progress')!.value = share;
     if (text !== null) element('loading-text').textContent = text;
   }
 
