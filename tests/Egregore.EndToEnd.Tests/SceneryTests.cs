@@ -19,7 +19,10 @@ public sealed class SceneryTests(BrowserFixture browser) : IClassFixture<Browser
         await ada.PictureAsync("panorama");
 
         await ada.EvaluateAsync<object?>("window.egregore.press(['forward', 'jump'], 60_000)");
-        await ada.UntilAsync($"{Stats}.chunksHelped > 0 && {Stats}.panoramas > 1");
+        // She weaves, or a tree in line with her random spawn point would stop her.
+        await ada.UntilAsync(
+            $"(egregore.look(Math.sin(performance.now() / 900), 0), {Stats}.chunksHelped > 0 && {Stats}.panoramas > 1)"
+        );
         Assert.Empty(ada.Errors);
     }
 }
