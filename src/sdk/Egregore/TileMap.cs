@@ -6,6 +6,10 @@ namespace Egregore;
 /// <param name="y">The tile's row.</param>
 public delegate bool DoorRule(in StepContext step, int x, int y);
 
+/// <summary>Returns a level's tiles at a step's tick, usually from a row; null for the map's own tiles.</summary>
+/// <param name="step">The tables at that tick.</param>
+public delegate string? LayoutRule(in StepContext step);
+
 /// <summary>
 /// A level for <see cref="TopDown"/> and <see cref="Platformer"/>, drawn as text. Each character is a tile of one unit.
 /// </summary>
@@ -19,6 +23,8 @@ public sealed class TileMap
     private const int SideMax = 10_000;
 
     private readonly string[] _rows;
+    private readonly string _text;
+    private TileMap? _replacement;
 
     /// <param name="text">The rows from top to bottom, one per line, all equally long.</param>
     /// <exception cref="ArgumentException">
@@ -26,6 +32,7 @@ public sealed class TileMap
     /// </exception>
     public TileMap(string text)
     {
+        _text = text;
         _rows = text.Replace("\r", "", StringComparison.Ordinal).Split('\n');
         (Width, Height) = (_rows[0].Length, _rows.Length);
         if (Width is 0 or > SideMax || Height > SideMax)
@@ -53,6 +60,12 @@ public sealed class TileMap
     public DoorRule? IsOpen { get; init; }
 
     /// <summary>
+    /// Replaces the tiles for players, NPCs and bodies, so that each room can have its own level. The world keeps this
+    /// map's size and spawn points. Default null: the tiles never change.
+    /// </summary>
+    public LayoutRule? Layout { get; init; }
+
+    /// <summary>
     /// Set it if your rules open a door when a player comes near. In a <see cref="TopDown"/> game, the paths of NPCs
     /// then lead through closed doors. Default false: they lead around them.
     /// </summary>
@@ -63,6 +76,18 @@ public sealed class TileMap
 
     /// <summary>The tile in a column and a row; a space outside the map.</summary>
     public char this[int x, int y] => (uint)x < Width && (uint)y < Height ? _rows[y][x] : ' ';
+
+    /// <summary>
+    /// The map of other tiles, for rules that go with a <see cref="Layout"/>. The last one is cached.
+    /// </summary>
+    /// <param name="text">As for the constructor; null returns this map.</param>
+    public TileMap With(string? text) =>
+        text is null ? this
+        : _replacement is { } cached && cached._text == text ? cached
+        : _replacement = new TileMap(text);
+
+    /// <summary>The tiles at a step's tick.</summary>
+    internal TileMap At(in StepContext step) => With(Layout?.Invoke(step));
 
     /// <summary>The centres of all tiles with a character, row by row.</summary>
     public IReadOnlyList<Position> Find(char tile) => Find(one => one == tile);
@@ -173,7 +198,7 @@ public sealed class TileMap
             for (var other = across.Start >> 8; other <= (across.End - 1) >> 8; other++)
             {
                 var (x, y) = isVertical ? (other, line) : (line, other);
-                var isSolid = this[x, y] switch
+                var isSolid = (isDoorOpen is null ? At(step) : this)[x, y] switch
                 {
                     '#' => true,
                     '+' => (isDoorOpen?.Invoke(x, y) ?? IsOpen?.Invoke(step, x, y)) != true,
@@ -190,7 +215,7 @@ public sealed class TileMap
 
     /// <summary>Whether a tile stops rigid bodies: a wall, a closed door, or a platform if those count.</summary>
     internal bool StopsBodies(in StepContext step, int x, int y, bool hasPlatforms) =>
-        this[x, y] switch
+        At(step)[x, y] switch
         {
             '#' => true,
             '+' => IsOpen?.Invoke(step, x, y) != true,

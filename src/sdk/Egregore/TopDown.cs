@@ -155,7 +155,7 @@ public sealed class TopDown : Motion<TopDownState, TopDownInput>, IPhysicalMotio
     protected override int? GroundHeight(in StepContext step, int x, int z, int nearHeight) =>
         (uint)x >= Width || (uint)z >= Height
             ? null
-            : Map?[x, z] switch
+            : Map?.At(step)[x, z] switch
             {
                 '#' => null,
                 '+' when !Map.HasAutomaticDoors && Map.IsOpen?.Invoke(step, x, z) != true => null,
