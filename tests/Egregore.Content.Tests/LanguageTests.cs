@@ -18,6 +18,10 @@ public sealed class LanguageTests
     [InlineData("sh!t!", "English")]
     [InlineData("b1tch", "English")]
     [InlineData("s1ut", "English")]
+    [InlineData("bigfuckingsword", "English")]
+    [InlineData("xXsh1tl0rdXx", "English")]
+    [InlineData("classhole", "English")]
+    [InlineData("Scunthorpecunt", "English")]
     [InlineData("fvck", "English")]
     [InlineData("fu\u200Bck", "English")]
     [InlineData("f\u202Eu\u00ADck", "English")]
@@ -55,6 +59,7 @@ public sealed class LanguageTests
     [InlineData("U.S.A. S.S.R. a b c d e f g h i j k l m n o p q r s t u v w x y z")]
     [InlineData("1 2 3 4 5 6 7 8 9 0, 8008, 455, $100 + 5")]
     [InlineData("Нет, это рис. Καλημέρα. 你好。 مرحبا")]
+    [InlineData("The tinker's armor, a raccoon, spices and a scrapyard; the loser gets no booty.")]
     [InlineData("")]
     public void Words_that_only_hold_others_pass(string text) => Assert.Null(LanguageFilter.Default.Check(text));
 

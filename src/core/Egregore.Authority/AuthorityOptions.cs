@@ -208,6 +208,9 @@ public record AuthorityOptions : IValidatableObject
     [Range(1_024, 1_000_000_000)]
     public int ChatBytesPerSecond { get; init; } = 1_048_576;
 
+    /// <summary>Whether to refuse chat messages with offensive words, and to rename such players to Guest.</summary>
+    public bool FiltersLanguage { get; init; } = true;
+
     /// <summary>
     /// The number of malformed or rate-limited messages that closes a session. The count falls by one each second.
     /// </summary>

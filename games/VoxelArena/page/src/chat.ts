@@ -10,6 +10,7 @@ export class Chat {
   private readonly form = element('chat-form');
   private readonly field = element('chat-text') as HTMLInputElement;
   private readonly input: Input;
+  private readonly muted = new Set<string>();
 
   /** `send` returns whether the text was accepted. If not, the text stays in the field for the next attempt. */
   constructor(input: Input, send: (text: string) => boolean) {
@@ -18,7 +19,7 @@ export class Chat {
     element('open-chat').addEventListener('click', () => this.open());
     addEventListener('keydown', (event) => {
       const isInWorld = event.target === document.body || event.target === element('world');
-      if (event.key === 'Escape' && event.target === field) this.close();
+      if (event.key === 'Escape' && this.box.contains(event.target as Node)) this.close();
       if (event.key !== 'Enter' || event.repeat || !isInWorld) return;
       event.preventDefault();
       this.open();
@@ -31,7 +32,10 @@ export class Chat {
     });
     // A tap on Send must not take the focus, or the form would be gone before the tap ends.
     this.form.querySelector('button')!.addEventListener('pointerdown', (event) => event.preventDefault());
-    field.addEventListener('blur', () => this.close());
+    this.box.addEventListener(
+      'focusout',
+      ({ relatedTarget }) => this.box.contains(relatedTarget as Node) || this.close(),
+    );
     // While the pointer is locked, the browser keeps Escape for itself.
     document.addEventListener('pointerlockchange', () => input.locked || this.close());
   }
@@ -40,13 +44,27 @@ export class Chat {
     return !this.form.hidden;
   }
 
-  /** Players write the name and the text, so both become text and never markup. */
-  add(name: string, text: string): void {
+  /** Players write the name and the text, so both become text and never markup. False: the speaker is muted. */
+  add(name: string, text: string, speaker?: string): boolean {
+    if (speaker && this.muted.has(speaker)) return false;
     const line = document.createElement('p');
     line.append(Object.assign(document.createElement('b'), { textContent: name }), ' ', text);
+    if (speaker) line.append(' ', this.muteButton(speaker));
     this.log.append(line);
     if (this.log.childElementCount > LINES_MAX) this.log.firstElementChild!.remove();
     this.log.scrollTop = this.log.scrollHeight;
+    return true;
+  }
+
+  private muteButton(speaker: string): HTMLElement {
+    const button = Object.assign(document.createElement('button'), { textContent: 'Mute', value: speaker });
+    button.addEventListener('pointerdown', (event) => event.preventDefault());
+    button.addEventListener('click', () => {
+      if (!this.muted.delete(speaker)) this.muted.add(speaker);
+      for (const one of this.log.querySelectorAll('button'))
+        one.textContent = this.muted.has(one.value) ? 'Unmute' : 'Mute';
+    });
+    return button;
   }
 
   private open(): void {

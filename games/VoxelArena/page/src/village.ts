@@ -200,9 +200,8 @@ export class Village {
       if (now!.npc !== before?.npc) this.turn = { to: npc, pitch: TALK_PITCH, untilMs: performance.now() + TURN_MS };
     });
     world.onCue((cue) => this.show(cue));
-    world.onSay(({ name, text }) => {
-      this.chat.add(name, text);
-      this.sound.play('chat');
+    world.onSay(({ id, name, text }) => {
+      if (this.chat.add(name, text, id === world.self ? undefined : id)) this.sound.play('chat');
     });
   }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Zones;
+using Egregore.Language;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -45,6 +46,12 @@ internal sealed class ChatHost(AuthorityOptions options, SessionTable sessions, 
             text = Filter(sender, text, nowMs);
         if (text.IsEmpty)
             return;
+        if (options.FiltersLanguage && LanguageFilter.Default.Check(Encoding.UTF8.GetString(text)) is not null)
+        {
+            Refuse(sender, "Your message was not sent, because it has a word that is not allowed.");
+            return;
+        }
+
         var bytes = _envelope.AsSpan(0, EnvelopeCodec.Write(_envelope, Kind.Chat, 0, text, sender: sender.Peer));
         if (!_bytes.TryTake(bytes.Length * sessions.All.Length, nowMs))
         {

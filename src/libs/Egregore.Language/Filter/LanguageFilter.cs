@@ -5,13 +5,14 @@ namespace Egregore.Language;
 /// <summary>Words and phrases of one language that players should not read.</summary>
 /// <param name="Language">Its English name, such as <c>Italian</c>.</param>
 /// <param name="Text">
-/// An entry a line; <c>#</c> begins a comment. An entry that ends with <c>*</c> also stands for all longer words.
+/// One entry on each line; <c>#</c> starts a comment. <c>word</c> matches a whole word, <c>word*</c> the start of one,
+/// and <c>*word*</c> anywhere. <c>!word</c> is innocent: nothing within it counts.
 /// </param>
 public sealed record WordList(string Language, string Text);
 
 /// <summary>
 /// Finds words that players should not read, also if they are written with other letters, digits, accents, invisible
-/// characters, repeated letters or spaces. Only whole words count, so Scunthorpe and assassins pass.
+/// characters, repeated letters or spaces. It looks inside compounds, but Scunthorpe and assassins pass.
 /// </summary>
 public sealed class LanguageFilter
 {
@@ -52,7 +53,7 @@ public sealed class LanguageFilter
         }
     }
 
-    /// <summary>The small lists that come with the engine: English, German, Spanish and French.</summary>
+    /// <summary>The lists that come with the engine: English, German, Spanish and French.</summary>
     public static ImmutableArray<WordList> Lists { get; } = [.. _s_languages.Select(Read)];
 
     /// <summary>The filter of <see cref="Lists"/>, which the engine uses.</summary>
@@ -95,7 +96,7 @@ public sealed class LanguageFilter
                 Run.Add(letters, runs[i]);
                 continue;
             }
-            if (letters.Count >= SpelledMin && _words.FindSpelled(letters) is { } language)
+            if (letters.Count >= SpelledMin && _words.Find(letters, isSpelled: true) is { } language)
                 return language;
             letters.Clear();
         }

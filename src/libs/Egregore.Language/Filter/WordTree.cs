@@ -2,96 +2,108 @@ using System.Runtime.InteropServices;
 
 namespace Egregore.Language;
 
-/// <summary>Finds words and phrases, in time that grows with the text alone.</summary>
+/// <summary>A trie of words and phrases. A search takes time in proportion to the text's length.</summary>
 internal sealed class WordTree
 {
     /// <summary>The most letters of a word or phrase.</summary>
     public const int LengthMax = 64;
 
-    /// <summary>A word of so many letters is found anywhere among letters that stand alone.</summary>
+    /// <summary>An entry of so many letters is found anywhere in a text that is spelled out.</summary>
     private const int LengthMinSpelled = 4;
     private const int CountMax = 3;
+    private const int Offensive = 0;
+    private const int Innocent = 1;
 
-    private readonly Dictionary<(int Node, char Letter, int Count), int> _next = [];
-    private readonly Dictionary<int, End> _ends = [];
+    private readonly Dictionary<long, int> _next = [];
 
-    /// <summary>Adds an entry of a list; one that ends with <c>*</c> also stands for all longer words.</summary>
+    // By node. The first two nodes are the roots.
+    private readonly List<Entry?> _entries = [null, null];
+
+    /// <summary>Adds an entry in the syntax of <see cref="WordList"/>.</summary>
     public void Add(string entry, string language)
     {
-        var isBeginning = entry.EndsWith('*');
-        var runs = Run.Of(isBeginning ? entry.AsSpan(0, entry.Length - 1) : entry);
-        var (node, length) = (0, 0);
-        foreach (var run in runs)
+        var (node, length) = (entry.StartsWith('!') ? Innocent : Offensive, 0);
+        foreach (var run in Run.Of(entry.AsSpan().TrimStart('!').Trim('*')))
         {
-            var count = Math.Min(run.Count, CountMax);
-            length += count;
-            ref var next = ref CollectionsMarshal.GetValueRefOrAddDefault(
-                _next,
-                (node, run.Letter, count),
-                out var isKnown
-            );
-            node = isKnown ? next : next = _next.Count;
-        }
-        if (node != 0 && !(_ends.TryGetValue(node, out var known) && known.IsBeginning))
-            _ends[node] = new(language, length, isBeginning);
-    }
-
-    /// <summary>The language of the first word or phrase found; null if there is none.</summary>
-    public string? Find(List<Run> text)
-    {
-        for (var i = 0; i < text.Count; i++)
-        {
-            if (!text[i].IsSpace && (i == 0 || text[i - 1].IsSpace || text[i - 1].IsSign))
+            length += run.Count;
+            var edge = Edge(node, run.Letter, run.Count);
+            ref var next = ref CollectionsMarshal.GetValueRefOrAddDefault(_next, edge, out var isKnown);
+            if (!isKnown)
             {
-                if (Match(text, i, 0, isWord: false, isSpelled: false) is { } language)
-                    return language;
+                next = _entries.Count;
+                _entries.Add(null);
             }
+            node = next;
         }
-        return null;
+        if (length == 0)
+            return;
+        var known = _entries[node];
+        _entries[node] = new Entry(
+            language,
+            length,
+            entry.StartsWith('*') || known is { IsOpenAtStart: true },
+            entry.EndsWith('*') || known is { IsOpenAtEnd: true }
+        );
     }
 
-    /// <summary>The same among letters that were written with spaces between them.</summary>
-    public string? FindSpelled(List<Run> letters)
+    /// <summary>Returns the language of the first offensive entry in a text, or null.</summary>
+    /// <param name="text">The folded text.</param>
+    /// <param name="isSpelled">Whether its letters stood apart, so that the ends of its words are unknown.</param>
+    public string? Find(List<Run> text, bool isSpelled = false)
     {
-        for (var i = 0; i < letters.Count; i++)
+        var innocentUntil = 0;
+        for (var start = 0; start < text.Count; start++)
         {
-            if (Match(letters, i, 0, isWord: false, isSpelled: i > 0) is { } language)
+            if (text[start].IsSpace)
+                continue;
+            innocentUntil = Math.Max(innocentUntil, EndOfInnocent(text, start));
+            var search = new Search(text, start, innocentUntil, isSpelled);
+            if (Match(search, start, Offensive, hasLetter: false) is { } language)
                 return language;
-            if (i == 0 && Match(letters, i, 0, isWord: false, isSpelled: true) is { } inside)
-                return inside;
         }
         return null;
     }
 
-    // The tree is as deep as its longest entry, so this ends soon whatever the text is.
-    private string? Match(List<Run> text, int at, int node, bool isWord, bool isSpelled)
+    private static long Edge(int node, char letter, int count) =>
+        ((long)node << 18) | ((long)letter << 2) | (long)Math.Min(count, CountMax);
+
+    // An innocent word must be spelled exactly: with a repeated letter, it may be an offensive one.
+    private int EndOfInnocent(List<Run> text, int at)
     {
-        if (isWord && _ends.TryGetValue(node, out var end))
+        var (node, end) = (Innocent, 0);
+        for (; at < text.Count && _next.TryGetValue(Edge(node, text[at].Letter, text[at].Count), out node); at++)
         {
-            var isWhole = at == text.Count || text[at].IsSpace || text[at].IsSign;
-            if (isSpelled ? end.Length >= LengthMinSpelled : isWhole || end.IsBeginning)
-                return end.Language;
+            if (_entries[node] is not null)
+                end = at + 1;
         }
-        if (at == text.Count)
+        return end;
+    }
+
+    // The recursion is as deep as the longest entry.
+    private string? Match(in Search search, int at, int node, bool hasLetter)
+    {
+        if (hasLetter && _entries[node] is { } entry && search.Accepts(entry, at))
+            return entry.Language;
+        if (at == search.Text.Count)
             return null;
-        var run = text[at];
-        isWord |= !run.IsSign && !run.IsSpace;
+        var run = search.Text[at];
+        hasLetter |= !run.IsSign && !run.IsSpace;
         return run.Letter switch
         {
-            Letters.One => Step(text, at, node, 'i', isWord, isSpelled) ?? Step(text, at, node, 'l', isWord, isSpelled),
-            'v' => Step(text, at, node, 'v', isWord, isSpelled) ?? Step(text, at, node, 'u', isWord, isSpelled),
-            _ => Step(text, at, node, run.Letter, isWord, isSpelled),
+            Letters.One => Step(search, at, node, 'i', hasLetter) ?? Step(search, at, node, 'l', hasLetter),
+            'v' => Step(search, at, node, 'v', hasLetter) ?? Step(search, at, node, 'u', hasLetter),
+            _ => Step(search, at, node, run.Letter, hasLetter),
         };
     }
 
     // "asss" is "ass", but "as" is not.
-    private string? Step(List<Run> text, int at, int node, char letter, bool isWord, bool isSpelled)
+    private string? Step(in Search search, int at, int node, char letter, bool hasLetter)
     {
-        for (var count = Math.Min(text[at].Count, CountMax); count > 0; count--)
+        for (var count = Math.Min(search.Text[at].Count, CountMax); count > 0; count--)
         {
             if (
-                _next.TryGetValue((node, letter, count), out var next)
-                && Match(text, at + 1, next, isWord, isSpelled) is { } language
+                _next.TryGetValue(Edge(node, letter, count), out var next)
+                && Match(search, at + 1, next, hasLetter) is { } language
             )
             {
                 return language;
@@ -100,5 +112,17 @@ internal sealed class WordTree
         return null;
     }
 
-    private readonly record struct End(string Language, int Length, bool IsBeginning);
+    private sealed record Entry(string Language, int Length, bool IsOpenAtStart, bool IsOpenAtEnd);
+
+    private readonly record struct Search(List<Run> Text, int Start, int InnocentUntil, bool IsSpelled)
+    {
+        public bool Accepts(Entry entry, int end) =>
+            end > InnocentUntil
+            && (
+                (IsSpelled && entry.Length >= LengthMinSpelled)
+                || ((entry.IsOpenAtStart || IsBoundary(Start - 1)) && (entry.IsOpenAtEnd || IsBoundary(end)))
+            );
+
+        private bool IsBoundary(int at) => at < 0 || at == Text.Count || Text[at].IsSpace || Text[at].IsSign;
+    }
 }
