@@ -63,6 +63,16 @@
       href: guides/scenery.md
     - name: Player-made content
       href: guides/content.md
+    - name: The studio
+      href: guides/studio.md
+    - name: Standard generators
+      href: guides/generators.md
+    - name: Contests
+      href: guides/contests.md
+    - name: Moderation
+      href: guides/moderation.md
+    - name: How assets are shared
+      href: concepts/sharing.md
     - name: Content generators and validators
       href: guides/content-kernels.md
     - name: Tasks for helpers

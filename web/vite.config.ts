@@ -80,7 +80,12 @@ const ENGINE: Entries = {
  */
 const MODULES: Record<string, Entries> = {
   accounts: { account: 'account.html', 'modules/accounts': 'session.ts' },
-  content: { studio: 'studio.html', content: 'content.ts', 'studio-worker': 'worker.ts' },
+  content: {
+    studio: 'studio.html',
+    content: 'content.ts',
+    'studio-worker': 'worker.ts',
+    'modules/content/panel': 'panel.ts',
+  },
   helpers: { lend: 'lend.html', 'modules/helpers': 'play.ts', 'modules/helpers/panel': 'panel.ts' },
   npcs: { 'modules/dialogs': 'dialogs.ts', 'modules/npcs': 'host.ts', 'modules/npcs/panel': 'panel.ts' },
   photos: { 'modules/photos': 'main.ts' },

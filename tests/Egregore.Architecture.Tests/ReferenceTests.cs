@@ -67,6 +67,7 @@ public sealed class ReferenceTests
         ["Egregore.Storage.Sqlite"] = ["Egregore.Wire", "Egregore.World"],
         ["Egregore.Authority"] =
         [
+            "Egregore.Language",
             "Egregore",
             "Egregore.Effects",
             "Egregore.Generator",
@@ -221,6 +222,7 @@ public sealed class ReferenceTests
         ],
         ["Egregore.Bench"] =
         [
+            "Egregore.Language",
             "VoxelArena",
             "Egregore.Bench.Budget",
             "Egregore.Bench.Fight",
@@ -255,6 +257,7 @@ public sealed class ReferenceTests
         ],
         ["Egregore.Content.Server"] =
         [
+            "Egregore.World",
             "Egregore",
             "Egregore.Wire",
             "Egregore.Server",

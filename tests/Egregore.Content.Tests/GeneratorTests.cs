@@ -11,10 +11,10 @@ public sealed class GeneratorTests
         [ThingType.Character, ThingType.Item, ThingType.Quest, ThingType.Map, ThingType.Dialog];
 
     [Theory]
-    [InlineData(ThingType.Character, "96F47772262ABAC5")]
-    [InlineData(ThingType.Item, "43E4E25A4D2043A6")]
-    [InlineData(ThingType.Quest, "F05A825EF5DE3071")]
-    [InlineData(ThingType.Dialog, "66047C19889CD076")]
+    [InlineData(ThingType.Character, "F21B1060510139F0")]
+    [InlineData(ThingType.Item, "F35AC2BBB7A43F47")]
+    [InlineData(ThingType.Quest, "16CE77B93B48B4B3")]
+    [InlineData(ThingType.Dialog, "7000E2625F832E05")]
     public void A_recipe_gives_the_same_bytes_everywhere(ThingType kind, string hash)
     {
         using var all = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

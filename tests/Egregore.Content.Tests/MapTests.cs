@@ -26,10 +26,10 @@ public sealed class MapTests
     ];
 
     [Theory]
-    [InlineData("forest", "8156228E2A1A827F")]
-    [InlineData("ruins", "8EDC191FADEA0C81")]
-    [InlineData("sea", "9011A6913668017A")]
-    [InlineData("mountains", "0F09562A69F62924")]
+    [InlineData("forest", "8E2B4ACC8836A51E")]
+    [InlineData("ruins", "095C5D73572E68A1")]
+    [InlineData("sea", "FF37D6B26F1C1367")]
+    [InlineData("mountains", "EB8D1152D3F7AF8E")]
     public void A_recipe_gives_the_same_bytes_everywhere(string theme, string hash)
     {
         using var all = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

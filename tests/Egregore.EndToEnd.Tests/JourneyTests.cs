@@ -106,8 +106,9 @@ public sealed class JourneyTests(BrowserFixture browser)
         using var server = await ServerProcess.StartAsync();
         await using var ada = await browser.VisitAsync(server.Address + "/studio");
         await using var bob = await browser.VisitAsync(server.Address + "/studio");
-        foreach (var player in (Player[])[ada, bob])
-            await player.UntilAsync("window.workshop?.direct() === 1");
+        await using var cid = await browser.VisitAsync(server.Address + "/studio");
+        await using var eve = await browser.VisitAsync(server.Address + "/studio");
+        await StudioTests.EstablishAsync(server, ada, bob, cid, eve);
         await server.KillAsync();
 
         await StudioTests.ShareAsync(ada, "Item", bob);

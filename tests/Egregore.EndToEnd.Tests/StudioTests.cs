@@ -1,7 +1,10 @@
+using System.Net.Http.Json;
+using System.Text;
 using Egregore.Content;
 using Egregore.Content.Sharing;
 using Egregore.Wire;
 using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
 
 namespace Egregore.EndToEnd.Tests;
 
@@ -24,9 +27,10 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await using var ada = await OpenAsync(server);
         await using var bob = await OpenAsync(server);
         await using var eve = await OpenAsync(server);
-        // Three who have direct links to each other.
-        foreach (var player in (Player[])[ada, bob, eve])
-            await player.UntilAsync("window.workshop.direct() === 2");
+        // An objection needs three voters besides the author and the objector.
+        await using var dan = await OpenAsync(server);
+        await using var fay = await OpenAsync(server);
+        await EstablishAsync(server, ada, bob, eve, dan, fay);
         await server.KillAsync();
 
         foreach (var kind in (string[])["Character", "Item", "Quest", "Map", "Dialog"])
@@ -47,7 +51,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await ShareAsync(ada, "Character", bob, eve);
         await bob.Page.Locator("#order").SelectOptionAsync("For you");
         await bob.UntilAsync("document.querySelectorAll('#library li').length === 1");
-        await Assertions.Expect(bob.Page.Locator("#library .state")).ToContainTextAsync("You may like it.");
+        await Expect(bob.Page.Locator("#library .state")).ToContainTextAsync("You may like it.");
         await bob.Page.Locator("#order").SelectOptionAsync("Newest first");
 
         await TakesHisTasteAlongAsync(bob, ada);
@@ -59,11 +63,12 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await last.GetByLabel("What is wrong with it?").FillAsync(Markup);
         await last.GetByText("Ask the others").ClickAsync();
         var asked = bob.Page.Locator("#asks li");
-        await Assertions.Expect(asked.Locator(".state")).ToHaveTextAsync($"A player says: “{Markup}”");
-        await asked.GetByText("Take it out").ClickAsync();
+        await Expect(asked.Locator(".state")).ToHaveTextAsync($"A player says: “{Markup}”");
+        await PressAsync(asked, "Take it out");
+        await PressAsync(dan.Page.Locator("#asks"), "Take it out");
         foreach (var player in (Player[])[ada, bob, eve])
             await player.UntilAsync("document.querySelectorAll('#library li').length === 5");
-        await Assertions.Expect(ada.Page.Locator("#asks .state")).ToContainTextAsync("Players took out what you made");
+        await Expect(ada.Page.Locator("#asks .state")).ToContainTextAsync("Players took out what you made");
 
         // What any game's page has for this: a map that all share, and words for all other pages.
         const string World = "(await import('/egregore.js')).join()";
@@ -80,7 +85,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         // The server is still gone. Eve lets the late one in, who then finds the others.
         await late.Page.GotoAsync(server.Address + "/studio");
         await MeetAsync(late, eve);
-        await late.UntilAsync("window.workshop.direct() === 3");
+        await late.UntilAsync("window.workshop.direct() === 5");
         await late.UntilAsync("document.querySelectorAll('#library li').length === 5");
         await ShareAsync(late, "Item", bob, eve);
         foreach (var player in (Player[])[ada, bob, eve, late])
@@ -100,7 +105,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             new() { ["origin"] = server.Address, ["quotaSize"] = 1 }
         );
         await bob.Page.GotoAsync(server.Address + "/studio");
-        await Assertions.Expect(bob.Page.Locator("#notice")).ToContainTextAsync("This device has no room left.");
+        await Expect(bob.Page.Locator("#notice")).ToContainTextAsync("This device has no room left.");
         await MakesAsync(bob);
         await ada.UntilAsync("window.workshop.direct() === 1");
         await ada.Page.GetByText("Make four").ClickAsync();
@@ -108,10 +113,11 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
 
         // Markup is text, and no name.
         await draft.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
-        await draft.GetByLabel("Name").FillAsync("<img src=x onerror=alert(1)>");
-        await draft.GetByRole(AriaRole.Button, new() { Name = "Done" }).ClickAsync();
-        await Assertions.Expect(draft.Locator(".state")).ToContainTextAsync("name");
-        await draft.GetByLabel("Name").PressAsync("Escape");
+        await Field(ada, "name").FillAsync("<img src=x onerror=alert(1)>");
+        await PressAsync(ada.Page.Locator("#editor"), "Done");
+        await Expect(ada.Page.Locator("#problems")).ToContainTextAsync("name");
+        await Expect(Field(ada, "name")).ToBeFocusedAsync();
+        await ada.Page.Keyboard.PressAsync("Escape");
         await EditsOnASmallScreenAsync(ada, bob);
         await SendsWhatIsTooStrongAsync(bob);
 
@@ -120,13 +126,15 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             """
             () => {
               for (let i = 0; i < 60; i++) {
+              {
                 document.querySelector('#make button').click();
                 document.querySelector('#drafts li button').click();
+              }
               }
             }
             """
         );
-        await Assertions.Expect(draft.Locator(".state")).ToHaveTextAsync("You share too much at once. Wait a little.");
+        await Expect(draft.Locator(".state")).ToHaveTextAsync("You share too much at once. Wait a little.");
 
         // A damaged library is lost alone.
         var self = await ada.Page.EvaluateAsync<string>(Self);
@@ -144,9 +152,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             """
         );
         await ada.Page.GotoAsync(server.Address + "/studio");
-        await Assertions
-            .Expect(ada.Page.Locator("#notice"))
-            .ToContainTextAsync("The library that this browser kept is");
+        await Expect(ada.Page.Locator("#notice")).ToContainTextAsync("The library that this browser kept is");
         await MakesAsync(ada);
         Assert.Equal(self, await ada.Page.EvaluateAsync<string>(Self));
         Assert.Empty(ada.Errors);
@@ -162,13 +168,13 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         var second = await Player.PlayAsync(context, first.Page.Url);
         foreach (var tab in (Player[])[first, second])
             await tab.UntilAsync("window.workshop?.direct() === 1");
-        await Assertions.Expect(second.Page.Locator("#notice")).ToContainTextAsync("another player than the first tab");
+        await Expect(second.Page.Locator("#notice")).ToContainTextAsync("another player than the first tab");
         var self = await first.Page.EvaluateAsync<string>(Self);
         await ShareAsync(first, "Item", second);
         foreach (var (tab, stars) in new[] { (first, 5), (second, 2) })
         {
             await tab.Page.Locator("#library li").GetByLabel($"{stars} stars").ClickAsync();
-            await Assertions.Expect(tab.Page.Locator(OwnStars)).ToHaveCountAsync(stars);
+            await Expect(tab.Page.Locator(OwnStars)).ToHaveCountAsync(stars);
         }
 
         // The second one forgets its taste, after the first one has kept its own: that is every five seconds.
@@ -180,7 +186,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await second.UntilAsync("!(await navigator.locks.query()).held.some((lock) => lock.name.endsWith('tab:1'))");
 
         var again = await Player.PlayAsync(context, second.Page.Url);
-        await Assertions.Expect(again.Page.Locator(OwnStars)).ToHaveCountAsync(5);
+        await Expect(again.Page.Locator(OwnStars)).ToHaveCountAsync(5);
         Assert.Equal(self, await again.Page.EvaluateAsync<string>(Self));
         Assert.Equal(taste, await TasteAsync(again));
     }
@@ -204,13 +210,13 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         foreach (
             var (from, to, hint) in new[]
             {
-                (host, guest, "linked with 2"),
+                (host, guest, "linked with 4"),
                 (guest, host, "Send it"),
                 (host, guest, "Send it"),
             }
         )
         {
-            await Assertions.Expect(from.Page.Locator("#meet [role=status]")).ToContainTextAsync(hint);
+            await Expect(from.Page.Locator("#meet [role=status]")).ToContainTextAsync(hint);
             // A person reads that, and takes a moment to copy the code.
             await Task.Delay(2_000);
             await from.PictureAsync("studio-meet");
@@ -229,59 +235,47 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     {
         await otherDevice.Page.Locator("#taste summary").ClickAsync();
         await AddAsync(new byte[3 << 20]);
-        await Assertions.Expect(otherDevice.Page.Locator("#taste-text")).ToContainTextAsync("too large");
+        await Expect(otherDevice.Page.Locator("#taste-text")).ToContainTextAsync("too large");
         await AddAsync(await TasteAsync(player));
-        await Assertions.Expect(otherDevice.Page.Locator("#taste-text")).Not.ToContainTextAsync("too large");
+        await Expect(otherDevice.Page.Locator("#taste-text")).Not.ToContainTextAsync("too large");
         await otherDevice.Page.Locator("#order").SelectOptionAsync("Best first");
-        await Assertions.Expect(otherDevice.Page.Locator("#library")).ToContainTextAsync("You may like it.");
+        await Expect(otherDevice.Page.Locator("#library")).ToContainTextAsync("You may like it.");
         await otherDevice.Page.GetByText("Forget it", new() { Exact = true }).ClickAsync();
         await otherDevice.Page.Locator("#order").SelectOptionAsync("Newest first");
-        await Assertions.Expect(otherDevice.Page.Locator("#library")).Not.ToContainTextAsync("You may like it.");
+        await Expect(otherDevice.Page.Locator("#library")).Not.ToContainTextAsync("You may like it.");
 
-        async Task AddAsync(byte[] bytes)
-        {
-            var page = otherDevice.Page;
-            var chooser = await page.RunAndWaitForFileChooserAsync(() =>
-                page.GetByText("Add from a file").ClickAsync()
-            );
-            await chooser.SetFilesAsync(
-                new FilePayload
-                {
-                    Name = "taste.bin",
-                    MimeType = "",
-                    Buffer = bytes,
-                }
-            );
-        }
+        Task AddAsync(byte[] bytes) => UploadAsync(otherDevice, "Add from a file", bytes);
     }
 
     /// <summary>By keys alone, from the first draft's first button on. The other player finds it by a word.</summary>
     private static async Task EditsOnASmallScreenAsync(Player maker, Player other)
     {
-        var (page, draft) = (maker.Page, maker.Page.Locator("#drafts li").First);
+        var (page, problems) = (maker.Page, maker.Page.Locator("#problems"));
         await page.SetViewportSizeAsync(360, 740);
         await PressAsync("Tab", "Enter");
         await TellAsync("She is full of 5h1t.");
-        await Assertions.Expect(draft.Locator(".state")).ToContainTextAsync("English");
+        await Expect(problems).ToContainTextAsync("English");
         Assert.True(await maker.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
         await maker.PictureAsync("studio-edit");
         await TellAsync("She reads \u202Ebackwards.");
-        await Assertions.Expect(draft.Locator(".state")).Not.ToContainTextAsync("English");
-        await Assertions.Expect(draft.Locator(".state")).ToContainTextAsync("backstory");
+        await Expect(problems).Not.ToContainTextAsync("English");
+        await Expect(problems).ToContainTextAsync("backstory");
         await TellAsync("She breeds axolotls.");
-        await PressAsync("Enter");
+        // Past Undo, Redo and Share to Done, and then Share on the card.
+        await PressAsync("Tab", "Tab", "Tab", "Tab", "Enter", "Enter");
         await other.Page.GetByRole(AriaRole.Searchbox).FillAsync("axolotl");
-        await Assertions.Expect(other.Page.Locator("#library .story")).ToHaveTextAsync("She breeds axolotls.");
+        await Expect(other.Page.Locator("#library .story")).ToHaveTextAsync("She breeds axolotls.");
         await other.Page.Locator("#library").GetByLabel("4 stars").TapAsync();
-        await Assertions.Expect(other.Page.Locator("#library .state")).ToContainTextAsync("4.0 of 5 stars");
+        await Expect(other.Page.Locator("#library .state")).ToContainTextAsync("4.0 of 5 stars");
         await other.Page.GetByRole(AriaRole.Searchbox).FillAsync("okapi");
-        await Assertions.Expect(other.Page.Locator("#library li")).ToHaveCountAsync(0);
+        await Expect(other.Page.Locator("#library li")).ToHaveCountAsync(0);
 
         async Task TellAsync(string story)
         {
-            await PressAsync("Tab", "Control+a");
+            for (var i = 0; i < 40 && await page.Locator("textarea:focus").CountAsync() == 0; i++)
+                await PressAsync("Tab");
+            await PressAsync("Control+a");
             await page.Keyboard.InsertTextAsync(story);
-            await PressAsync("Shift+Tab", "Enter");
         }
 
         async Task PressAsync(params string[] keys)
@@ -314,7 +308,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
     private static async Task MakesAsync(Player player)
     {
         await player.Page.GetByText("Make four").ClickAsync();
-        await Assertions.Expect(player.Page.Locator("#drafts li")).ToHaveCountAsync(4);
+        await Expect(player.Page.Locator("#drafts li")).ToHaveCountAsync(4);
     }
 
     [Fact]
@@ -326,44 +320,50 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         var drafts = ada.Page.Locator("#drafts li:not([hidden])");
         await ada.Page.Locator("#kinds").GetByText("Item").ClickAsync();
         await ada.Page.GetByText("Make four").ClickAsync();
-        await Assertions.Expect(drafts).ToHaveCountAsync(5);
-        await Assertions.Expect(drafts.Last.Locator("h3")).ToContainTextAsync(" spoon");
+        await Expect(drafts).ToHaveCountAsync(5);
+        await Expect(drafts.Last.Locator("h3")).ToContainTextAsync(" spoon");
 
         await AddAsync("Add a generator", "spoon.ts");
-        await Assertions.Expect(ada.Page.Locator("#own-text")).ToHaveTextAsync("This is no WebAssembly module.");
+        await Expect(ada.Page.Locator("#own-text")).ToHaveTextAsync("This is no WebAssembly module.");
         await AddAsync("Add a generator", "spoon.wasm");
-        await Assertions.Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(1);
+        await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(1);
         await ada.Page.GetByText("Make four").ClickAsync();
-        await Assertions.Expect(drafts).ToHaveCountAsync(6);
-        await Assertions.Expect(drafts.Last.Locator("h3")).ToContainTextAsync(" spoon");
+        await Expect(drafts).ToHaveCountAsync(6);
+        await Expect(drafts.Last.Locator("h3")).ToContainTextAsync(" spoon");
 
         // This server has a language model. What it writes is no more than a draft.
         await ada.Page.Locator("#kinds").GetByText("Character").ClickAsync();
         await ada.Page.GetByText("Make four").ClickAsync();
         await drafts.First.GetByText("Better words").ClickAsync();
-        await Assertions.Expect(drafts.First.Locator("h3")).ToHaveTextAsync("Somebody Else");
+        await Expect(drafts.First.Locator("h3")).ToHaveTextAsync("Somebody Else");
         // As a form on somebody else's page could send it.
         await ada.UntilAsync("fetch('/api/prose', { method: 'POST', body: 'x' }).then(({ status }) => status === 415)");
 
-        // The game's rule counts for all, and the same one as her own hides it from her as well.
-        await Assertions.Expect(drafts).ToHaveCountAsync(4);
-        await RenameAsync();
-        await drafts.First.GetByRole(AriaRole.Button, new() { Name = "Share" }).ClickAsync();
-        await Assertions.Expect(drafts.First.Locator(".state")).ToContainTextAsync("more than 40 letters");
+        // The game's kernel applies when she shares. Her own rule hides drafts from her alone.
+        await Expect(drafts).ToHaveCountAsync(4);
+        await PressAsync(drafts.First, "Edit");
+        await Field(ada, "name").FillAsync(string.Join(' ', Enumerable.Repeat("Ada", 11)));
+        await PressAsync(ada.Page.Locator("#editor"), "Share");
+        await Expect(ada.Page.Locator("#editor .state")).ToContainTextAsync("more than 40 letters");
+        await PressAsync(ada.Page.Locator("#editor"), "Close");
+        await UploadAsync(ada, "Add a rule", Kernel(isEndless: false));
+        await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
+        await MakesAsync(ada);
+        await Expect(drafts).ToHaveCountAsync(0);
+        await PressAsync(ada.Page.Locator("#own-list li").Last, "Remove");
+        await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(1);
         await AddAsync("Add a rule", "short-names.wasm");
-        await Assertions.Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
-        await RenameAsync();
-        await Assertions.Expect(drafts).ToHaveCountAsync(3);
+        await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
 
         // The next visit finds no server, and all the rest.
         await ada.UntilAsync("caches.match('/studio')");
         await server.KillAsync();
         await ada.Page.ReloadAsync();
-        await Assertions.Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
-        await Assertions.Expect(ada.Page.Locator("#status")).ToContainTextAsync("Server unreachable");
+        await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
+        await Expect(ada.Page.Locator("#status")).ToContainTextAsync("Server unreachable");
         await ada.Page.Locator("#kinds").GetByText("Item").ClickAsync();
         await ada.Page.GetByText("Make four").ClickAsync();
-        await Assertions.Expect(drafts).ToHaveCountAsync(6);
+        await Expect(drafts).ToHaveCountAsync(6);
 
         // As soon as there is a server, the page is its own, whatever was kept.
         await server.RestartAsync();
@@ -372,7 +372,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             "async () => (await caches.open((await caches.keys())[0])).put('/studio', new Response('old'))"
         );
         await ada.Page.ReloadAsync();
-        await Assertions.Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
+        await Expect(ada.Page.Locator("#own-list li")).ToHaveCountAsync(2);
         await ada.UntilAsync("caches.match('/studio').then((page) => page.text()).then((text) => text !== 'old')");
         Assert.Empty(ada.Errors);
 
@@ -383,13 +383,218 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
             var folder = Path.GetExtension(file) == ".wasm" ? "games/VoxelArena/Kernels" : "kernels/examples";
             await chooser.SetFilesAsync(Path.Combine(ServerProcess.Root(), folder, file));
         }
+    }
 
-        async Task RenameAsync()
+    [Fact]
+    public async Task Three_pages_hold_a_contest_with_the_server_stopped_and_agree_on_the_winner()
+    {
+        using var server = await ServerProcess.StartAsync();
+        await using var ada = await OpenAsync(server);
+        await using var bob = await OpenAsync(server);
+        await using var eve = await OpenAsync(server);
+        Player[] players = [ada, bob, eve];
+        await Expect(ada.Page.Locator("#newcomer")).ToBeVisibleAsync();
+        await EstablishAsync(server, players);
+        await server.KillAsync();
+        List<string> names = [];
+        foreach (var player in players)
         {
-            await drafts.First.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
-            await drafts.First.GetByLabel("Name").FillAsync(string.Join(' ', Enumerable.Repeat("Ada", 11)));
-            await drafts.First.GetByRole(AriaRole.Button, new() { Name = "Done" }).ClickAsync();
+            await MakesAsync(player);
+            names.Add(await player.Page.Locator("#drafts h3").First.InnerTextAsync());
         }
+
+        await ada.Page.GetByText("Start a contest").ClickAsync();
+        await ada.Page.GetByLabel("Contest theme").FillAsync("Unlikely heroes");
+        await ada.Page.GetByLabel("Minutes to enter").FillAsync("0.25");
+        await ada.Page.GetByLabel("Minutes to vote").FillAsync("0.25");
+        await PressAsync(ada.Page.Locator("#contest-form"), "Start");
+        await Task.WhenAll(players.Select(player => PressAsync(player.Page.Locator("#contests"), "Enter")));
+
+        // Each judges the other two. Bob wins both of his pairs, and Eve beats Ada.
+        foreach (var (voter, choice) in new[] { (ada, 1), (eve, 1), (bob, 2) })
+            await PressAsync(voter.Page.Locator("#contests li", new() { HasText = names[choice] }), "Vote for this");
+        foreach (var player in players)
+        {
+            await player.UntilAsync("document.querySelector('#contests').textContent.includes('Winner')");
+            await Expect(player.Page.Locator("#contests li h3")).ToHaveTextAsync([names[1], names[2], names[0]]);
+            await Expect(player.Page.Locator("#contests li .state").First).ToContainTextAsync("2 won, 0 lost");
+            Assert.Empty(player.Errors);
+        }
+        await bob.PictureAsync("studio-contest", "#contests-card");
+    }
+
+    [Fact]
+    public async Task A_painted_map_survives_bad_imports_and_a_reload_and_its_remix_credits_it()
+    {
+        using var server = await ServerProcess.StartAsync();
+        await using var ada = await OpenAsync(server);
+        var editor = await NewAsync(ada, "Map");
+        await Field(ada, "name").FillAsync("Long hall");
+        var board = editor.Locator(".board");
+        await board.PressAsync("ArrowDown");
+        await board.PressAsync("ArrowRight");
+        await board.PressAsync("4");
+        await board.PressAsync("Space");
+        await board.PressAsync("ArrowRight");
+        await board.PressAsync("2");
+        for (var i = 0; i < 20; i++)
+            await board.PressAsync("Shift+ArrowRight");
+        await board.PressAsync("5");
+        await board.PressAsync("Space");
+        await Expect(editor.Locator(".state")).ToHaveTextAsync("No problems.");
+        await PressAsync(editor, "Treasure");
+        await board.ClickAsync();
+        await Expect(board.Locator(".mark")).ToHaveCountAsync(1);
+        await ada.PictureAsync("studio-map");
+        await PressAsync(editor, "Undo");
+        await Expect(board.Locator(".mark")).ToHaveCountAsync(0);
+
+        var painted = await ExportAsync();
+        await PressAsync(editor, "Redo");
+        Assert.NotEqual(painted, await ExportAsync());
+        await UploadAsync(ada, "Import Tiled JSON", Encoding.UTF8.GetBytes(painted));
+        await Expect(board.Locator(".mark")).ToHaveCountAsync(0);
+        foreach (var (file, reason) in new[] { ("{", "not JSON"), (new string(' ', 2 << 20), "too large") })
+        {
+            await UploadAsync(ada, "Import Tiled JSON", Encoding.UTF8.GetBytes(file));
+            await Expect(editor.Locator(".refusal")).ToContainTextAsync(reason);
+        }
+        await ada.Page.ReloadAsync();
+        Assert.Equal(painted, await ExportAsync());
+        await PressAsync(editor, "Share");
+
+        await using var bob = await OpenAsync(server);
+        var library = bob.Page.Locator("#library");
+        await PressAsync(library, "Remix");
+        await Field(bob, "name").FillAsync("Longer hall");
+        await PressAsync(bob.Page.Locator("#editor"), "Share");
+        await Expect(library).ToContainTextAsync("Remix of Long hall");
+        await PressAsync(library, "Report");
+        await library.GetByLabel("Why do you report it?").FillAsync("It is a copy.");
+        await PressAsync(library, "Send the report");
+        await bob.UntilAsync(
+            $"fetch('/api/content/queue', {{ headers: {{ authorization: 'Bearer {server.Key.Trim()}' }} }})"
+                + ".then((answer) => answer.text()).then((text) => text.includes('It is a copy.'))"
+        );
+        await PressAsync(library, "Block author");
+        await Expect(library.Locator("h3")).ToHaveTextAsync(["Longer hall"]);
+        await PressAsync(bob.Page.Locator("#blocked"), "Unblock");
+        await Expect(library.Locator("h3")).ToHaveCountAsync(2);
+        Assert.Empty(ada.Errors.Concat(bob.Errors));
+
+        async Task<string> ExportAsync()
+        {
+            var file = await ada.Page.RunAndWaitForDownloadAsync(() => PressAsync(editor, "Export Tiled JSON"));
+            return await File.ReadAllTextAsync(await file.PathAsync());
+        }
+    }
+
+    [Fact]
+    public async Task A_mod_installs_with_its_dependencies_and_a_hostile_one_fails_with_a_reason()
+    {
+        using var server = await ServerProcess.StartAsync();
+        await using var ada = await OpenAsync(server);
+        var installed = ada.Page.Locator("#own-list li");
+        var code = await File.ReadAllBytesAsync(
+            Path.Combine(ServerProcess.Root(), "games/VoxelArena/Kernels/spoon.wasm")
+        );
+        var spoons = await ShareModAsync("Spoons", code);
+        var orphan = await ShareModAsync("Orphan", code, new string('1', 64));
+        await PressAsync(orphan, "Install");
+        await ada.UntilAsync("document.querySelector('#library').textContent.includes('was not found')");
+        await Expect(installed).ToHaveCountAsync(0);
+
+        var endless = await ShareModAsync(
+            "Endless",
+            Kernel(isEndless: true),
+            await spoons.GetAttributeAsync("data-thing")
+        );
+        await PressAsync(endless, "Install");
+        await Expect(installed).ToHaveCountAsync(2);
+        await PressAsync(installed.Last, "Remove");
+        await Expect(ada.Page.Locator("#own-text")).ToContainTextAsync("“Endless” needs it");
+        await ada.Page.Locator("#kinds").GetByText("Item").ClickAsync();
+        await ada.Page.GetByText("Make four").ClickAsync();
+        await Expect(ada.Page.Locator("#make-text")).ToContainTextAsync("“Endless” failed: it took more than 1 s");
+        await Expect(ada.Page.Locator("#drafts li")).ToHaveCountAsync(6);
+        await Expect(Field(ada, "name")).ToHaveValueAsync("Endless");
+        Assert.Empty(ada.Errors);
+
+        async Task<ILocator> ShareModAsync(string name, byte[] bytes, string? dependency = null)
+        {
+            var editor = await NewAsync(ada, "Mod");
+            await Field(ada, "name").FillAsync(name);
+            await UploadAsync(ada, "Choose a file", bytes);
+            await Expect(editor.Locator(".state")).ToHaveTextAsync("No problems.");
+            if (dependency is not null)
+            {
+                await PressAsync(editor, "Add to dependencies");
+                await Field(ada, "dependencies.0").FillAsync(dependency);
+            }
+            await Expect(editor.Locator("#problems")).ToHaveTextAsync("");
+            await PressAsync(editor, "Share");
+            return ada.Page.Locator("#library li", new() { HasText = name });
+        }
+    }
+
+    /// <summary>A kernel that ignores its fuel. It loops forever, or answers one byte, which is a refusal.</summary>
+    private static byte[] Kernel(bool isEndless) =>
+        [
+            // The header, types, functions, memory and fuel; then the exports; then the code.
+            .. Convert.FromHexString(
+                "0061736d01000000010c0260017f017f60027f7f017e030302000105030100010606017e0142000b"
+            ),
+            .. "\a(\u0004\u0006memory\u0002\0\u0005alloc\0\0\u0003run\0\u0001\regregore:fuel\u0003\0"u8,
+            .. Convert.FromHexString($"0a1002040041000b09000340{(isEndless ? "0c00" : "0101")}0b42010b"),
+        ];
+
+    /// <summary>Gives the players a vote, and waits until all know it and have direct links to each other.</summary>
+    internal static Task EstablishAsync(ServerProcess server, params Player[] players) =>
+        EstablishAsync(server.Address, server.Key, players);
+
+    internal static async Task EstablishAsync(string address, string key, Player[] players)
+    {
+        using var http = new HttpClient();
+        http.DefaultRequestHeaders.Authorization = new("Bearer", key);
+        foreach (var player in players)
+        {
+            await player.UntilAsync("window.workshop");
+            var voter = new { player = await player.Page.EvaluateAsync<string>(Self), weight = 1 };
+            using var response = await http.PostAsJsonAsync(address + "/api/content/voters", voter);
+            response.EnsureSuccessStatusCode();
+        }
+        // Clients ask for the roster every five seconds, and a page shows only its own player's status.
+        await Task.Delay(6_000);
+        foreach (var player in players)
+        {
+            await Expect(player.Page.Locator("#newcomer")).ToBeHiddenAsync();
+            await player.UntilAsync($"window.workshop.direct() === {players.Length - 1}");
+        }
+    }
+
+    internal static async Task<ILocator> NewAsync(Player player, string kind)
+    {
+        await player.Page.Locator("#kinds").GetByText(kind).ClickAsync();
+        await PressAsync(player.Page.Locator("#make"), "New");
+        return player.Page.Locator("#editor");
+    }
+
+    internal static ILocator Field(Player player, string path) => player.Page.Locator($"[data-path='{path}'] > input");
+
+    internal static Task PressAsync(ILocator within, string button) =>
+        within.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
+
+    private static async Task UploadAsync(Player player, string button, byte[] bytes)
+    {
+        var chooser = await player.Page.RunAndWaitForFileChooserAsync(() => player.Page.GetByText(button).ClickAsync());
+        await chooser.SetFilesAsync(
+            new FilePayload
+            {
+                Name = "upload",
+                MimeType = "",
+                Buffer = bytes,
+            }
+        );
     }
 
     internal static async Task ShareAsync(Player maker, string kind, params Player[] others)

@@ -55,6 +55,15 @@ public sealed class SharingTests
         Assert.Equal((8 * runs, 8 * runs), (report.Things, report.Attacks));
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void A_contest_ranks_by_quality_whatever_a_thousand_fresh_keys_do()
+    {
+        var report = Run(Village with { Entries = 16, Fresh = 1_000 }, runs: 1);
+        Assert.True(report.Passed, report.ToString());
+        Assert.InRange(report.ContestCorrelation!.Value, 0.9, 1);
+    }
+
     private static SharingReport Run(SharingSettings settings, int runs) =>
         SharingResult.Sum(
             [.. Enumerable.Range(1, runs).Select(seed => SharingRun.Run(settings with { Seed = (ulong)seed }))],

@@ -5,6 +5,10 @@ internal sealed partial class Plain : Game
 {
     public SimulationSettings Settings { get; init; } = new();
 
+    public IReadOnlyList<Module> Features { get; init; } = [];
+
+    public override IReadOnlyList<Module> Modules => Features;
+
     // Players start in the middle third.
     protected override IMotion Motion =>
         new TopDown

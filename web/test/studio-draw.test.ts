@@ -54,7 +54,7 @@ const nextId = () => hashOf(String(ids++));
 function creationOf(type: Thing, theme: string, write: (builder: Builder) => number): Creation {
   const builder = new Builder();
   const thing = write(builder);
-  builder.finish(Creation.createCreation(builder, type, thing, builder.createString(theme), 1, 7n));
+  builder.finish(Creation.createCreation(builder, type, thing, builder.createString(theme), 1, 7n, 0));
   return Creation.getRootAsCreation(new ByteBuffer(builder.asUint8Array()));
 }
 
@@ -89,14 +89,14 @@ function thingsOf(value: number, theme: string): Creation[] {
     }),
     creationOf(Thing.Dialog, theme, (builder) => Dialog.createDialog(builder, 0, 0, value)),
     creationOf(Thing.Map, theme, (builder) =>
-      TileMap.createMap(builder, 12, 12, TileMap.createTilesVector(builder, Array(144).fill(value))),
+      TileMap.createMap(builder, 12, 12, TileMap.createTilesVector(builder, Array(144).fill(value)), 0),
     ),
   ];
 }
 
 const mapOf = (width: number, height: number, tiles: number[]) =>
   creationOf(Thing.Map, 'cave', (builder) =>
-    TileMap.createMap(builder, width, height, TileMap.createTilesVector(builder, tiles)),
+    TileMap.createMap(builder, width, height, TileMap.createTilesVector(builder, tiles), 0),
   );
 
 it('gives the same bytes the same picture, and others another', () => {

@@ -9,7 +9,10 @@ using Egregore.World.Zones;
 namespace Egregore.Authority;
 
 /// <summary>Connects one <see cref="WorldModule"/> to its world, and keeps its exceptions out of the loop.</summary>
-internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProvider services) : IWorldHost, INpcWorld
+internal sealed class ModuleHost(string name, WorldAuthority world, AuthorityServices services)
+    : IWorldHost,
+        INpcWorld,
+        IServerKey
 {
     private WorldModule _part = null!;
     private bool _hasBudget;
@@ -22,7 +25,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
 
     public Truth Truth => world.Truth;
 
-    public IServiceProvider Services => services;
+    public IServiceProvider Services => services.ForModules;
 
     public IEnumerable<PeerId> Players =>
         world
@@ -49,7 +52,7 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
     }
 
     /// <summary>Creates a module's world part; null if it has none.</summary>
-    public static ModuleHost? Create(Module module, WorldAuthority world, IServiceProvider services)
+    public static ModuleHost? Create(Module module, WorldAuthority world, AuthorityServices services)
     {
         var host = new ModuleHost(module.Name, world, services);
         if (module.CreateWorld(host) is not { } part)
@@ -126,6 +129,21 @@ internal sealed class ModuleHost(string name, WorldAuthority world, IServiceProv
     public ReadOnlySpan<byte> MotionState(PeerId player) => world.Sessions.FindBody(player)?.LastState;
 
     public void Wake() => world.Wake();
+
+    ReadOnlyMemory<byte> IServerKey.PublicKey => services.Trust.PublicKey;
+
+    byte[] IServerKey.Sign(ReadOnlySpan<byte> bytes) => services.Trust.Sign(bytes);
+
+    bool IServerKey.Verify(ReadOnlySpan<byte> playerKey, ReadOnlySpan<byte> signature, ReadOnlySpan<byte> bytes) =>
+        EcdsaP256.Verify(PlayerKeys.Point(playerKey), bytes, signature)
+        && (
+            playerKey.Length != PlayerKeys.CertifiedBytes
+            || EcdsaP256.Verify(
+                services.Trust.PublicKey.Span,
+                PlayerKeys.SigningBytes(playerKey),
+                PlayerKeys.Signature(playerKey)
+            )
+        );
 
     bool INpcWorld.IsStopping => world.IsFinishing;
 

@@ -133,7 +133,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
             Router = new MessageRouter(options, Definition, _sessions, _commands, services, Zone?.Ghosts);
             foreach (var module in setup.Game.ActiveModules)
             {
-                if (ModuleHost.Create(module, this, services.ForModules) is { } created)
+                if (ModuleHost.Create(module, this, services) is { } created)
                     _modules = [.. _modules, created];
             }
 

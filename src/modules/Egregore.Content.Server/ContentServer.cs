@@ -4,7 +4,7 @@ using Egregore.Server;
 
 namespace Egregore.Content.Server;
 
-/// <summary>The server half of the content module: <c>/api/prose</c> and the command <c>content</c>.</summary>
+/// <summary>The server half of the content module: its routes and the command <c>content</c>.</summary>
 public sealed class ContentServer : ServerModule
 {
     /// <inheritdoc/>
@@ -34,6 +34,8 @@ public sealed class ContentServer : ServerModule
     /// <inheritdoc/>
     public override void Map(IEndpointRouteBuilder routes)
     {
+        if (routes.ServiceProvider.GetRequiredService<Game>().Modules.Any(one => one is ContentModule or ContentKind))
+            ModerationApi.Map(routes);
         if (routes.ServiceProvider.GetRequiredService<ProseOptions>().Url.Length > 0)
             routes.Map("/api/prose", routes.ServiceProvider.GetRequiredService<LlmTextApi>().AnswerAsync);
     }

@@ -6,6 +6,8 @@ namespace Egregore.Content;
 /// <summary>Says in short words what a creation is, for search and taste.</summary>
 public static class ContentTags
 {
+    private const int ChoicesMax = 8;
+
     /// <summary>
     /// The creation's tags, such as <c>kind:item</c>, <c>theme:forest</c>, <c>item:bow</c>, <c>rarity:rare</c>. A
     /// <see cref="Recipe"/> can want each of them but the first.
@@ -14,6 +16,8 @@ public static class ContentTags
     public static ImmutableArray<string> Of(Creation creation)
     {
         ArgumentNullException.ThrowIfNull(creation);
+        if (creation.Thing.Value is Custom custom)
+            return ["kind:" + custom.Kind, .. OfChoices(custom.Record).Distinct().Take(ChoicesMax)];
         return
         [
             "kind:" + Names.Kinds[(int)creation.Thing.Type],
@@ -32,6 +36,12 @@ public static class ContentTags
             },
         ];
     }
+
+    private static IEnumerable<string> OfChoices(FieldValue record) =>
+        record
+            .Flatten()
+            .Where(field => field.Value.Kind == ValueKind.Choice)
+            .Select(field => $"{field.Path.Split('.')[0]}:{field.Value.Text}".ToLowerInvariant());
 
     private static IEnumerable<string> OfCharacter(Character character) =>
         [

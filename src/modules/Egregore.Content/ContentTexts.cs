@@ -22,7 +22,7 @@ public static class ContentTexts
     /// <summary>The longest backstory, lore or summary.</summary>
     public const int StoryLengthMax = 1_200;
 
-    /// <summary>The texts, the name first. A map has none.</summary>
+    /// <summary>The texts, the name first.</summary>
     public static ImmutableArray<ContentText> Of(Creation creation)
     {
         ArgumentNullException.ThrowIfNull(creation);
@@ -36,6 +36,16 @@ public static class ContentTexts
             case Item item:
                 texts.Add(new("name", item.Name, NameLengthMax));
                 texts.Add(new("lore", item.Lore, StoryLengthMax));
+                break;
+            case Map { Name: not "" } map:
+                texts.Add(new("name", map.Name, NameLengthMax));
+                break;
+            case Custom custom:
+                foreach (var (path, value) in custom.Record.Flatten())
+                {
+                    if (value is { Kind: ValueKind.Text, Text: not "" })
+                        texts.Add(new(path, value.Text, ContentValidator.SizeBytesMax));
+                }
                 break;
             case Quest quest:
                 AddQuest(texts, quest);
@@ -51,6 +61,9 @@ public static class ContentTexts
         }
         return texts.ToImmutable();
     }
+
+    internal static string NameOf(Creation creation) =>
+        Of(creation) is [var first, ..] ? first.Text[..Math.Min(first.Text.Length, NameLengthMax)] : "";
 
     /// <summary>
     /// Puts one name in place of another wherever that stands as a word of its own. If that makes a bad word, the text

@@ -1,10 +1,4 @@
 using System.Globalization;
-using Egregore.Content.Characters;
-using Egregore.Content.Dialogs;
-using Egregore.Content.Items;
-using Egregore.Content.Maps;
-using Egregore.Content.Quests;
-using Egregore.Content.Words;
 using Egregore.Language;
 using Egregore.Wire;
 
@@ -28,65 +22,95 @@ public static class ContentValidator
     /// <param name="bytes">As <c>Creation.ToArray</c> writes them.</param>
     /// <param name="creation">The creation; not to be used unless all is right.</param>
     /// <returns>Null if all is right, else one plain sentence: what is wrong, where, and the bound.</returns>
-    public static string? Check(ReadOnlySpan<byte> bytes, out Creation creation)
+    /// <remarks>It knows the standard kinds.</remarks>
+    public static string? Check(ReadOnlySpan<byte> bytes, out Creation creation) =>
+        Check(bytes, StandardContent.All, language: null, out creation).Problems.FirstOrDefault()?.Message;
+
+    /// <summary>The same for a game's kinds and word lists, with all problems and their places.</summary>
+    internal static ContentCheck Check(
+        ReadOnlySpan<byte> bytes,
+        IReadOnlyList<ContentKind> kinds,
+        LanguageFilter? language,
+        out Creation creation
+    )
+    {
+        var check = new ContentCheck();
+        if (!check.Report(Read(bytes, out creation) ?? CheckEnvelope(creation)))
+            return check;
+        var thing = creation.Thing;
+        if (kinds.FirstOrDefault(kind => kind.Holds(thing)) is not { } kind)
+        {
+            check.Report("The creation is of a kind that is not known.");
+            return check;
+        }
+
+        check.Level = creation.Level;
+        // The standard kinds' problems quote texts, while the texts of other kinds are named by untrusted field names.
+        if (kind.Type != ThingType.Custom)
+            CheckTexts(creation, language, check);
+        kind.Check(thing, check);
+        if (kind.Type == ThingType.Custom && check.Problems.Count == 0)
+            CheckTexts(creation, language, check);
+        // This also finds fields that this version does not know, and would not check.
+        check.Require(
+            check.Problems.Count > 0 || creation.ToArray().AsSpan().SequenceEqual(bytes),
+            "The creation holds bytes that belong to no field; it may have none."
+        );
+        return check;
+    }
+
+    private static string? Read(ReadOnlySpan<byte> bytes, out Creation creation)
     {
         creation = _s_nothing;
         if (bytes.Length > SizeBytesMax)
             return $"The creation has {bytes.Length} bytes; it may have {SizeBytesMax}.";
         var error = Creation.TryRead(bytes, out var read);
-        if (error != VerifyError.None || read is null)
-            return $"The bytes are not a creation ({error}).";
-
-        creation = read;
-        // Also finds fields that this version does not know, and would not check.
-        return Check(read)
-            ?? (
-                read.ToArray().AsSpan().SequenceEqual(bytes)
-                    ? null
-                    : "The creation holds bytes that belong to no field; it may have none."
-            );
+        creation = read ?? creation;
+        return error == VerifyError.None ? null : $"The bytes are not a creation ({error}).";
     }
 
-    private static string? Check(Creation creation)
+    private static string? CheckEnvelope(Creation creation)
     {
         if (creation.Level is 0 or > Recipe.LevelMax)
             return $"The level is {creation.Level}; it may be 1 to {Recipe.LevelMax}.";
-        if (Theme.Of(creation.Theme).Name != creation.Theme)
+        if (
+            creation.Thing.Type == ThingType.Custom
+                ? creation.Theme is not ""
+                : !ContentGenerator.Themes.Contains(creation.Theme)
+        )
+        {
             return "The theme is not one that such a thing can have.";
-        // Texts first, since other sentences quote them.
-        return CheckTexts(creation) ?? CheckThing(creation);
+        }
+        return creation.Original.Length is 0 or Sharing.ContentId.SizeBytes ? null : "The original's id is malformed.";
     }
 
-    private static string? CheckThing(Creation creation) =>
-        creation.Thing.Value switch
-        {
-            Character character => CharacterRules.Check(character, creation.Level),
-            Item item => ItemRules.Check(item, creation.Level),
-            Quest quest => QuestRules.Check(quest, creation.Level),
-            Map map => MapRules.Check(map),
-            Dialog dialog => DialogRules.Check(dialog),
-            _ => "The creation is of a kind that is not known.",
-        };
-
-    private static string? CheckTexts(Creation creation)
+    private static void CheckTexts(Creation creation, LanguageFilter? language, ContentCheck check)
     {
         foreach (var (field, text, lengthMax) in ContentTexts.Of(creation))
         {
-            if (text.Length == 0 || text.Length > lengthMax)
-                return $"The text {field} has {text.Length} characters; it may have 1 to {lengthMax}.";
-            for (var at = 0; at < text.Length; at++)
-            {
-                var letter = text[at];
-                if (!IsAllowed(letter) && !IsMarkOnLetter(text, at))
-                {
-                    return $"The text {field} has the character U+{(int)letter:X4}; letters, digits, spaces and "
-                        + "punctuation are allowed.";
-                }
-            }
-            if (LanguageFilter.Default.Complain(text) is { } complaint)
-                return $"The text {field} {complaint}";
+            if (Complain(text, lengthMax, language) is not { } complaint)
+                continue;
+            var path =
+                creation.Thing.Value is Dialog && field != "name"
+                    ? "yarn"
+                    : field.Replace('[', '.').Replace("]", "", StringComparison.Ordinal);
+            check.Report($"The text {field} {complaint}", path);
         }
-        return null;
+    }
+
+    private static string? Complain(string text, int lengthMax, LanguageFilter? language)
+    {
+        if (text.Length == 0 || text.Length > lengthMax)
+            return $"has {text.Length} characters; it may have 1 to {lengthMax}.";
+        for (var at = 0; at < text.Length; at++)
+        {
+            if (!IsAllowed(text[at]) && !IsMarkOnLetter(text, at))
+                return $"has the character U+{(int)text[at]:X4}; letters, digits, spaces and punctuation are allowed.";
+        }
+        // The digits of an id can spell anything.
+        return Sharing.ContentId.TryParse(text, out _)
+            ? null
+            : LanguageFilter.Default.Complain(text) ?? language?.Complain(text);
     }
 
     // No control characters, no direction marks, no markup, no slashes.

@@ -7,8 +7,7 @@ using Egregore.Wire;
 namespace Egregore.Content;
 
 /// <summary>
-/// What games ask of things that players made, in plain values: a tab loads this assembly when there is something to
-/// show, and the game's own class, which is there before, can name none of its types.
+/// Reads assets of the standard kinds from their bytes, as the plain values that rules and rows need.
 /// </summary>
 public static class PlainContent
 {
@@ -17,7 +16,7 @@ public static class PlainContent
     /// <summary>Judges bytes as <see cref="ContentValidator"/> does; null: all is right.</summary>
     /// <param name="bytes">Any.</param>
     /// <param name="kind">The number of its <see cref="ThingType"/>.</param>
-    /// <param name="name">Its name; a map has none.</param>
+    /// <param name="name">Its name; a map may have none.</param>
     public static string? Check(ReadOnlySpan<byte> bytes, out byte kind, out string name)
     {
         var wrong = ContentValidator.Check(bytes, out var creation);
@@ -56,7 +55,7 @@ public static class PlainContent
     {
         var creation = Read(bytes)!;
         var recipe = new Recipe(ThingType.Dialog, creation.Seed) { Theme = creation.Theme };
-        var dialog = creation.Thing.Value as Dialog ?? (Dialog)ContentGenerator.Make(recipe).Thing.Value;
+        var dialog = creation.Thing.Value as Dialog ?? DialogOf(recipe, creation.Thing.Value as Character);
         SharedYarn.Parse(dialog.Yarn, out var file);
         var lines = file.Nodes.SelectMany(node => node.Body).OfType<YarnLine>();
         var name = speaker.Split(' ')[0];
@@ -96,6 +95,14 @@ public static class PlainContent
         var quest = ReadQuest(bytes);
         var item = Make(bytes, ThingType.Item, seed, Rarities[Math.Min((int)quest.Difficulty, Rarities.Length - 1)]);
         return (quest.Reward.Gold, quest.Reward.Experience, item.ToArray(), ContentTexts.Of(item)[0].Text);
+    }
+
+    // A player's name or story may make a generated line invalid.
+    private static Dialog DialogOf(Recipe recipe, Character? speaker)
+    {
+        var own = ContentGenerator.Make(recipe with { Speaker = speaker });
+        return (Dialog)
+            (ContentValidator.Check(own.ToArray(), out _) is null ? own : ContentGenerator.Make(recipe)).Thing.Value;
     }
 
     private static ImmutableArray<string> Told(Quest quest, IEnumerable<string> texts, string giver)

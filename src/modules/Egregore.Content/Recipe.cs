@@ -21,4 +21,10 @@ public sealed record Recipe(ThingType Kind, ulong Seed)
     /// where the rules allow.
     /// </summary>
     public ImmutableArray<string> Wanted { get; init; } = [];
+
+    /// <summary>The words to write with. Default <see cref="Vocabulary.English"/>.</summary>
+    public Vocabulary Words { get; init; } = Vocabulary.English;
+
+    /// <summary>For a dialog: the valid character whose class, trait and story it is about. Default: anybody.</summary>
+    public Character? Speaker { get; init; }
 }

@@ -49,7 +49,10 @@ public abstract class Module
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>
     protected virtual void Register(WorldBuilder world) { }
 
-    /// <summary>Returns a game's list of modules if it is valid.</summary>
+    /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
+    internal virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
+
+    /// <summary>Returns a game's list of modules, with those that they need, if it is valid.</summary>
     /// <exception cref="ArgumentException">An entry is null, or has an invalid or duplicate name.</exception>
     internal static IReadOnlyList<Module> Check(IReadOnlyList<Module>? modules)
     {
@@ -75,6 +78,7 @@ public abstract class Module
                     );
                 }
             }
+            modules = module.Complete(modules);
         }
         return modules;
     }

@@ -101,7 +101,7 @@ public sealed class ContentKernelTests : IDisposable
             Request.Make(
                 new Make
                 {
-                    Kind = (byte)ThingType.Item,
+                    Kind = "item",
                     Level = 3,
                     Seed = 5,
                     Count = 4,

@@ -67,6 +67,7 @@ public sealed class ContentClientTests
             },
         ];
         var victim = new Town().Add("Victim");
+        _town.Villagers.ForEach(voter => victim.Town.Establish(voter.Self, 1));
         foreach (var certificate in lies)
             Assert.Equal(0, Show(victim, bob, certificate));
         Assert.Equal(1, Show(victim, bob, right));
@@ -96,7 +97,7 @@ public sealed class ContentClientTests
                 Time = _town.NowMs,
                 Electors = [.. new[] { bob.Self, eve.Self }.Order().Select(one => new Elector((Member)one, 1))],
             };
-            ada.Publish(new Letter { Word = Word.Proposal(proposal) }.ToArray());
+            ada.Publish(Word.Proposal(Town.Authored(proposal, ada.Key)).Pack());
             _town.Run(200);
         }
 
@@ -141,7 +142,7 @@ public sealed class ContentClientTests
             Time = _town.NowMs,
             Electors = [new Elector((Member)friend.Self, 1)],
         };
-        ada.Publish(new Letter { Word = Word.Proposal(proposal) }.ToArray());
+        ada.Publish(Word.Proposal(Town.Authored(proposal, ada.Key)).Pack());
         _town.Run(300);
         Assert.Equal(1, friend.Part.Count);
         Assert.All(villagers.Where(villager => villager != friend), honest => Assert.Equal(0, honest.Part.Count));
@@ -177,7 +178,7 @@ public sealed class ContentClientTests
     {
         var filter = new Egregore.Language.LanguageFilter(new Egregore.Language.WordList("Elvish", "grok"));
         var (ada, bob) = (_town.Add("Ada"), _town.Add("Bob", new ContentOptions { Language = filter }));
-        var rude = Ask(ada, Request.Rename(new Rename { Creation = Bow, Name = "Gr0k" })).Listed[0];
+        var rude = Ask(ada, Request.Open(new Open { Creation = Named("Gr0k") })).Listed[0];
         Assert.Null(ada.Part.Share(rude.Creation));
         _town.Run(200);
         Assert.Equal(0, bob.Part.Count);
@@ -201,7 +202,7 @@ public sealed class ContentClientTests
     public void The_latest_agents_still_learn_after_hundreds_of_drafts()
     {
         var (ada, _) = (_town.Add("Ada"), _town.Add("Bob"));
-        var make = new Make { Kind = (byte)ThingType.Item, Count = 12 };
+        var make = new Make { Kind = "item", Count = 12 };
         for (ulong i = 1; i <= 25; i++)
             Ask(ada, Request.Make(make with { Seed = 1_000 * i }));
         Assert.Null(ada.Part.Share(Ask(ada, Request.Make(make)).Listed[0].Creation));
@@ -291,6 +292,7 @@ public sealed class ContentClientTests
         var late = new Villager(_town, "Late", null);
         _town.Villagers.Add(late);
         late.Part.Start(late);
+        _town.Establish(late.Self, 1);
         _town.Run(20);
         var crowd = new Who
         {
@@ -323,7 +325,7 @@ public sealed class ContentClientTests
         Assert.InRange(ShieldsFor(ada), (2 * before) + 5, 40);
 
         // Her taste, and what her agents remember, go to another device and stay there.
-        var draft = Ask(ada, Request.Make(new Make { Kind = (byte)ThingType.Quest, Count = 1 })).Listed[0];
+        var draft = Ask(ada, Request.Make(new Make { Kind = "quest", Count = 1 })).Listed[0];
         Assert.Null(ada.Part.Share(draft.Creation));
         _town.Run(1_000);
         var file = new MyTaste { Add = Ask(ada, Request.MyTaste(new MyTaste())).Profile };
@@ -360,7 +362,7 @@ public sealed class ContentClientTests
                     Request.Make(
                         new Make
                         {
-                            Kind = (byte)ThingType.Item,
+                            Kind = "item",
                             Level = 1,
                             Seed = (ulong)(1_000 + (100 * i)),
                             Count = 1,
@@ -406,4 +408,12 @@ public sealed class ContentClientTests
     }
 
     private static byte[] Make(ThingType kind, ulong seed) => ContentGenerator.Make(new Recipe(kind, seed)).ToArray();
+
+    private static byte[] Named(string name) =>
+        StandardContent.Items.Encode(
+            (Item)ContentGenerator.Make(new(ThingType.Item, 7)).Thing.Value with
+            {
+                Name = name,
+            }
+        );
 }

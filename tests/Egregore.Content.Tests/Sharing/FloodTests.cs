@@ -21,12 +21,7 @@ public sealed class FloodTests : IDisposable
     public FloodTests()
     {
         _ada = _town.Add("Ada", Small);
-        _ada.Trust = new TrustSnapshot
-        {
-            Time = 1,
-            Players = [_trusted.Peer.High],
-            Weights = [200],
-        };
+        _town.Establish(_trusted.Peer, 200);
         (_bob, _cid, _eve) = (_town.Add("Bob"), _town.Add("Cid"), _town.Add("Eve"));
     }
 
@@ -39,15 +34,36 @@ public sealed class FloodTests : IDisposable
         Assert.Equal([0, 1], Held(_ada));
         var again = Restart();
         Assert.Equal([0, 1], Held(again));
-        Show(again, Certify(_trusted, 3));
-        Assert.Equal([0, 3], Held(again));
+        Show(again, Certify(_stranger, 3));
+        Assert.Equal([0, 1], Held(again));
+    }
+
+    [Fact]
+    public void A_roster_that_arrives_before_the_stored_library_does_not_erase_it()
+    {
+        Share(0);
+        _town.Run(5_100);
+        var (slow, next) = (new Town().Add("Slow"), new Town().Add("Next"));
+        slow.Part.Restore(_ada.Kept);
+        slow.Town.Run(5_100);
+        next.Part.Restore(slow.Kept);
+        Assert.Equal([0], Held(next));
+    }
+
+    [Fact]
+    public void A_fresh_key_cannot_certify()
+    {
+        Show(_ada, Certify(_stranger, 0, voter: _stranger));
+        Assert.Empty(Held(_ada));
     }
 
     [Theory]
     [InlineData("future")]
+    [InlineData("another author")]
+    [InlineData("forged author")]
     [InlineData("objection")]
     [InlineData("spare bytes")]
-    public void A_certificate_is_neither_padded_nor_dated_ahead(string trick)
+    public void A_certificate_is_not_padded_dated_ahead_or_credited_to_another(string trick)
     {
         Show(_ada, Certify(_stranger, 0, Spoil));
         Show(_ada, Certify(_stranger, 1));
@@ -57,6 +73,8 @@ public sealed class FloodTests : IDisposable
             trick switch
             {
                 "future" => (proposal with { Time = long.MaxValue }).ToArray(),
+                "another author" => (proposal with { Author = (Member)_bob.Self }).ToArray(),
+                "forged author" => (proposal with { Author = (Member)_bob.Self, PublicKey = _bob.PublicKey }).ToArray(),
                 "objection" => (proposal with { Objection = Why }).ToArray(),
                 _ => [.. proposal.ToArray(), .. new byte[1_000]],
             };
@@ -129,7 +147,13 @@ public sealed class FloodTests : IDisposable
     {
         Share(0);
         _ada.Told.Clear();
-        var objection = Propose(_eve.Self, 0, _ada.Self, _cid.Self) with { Appeal = 1, Objection = Why };
+        var objection = Propose(_eve.Key, 0, _ada.Self, _cid.Self) with
+        {
+            Appeal = 1,
+            Objection = Why,
+            PublicKey = default,
+            Signature = default,
+        };
         Hear(objection);
         Hear(objection with { Time = objection.Time + 1 });
         Assert.Single(_ada.Told);
@@ -153,25 +177,32 @@ public sealed class FloodTests : IDisposable
     [Fact]
     public void Votes_that_never_end_make_room_for_another_author()
     {
-        Hear(Propose(_eve.Self, 0, _ada.Self, _bob.Self, _cid.Self));
-        Hear(Propose(_cid.Self, 1, _ada.Self, _bob.Self, _eve.Self));
+        Hear(Propose(_eve.Key, 0, _ada.Self, _bob.Self, _cid.Self));
+        Hear(Propose(_cid.Key, 1, _ada.Self, _bob.Self, _eve.Self));
         Assert.Null(_ada.Part.Share(Thing(2)));
-        Assert.Equal("Too many votes are open. Try again later.", _ada.Part.Share(Thing(3)));
+        // There is no place for this one, so it waits for the server.
+        Assert.Null(_ada.Part.Share(Thing(3)));
         _town.Run(120);
         Assert.Equal([2], Held(_ada));
     }
 
     [Fact]
     public void No_time_in_a_proposal_overflows() =>
-        Assert.False(Hear(Propose(_eve.Self, 0, _ada.Self) with { Time = long.MinValue + _town.NowMs }));
+        Assert.False(Hear(Propose(_eve.Key, 0, _ada.Self) with { Time = long.MinValue + _town.NowMs }));
 
     [Fact]
     public void Two_keys_that_take_turns_are_slowed_down_also_after_a_thousand_authors()
     {
-        var proposal = Propose(_eve.Self, 0, _ada.Self);
-        for (ulong i = 0; i < 1_024; i++)
-            Hear(proposal with { Author = new Member(i, 1) });
-        Assert.Equal(40, Enumerable.Range(0, 60).Count(i => Hear(proposal with { Author = new((ulong)i % 2, 2) })));
+        var proposal = Propose(_eve.Key, 0, _ada.Self);
+        for (var i = 2; i < 1_026; i++)
+            Assert.True(Hear(By(i)));
+        Assert.Equal(40, Enumerable.Range(0, 60).Count(i => Hear(By(i % 2))));
+
+        Proposal By(int number)
+        {
+            byte[] key = [.. new byte[61], .. BitConverter.GetBytes(number)];
+            return proposal with { PublicKey = key, Author = (Member)PeerId.FromPublicKey(key) };
+        }
     }
 
     [Fact]
@@ -232,7 +263,7 @@ public sealed class FloodTests : IDisposable
     private Villager Restart()
     {
         _town.Run(5_100);
-        var again = new Town().Add("Again", Small);
+        var again = new Town { Weight = 0 }.Add("Again", Small);
         again.Part.Restore(_ada.Kept);
         return again;
     }
@@ -251,27 +282,31 @@ public sealed class FloodTests : IDisposable
         _town.Run(50);
     }
 
-    private Proposal Propose(PeerId author, int thing, params PeerId[] electors) =>
-        new()
-        {
-            Creation = Thing(thing),
-            Author = (Member)author,
-            Time = _town.NowMs,
-            Electors = [.. electors.Order().Select(elector => new Elector((Member)elector, 1))],
-        };
+    private Proposal Propose(EcdsaP256 author, int thing, params PeerId[] electors) =>
+        Town.Authored(
+            new()
+            {
+                Creation = Thing(thing),
+                Author = (Member)author.Peer,
+                Time = _town.NowMs,
+                Electors = [.. electors.Order().Select(elector => new Elector((Member)elector, 1))],
+            },
+            author
+        );
 
-    /// <summary>One key is the author and the only elector.</summary>
-    private Certificate Certify(EcdsaP256 key, int thing, Func<Proposal, byte[]>? write = null)
+    /// <summary>The only elector is the trusted key, unless another is given.</summary>
+    private Certificate Certify(EcdsaP256 key, int thing, Func<Proposal, byte[]>? write = null, EcdsaP256? voter = null)
     {
-        var proposal = Propose(key.Peer, thing, key.Peer);
+        voter ??= _trusted;
+        var proposal = Propose(key, thing, voter.Peer);
         var bytes = write?.Invoke(proposal) ?? proposal.ToArray();
         var id = ContentId.Of(bytes).ToArray();
         var ballot = new Ballot
         {
             Proposal = id,
             Yes = true,
-            PublicKey = key.PublicKey,
-            Signature = key.Sign([.. "egregore/ballot/1"u8, .. id, 1]),
+            PublicKey = voter.PublicKey,
+            Signature = voter.Sign([.. "egregore/ballot/1"u8, .. id, 1]),
         };
         return new Certificate { Proposal = bytes, Ballots = [ballot] };
     }

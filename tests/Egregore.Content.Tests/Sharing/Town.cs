@@ -4,13 +4,19 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Tests.Sharing;
 
-/// <summary>Players who all hear each other, 50 ms later. Real keys.</summary>
+/// <summary>Players who all hear each other, 50 ms later, with real keys. Their server only signs the roster.</summary>
 internal sealed class Town
 {
     public const int WayMs = 50;
 
     private readonly PriorityQueue<Action, (long, long)> _queue = new();
+    private readonly Dictionary<PeerId, uint> _weights = [];
     private long _order;
+
+    public static EcdsaP256 ServerKey { get; } = EcdsaP256.Create();
+
+    /// <summary>The weight that each added player gets; 0 makes newcomers.</summary>
+    public uint Weight { get; set; } = 1;
 
     public List<Villager> Villagers { get; } = [];
 
@@ -26,9 +32,45 @@ internal sealed class Town
         var villager = new Villager(this, name, options) { IsBot = isBot, Kernels = kernels };
         Villagers.Add(villager);
         villager.Part.Start(villager);
+        if (Weight > 0)
+            _weights[villager.Self] = Weight;
+        TellRoster();
         // They greet each other.
         Run(1_200);
         return villager;
+    }
+
+    public void Establish(PeerId player, uint weight)
+    {
+        _weights[player] = weight;
+        TellRoster();
+    }
+
+    public static Roster Sign(EcdsaP256 key, long time, params IEnumerable<Elector> voters)
+    {
+        var roster = new Roster
+        {
+            Time = time,
+            Voters = [.. voters],
+            PublicKey = key.PublicKey,
+        };
+        lock (key)
+            return roster with { Signature = key.Sign(Signed.Bytes(roster)) };
+    }
+
+    public static Proposal Authored(Proposal proposal, EcdsaP256 key) =>
+        proposal with
+        {
+            PublicKey = key.PublicKey,
+            Signature = key.Sign(Signed.Asset(ContentId.Of(proposal.Creation.Span))),
+        };
+
+    private void TellRoster()
+    {
+        if (_weights.Count == 0)
+            return;
+        var roster = Sign(ServerKey, NowMs, _weights.Select(one => new Elector((Member)one.Key, one.Value)));
+        Villagers.ForEach(villager => villager.Part.ReceiveFromServer(Word.Roster(roster).Pack()));
     }
 
     /// <summary>Nobody does anything meanwhile.</summary>
@@ -62,7 +104,9 @@ internal sealed class Villager(Town town, string name, ContentOptions? options) 
 
     public Town Town => town;
 
-    public ContentClient Part { get; } = new(options);
+    public ContentClient Part { get; } = new((options ?? new()) with { VotersMin = 1 });
+
+    public EcdsaP256 Key => _key;
 
     /// <summary>Nobody hears this one, and it hears nobody.</summary>
     public bool IsAway { get; set; }
@@ -108,8 +152,6 @@ internal sealed class Villager(Town town, string name, ContentOptions? options) 
     private IEnumerable<Villager> Others => town.Villagers.Where(other => other != this && !other.IsAway);
 
     public int WeightOf(PeerId player) => Weights.GetValueOrDefault(player, 1);
-
-    public TrustSnapshot? Trust { get; set; }
 
     public int Random(int exclusiveMax) => _random.Next(exclusiveMax);
 

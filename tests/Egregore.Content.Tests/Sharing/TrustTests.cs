@@ -4,21 +4,21 @@ using Egregore.Wire;
 namespace Egregore.Content.Tests.Sharing;
 
 /// <summary>Electors weigh what truth has signed.</summary>
-public sealed class TrustTests : IDisposable
+public sealed class TrustTests
 {
-    private const ushort TenHours = 2_900;
+    private const ushort Heavy = 1_000;
 
     private static readonly byte[] Bow = ContentGenerator.Make(new Recipe(ThingType.Item, 7)).ToArray();
 
-    private readonly EcdsaP256 _truth = EcdsaP256.Create();
     private readonly Town _town = new();
 
     [Fact]
     public void A_crowd_of_new_keys_neither_keeps_a_thing_out_nor_takes_it_out_against_one_old_player()
     {
         var (ada, old) = (_town.Add("Ada"), _town.Add("Old"));
+        _town.Weight = 0;
         var crowd = Enumerable.Range(0, 30).Select(_ => _town.Add("New")).ToList();
-        TellAll(Signed(_truth, time: 1, old));
+        _town.Establish(old.Self, Heavy);
         crowd.ForEach(key => key.Vote = _ => false);
         Assert.Null(ada.Part.Share(Bow));
         _town.Run(200);
@@ -27,7 +27,7 @@ public sealed class TrustTests : IDisposable
         crowd.ForEach(key => key.Vote = null);
         Assert.Null(crowd[0].Part.Appeal(ContentId.Of(Bow), "We are many."));
         _town.Run(200);
-        Assert.Equal(23, crowd.Count(key => key.Part.Decide(ContentId.Of(Bow), yes: true) is null));
+        Assert.All(crowd, key => Assert.NotNull(key.Part.Decide(ContentId.Of(Bow), yes: true)));
         _town.Run(200);
         Assert.Equal(1, ada.Part.Count);
     }
@@ -36,7 +36,8 @@ public sealed class TrustTests : IDisposable
     public void An_old_player_who_says_nothing_keeps_nothing_out()
     {
         var (ada, old, bob, _) = (_town.Add("Ada"), _town.Add("Old"), _town.Add("Bob"), _town.Add("Eve"));
-        TellAll(Signed(_truth, time: 1, old));
+        _town.Establish(old.Self, Heavy);
+        _town.Run(100);
         old.Vote = _ => null;
         Assert.Null(ada.Part.Share(Bow));
         _town.Run(400);
@@ -46,56 +47,33 @@ public sealed class TrustTests : IDisposable
     }
 
     [Theory]
-    [InlineData("newer", TenHours)]
-    [InlineData("older", 1)]
-    [InlineData("altered", 1)]
-    [InlineData("another key", 1)]
+    [InlineData("newer", Heavy)]
+    [InlineData("older", 0)]
+    [InlineData("altered", 0)]
+    [InlineData("another key", 0)]
     public void Who_comes_back_without_a_server_takes_only_what_truth_signed_later(string shown, uint weight)
     {
         var before = _town.Add("Ada");
-        TellAll(Signed(_truth, time: 2, before));
         before.Part.HandleRequest(new Question { Request = Request.MyTaste(new MyTaste { Erase = true }) }.ToArray());
-        before.IsAway = true;
 
-        var (ada, old) = (_town.Add("Ada"), _town.Add("Old"));
+        var offline = new Town { Weight = 0 };
+        var (ada, old) = (offline.Add("Ada"), offline.Add("Old"));
         ada.Part.Restore(before.Kept);
-        using var stranger = EcdsaP256.Create();
-        old.Trust = shown switch
+        var (voter, later) = (new Elector((Member)old.Self, Heavy), _town.NowMs);
+        var roster = shown switch
         {
-            "newer" => Signed(_truth, time: 3, old),
-            "older" => Signed(_truth, time: 1, old),
-            "altered" => Signed(_truth, time: 3, ada) with { Players = [old.Self.High] },
-            _ => Signed(stranger, time: 3, old),
+            "newer" => Town.Sign(Town.ServerKey, later, voter),
+            "older" => Town.Sign(Town.ServerKey, time: 1, voter),
+            "altered" => Town.Sign(Town.ServerKey, later) with { Voters = [voter] },
+            _ => Town.Sign(old.Key, later, voter),
         };
+        old.Part.ReceiveFromServer(Word.Roster(roster).Pack());
         // An honest machine would not send that one.
         if (shown == "older")
-        {
-            old.Send(
-                ada.Self,
-                new Letter { Word = Word.NewerTrust(new() { Snapshot = old.Trust.ToArray() }) }.ToArray()
-            );
-        }
-        _town.Run(3_000);
+            old.Send(ada.Self, Word.Roster(roster).Pack());
+        offline.Run(3_000);
         Assert.Null(ada.Part.Share(Bow));
+        offline.Run(10);
         Assert.Equal(weight, ada.Told[^1].Weight);
-    }
-
-    public void Dispose() => _truth.Dispose();
-
-    private static TrustSnapshot Signed(EcdsaP256 key, long time, Villager trusted)
-    {
-        var snapshot = new TrustSnapshot
-        {
-            Time = time,
-            Players = [trusted.Self.High],
-            Weights = [TenHours],
-        };
-        return snapshot with { PublicKey = key.PublicKey, Signature = key.Sign(snapshot.SigningBytes()) };
-    }
-
-    private void TellAll(TrustSnapshot snapshot)
-    {
-        _town.Villagers.ForEach(villager => villager.Trust = snapshot);
-        _town.Run(100);
     }
 }

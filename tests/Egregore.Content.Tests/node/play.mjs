@@ -1,9 +1,9 @@
 // Plays dialogs with bondage.js, another implementation of Yarn 2. Takes a JSON array of files on standard input, and
-// prints how many of them it played to an end in every way.
+// prints how many of them it played to an end after each of their options.
 import bondage from '@mnbroatch/bondage';
 import { readFileSync } from 'node:fs';
 
-const CHOICES_MAX = 12;
+const CHOICES_MAX = 24;
 
 // Plays once; of each group of options it takes the one that `choices` says, then the last one.
 function play(yarn, choices) {
@@ -18,16 +18,19 @@ function play(yarn, choices) {
     if (asked.length === CHOICES_MAX) throw new Error('no end');
     const choice = choices[asked.length] ?? open.length - 1;
     step.value.select(open[choice]);
-    asked.push({ choice, count: open.length });
+    asked.push({ choice, count: open.length, offer: `${open.map((index) => step.value.options[index].text)}` });
   }
   return asked;
 }
 
-function playAll(yarn, choices = []) {
+// Dialogs return to their hub, so each different offer is explored once.
+function playAll(yarn, choices = [], seen = new Set()) {
   const asked = play(yarn, choices);
   for (let at = choices.length; at < asked.length; at++) {
+    if (seen.has(asked[at].offer)) continue;
+    seen.add(asked[at].offer);
     const before = asked.slice(0, at).map((one) => one.choice);
-    for (let other = 0; other < asked[at].count - 1; other++) playAll(yarn, [...before, other]);
+    for (let other = 0; other < asked[at].count - 1; other++) playAll(yarn, [...before, other], seen);
   }
 }
 

@@ -121,19 +121,22 @@ internal sealed class MaliciousPlayer(SharingRun run, EcdsaP256 key) : ClientMod
 
     /// <summary>Its friends' word weighs more than that of others, as it says.</summary>
     private Proposal Propose(byte[] creation, List<EcdsaP256> electors) =>
-        new()
-        {
-            Creation = creation,
-            Author = (Member)key.Peer,
-            Time = Host.NowMs,
-            Electors =
-            [
-                .. electors
-                    .Select(elector => elector.Peer)
-                    .Order()
-                    .Select(peer => new Elector((Member)peer, run.IsMalicious(peer) ? 100u : 1u)),
-            ],
-        };
+        run.SignAsAuthor(
+            new()
+            {
+                Creation = creation,
+                Author = (Member)key.Peer,
+                Time = Host.NowMs,
+                Electors =
+                [
+                    .. electors
+                        .Select(elector => elector.Peer)
+                        .Order()
+                        .Select(peer => new Elector((Member)peer, run.IsMalicious(peer) ? 100u : 1u)),
+                ],
+            },
+            key
+        );
 
     private Certificate Certify(Proposal proposal, Func<ContentId, EcdsaP256, Ballot> vote)
     {

@@ -51,6 +51,12 @@ public sealed record SharingReport
     /// <summary>Proposals by malicious players, and certificates that they sent.</summary>
     public int Attacks { get; init; }
 
+    /// <summary>Spearman's correlation of the contest's ranking with the true order; null without a contest.</summary>
+    public double? ContestCorrelation { get; init; }
+
+    /// <summary>Players whose winner is not the one that the established players' votes alone give.</summary>
+    public int ContestWinnersChanged { get; init; }
+
     /// <summary>Runs.</summary>
     public int Runs { get; init; }
 
@@ -62,7 +68,8 @@ public sealed record SharingReport
 
     /// <summary>Nothing invalid let in, nothing valid kept out, no invariant broken.</summary>
     [JsonIgnore]
-    public bool Passed => ContentInvalidAccepted == 0 && ContentValidBlocked == 0 && Failures.Count == 0;
+    public bool Passed =>
+        ContentInvalidAccepted == 0 && ContentValidBlocked == 0 && ContestWinnersChanged == 0 && Failures.Count == 0;
 
     /// <summary>One line of JSON.</summary>
     public string ToJsonLine() => JsonSerializer.Serialize(this, SharingReportJson.Default.SharingReport);
@@ -90,6 +97,11 @@ public sealed record SharingReport
                                       {SeekLinks} links a message; {BytesPerSecond} bytes a second sent by each player
                     """
                 )
+        )
+        + (
+            ContestCorrelation is { } correlation
+                ? $"\n  contest         correlation {correlation:0.00}, winners changed {ContestWinnersChanged}"
+                : ""
         )
         + string.Concat(Failures.Select(failure => "\n  FAILED " + failure));
 }

@@ -25,6 +25,10 @@ public sealed class SharingResult
 
     internal int ValidBlocked { get; set; }
 
+    internal double? Correlation { get; set; }
+
+    internal int WinnersChanged { get; set; }
+
     internal int Things { get; set; }
 
     internal int Attacks { get; set; }
@@ -43,6 +47,8 @@ public sealed class SharingResult
             ContentValidBlocked = results.Sum(result => result.ValidBlocked),
             Things = results.Sum(result => result.Things),
             Attacks = results.Sum(result => result.Attacks),
+            ContestCorrelation = results.Average(result => result.Correlation),
+            ContestWinnersChanged = results.Sum(result => result.WinnersChanged),
             Runs = results.Count,
             Seeks = results.Sum(result => result.Seeks),
             Found = results.Sum(result => result.Found),

@@ -41,21 +41,25 @@ public sealed partial class SharingRun
         );
         var bytes = creation.ToArray();
         _old[ContentId.Of(bytes)] = ((Item)creation.Thing.Value).Name;
+        var certificate = Certify(bytes, Swarm.World.NowMs - 3_600_000 + number, electors);
+        return new KeptThing { Certificate = certificate.ToArray() };
+    }
+
+    private Certificate Certify(byte[] bytes, long timeMs, EcdsaP256[] electors)
+    {
         var proposal = new Proposal
         {
             Creation = bytes,
-            Author = (Member)electors[0].Peer,
-            Time = Swarm.World.NowMs - 3_600_000 + number,
+            Author = default,
+            Time = timeMs,
             Electors = [.. electors.Select(elector => new Elector((Member)elector.Peer, 1))],
-        }.ToArray();
-        var id = ContentId.Of(proposal);
-        return new KeptThing
+        };
+        var signed = SignAsAuthor(proposal, electors[0]).ToArray();
+        var id = ContentId.Of(signed);
+        return new Certificate
         {
-            Certificate = new Certificate
-            {
-                Proposal = proposal,
-                Ballots = [.. electors.Select(elector => Sign(id, elector, true))],
-            }.ToArray(),
+            Proposal = signed,
+            Ballots = [.. electors.Select(elector => Sign(id, elector, true))],
         };
     }
 

@@ -37,7 +37,11 @@ public sealed partial class SharingRun
             Loss = settings.Loss,
             AreaBlocks = (int)(20 * Math.Sqrt(settings.Peers)),
         };
-        Swarm = new Swarm(network, () => new Plain { Settings = network }, cancel);
+        Swarm = new Swarm(
+            network,
+            () => new Plain { Settings = network, Features = [new ContentModule { HasClient = false }] },
+            cancel
+        );
         for (var i = 0; i < settings.Peers; i++)
         {
             Join(Swarm.IsAmong(i, settings.Malicious));
@@ -64,6 +68,7 @@ public sealed partial class SharingRun
 
         for (var ms = 0; ms < DrainMs && (ms < 2 * StepMs || !run.IsEverywhere); ms += StepMs)
             run.Swarm.Advance(StepMs);
+        run.HoldContest();
         run.Finish();
         run.SeekOld();
         run._result.Failures.AddRange(run.Swarm.Failures);
@@ -95,6 +100,14 @@ public sealed partial class SharingRun
             ),
         };
 
+    internal Proposal SignAsAuthor(Proposal proposal, EcdsaP256 author) =>
+        proposal with
+        {
+            Author = (Member)author.Peer,
+            PublicKey = author.PublicKey,
+            Signature = Swarm.World.Signatures.Sign(author, Signed.Asset(ContentId.Of(proposal.Creation.Span))),
+        };
+
     private bool IsEverywhere => _things.Values.Concat(_writes.Values).All(one => one.Count == _honest.Count);
 
     private void Join(bool isMalicious)
@@ -106,6 +119,7 @@ public sealed partial class SharingRun
                 ? new MaliciousPlayer(this, test.Client.Key)
                 : new ContentClient(new ContentOptions { ThingsMax = _settings.Room })
         );
+        Swarm.World.Call(ContentModule.Calls.SetVoterWeight(test.Id, 1));
         test.ClientCore.Modules.Add(ModuleName, player.Part);
         (isMalicious ? _malicious : _honest).Add(player);
         if (_settings.Seeks > 0)

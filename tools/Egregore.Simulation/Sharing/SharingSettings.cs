@@ -48,6 +48,12 @@ public sealed record SharingSettings
     /// <summary>A player is replaced so often meanwhile, milliseconds. Default 0: never.</summary>
     public int ChurnMs { get; init; }
 
+    /// <summary>Entries of a contest, 3 to 32, each of which gets about 30 votes. Default 0: no contest.</summary>
+    public int Entries { get; init; }
+
+    /// <summary>Fresh keys, up to 10,000, that certify assets and vote for the worst entry. Default 0.</summary>
+    public int Fresh { get; init; }
+
     /// <summary>The command that runs exactly this again.</summary>
     public string ToCommandLine() => s_knobs.ToCommandLine(this, Seed);
 
@@ -70,6 +76,9 @@ public sealed record SharingSettings
             ? "--latency-min and --latency-max must be 1 to 10000, the lower one first"
         : Old is < 0 or > 2_000 || Seeks is < 0 or > 10_000 || (Seeks > 0 && Old <= Room) || Room < 1 || ChurnMs < 0
             ? "--seeks needs more --old things, at most 2000, than there is --room"
+        : Entries is not (0 or (>= 3 and <= 32)) || Entries > Peers / 2
+            ? "--entries must be 3 to 32, and at most half of --peers"
+        : Fresh is < 0 or > 10_000 || (Fresh > 0 && Entries == 0) ? "--fresh must be 0 to 10000, and needs --entries"
         : Things is < 1 or > 10_000 || IntervalMs is < 10 or > 60_000 || WarmupMs is < 2_000 or > 600_000
             ? "a value is out of range"
         : "";
@@ -84,6 +93,8 @@ public sealed record SharingSettings
         new("latency-max", s => s.LatencyMaxMs, (s, v) => s with { LatencyMaxMs = (int)v }),
         new("things", s => s.Things, (s, v) => s with { Things = (int)v }),
         new("warmup", s => s.WarmupMs, (s, v) => s with { WarmupMs = (int)v }),
+        new("entries", s => s.Entries, (s, v) => s with { Entries = (int)v }),
+        new("fresh", s => s.Fresh, (s, v) => s with { Fresh = (int)v }),
         new("old", s => s.Old, (s, v) => s with { Old = (int)v }),
         new("room", s => s.Room, (s, v) => s with { Room = (int)v }),
         new("seeks", s => s.Seeks, (s, v) => s with { Seeks = (int)v }),

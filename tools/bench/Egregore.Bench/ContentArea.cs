@@ -36,7 +36,7 @@ public sealed class ContentArea : IBenchArea
     public AreaHelp Help =>
         new(
             "making characters, items, quests, dialogs and maps, natively and in a tab",
-            "Node, Chromium, built pages",
+            "Node, Chromium, built pages, wamerican-large",
             Seconds: 60
         );
 
@@ -78,8 +78,13 @@ public sealed class ContentArea : IBenchArea
             $"to start an agent from the bytes of {Memories.DefaultCapacity} memories"
         );
 
-        TabArea.RequirePages(context);
+        foreach (var measure in ContentVariety.Run().Concat(ContentLearning.Run()))
+            yield return measure;
         await NodePeers.InstallAsync(context, cancellation).ConfigureAwait(false);
+        foreach (var measure in FilterAccuracy.Run(context))
+            yield return measure;
+
+        TabArea.RequirePages(context);
         yield return Measure.Alone(
             "content.tab_p50_ms",
             "ms",
@@ -104,7 +109,7 @@ public sealed class ContentArea : IBenchArea
             .Range(0, TabThings)
             .Select(i => new Make
             {
-                Kind = (byte)kind,
+                Kind = kind.ToString().ToLowerInvariant(),
                 Theme = "",
                 Level = 3,
                 Seed = (ulong)i,
@@ -125,7 +130,7 @@ public sealed class ContentArea : IBenchArea
         return (made, times);
     }
 
-    private static Recipe RecipeOf(ThingType kind, int i) =>
+    internal static Recipe RecipeOf(ThingType kind, int i) =>
         new(kind, (ulong)i)
         {
             Theme = ContentGenerator.Themes[i % ContentGenerator.Themes.Length],

@@ -31,5 +31,11 @@ internal sealed class TrustSigner(EcdsaP256 key, Conduct conduct) : IDisposable
             return PlayerKeys.Certify(key, point, player);
     }
 
+    public byte[] Sign(ReadOnlySpan<byte> bytes)
+    {
+        lock (_lock)
+            return key.Sign(bytes);
+    }
+
     public void Dispose() => key.Dispose();
 }

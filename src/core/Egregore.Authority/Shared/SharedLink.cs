@@ -181,6 +181,12 @@ internal sealed class SharedLink : ISharedTables
         }
     }
 
+    public T Read<T>(Func<Database, T> read)
+    {
+        lock (_shared.Gate)
+            return read(_shared.Db);
+    }
+
     /// <summary>The world has stopped.</summary>
     public void Stop()
     {

@@ -38,6 +38,9 @@ internal interface ISharedTables
 
     /// <summary>Copies all shared rows of a table, in the order of their keys.</summary>
     object[] Rows(TableDefinition table);
+
+    /// <summary>Reads shared rows between transactions. It may miss the newest changes by other nodes.</summary>
+    T Read<T>(Func<Database, T> read);
 }
 
 /// <summary>A transaction could not store its changes of shared rows, and has no effect.</summary>

@@ -85,7 +85,8 @@ public static class PageTypes
               export function newestThings(
                 content: Pick<Module, 'request'>,
                 count: number,
-              ): { name: string; creation: Uint8Array }[];
+                kind?: string,
+              ): { id: string; name: string; creation: Uint8Array }[];
 
               /**
                * Draws a thing that a player has made on a canvas, which gets the picture's size. `cutOut` leaves out

@@ -15,6 +15,9 @@ public sealed record AgentTask(ThingType Kind, PeerId AskedBy, ulong Seed)
 
     /// <summary>As in <see cref="Recipe.Level"/>.</summary>
     public int Level { get; init; } = 1;
+
+    /// <summary>As in <see cref="Recipe.Words"/>.</summary>
+    public Vocabulary Words { get; init; } = Vocabulary.English;
 }
 
 /// <summary>
@@ -73,6 +76,7 @@ public sealed class ContentAgent
             {
                 Theme = _task.Theme,
                 Level = _task.Level,
+                Words = _task.Words,
                 Wanted = [.. wishes.Skip(wishes.Length * i / (Candidates - 1))],
             };
             var tags = ContentTags.Of(ContentGenerator.Outline(recipe));

@@ -14,14 +14,21 @@ internal static class CharacterRules
     /// <summary>The highest attribute.</summary>
     public static int AttributeMax(int level) => 8 + (level / 2);
 
-    /// <summary>What is wrong, as one sentence; null if nothing is.</summary>
-    public static string? Check(Character character, int level)
+    public static void Check(Character character, ContentCheck check)
     {
-        if ((int)character.Class >= Names.Classes.Length)
-            return $"The character's class is {(int)character.Class}; the last one is {Names.Classes.Length - 1}.";
-
-        Span<byte> attributes = stackalloc byte[Attributes.SizeBytes];
+        var (attributes, kind) = (new byte[Attributes.SizeBytes], (int)character.Class);
         character.Attributes.Write(attributes);
+        check.Require(
+            kind < Names.Classes.Length,
+            $"The character's class is {kind}; the last one is {Names.Classes.Length - 1}."
+        );
+        check.Budgets.Add(("Attributes", attributes.Sum(value => value), Budget(check.Level)));
+        check.Report(CheckAttributes(attributes, check.Level), nameof(Character.Attributes));
+        check.Report(CheckTraits(character), nameof(Character.Traits));
+    }
+
+    private static string? CheckAttributes(byte[] attributes, int level)
+    {
         var sum = 0;
         for (var i = 0; i < attributes.Length; i++)
         {
@@ -36,7 +43,11 @@ internal static class CharacterRules
         }
         if (sum > Budget(level))
             return $"The character's attributes add up to {sum}; at level {level} they may add up to {Budget(level)}.";
+        return null;
+    }
 
+    private static string? CheckTraits(Character character)
+    {
         var traits = character.Traits;
         if (traits.Length is 0 or > TraitsMax)
             return $"The character has {traits.Length} traits; it may have 1 to {TraitsMax}.";

@@ -5,125 +5,133 @@ using Egregore.Language;
 namespace Egregore.Content.Dialogs;
 
 /// <summary>
-/// Makes dialogs: a greeting, then questions in any order. A player who asks about the speaker's life is told a secret.
+/// Generates a dialog as a random tree of scenes under a hub. One branch is the topic, which the player accepts or
+/// declines. The others are about the speaker, and one of them may unlock a secret.
 /// </summary>
-internal static class DialogGenerator
+internal sealed class DialogGenerator(TextTemplates teller)
 {
     private const string Trusted = "$trusted";
-    private const string Asked = "$asked";
     private const string Agreed = "$agreed";
+    private const string Farewell = "Farewell";
+    private const int QuoteLengthMax = 200;
+
+    private readonly Scene _hub = new("Talk", "", "", Parent: null);
+    private readonly List<Scene> _scenes = [];
 
     /// <summary>The first draw of <see cref="Make"/>.</summary>
     public static Dialog Outline(TextTemplates teller, Wishes wishes) =>
         new() { Topic = (DialogTopic)wishes.FirstOrAny("topic", Names.Topics, teller) };
 
-    public static Dialog Make(TextTemplates teller, Wishes wishes)
+    public static Dialog Make(TextTemplates teller, Wishes wishes, Character? speaker)
     {
-        var topic = (int)Outline(teller, wishes).Topic;
-        teller["speaker"] = teller["first"];
-        var subject = Names.Topics[topic];
-        var asked = Ask(teller, subject + " ask");
-        var life = Ask(teller, "dialog life");
-        var secret = Ask(teller, "dialog secret");
-        var file = new YarnFile([
+        var outline = Outline(teller, wishes);
+        teller["speaker"] =
+            speaker?.Name.Split(' ')[0] is [_, ..] name && name.All(char.IsLetter) ? name : teller["first"];
+        var generator = new DialogGenerator(teller);
+        generator.AddTopic(Names.Topics[(int)outline.Topic]);
+        generator.AddSmallTalk(speaker);
+        return outline with { Yarn = generator.Write(), Name = Names.Title(teller.Tell("dialog name")) };
+    }
+
+    private void AddTopic(string topic)
+    {
+        var opening = Add("Topic", teller.Tell(topic + " ask"), _hub);
+        var details = teller.Random.Chance(2, 3) ? Add("Details", teller.Tell(topic + " why"), opening) : opening;
+        Add("Accept", teller.Tell(topic + " yes"), teller.Random.Chance(1, 2) ? details : opening).Sets = Agreed;
+        Add("Decline", teller.Tell(topic + " no"), teller.Random.Chance(1, 2) ? details : opening);
+    }
+
+    private void AddSmallTalk(Character? speaker)
+    {
+        var random = teller.Random;
+        var trade = Names.Classes[(int?)speaker?.Class ?? random.Next(Names.Classes.Length)];
+        List<(string Title, string Exchange)> subjects = [("Trade", teller.Tell(trade))];
+        if (speaker is not null || random.Chance(1, 2))
+        {
+            var trait = Names.Traits[(int?)speaker?.Traits[0] ?? random.Next(Names.Traits.Length)];
+            subjects.Add(("Nature", $"{teller.Tell("self")} | {teller.Tell(trait)}"));
+        }
+        // A character has a past already, which an invented one would contradict.
+        if (speaker?.Backstory.Split(". ")[0].TrimEnd('.') is { Length: <= QuoteLengthMax } past)
+            subjects.Add(("Past", $"{teller.Tell("story question")}, “{past}.” | {teller.Tell("story")}"));
+        else if (speaker is null && random.Chance(2, 3))
+            subjects.Add(("Past", teller.Tell("life")));
+        if (random.Chance(1, 2))
+            subjects.Add(("Gossip", teller.Tell("gossip")));
+
+        List<Scene> parents = [_hub];
+        foreach (var (title, exchange) in random.Shuffle(subjects))
+            parents.Add(Add(title, exchange, random.Pick(parents)));
+        if (!random.Chance(2, 3))
+            return;
+        parents[^1].Sets = Trusted;
+        Add("Secret", teller.Tell("dialog secret"), _hub).Needs = Trusted;
+    }
+
+    private Scene Add(string title, string exchange, Scene parent)
+    {
+        if (exchange.Split(" | ") is not [var question, var answer])
+            throw new InvalidOperationException($"'{exchange}' in the word file dialogs must be 'question | answer'.");
+        _scenes.Add(new Scene(title, question, answer, parent));
+        return _scenes[^1];
+    }
+
+    private string Write()
+    {
+        var variables = _scenes.Select(scene => scene.Sets).OfType<string>();
+        var parting = new YarnIf([
+            new(new YarnVariable(Agreed), [Line(teller.Tell("agreed"))]),
+            new(null, [Line(teller.Tell("farewell"))]),
+        ]);
+        return new YarnFile([
             new(
                 "Start",
                 [
-                    new YarnDeclare(Asked, new YarnLiteral(false)),
-                    new YarnDeclare(Trusted, new YarnLiteral(false)),
-                    new YarnDeclare(Agreed, new YarnLiteral(false)),
+                    .. variables.Select(name => new YarnDeclare(name, new YarnLiteral(false))),
                     new YarnLine(new YarnLiteral(teller.Tell("sight"))),
-                    Say(teller, "greet"),
-                    Say(teller, subject + " open"),
-                    Jump("Talk"),
+                    Line(teller.Tell("greet")),
+                    Jump(_hub.Title),
                 ]
             ),
-            new(
-                "Talk",
-                [
-                    new YarnOptions([
-                        .. Shuffle(
-                            teller,
-                            Option(asked.Question, When(Asked, false), [Jump("Topic")]),
-                            Option(life.Question, When(Trusted, false), [Jump("Life")])
-                        ),
-                        Option(secret.Question, When(Trusted, true), [Jump("Secret")]),
-                        Option(teller.Tell("bye"), null, [Jump("Farewell")]),
-                    ]),
-                ]
-            ),
-            new("Topic", Topic(teller, subject, asked.Answer)),
-            new("Life", [life.Answer, new YarnSet(Trusted, new YarnLiteral(true)), Say(teller, "again"), Jump("Talk")]),
-            new("Secret", [Say(teller, "warm"), secret.Answer, Jump("Farewell")]),
-            new(
-                "Farewell",
-                [
-                    new YarnIf([
-                        new(When(Agreed, true), [Say(teller, subject + " end")]),
-                        new(null, [Say(teller, "farewell")]),
-                    ]),
-                ]
-            ),
-        ]);
-        return new Dialog
+            new(_hub.Title, [new YarnOptions([.. Questions(_hub), Option(teller.Tell("bye"), Farewell)])]),
+            .. _scenes.Select(scene => new YarnNode(scene.Title, [.. Body(scene)])),
+            new(Farewell, [parting]),
+        ]).Write();
+    }
+
+    private IEnumerable<YarnStatement> Body(Scene scene)
+    {
+        yield return Line(scene.Answer);
+        if (scene.Sets is { } variable)
+            yield return new YarnSet(variable, new YarnLiteral(true));
+        var mayEnd = scene.Title is "Accept" or "Decline" or "Secret";
+        yield return Questions(scene) switch
         {
-            Name = Names.Title(teller.Tell("dialog name")),
-            Yarn = file.Write(),
-            Topic = (DialogTopic)topic,
+            [] => Jump(mayEnd && teller.Random.Chance(1, 2) ? Farewell : _hub.Title),
+            [var only] => new YarnOptions([only, Option(teller.Tell("back"), _hub.Title)]),
+            var several => new YarnOptions(several),
         };
     }
 
-    /// <summary>What the dialog is about: the player agrees, declines, or asks again.</summary>
-    private static ImmutableArray<YarnStatement> Topic(TextTemplates teller, string subject, YarnLine answer)
-    {
-        var (yes, no, why) = (
-            Ask(teller, subject + " yes"),
-            Ask(teller, subject + " no"),
-            Ask(teller, subject + " why")
+    private ImmutableArray<YarnBranch> Questions(Scene parent) =>
+        teller.Random.Shuffle(
+            _scenes
+                .Where(scene => ReferenceEquals(scene.Parent, parent))
+                .Select(scene => Option(scene.Question, scene.Title, scene.Needs))
         );
-        return
-        [
-            answer,
-            new YarnSet(Asked, new YarnLiteral(true)),
-            new YarnOptions([
-                .. Shuffle(
-                    teller,
-                    Option(yes.Question, null, [new YarnSet(Agreed, new YarnLiteral(true)), yes.Answer]),
-                    Option(why.Question, null, [why.Answer]),
-                    Option(no.Question, null, [no.Answer])
-                ),
-            ]),
-            Say(teller, "again"),
-            Jump("Talk"),
-        ];
-    }
 
-    private static YarnBranch[] Shuffle(TextTemplates teller, params YarnBranch[] options)
-    {
-        for (var left = options.Length; left > 1; left--)
-        {
-            var other = teller.Random.Next(left);
-            (options[left - 1], options[other]) = (options[other], options[left - 1]);
-        }
-        return options;
-    }
+    private YarnLine Line(string text) => new(new YarnLiteral(text), Speaker: new YarnLiteral(teller["speaker"]));
 
-    private static YarnLine Say(TextTemplates teller, string list) => Line(teller, teller.Tell(list));
-
-    private static (string Question, YarnLine Answer) Ask(TextTemplates teller, string list)
-    {
-        var parts = teller.Tell(list).Split(" | ");
-        return (parts[0], Line(teller, parts[1]));
-    }
-
-    private static YarnLine Line(TextTemplates teller, string text) =>
-        new(new YarnLiteral(text), Speaker: new YarnLiteral(teller["speaker"]));
-
-    private static YarnBranch Option(string text, YarnExpression? condition, ImmutableArray<YarnStatement> body) =>
-        new(condition, body, new YarnLiteral(text));
+    private static YarnBranch Option(string text, string target, string? needs = null) =>
+        new(needs is null ? null : new YarnVariable(needs), [Jump(target)], new YarnLiteral(text));
 
     private static YarnJump Jump(string title) => new(new YarnLiteral(title));
 
-    private static YarnExpression When(string variable, bool value) =>
-        value ? new YarnVariable(variable) : new YarnUnary("not", new YarnVariable(variable));
+    /// <summary>A question of the player and its answer. It becomes a node.</summary>
+    private sealed record Scene(string Title, string Question, string Answer, Scene? Parent)
+    {
+        public string? Sets { get; set; }
+
+        public string? Needs { get; set; }
+    }
 }

@@ -33,15 +33,25 @@ internal static class ItemRules
     /// <summary>How strong each affix may be.</summary>
     public static int PercentMax(int rarity) => 5 * rarity;
 
-    /// <summary>What is wrong, as one sentence; null if nothing is.</summary>
-    public static string? Check(Item item, int level)
+    public static void Check(Item item, ContentCheck check)
     {
-        var (kind, rarity) = ((int)item.Kind, (int)item.Rarity);
+        var (kind, rarity, stats) = ((int)item.Kind, (int)item.Rarity, item.Stats);
+        if (!check.Report(CheckEnums(kind, rarity)))
+            return;
+        check.Budgets.Add(
+            ("Stats", stats.Attack + stats.Defence + stats.Magic + stats.Healing, Budget(rarity, check.Level))
+        );
+        check.Report(CheckStats(stats, kind, rarity, check.Level), nameof(Item.Stats));
+        check.Report(CheckAffixes(item, kind, rarity), nameof(Item.Affixes));
+    }
+
+    private static string? CheckEnums(int kind, int rarity)
+    {
         if (kind >= Names.Items.Length)
             return $"The item's kind is {kind}; the last one is {Names.Items.Length - 1}.";
         if (rarity >= Names.Rarities.Length)
             return $"The {Names.Items[kind]}'s rarity is {rarity}; the last one is {Names.Rarities.Length - 1}.";
-        return CheckStats(item.Stats, kind, rarity, level) ?? CheckAffixes(item, kind, rarity);
+        return null;
     }
 
     private static string? CheckStats(ItemStats stats, int kind, int rarity, int level)

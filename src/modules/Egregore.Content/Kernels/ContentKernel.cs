@@ -23,9 +23,13 @@ public static class ContentKernel
 
     /// <summary>What a generator gets for a recipe.</summary>
     public static byte[] InputOf(Recipe recipe) =>
+        InputOf(recipe, Words.Names.Kinds.ElementAtOrDefault((int)recipe.Kind) ?? "");
+
+    internal static byte[] InputOf(Recipe recipe, string kind) =>
         new GeneratorInput
         {
             Kind = (byte)recipe.Kind,
+            KindName = kind,
             Theme = recipe.Theme,
             Level = (byte)Math.Clamp(recipe.Level, 1, Recipe.LevelMax),
             Seed = recipe.Seed,
@@ -37,7 +41,11 @@ public static class ContentKernel
     /// <param name="output">Its answer; empty: it does not make such things.</param>
     /// <param name="made">The thing; not to be used unless all is right.</param>
     /// <returns>Null if all is right, else one sentence.</returns>
-    public static string? TryTake(ReadOnlySpan<byte> input, ReadOnlySpan<byte> output, out Creation? made)
+    public static string? TryTake(ReadOnlySpan<byte> input, ReadOnlySpan<byte> output, out Creation? made) =>
+        TryRead(input, output, out made) ?? ContentValidator.Check(made!.ToArray(), out _);
+
+    /// <summary>The same without validating the asset.</summary>
+    internal static string? TryRead(ReadOnlySpan<byte> input, ReadOnlySpan<byte> output, out Creation? made)
     {
         made = null;
         if (GeneratorInput.TryRead(input, out var asked) != VerifyError.None)
@@ -52,7 +60,7 @@ public static class ContentKernel
         if ((byte)raw.Thing.Type != asked!.Kind)
             return "It made something else than it was asked for.";
         made = raw with { Theme = asked.Theme, Level = asked.Level, Seed = asked.Seed };
-        return ContentValidator.Check(made.ToArray(), out _);
+        return null;
     }
 
     /// <summary>What a validator says: null if it finds nothing wrong, else one sentence.</summary>

@@ -1,6 +1,10 @@
+using Egregore.Content.Learning;
+using Egregore.Content.Words;
 using Egregore.World;
 
 namespace Egregore.Content.Maps;
+
+#pragma warning disable EGGAME105 // The mutable fields are caches.
 
 /// <summary>
 /// Makes maps: buildings with doors, or caves and woods that nobody built. Everything that can be walked on can be
@@ -19,7 +23,10 @@ public static class MapGenerator
     /// <remarks>
     /// A map is 32 by 24 tiles; the wish <c>size:small</c> gives 24 by 16, and <c>size:large</c> 48 by 36.
     /// </remarks>
-    public static Creation Make(Recipe recipe)
+    public static Creation Make(Recipe recipe) => Make(recipe, model: null);
+
+    /// <summary>The same, with the tiles from a learned model if it is given and draws enough ground.</summary>
+    internal static Creation Make(Recipe recipe, MapModel? model)
     {
         ArgumentNullException.ThrowIfNull(recipe);
         var theme = MapTheme.Of(recipe.Theme);
@@ -27,13 +34,15 @@ public static class MapGenerator
         var drawing = _s_drawing ??= new Drawing();
         drawing.Random.Reset(recipe.Seed);
         drawing.Grid.Reset(width, height);
-        Draw(drawing, theme);
+        if (model?.TryDraw(drawing.Grid, theme, drawing.Random) != true)
+            Draw(drawing, theme);
         Place(drawing, theme);
         return new Creation
         {
             Thing = Thing.Map(
                 new Map
                 {
+                    Name = new TextTemplates(recipe with { Theme = theme.Name }, "common").Tell("map name"),
                     Width = (byte)width,
                     Height = (byte)height,
                     Tiles = drawing.Grid.ToBytes(),

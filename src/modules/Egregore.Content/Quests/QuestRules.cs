@@ -18,8 +18,33 @@ internal static class QuestRules
     /// <summary>The most experience.</summary>
     public static int ExperienceMax(int difficulty, int level) => (difficulty + 1) * (50 + (25 * level));
 
-    /// <summary>What is wrong, as one sentence; null if nothing is.</summary>
-    public static string? Check(Quest quest, int level)
+    public static void Check(Quest quest, ContentCheck check)
+    {
+        if (!check.Report(CheckSizes(quest)))
+            return;
+        for (var i = 0; i < quest.Steps.Length; i++)
+            check.Report(CheckStep(quest, i), $"steps.{i}");
+        if (
+            check.Problems.Count > 0
+            || !check.Report(QuestSolver.Play(quest, out var stepsLeast, out var stuckAt), $"steps.{stuckAt}")
+        )
+        {
+            return;
+        }
+
+        var difficulty = (int)quest.Difficulty;
+        var kind = $"{Names.Article(Names.Difficulties[difficulty])} quest";
+        check.Require(
+            stepsLeast >= StepsMin(difficulty),
+            $"The quest can be finished in {stepsLeast} steps; {kind} takes at least {StepsMin(difficulty)}.",
+            nameof(Quest.Difficulty)
+        );
+        check.Budgets.Add(("Gold", quest.Reward.Gold, GoldMax(difficulty, check.Level)));
+        check.Budgets.Add(("Experience", quest.Reward.Experience, ExperienceMax(difficulty, check.Level)));
+        check.Report(CheckReward(quest, kind, check.Level), nameof(Quest.Reward));
+    }
+
+    private static string? CheckSizes(Quest quest)
     {
         var difficulty = (int)quest.Difficulty;
         if ((int)quest.Goal >= Names.Goals.Length)
@@ -34,17 +59,12 @@ internal static class QuestRules
             return $"The quest has {quest.Items.Length} items; it may have {QuestSolver.ItemsMax}.";
         if (quest.Steps.Length is 0 or > QuestSolver.StepsMax)
             return $"The quest has {quest.Steps.Length} steps; it may have 1 to {QuestSolver.StepsMax}.";
-        for (var i = 0; i < quest.Steps.Length; i++)
-        {
-            if (CheckStep(quest, i) is { } wrong)
-                return wrong;
-        }
-        if (QuestSolver.Play(quest, out var stepsLeast) is { } stuck)
-            return stuck;
+        return null;
+    }
 
-        var kind = $"{Names.Article(Names.Difficulties[difficulty])} quest";
-        if (stepsLeast < StepsMin(difficulty))
-            return $"The quest can be finished in {stepsLeast} steps; {kind} takes at least {StepsMin(difficulty)}.";
+    private static string? CheckReward(Quest quest, string kind, int level)
+    {
+        var difficulty = (int)quest.Difficulty;
         if (quest.Reward.Gold > GoldMax(difficulty, level))
         {
             return $"The quest's reward is {quest.Reward.Gold} gold; {kind} of level {level} may give "

@@ -19,17 +19,20 @@ public static class QuestSolver
     /// <param name="quest">Has 1 to <see cref="StepsMax"/> steps and at most <see cref="ItemsMax"/> items.</param>
     /// <param name="stepsLeast">The steps of the shortest way to an end, without decisions.</param>
     /// <returns>Where a player can get stuck, as one sentence; null if every way leads to an end.</returns>
-    public static string? Play(Quest quest, out int stepsLeast)
+    public static string? Play(Quest quest, out int stepsLeast) => Play(quest, out stepsLeast, out _);
+
+    /// <summary>The same, with the index of the step that the sentence is about.</summary>
+    internal static string? Play(Quest quest, out int stepsLeast, out int stuckAt)
     {
         ArgumentNullException.ThrowIfNull(quest);
-        stepsLeast = int.MaxValue;
+        (stepsLeast, stuckAt) = (int.MaxValue, 0);
         // For each step, which bags of items players can arrive with; and after how many steps at least.
         Span<ulong> arrivals = stackalloc ulong[StepsMax];
         Span<byte> taken = stackalloc byte[StepsMax * BagsMax];
         arrivals[0] = 1;
         for (var i = 0; i < quest.Steps.Length; i++)
         {
-            var step = quest.Steps[i];
+            var step = quest.Steps[stuckAt = i];
             if (arrivals[i] == 0)
                 return $"No way leads to step {i + 1} of the quest.";
             for (var bags = arrivals[i]; bags != 0; bags &= bags - 1)

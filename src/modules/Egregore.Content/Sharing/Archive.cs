@@ -68,6 +68,8 @@ internal sealed class Archive(ContentOptions options, Func<Entry, Backing> backi
             _things.Remove(_things.Values.MinBy(one => (backingOf(one), ~(one.Id.A ^ self.High)))!.Id);
     }
 
+    public void Remove(ContentId creation) => _things.Remove(creation);
+
     public void Add(Lead lead)
     {
         if (lead.Creation.Length != ContentId.SizeBytes || lead.Words.Length > WordsMax)

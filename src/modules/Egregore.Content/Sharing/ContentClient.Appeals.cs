@@ -42,8 +42,8 @@ public sealed partial class ContentClient
         if (IsSettled(creation, proposal.Appeal))
             return "The others have just decided. Ask again in an hour.";
         proposal = proposal with { Electors = DrawFor(proposal) };
-        if (proposal.Electors.IsEmpty)
-            return "Nobody else is here to judge it.";
+        if (proposal.Electors.Length < _options.VotersMin)
+            return "Too few established players are here to judge it. Report it to the operator.";
         if (!MayPropose(Host.Self))
             return "You ask too much at once. Wait a little.";
         if (Publish(proposal) is { } wrong)
@@ -86,7 +86,8 @@ public sealed partial class ContentClient
     {
         var id = ContentId.Of(proposal.Creation.Span);
         var entry = proposal.Appeal == 0 ? _library.Find(id) : FindHeld(id);
-        return proposal.Appeal <= Entry.AppealsMax
+        return !_trust.IsRemoved(id.A)
+            && proposal.Appeal <= Entry.AppealsMax
             && proposal.Appeal == (entry?.Verdicts.Count ?? 0)
             && (entry is not { IsOut: true } || entry.Maker == proposal.Author);
     }

@@ -52,7 +52,7 @@ public sealed partial class ContentClient
         if (_mayAnswer.Count >= AuthorsMax)
             _mayAnswer.Clear();
         _mayAnswer.Add(player);
-        Host.Send(player, Pack(Word.Summary(About(both))));
+        Host.Send(player, Signed.Pack(Word.Summary(About(both))));
     }
 
     /// <summary>Everybody who is linked is asked before it slows down.</summary>
@@ -77,7 +77,7 @@ public sealed partial class ContentClient
         {
             if (!MayServe(from, _answeredMs))
                 return false;
-            Host.Send(from, Pack(Word.Summary(Describe(kinds))));
+            Host.Send(from, Signed.Pack(Word.Summary(Describe(kinds))));
             return true;
         }
 
@@ -126,7 +126,7 @@ public sealed partial class ContentClient
             ],
         };
         if (!want.Creations.IsEmpty || !want.Stars.IsEmpty)
-            Host.Send(from, Pack(Word.Want(want)));
+            Host.Send(from, Signed.Pack(Word.Want(want)));
     }
 
     private bool Receive(PeerId from, Want want)
@@ -138,7 +138,7 @@ public sealed partial class ContentClient
         var bytes = 0;
         foreach (var entry in _library.Entries.Where(entry => stars.Contains(entry.KeyOf(0))))
         {
-            var reviews = Pack(Word.Reviews(new Reviews { All = [.. entry.Reviews] }));
+            var reviews = Signed.Pack(Word.Reviews(new Reviews { All = [.. entry.Reviews] }));
             if ((bytes += reviews.Length) > CertificateBytesAtOnce)
                 break;
             Host.Send(from, reviews);
@@ -154,7 +154,7 @@ public sealed partial class ContentClient
         {
             if ((bytes += verdict.SizeBytes) > CertificateBytesAtOnce)
                 break;
-            Host.Send(player, Pack(Word.Certificate(verdict.Certificate)));
+            Host.Send(player, Signed.Pack(Word.Certificate(verdict.Certificate)));
         }
     }
 
@@ -193,7 +193,10 @@ public sealed partial class ContentClient
             return;
         var ballots = certificate
             .Ballots.Where(ballot =>
-                ballot.Yes && IsWellFormed(ballot) && ContentId.Read(ballot.Proposal.Span) == round.Id
+                ballot.Yes
+                && IsWellFormed(ballot)
+                && ContentId.Read(ballot.Proposal.Span) == round.Id
+                && _trust.MayCertify(PeerId.FromPublicKey(ballot.PublicKey.Span))
             )
             .Take(Electorate.Max)
             .ToImmutableArray();
@@ -210,11 +213,12 @@ public sealed partial class ContentClient
                     round.TryVote(PeerId.FromPublicKey(ballot.PublicKey.Span), ballot);
                 if (--left > 0)
                     return;
-                _isChecking = false;
-                // A certificate may overtake the ballots of a vote that is open here.
-                var isHearsay = !_rounds.Values.Any(open => open.CreationId == round.CreationId);
-                if (round.IsAccepted && IsBelievable(round.Proposal, round.Certify().Ballots))
-                    Accept(round, round.Certify(), isHearsay);
+                VerifyAuthor(round.Proposal, isAuthentic =>
+                {
+                    _isChecking = false;
+                    if (isAuthentic && round.IsAccepted && IsBelievable(round.Proposal, round.Certify().Ballots))
+                        Accept(round, round.Certify());
+                });
             });
         }
     }
@@ -232,15 +236,17 @@ public sealed partial class ContentClient
         var own = DrawFor(proposal);
         var voters = ballots.Select(ballot => PeerId.FromPublicKey(ballot.PublicKey.Span)).ToHashSet();
         var backing = own.Where(elector => voters.Contains(elector.Member)).Sum(elector => elector.Weight);
-        return Electorate.IsFair(proposal.Electors, own) && 3 * backing >= own.Sum(elector => elector.Weight);
+        return own.Length >= _options.VotersMin
+            && Electorate.IsFair(proposal.Electors, own)
+            && 3 * backing >= own.Sum(elector => elector.Weight);
     }
 
     private bool IsVouchedFor(Proposal proposal)
     {
         if (_library.Find(ContentId.Of(proposal.Creation.Span)) is not { } entry)
             return false;
-        var linked = Host.Linked.Where(player => _known.ContainsKey(player) && Host.WeightOf(player) > 0).ToArray();
-        return linked.Length > 0
+        var linked = Host.Linked.Where(player => _known.ContainsKey(player) && TrustedWeightOf(player) > 0).ToArray();
+        return linked.Length >= _options.VotersMin
             && Host.NowMs - _beganMs >= LinksOpenMs
             && 3 * linked.Where(entry.Vouchers.Contains).Sum(TrustedWeightOf) >= 2 * linked.Sum(TrustedWeightOf);
     }

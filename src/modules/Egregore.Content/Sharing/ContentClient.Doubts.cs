@@ -30,9 +30,9 @@ public sealed partial class ContentClient
     /// </summary>
     private ImmutableArray<Elector> Draw(ContentId creation, List<PeerId> players)
     {
-        players = [.. players.Where(player => !Abstains(player))];
+        players = [.. players.Where(player => !Abstains(player) && _trust.Has(player))];
         var trusted = Electorate.Draw(creation, players, WeightOf);
-        return 2 * trusted.Length >= Math.Min(players.Count, Electorate.Max)
+        return trusted.Length >= _options.VotersMin && 2 * trusted.Length >= Math.Min(players.Count, Electorate.Max)
             ? trusted
             : Electorate.Draw(creation, players, TrustedWeightOf);
     }
@@ -98,7 +98,7 @@ public sealed partial class ContentClient
             if (isOpen)
                 DoubtAbsent(draft.Round);
             _drafts[id] = draft with { Draws = draft.Draws + 1, AskedMs = nowMs };
-            Propose(draft.Round.Proposal.Creation, id);
+            Propose(draft.Round.Proposal, id);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Egregore.Content.Kernels;
+using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
@@ -13,17 +14,8 @@ public sealed partial class ContentClient
     /// <summary>Judges by everybody's rules, and then by the game's.</summary>
     private string? CheckAll(ReadOnlySpan<byte> bytes, out Creation creation)
     {
-        if (ContentValidator.Check(bytes, out creation) is { } wrong)
-            return wrong;
-        if (_options.Language is { } language)
-        {
-            foreach (var (field, text, _) in ContentTexts.Of(creation))
-            {
-                if (language.Complain(text) is { } complaint)
-                    return $"The text {field} {complaint}";
-            }
-        }
-
+        if (_catalog.Check(bytes, out creation).Problems is [var problem, ..])
+            return problem.Message;
         if (!Host.RunsKernels)
             return null;
         foreach (var validator in _options.Validators)
@@ -38,15 +30,14 @@ public sealed partial class ContentClient
     }
 
     /// <summary>What generators get for a wish of the page.</summary>
-    private byte[] InputOf(Make make) =>
-        ContentKernel.InputOf(
-            new Recipe((ThingType)make.Kind, make.Seed)
-            {
-                Theme = ThemeOf(make, make.Seed),
-                Level = make.Level,
-                Wanted = [.. _taste.Wishes(Host.Self).Take(LikedMax)],
-            }
-        );
+    private Recipe RecipeOf(ContentKind kind, Make make, ulong seed) =>
+        new(kind.Type, seed)
+        {
+            Theme = kind.Type == ThingType.Custom ? "" : ThemeOf(make, seed),
+            Level = make.Level,
+            Wanted = [.. _taste.Wishes(Host.Self).Take(LikedMax)],
+            Words = _options.Words,
+        };
 
     /// <summary>One thing of each of the game's generators that makes such things.</summary>
     private IEnumerable<Creation> MakeByGame(byte[] input)
@@ -56,13 +47,17 @@ public sealed partial class ContentClient
         foreach (var generator in _options.Generators)
         {
             var answer = Host.RunKernel(generator, input, ContentKernel.FuelMax, ContentKernel.OutputBytesMax);
-            if (answer is not null && ContentKernel.TryTake(input, answer, out var made) is null)
+            if (answer is not null && TryTake(input, answer, out var made) is null)
                 yield return made!;
         }
     }
 
-    private static Answer Answer(Adopt adopt) =>
-        ContentKernel.TryTake(adopt.Input.Span, adopt.Creation.Span, out var made) is { } wrong
+    private string? TryTake(ReadOnlySpan<byte> input, ReadOnlySpan<byte> output, out Creation? made) =>
+        ContentKernel.TryRead(input, output, out made)
+        ?? _catalog.Check(made!.ToArray(), out _).Problems.FirstOrDefault()?.Message;
+
+    private Answer Answer(Adopt adopt) =>
+        TryTake(adopt.Input.Span, adopt.Creation.Span, out var made) is { } wrong
             ? new Answer { Text = wrong }
-            : new Answer { Listed = [Describe(made!)] };
+            : new Answer { Listed = [_studio.Describe(made!)] };
 }

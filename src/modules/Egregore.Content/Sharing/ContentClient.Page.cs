@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using Egregore.Content.Kernels;
 using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
@@ -26,7 +26,19 @@ public sealed partial class ContentClient
             {
                 Text = Review(ContentId.Read(review.Creation.Span), review.Stars) ? "" : "It is not in the library.",
             },
-            Rename rename => Answer(rename),
+            Open open => _studio.Open(open.Creation.Span),
+            Edit edit => _studio.Edit(edit),
+            ListKinds => new Answer { Kinds = _studio.ListKinds() },
+            Train train => _studio.Train(train.Kind, WellRated),
+            Complaint complaint => new Answer { Text = Report(complaint) ?? "" },
+            ListContests => new Answer
+            {
+                Contests = Contests.List(_studio.Describe),
+                IsEstablished = _trust.Has(Host.Self),
+            },
+            StartContest start => new Answer { Text = Contests.Start(start) ?? "" },
+            EnterContest enter => new Answer { Text = Contests.Enter(enter) ?? "" },
+            VoteInContest vote => new Answer { Text = Contests.Vote(vote) ?? "" },
             MyTaste taste => Answer(taste),
             Appeal appeal => new Answer { Text = Appeal(ContentId.Read(appeal.Creation.Span), appeal.Objection) ?? "" },
             Decide decide => new Answer { Text = Decide(ContentId.Read(decide.Creation.Span), decide.Yes) ?? "" },
@@ -37,66 +49,67 @@ public sealed partial class ContentClient
         return answer.ToArray();
     }
 
+    /// <summary>What this player or the established ones like, the best first.</summary>
+    private IEnumerable<Creation> WellRated =>
+        _library
+            .Entries.Where(entry => !entry.IsOut && entry.WorthBy(_trust).Stars > Entry.NeutralStars)
+            .OrderByDescending(entry => entry.WorthBy(_trust).Stars)
+            .ThenBy(entry => entry.Id.A)
+            .Select(entry => entry.Round.Creation);
+
     private Answer Answer(Make make)
     {
-        if (make.Kind is 0 or > (byte)ThingType.Dialog)
+        if (_catalog.Find(make.Kind) is not { } kind)
             return new Answer { Text = "Nobody can make that." };
-        var made = Enumerable
-            .Range(0, Math.Clamp(make.Count, (byte)1, (byte)MakeMax))
-            .Select(i => MakeOne(make, make.Seed + (ulong)i));
-        var input = InputOf(make);
+        var (made, problem) = (new List<Creation>(), (string?)null);
+        for (var i = 0UL; kind.CanGenerate && i < Math.Clamp(make.Count, (byte)1, (byte)MakeMax); i++)
+        {
+            if (kind.Type != ThingType.Custom && !make.IsLearned)
+                made.Add(MakeOne(kind.Type, make, make.Seed + i));
+            else if (_studio.Generate(kind, RecipeOf(kind, make, make.Seed + i), out problem) is { } valid)
+                made.Add(valid);
+        }
+
+        var input = ContentKernel.InputOf(RecipeOf(kind, make, make.Seed), kind.Kind);
         return new Answer
         {
-            Listed = [.. made.Concat(MakeByGame(input)).Select(creation => Describe(creation))],
+            Listed = [.. made.Concat(MakeByGame(input)).Select(_studio.Describe)],
             GeneratorInput = input,
+            Text = problem ?? "",
         };
     }
 
-    private static Answer Answer(Rename rename)
-    {
-        if (ContentValidator.Check(rename.Creation.Span, out var creation) is { } wrong)
-            return new Answer { Text = wrong };
-        // By the name that it has: the page wants to show it.
-        if (rename.Name.Length == 0)
-            return new Answer { Listed = [Describe(creation)] };
-        var story = rename.Story.Length > 0 ? rename.Story : null;
-        var renamed = creation with
-        {
-            Thing = creation.Thing.Value switch
-            {
-                Character character => Thing.Character(
-                    character with
-                    {
-                        Name = rename.Name,
-                        Backstory = story ?? character.Backstory,
-                    }
-                ),
-                Item item => Thing.Item(item with { Name = rename.Name, Lore = story ?? item.Lore }),
-                Quest quest => Thing.Quest(quest with { Name = rename.Name, Summary = story ?? quest.Summary }),
-                Dialog dialog => Thing.Dialog(dialog with { Name = rename.Name }),
-                _ => creation.Thing,
-            },
-        };
-        return ContentValidator.Check(renamed.ToArray(), out _) is { } mistake
-            ? new Answer { Text = mistake }
-            : new Answer { Listed = [Describe(renamed)] };
-    }
+    private string? Report(Complaint complaint) =>
+        complaint.Reason.Length is 0 or > ContentTexts.LineLengthMax
+            ? $"Say why in 1 to {ContentTexts.LineLengthMax} characters."
+        : _server.Send(Word.Complaint(complaint)) ? null
+        : "The server is not reachable. Try again later.";
 
     private Answer Answer(Browse browse)
     {
         var found = _library.Entries.Where(entry =>
             !entry.IsOut
-            && (browse.Kind == 0 || (byte)entry.Round.Creation.Thing.Type == browse.Kind)
+            && (browse.Kind is "" || _catalog.KindOf(entry.Round.Creation).Kind == browse.Kind)
             && Matches(entry, browse.Text)
         );
         var ordered = browse.Order switch
         {
             Order.ForMe => found.Where(entry => entry.Own.Stars == 0).OrderByDescending(Expect),
-            Order.Best => found.OrderByDescending(entry => entry.Mean).ThenByDescending(entry => entry.Reviews.Count),
+            Order.Best => found
+                .OrderByDescending(entry => entry.ScoreBy(_trust))
+                .ThenByDescending(entry => _trust.Has(entry.Maker))
+                .ThenByDescending(entry => entry.MeanBy(_trust)),
             _ => found.OrderByDescending(entry => entry.Round.Proposal.Time),
         };
         var all = ordered.ThenBy(entry => entry.Id.A).ToArray();
+        if (ContentId.TryParse(browse.Text, out var id) && all.Length == 0)
+        {
+            Want(id);
+            Seek(id);
+            _server.Fetch([id.A]);
+        }
         SeekWhatIsTyped(browse.Text, all.Length);
+        _server.Search(browse.Text[..Math.Min(browse.Text.Length, ContentTexts.NameLengthMax)], browse.Kind);
         return new Answer
         {
             Total = (uint)all.Length,
@@ -109,6 +122,7 @@ public sealed partial class ContentClient
 
     private static bool Matches(Entry entry, string text) =>
         text.Length == 0
+        || (ContentId.TryParse(text, out var id) && id == entry.Id)
         || entry.Tags.Any(tag => tag.Contains(text, StringComparison.OrdinalIgnoreCase))
         || ContentTexts
             .Of(entry.Round.Creation)
@@ -125,28 +139,11 @@ public sealed partial class ContentClient
 
     private void Tell(Listed listed) => Host.Emit(new Answer { Listed = [listed] }.ToArray());
 
-    private static ImmutableArray<string> TextsOf(Creation creation) =>
-        [.. ContentTexts.Of(creation).Select(read => read.Text)];
-
-    private static Listed Describe(Creation creation)
-    {
-        var bytes = creation.ToArray();
-        return new Listed
-        {
-            Id = ContentId.Of(bytes).ToArray(),
-            Creation = bytes,
-            Tags = ContentTags.Of(creation),
-            Texts = TextsOf(creation),
-        };
-    }
-
-    private static Listed Describe(Round round) =>
-        new()
+    private Listed Describe(Round round) =>
+        (round.Wrong is null ? _studio.Describe(round.Creation) : new Listed()) with
         {
             Id = round.CreationId.ToArray(),
             Creation = round.Proposal.Creation,
-            Tags = round.Wrong is null ? ContentTags.Of(round.Creation) : [],
-            Texts = round.Wrong is null ? TextsOf(round.Creation) : [],
             Author = round.Proposal.Author,
             Time = round.Proposal.Time,
             Standing =
@@ -162,7 +159,12 @@ public sealed partial class ContentClient
     private Listed Describe(Entry entry) =>
         Describe(entry.Round) with
         {
-            Stars = (float)entry.Mean,
+            Stars = (float)entry.MeanBy(_trust),
+            IsPending = _server.IsPending(entry.Id),
+            OriginalName = _library.Find(ContentId.Read(entry.Round.Creation.Original.Span))
+                is { IsOut: false } original
+                ? ContentTexts.NameOf(original.Round.Creation)
+                : "",
             Reviews = (uint)entry.Reviews.Count,
             OwnStars = entry.Own.Stars,
             Expected = entry.Own.Stars == 0 && IsKnown ? (float)Expect(entry) : 0,

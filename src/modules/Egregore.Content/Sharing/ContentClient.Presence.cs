@@ -66,7 +66,7 @@ public sealed partial class ContentClient
         if (player == Host.Self)
             return;
         if (_known.Count >= KnownMax && !_known.ContainsKey(player))
-            _known.Remove(_known.MinBy(one => one.Value.HeardMs).Key);
+            _known.Remove(_known.MinBy(one => (_trust.Has(one.Key), one.Value.HeardMs)).Key);
         var greeting = word as Summary;
         var isGreeting = greeting is { Breadth: > 0 };
         var breadth = isGreeting ? Math.Min((int)greeting!.Breadth, BreadthMax) : BreadthOf(player);
@@ -116,7 +116,7 @@ public sealed partial class ContentClient
         foreach (var player in _toldWho.Count < ListsMax ? linked : [])
         {
             if (_askedWho.Count < KnownMax && _askedWho.Add(player))
-                Host.Send(player, Pack(Word.Who(new Who { Abstains = !CanJudge })));
+                Host.Send(player, Signed.Pack(Word.Who(new Who { Abstains = !CanJudge })));
         }
 
         if (nowMs - _greetedMs < GreetEveryMs)
@@ -129,7 +129,7 @@ public sealed partial class ContentClient
             Kinds = Kinds.Write(_kinds),
             Abstains = !CanJudge,
         };
-        Host.Publish(Pack(Word.Summary(greeting)));
+        Host.Publish(Signed.Pack(Word.Summary(greeting)));
     }
 
     private bool Receive(PeerId from, Who who)
@@ -138,7 +138,7 @@ public sealed partial class ContentClient
         {
             if (!MayServe(from, _listedMs))
                 return false;
-            var players = Players.Take(ListMax).ToArray();
+            var players = Players.OrderByDescending(_trust.Has).Take(ListMax).ToArray();
             var answer = new Who
             {
                 Players = [.. players.Select(player => (Member)player)],
@@ -148,7 +148,7 @@ public sealed partial class ContentClient
                     .ToArray(),
                 Abstains = !CanJudge,
             };
-            return Host.Send(from, Pack(Word.Who(answer)));
+            return Host.Send(from, Signed.Pack(Word.Who(answer)));
         }
 
         if (!_askedWho.Contains(from) || !_toldWho.Add(from))

@@ -35,7 +35,8 @@ public sealed partial class ContentClient
                 return;
             entry.Own = review with { Signature = signature };
             Keep(entry, Host.Self, entry.Own);
-            Host.Publish(Pack(Word.Review(entry.Own)));
+            Host.Publish(Signed.Pack(Word.Review(entry.Own)));
+            _server.Send(Word.Review(entry.Own));
             KeepAtOnce();
         });
         return true;
@@ -66,7 +67,7 @@ public sealed partial class ContentClient
         while (_reviewsInCheck < ReviewsAtOnce && _reviewsToCheck.TryDequeue(out var review))
         {
             var player = PeerId.FromPublicKey(review.PublicKey.Span);
-            if (_library.Find(ContentId.Read(review.Creation.Span)) is { } entry && entry.Lacks(player, review))
+            if (_library.Find(ContentId.Read(review.Creation.Span)) is { } entry && entry.Lacks(player, review, _trust))
                 Verify(review);
         }
     }
@@ -96,9 +97,9 @@ public sealed partial class ContentClient
 
     private void Keep(Entry entry, PeerId player, Review review)
     {
-        if (!entry.Lacks(player, review))
+        if (!entry.Lacks(player, review, _trust))
             return;
-        _library.Add(entry, player, review);
+        _library.Add(entry, player, review, _trust);
         _isChanged = true;
         Tell(entry);
     }
@@ -111,7 +112,7 @@ public sealed partial class ContentClient
         && review.Signature.Length == EnvelopeCodec.SignatureBytes
         && review.Time <= Host.NowMs + TimeMsMax;
 
-    private static byte[] SignedBytes(Review review)
+    internal static byte[] SignedBytes(Review review)
     {
         var bytes = new byte[ReviewMark.Length + ContentId.SizeBytes + 9];
         ReviewMark.CopyTo(bytes);

@@ -23,7 +23,7 @@ public sealed partial class ContentClient
 
         if (open.Length < _options.RoundsMax)
             return true;
-        var load = (own.Length + 1.0) / _trust.WeightOf(proposal.Author);
+        var load = (own.Length + 1.0) / ShareOf(proposal.Author);
         // Among equals, the oldest vote of machines gives way, since it is stuck. People need their time.
         displaced = open.Where(round => isAppeal ? LoadOf(round) > load : LoadOf(round) >= load)
             .MinBy(round => (-LoadOf(round), round.BeginsMs, round.Id.A));
@@ -31,7 +31,10 @@ public sealed partial class ContentClient
 
         double LoadOf(Round round) =>
             (double)open.Count(other => other.Proposal.Author == round.Proposal.Author)
-            / _trust.WeightOf(round.Proposal.Author);
+            / ShareOf(round.Proposal.Author);
+
+        // Any vote of an established author outranks those of newcomers.
+        int ShareOf(PeerId author) => 1 + (_trust.WeightOf(author) * _options.RoundsMax);
     }
 
     /// <summary>Ends a vote without a decision, so its question may be asked again.</summary>

@@ -108,7 +108,8 @@ public sealed partial class ContentClient
                     IsNear: Archive.IsNear(key, one.Key, Fewest(players, one.Value.Kinds), one.Value.Breadth)
                 )
             )
-            .OrderBy(one => _knownSinceMs.GetValueOrDefault(one.Key, long.MaxValue) / SteadyMs)
+            .OrderByDescending(one => one.IsNear && _trust.Has(one.Key))
+            .ThenBy(one => _knownSinceMs.GetValueOrDefault(one.Key, long.MaxValue) / SteadyMs)
             .ThenByDescending(one => one.IsNear)
             .ThenByDescending(one => one.IsNear ? one.Breadth : 0)
             .ThenBy(one => one.IsNear ? (ulong)Host.Random(int.MaxValue) : key ^ one.Key.High)
@@ -147,7 +148,7 @@ public sealed partial class ContentClient
             foreach (var keeper in NextKeepers(search))
             {
                 search.Asked.Add(keeper);
-                Host.Route(keeper, Pack(Word.Seek(seek)));
+                Host.Route(keeper, Signed.Pack(Word.Seek(seek)));
             }
         }
 
@@ -188,7 +189,7 @@ public sealed partial class ContentClient
             ],
             After = _tendAfter,
         };
-        Host.Route(near[Host.Random(near.Length)], Pack(Word.Seek(seek)));
+        Host.Route(near[Host.Random(near.Length)], Signed.Pack(Word.Seek(seek)));
     }
 
     /// <inheritdoc/>
@@ -238,7 +239,7 @@ public sealed partial class ContentClient
         }
 
         if (!found.Certificates.IsEmpty || !found.Leads.IsEmpty || found.Next > 0)
-            Host.Route(from, Pack(Word.Found(found)));
+            Host.Route(from, Signed.Pack(Word.Found(found)));
     }
 
     private static bool IsForPlayer(Lead lead, PeerId player, int players) =>

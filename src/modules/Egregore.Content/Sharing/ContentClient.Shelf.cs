@@ -43,14 +43,15 @@ public sealed partial class ContentClient
                                     {
                                         Certificate = verdict.Certificate.ToArray(),
                                         Reviews = i == 0 ? ReviewsOf(entry) : [],
-                                        IsHearsay = entry.IsHearsay,
                                     }
                             )
                         ),
                 ],
                 Memories = _memories.Export(),
                 Profile = _taste.Export(Host.Self),
-                Trust = _trust.ToArray(),
+                Roster = _trust.Roster,
+                Contests = [.. Contests.Book.Records],
+                Outbox = [.. _server.Outbox],
             }.ToArray()
         );
     }
@@ -75,7 +76,12 @@ public sealed partial class ContentClient
             return;
         }
 
-        RestoreTrust(shelf!.Trust.Span);
+        if (shelf!.Roster is { } roster && !_hasHeardServer)
+            Adopt(roster);
+        foreach (var record in shelf.Contests)
+            Contests.Book.Add(record);
+        foreach (var proposal in shelf.Outbox)
+            _server.Upload(proposal);
         _library.Load(() => RestoreThings(shelf));
 
         // The profile knows better than the reviews what was erased, or brought from another device.
@@ -88,7 +94,20 @@ public sealed partial class ContentClient
         // Damaged ones are as good as none.
         if (!shelf.Memories.IsEmpty)
             _memories.Import(shelf.Memories.Span);
-        _isChanged = false;
+        // If the roster came first, it was saved with an empty library.
+        _isChanged = _hasHeardServer;
+    }
+
+    /// <summary>Takes a certificate from the server or from this machine's storage, and returns its entry.</summary>
+    private Entry? AcceptVerified(Certificate certificate)
+    {
+        if (Read(certificate) is not { } round)
+            return null;
+        foreach (var ballot in certificate.Ballots.Where(IsWellFormed))
+            round.TryVote(PeerId.FromPublicKey(ballot.PublicKey.Span), ballot);
+        if (round.IsAccepted)
+            Accept(round, certificate);
+        return _library.Find(round.CreationId);
     }
 
     private void RestoreThings(Shelf shelf)
@@ -97,26 +116,19 @@ public sealed partial class ContentClient
         {
             if (
                 Certificate.TryRead(thing.Certificate.Span, out var certificate) != VerifyError.None
-                || Read(certificate!) is not { } round
+                || AcceptVerified(certificate!) is not { } entry
             )
             {
                 continue;
             }
 
-            foreach (var ballot in certificate!.Ballots.Where(IsWellFormed))
-                round.TryVote(PeerId.FromPublicKey(ballot.PublicKey.Span), ballot);
-            if (!round.IsAccepted)
-                continue;
-            Accept(round, certificate, thing.IsHearsay);
-            if (_library.Find(round.CreationId) is not { } entry)
-                continue;
             foreach (var review in thing.Reviews.Where(IsWellFormed))
             {
                 var player = PeerId.FromPublicKey(review.PublicKey.Span);
                 if (player == Host.Self)
                     entry.Own = review;
                 Rate(entry, player, review.Stars);
-                _library.Add(entry, player, review);
+                _library.Add(entry, player, review, _trust);
             }
 
             Tell(entry);

@@ -8,8 +8,6 @@ namespace Egregore.Content.Sharing;
 public sealed partial class ContentClient
 {
     private const int AgentsMax = 256;
-    private const double TrustedMs = 3_600_000;
-    private const double StrangersTrust = 0.02;
     private const int TrustAgainMs = 60_000;
 
     private readonly PreferenceModel _taste = new();
@@ -20,10 +18,11 @@ public sealed partial class ContentClient
     private int _ownReviews;
 
     /// <summary>An agent makes one thing for the player, and hears later how it was liked.</summary>
-    private Creation MakeOne(Make make, ulong seed)
+    private Creation MakeOne(ThingType kind, Make make, ulong seed)
     {
-        var task = new AgentTask((ThingType)make.Kind, Host.Self, seed)
+        var task = new AgentTask(kind, Host.Self, seed)
         {
+            Words = _options.Words,
             Theme = ThemeOf(make, seed),
             Level = Math.Clamp(make.Level, (byte)1, (byte)Recipe.LevelMax),
         };
@@ -56,13 +55,8 @@ public sealed partial class ContentClient
         _isChanged = true;
     }
 
-    /// <summary>
-    /// Ratings of players who came a moment ago hardly count for others: somebody may have brought many of them.
-    /// </summary>
-    private double TrustOf(PeerId player) =>
-        player == Host.Self ? 1
-        : Host.WeightOf(player) == 0 ? 0
-        : Math.Clamp((Host.NowMs - _knownSinceMs.GetValueOrDefault(player, Host.NowMs)) / TrustedMs, StrangersTrust, 1);
+    /// <summary>Newcomers' ratings do not count for others: somebody may have brought many of them.</summary>
+    private double TrustOf(PeerId player) => player == Host.Self || TrustedWeightOf(player) > 0 ? 1 : 0;
 
     private void Meet()
     {

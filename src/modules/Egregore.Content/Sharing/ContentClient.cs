@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Egregore.Content.Contests;
 using Egregore.Modules;
 using Egregore.Wire;
 
@@ -7,11 +8,13 @@ namespace Egregore.Content.Sharing;
 /// <summary>
 /// Content that players make, judge and share among themselves. An asset is proposed to players drawn at random; each
 /// one's machine judges it by <see cref="ContentValidator"/>, and with two thirds of the weight it enters every
-/// library. No server takes part.
+/// library. Only established players vote. If too few are present, the server certifies it.
 /// </summary>
 public sealed partial class ContentClient : ClientModule
 {
-    private const int TimeMsMax = 60_000;
+    internal const string TakenDown = "The operator has taken it down.";
+
+    private const int TimeMsMax = Signed.AheadMsMax;
     private const int EarlyMax = 1_024;
     private const int EarlyMsMax = 5_000;
     private const int ReasonLengthMax = 300;
@@ -31,11 +34,23 @@ public sealed partial class ContentClient : ClientModule
     private readonly Dictionary<ContentId, Round> _rounds = [];
     private readonly List<(ContentId Proposal, PeerId Voter, Ballot Ballot, long AtMs)> _early = [];
     private readonly Latest<PeerId, TokenBucket> _authors = new(AuthorsMax);
+    private readonly ContentCatalog _catalog;
+    private readonly Studio _studio;
+    private readonly Func<ContentId, bool> _isVotedOn;
+    private ServerLink _server = null!;
 
     /// <param name="options">Bounds; null: the defaults.</param>
     public ContentClient(ContentOptions? options = null)
+        : this(new ContentCatalog(StandardContent.All, options ?? new())) { }
+
+    internal ContentClient(ContentCatalog catalog)
     {
-        _options = options ?? new ContentOptions();
+        (_catalog, _options, _studio, _isVotedOn) = (
+            catalog,
+            catalog.Options,
+            new Studio(catalog),
+            _drafts.ContainsKey
+        );
         _kinds = Kinds.Of(_options.Kinds);
         _library = new Library(_options, entry => entry.WorthBy(_trust), KeepForOthers);
         _archive = new Archive(_options, entry => entry.WorthBy(_trust).Backing);
@@ -46,6 +61,15 @@ public sealed partial class ContentClient : ClientModule
 
     /// <summary>Things in the library.</summary>
     public int Count => _library.Entries.Count(entry => !entry.IsOut);
+
+    internal ContestClient Contests { get; private set; } = null!;
+
+    /// <inheritdoc/>
+    public override void Start(IClientHost host)
+    {
+        base.Start(host);
+        (_server, Contests) = (new ServerLink(host), new ContestClient(host, _catalog, () => _isChanged = true));
+    }
 
     /// <summary>Whether a thing is in the library.</summary>
     public bool Has(ContentId creation) => _library.Find(creation) is { IsOut: false };
@@ -61,7 +85,7 @@ public sealed partial class ContentClient : ClientModule
         // As slowly as the others would take it.
         if (!MayPropose(Host.Self))
             return "You share too much at once. Wait a little.";
-        if (CheckAll(creation.Span, out _) is { } wrong)
+        if (CheckAll(creation.Span, out var read) is { } wrong)
         {
             SlowDown(Host.Self);
             return wrong;
@@ -70,32 +94,47 @@ public sealed partial class ContentClient : ClientModule
         var id = ContentId.Of(creation.Span);
         if (_library.Find(id) is { } entry)
             return entry.IsOut ? "Players have taken it out of the library." : "It is in the library already.";
-        if (_rounds.Values.Any(round => round.CreationId == id))
+        if (_trust.IsRemoved(id.A))
+            return TakenDown;
+        if (_server.IsPending(id) || _rounds.Values.Any(round => round.CreationId == id))
             return "The others are judging it already.";
-        return Propose(creation, id);
+        if (_server.IsFull)
+            return "Too many of your assets are waiting for the server. Try again when it is back.";
+        Host.Sign(Signed.Asset(id), signature =>
+        {
+            var proposal = new Proposal
+            {
+                Creation = creation,
+                Author = (Member)Host.Self,
+                PublicKey = Host.PublicKey,
+                Signature = signature,
+            };
+            _server.Upload(proposal);
+            KeepAtOnce();
+            Tell(_studio.Describe(read) with { Standing = Standing.Voting, IsPending = true });
+            Propose(proposal, id);
+        });
+        return null;
     }
 
-    private string? Propose(ReadOnlyMemory<byte> creation, ContentId id)
+    /// <summary>Starts a vote if it can. Otherwise, or if the vote fails, the server decides.</summary>
+    private void Propose(Proposal signed, ContentId id)
     {
-        var electors = Draw(id, PlayersFor(KindsOf(creation.Span)));
-        if (electors.Length == 0)
-            return "Nobody else is here to judge it.";
-        var proposal = new Proposal
+        var proposal = signed with
         {
-            Creation = creation,
-            Author = (Member)Host.Self,
             Time = Host.NowMs,
-            Electors = electors,
+            Electors = Draw(id, PlayersFor(KindsOf(signed.Creation.Span))),
         };
-        if (Publish(proposal) is { } wrong)
-            return wrong;
-        if (Open(proposal) is { } round)
+        if (
+            proposal.Electors.Length < _options.VotersMin
+            || Publish(proposal) is not null
+            || Open(proposal) is not { } round
+        )
         {
-            round.TellsAbsence = true;
-            _drafts[id] = new Draft(round, _drafts.GetValueOrDefault(id).Draws, Host.NowMs);
+            return;
         }
-
-        return null;
+        round.TellsAbsence = true;
+        _drafts[id] = new Draft(round, _drafts.GetValueOrDefault(id).Draws, Host.NowMs);
     }
 
     /// <summary>Sends a proposal of this player to all; gives null, or one sentence that says why not.</summary>
@@ -103,7 +142,7 @@ public sealed partial class ContentClient : ClientModule
     {
         if (!HasRoom(proposal, out _))
             return "Too many votes are open. Try again later.";
-        var message = Pack(Word.Proposal(proposal));
+        var message = Signed.Pack(Word.Proposal(proposal));
         if (Host.Publish(message))
             return null;
         return message.Length > PublishBytesMax
@@ -128,7 +167,8 @@ public sealed partial class ContentClient : ClientModule
             Reviews reviews when isDirect => Receive(reviews),
             Want want when isDirect => Receive(from, want),
             Who who when isDirect => Receive(from, who),
-            NewerTrust newer when isDirect => Receive(from, newer),
+            Roster roster when isDirect => Receive(from, roster),
+            ContestSync sync => Contests.Receive(from, sync, isDirect),
             _ => false,
         };
     }
@@ -136,7 +176,8 @@ public sealed partial class ContentClient : ClientModule
     /// <inheritdoc/>
     public override void Tick()
     {
-        TakeTrustFromTruth();
+        _server.Tick(_hasHeardServer ? _trust.Time : 0, _isVotedOn);
+        Contests.Tick();
         Greet();
         Compare();
         Check();
@@ -172,18 +213,44 @@ public sealed partial class ContentClient : ClientModule
         // A proposal that names the wrong electors is ignored. It is still forwarded, since not every peer knows the
         // same players.
         var own = DrawFor(proposal);
-        if (!IsFair(proposal, own) || Open(proposal) is not { } round)
+        if (proposal.Electors.Length < _options.VotersMin || !IsFair(proposal, own))
             return true;
-        round.TellsAbsence = !IsHasty(from) && Electorate.IsFair(proposal.Electors, own, percent: 75);
-        Judge(round);
+        VerifyAuthor(proposal, isRight =>
+        {
+            if (!isRight || Open(proposal) is not { } round)
+                return;
+            round.TellsAbsence = !IsHasty(from) && Electorate.IsFair(proposal.Electors, own, percent: 75);
+            Judge(round);
+        });
         return true;
+    }
+
+    private void VerifyAuthor(Proposal proposal, Action<bool> then)
+    {
+        if (proposal.Appeal > 0)
+        {
+            then(true);
+            return;
+        }
+
+        Host.Verify(
+            proposal.PublicKey.Span,
+            proposal.Signature.Span,
+            Signed.Asset(ContentId.Of(proposal.Creation.Span)),
+            then
+        );
     }
 
     /// <summary>Nobody can date a proposal ahead, so that it stays the newest, or pad it with an objection.</summary>
     private bool IsWellFormed(Proposal proposal) =>
         proposal.Time <= Host.NowMs + TimeMsMax
         && Electorate.IsWellFormed(proposal.Electors)
-        && (proposal.Appeal == 0 ? proposal.Objection.Length == 0 : IsDecent(proposal.Objection));
+        && (
+            proposal.Appeal == 0
+                ? proposal.Objection.Length == 0
+                    && Signed.Signer(proposal.PublicKey, proposal.Signature) == proposal.Author
+                : proposal.PublicKey.IsEmpty && proposal.Signature.IsEmpty && IsDecent(proposal.Objection)
+        );
 
     /// <summary>
     /// Decisions by people need three quarters of this client's own draw: the rest, which the author may have invented,
@@ -233,7 +300,7 @@ public sealed partial class ContentClient : ClientModule
     /// <summary>Votes, if the player was drawn. What only people can judge waits for them.</summary>
     private void Judge(Round round)
     {
-        if (round.IsAppeal || !CanJudge || !IsElector(round, Host.Self))
+        if (round.IsAppeal || !CanJudge || !_trust.Has(Host.Self) || !IsElector(round, Host.Self))
             return;
         var reason = round.Wrong ?? "";
         Vote(round, round.Wrong is null, reason.Length > ReasonLengthMax ? reason[..ReasonLengthMax] : reason);
@@ -259,14 +326,14 @@ public sealed partial class ContentClient : ClientModule
                 PublicKey = Host.PublicKey,
                 Signature = signature,
             };
-            Host.Publish(Pack(Word.Ballot(ballot)));
+            Host.Publish(Signed.Pack(Word.Ballot(ballot)));
             AddVote(round, Host.Self, ballot);
         });
     }
 
     private bool Receive(PeerId from, Ballot ballot)
     {
-        if (!IsWellFormed(ballot) || PeerId.FromPublicKey(ballot.PublicKey.Span) != from)
+        if (!_trust.Has(from) || !IsWellFormed(ballot) || PeerId.FromPublicKey(ballot.PublicKey.Span) != from)
             return false;
         var id = ContentId.Read(ballot.Proposal.Span);
         if ((_rounds.GetValueOrDefault(id) ?? _asked.GetValueOrDefault(id)) is not { } round)
@@ -319,7 +386,7 @@ public sealed partial class ContentClient : ClientModule
             return;
         if (round.IsAccepted)
         {
-            Accept(round, round.Certify(), isHearsay: false);
+            Accept(round, round.Certify());
             return;
         }
 
@@ -333,10 +400,10 @@ public sealed partial class ContentClient : ClientModule
         AskAgain();
     }
 
-    private void Accept(Round round, Certificate certificate, bool isHearsay)
+    private void Accept(Round round, Certificate certificate)
     {
         // It is let in by what the others say, but nobody has to keep what breaks the rules.
-        if (round.Wrong is not null)
+        if (round.Wrong is not null || _trust.IsRemoved(round.CreationId.A))
             return;
         var verdict = new Verdict(round, certificate);
         if (round.IsAppeal)
@@ -345,7 +412,7 @@ public sealed partial class ContentClient : ClientModule
             return;
         }
 
-        var entry = new Entry(verdict) { IsHearsay = isHearsay };
+        var entry = new Entry(verdict) { IsOwn = round.Proposal.Author == Host.Self };
         if ((entry.Kinds & _kinds) == 0 && entry.Maker != Host.Self && !_sought.Contains(entry.Id))
             return;
         entry.IsSought = _sought.Contains(entry.Id);
@@ -386,6 +453,4 @@ public sealed partial class ContentClient : ClientModule
     }
 
     private int Cost => MinuteSeconds / Math.Clamp(_options.ProposalsPerMinute, 1, MinuteSeconds);
-
-    private static byte[] Pack(Word word) => new Letter { Word = word }.ToArray();
 }

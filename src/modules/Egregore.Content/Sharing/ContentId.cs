@@ -28,6 +28,17 @@ public readonly record struct ContentId(ulong A, ulong B, ulong C, ulong D)
                 BinaryPrimitives.ReadUInt64LittleEndian(bytes[24..])
             );
 
+    /// <summary>Reads 64 hexadecimal digits, as <see cref="ToString"/> writes them.</summary>
+    public static bool TryParse(string? text, out ContentId id)
+    {
+        var isId = text is { Length: 2 * SizeBytes } && text.All(char.IsAsciiHexDigit);
+        id = isId ? Read(Convert.FromHexString(text!)) : default;
+        return isId;
+    }
+
+    /// <summary>The id as pages and reducers use it.</summary>
+    public override string ToString() => Convert.ToHexStringLower(ToArray());
+
     /// <summary>Its 32 bytes.</summary>
     public byte[] ToArray()
     {

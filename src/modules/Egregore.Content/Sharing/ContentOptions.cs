@@ -60,4 +60,38 @@ public sealed record ContentOptions
     /// votes, so all players need the same ones. Default none.
     /// </summary>
     public LanguageFilter? Language { get; init; }
+
+    /// <summary>The words of the standard generators. Default <see cref="Vocabulary.English"/>.</summary>
+    public Vocabulary Words { get; init; } = Vocabulary.English;
+
+    /// <summary>
+    /// The established players, besides the author, who must be present for a vote: 1 to 24. With fewer, the server
+    /// certifies. Default 3.
+    /// </summary>
+    public int VotersMin { get; init; } = 3;
+
+    /// <summary>
+    /// The assets that the server stores, at least 2. Newcomers can fill half of that. Default 5,000.
+    /// </summary>
+    public int StoredMax { get; init; } = 5_000;
+
+    /// <summary>The assets of one author that the server stores, at least 1. Default 100.</summary>
+    public int StoredPerAuthorMax { get; init; } = 100;
+
+    /// <summary>The contests that are kept, 2 to 12. One host can have half of them. Default 8.</summary>
+    public int ContestsMax { get; init; } = 8;
+
+    internal ContentOptions Validated() =>
+        this
+            is {
+                VotersMin: >= 1 and <= Electorate.Max,
+                StoredMax: >= 2,
+                StoredPerAuthorMax: >= 1,
+                ContestsMax: >= 2 and <= 12
+            }
+            ? this
+            : throw new ArgumentException(
+                "In ContentOptions, VotersMin must be 1 to 24, ContestsMax 2 to 12, StoredMax at least 2, and "
+                    + "StoredPerAuthorMax at least 1."
+            );
 }

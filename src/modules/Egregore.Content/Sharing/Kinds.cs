@@ -10,8 +10,8 @@ internal static class Kinds
 {
     public const byte All = (1 << Count) - 1;
 
-    /// <summary>How many there are.</summary>
-    public const int Count = 5;
+    /// <summary>How many there are. A game's own kinds share the last bit.</summary>
+    public const int Count = 6;
 
     public static byte Of(ThingType kind) => (byte)(1 << ((int)kind - 1));
 

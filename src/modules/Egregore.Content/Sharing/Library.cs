@@ -9,16 +9,18 @@ internal sealed record Verdict(Round Round, Certificate Certificate)
     public int SizeBytes { get; } = Certificate.ToArray().Length;
 }
 
-/// <summary>How sure a machine is that a thing passed a real vote. Anybody can certify things with new keys.</summary>
+/// <summary>
+/// Who stands behind an asset. New keys can share valid ones, but never displace those of a higher rank.
+/// </summary>
 internal enum Backing
 {
-    /// <summary>Only keys without trust have signed its certificate.</summary>
+    /// <summary>Only newcomers.</summary>
     Strangers,
 
-    /// <summary>Truth trusts one of its voters.</summary>
+    /// <summary>Its author is established, or established players like it.</summary>
     Trusted,
 
-    /// <summary>This machine saw the vote, or its player likes the thing.</summary>
+    /// <summary>This machine's player has made it, or likes it.</summary>
     FirstHand,
 }
 
@@ -34,11 +36,12 @@ internal sealed class Entry(Verdict letIn)
     /// </summary>
     public const int ReviewsMax = 50;
 
+    public const int NeutralStars = 3;
+
     private const int ReviewBytes = 256;
-    private const int NeutralStars = 3;
 
     private readonly Dictionary<PeerId, Review> _reviews = [];
-    private (TrustSnapshot? By, Backing Backing, double Stars) _weighed;
+    private (Voters? By, Backing Backing, double Stars) _weighed;
 
     public ContentId Id => letIn.Round.CreationId;
 
@@ -63,8 +66,8 @@ internal sealed class Entry(Verdict letIn)
     /// <summary>Peers that say of themselves that they hold the decision after the last one here.</summary>
     public HashSet<PeerId> Vouchers { get; } = [];
 
-    /// <summary>It came with a certificate alone: this machine did not see the vote.</summary>
-    public bool IsHearsay { get; init; }
+    /// <summary>This machine's player is its author.</summary>
+    public bool IsOwn { get; init; }
 
     /// <summary>The player looked for it: it stays for a while.</summary>
     public bool IsSought { get; set; }
@@ -75,8 +78,6 @@ internal sealed class Entry(Verdict letIn)
     /// <summary>Equal for equal reviews.</summary>
     public uint StarsDigest { get; private set; }
 
-    public double Mean => _reviews.Count == 0 ? 0 : _reviews.Values.Average(review => review.Stars);
-
     /// <summary>What this player says, drawn or not; 0 stars: nothing.</summary>
     public Review Own { get; set; } = new() { Creation = default };
 
@@ -86,27 +87,37 @@ internal sealed class Entry(Verdict letIn)
     /// Decides what a full library keeps. The player's own stars count alone; others count by the trust that their
     /// players have earned, so those of new keys count for nothing.
     /// </summary>
-    public (Backing Backing, double Stars) WorthBy(TrustSnapshot trust)
+    public (Backing Backing, double Stars) WorthBy(Voters trust)
     {
         if (!ReferenceEquals(_weighed.By, trust))
-            _weighed = (trust, BackingBy(trust), StarsBy(trust));
+        {
+            _weighed = (
+                trust,
+                trust.Has(Maker) || ScoreBy(trust) > NeutralStars ? Backing.Trusted : Backing.Strangers,
+                ScoreBy(trust)
+            );
+        }
         return (
-            Own.Stars > NeutralStars ? Backing.FirstHand : _weighed.Backing,
+            Own.Stars > NeutralStars || (IsOwn && Own.Stars == 0) ? Backing.FirstHand : _weighed.Backing,
             Own.Stars > 0 ? Own.Stars : _weighed.Stars
         );
     }
 
-    private Backing BackingBy(TrustSnapshot trust) =>
-        !IsHearsay ? Backing.FirstHand
-        : Round.Backers.Any(voter => trust.WeightOf(voter) > 1) ? Backing.Trusted
-        : Backing.Strangers;
+    /// <summary>The mean of established players' ratings, or of newcomers' while there are no others.</summary>
+    public double MeanBy(Voters trust) =>
+        _reviews
+            .GroupBy(review => trust.Has(review.Key))
+            .MaxBy(group => group.Key)
+            ?.Average(review => review.Value.Stars)
+        ?? 0;
 
-    private double StarsBy(TrustSnapshot trust)
+    /// <summary>The weighted mean of established players' ratings, with one neutral rating as a prior.</summary>
+    public double ScoreBy(Voters trust)
     {
         var (stars, weight) = (NeutralStars, 1);
         foreach (var (player, review) in _reviews)
         {
-            var earned = trust.WeightOf(player) - 1;
+            var earned = trust.WeightOf(player);
             stars += earned * review.Stars;
             weight += earned;
         }
@@ -115,19 +126,19 @@ internal sealed class Entry(Verdict letIn)
     }
 
     /// <summary>Whether a review would change anything.</summary>
-    public bool Lacks(PeerId player, Review review) =>
+    public bool Lacks(PeerId player, Review review, Voters trust) =>
         _reviews.TryGetValue(player, out var known)
             ? (review.Time, review.Stars).CompareTo((known.Time, known.Stars)) > 0
-            : _reviews.Count < ReviewsMax || Electorate.Lot(Id, player) < _reviews.Keys.Max(LotOf);
+            : _reviews.Count < ReviewsMax || RankOf(player, trust) < _reviews.Keys.Max(other => RankOf(other, trust));
 
     /// <summary>Takes a review whose signature is right.</summary>
-    public void Add(PeerId player, Review review)
+    public void Add(PeerId player, Review review, Voters trust)
     {
-        if (!Lacks(player, review))
+        if (!Lacks(player, review, trust))
             return;
         Remove(player);
         if (_reviews.Count >= ReviewsMax)
-            Remove(_reviews.Keys.MaxBy(LotOf));
+            Remove(_reviews.Keys.MaxBy(other => RankOf(other, trust)));
         _reviews.Add(player, review);
         _weighed = default;
         StarsDigest ^= DigestOf(player, review);
@@ -139,7 +150,9 @@ internal sealed class Entry(Verdict letIn)
             StarsDigest ^= DigestOf(player, review);
     }
 
-    private ulong LotOf(PeerId player) => Electorate.Lot(Id, player);
+    // Established players come first.
+    private ulong RankOf(PeerId player, Voters trust) =>
+        (Electorate.Lot(Id, player) >> 1) | (trust.Has(player) ? 0 : 1UL << 63);
 
     private uint DigestOf(PeerId player, Review review) =>
         (uint)Electorate.Lot(Id with { B = Id.B ^ (ulong)review.Time, C = Id.C ^ review.Stars }, player);
@@ -203,10 +216,10 @@ internal sealed class Library(ContentOptions options, Func<Entry, (Backing, doub
     }
 
     /// <summary>Takes a review whose signature is right.</summary>
-    public void Add(Entry entry, PeerId player, Review review)
+    public void Add(Entry entry, PeerId player, Review review, Voters trust)
     {
         Count(entry, -1);
-        entry.Add(player, review);
+        entry.Add(player, review, trust);
         Count(entry, 1);
         Trim();
     }
@@ -247,10 +260,15 @@ internal sealed class Library(ContentOptions options, Func<Entry, (Backing, doub
         }
     }
 
-    private void Forget(Entry entry)
+    public void Remove(Entry entry)
     {
         Count(entry, -1);
         _entries.Remove(entry.Id);
+    }
+
+    private void Forget(Entry entry)
+    {
+        Remove(entry);
         if (_forgotten.Add(entry.Id.A))
             _forgottenFirst.Enqueue(entry.Id.A);
         if (_forgotten.Count > ForgottenMax)

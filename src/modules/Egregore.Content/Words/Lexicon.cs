@@ -14,8 +14,10 @@ internal sealed class Lexicon
     {
         var name = "";
         var entries = new List<string>();
-        foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var line in text.Split('\n').Select(line => line.TrimEnd()))
         {
+            if (line is "" or ['#', ..])
+                continue;
             if (line[0] == ' ')
             {
                 entries.Add(line.Trim());
@@ -23,9 +25,15 @@ internal sealed class Lexicon
             }
             Add(name, entries);
             var colon = line.IndexOf(':', StringComparison.Ordinal);
+            if (colon < 1)
+            {
+                throw new ArgumentException(
+                    $"The line '{line}' of a word file must be indented, or start with 'name:'."
+                );
+            }
             name = line[..colon];
             if (colon + 1 < line.Length)
-                entries.AddRange(line[(colon + 2)..].Split(", "));
+                entries.AddRange(line[(colon + 1)..].TrimStart().Split(", ", StringSplitOptions.RemoveEmptyEntries));
         }
         Add(name, entries);
     }

@@ -7,17 +7,18 @@ namespace Egregore.Content.Words;
 /// Tells the texts of one thing. What a slot such as <c>{town}</c> stands for is drawn once and stays the same in all
 /// texts of the thing; <c>{town2}</c> is another one, and <c>{Town}</c> begins with a capital.
 /// </summary>
-/// <param name="theme">Has the words of the country.</param>
-/// <param name="words">Those of the kind of thing.</param>
-/// <param name="seed">The only source of chance.</param>
-internal sealed class TextTemplates(Theme theme, Lexicon words, ulong seed)
+/// <param name="recipe">Has the seed, the theme and the vocabulary.</param>
+/// <param name="file">The word file of the asset's kind.</param>
+internal sealed class TextTemplates(Recipe recipe, string file)
 {
     private const int Draws = 6;
+    private const int DepthMax = 16;
+    private int _depth;
     private readonly Dictionary<string, string> _known = new(StringComparer.Ordinal);
     private readonly List<string> _told = [];
 
     /// <summary>The only source of chance.</summary>
-    public DeterministicRandom Random { get; } = new(seed);
+    public DeterministicRandom Random { get; } = new(recipe.Seed);
 
     /// <summary>What a slot stands for; drawn at the first call.</summary>
     public string this[string slot]
@@ -49,13 +50,17 @@ internal sealed class TextTemplates(Theme theme, Lexicon words, ulong seed)
     private string Draw(string slot)
     {
         var entries = Find(slot.TrimEnd('2', '3', '4'));
-        return Fill(entries[Random.Next(entries.Length)], isNew: true);
+        if (++_depth > DepthMax)
+            throw new InvalidOperationException($"The list of words called {slot} refers to itself.");
+        var word = Fill(entries[Random.Next(entries.Length)], isNew: true);
+        _depth--;
+        return word;
     }
 
     private string[] Find(string list) =>
-        words.Find(list)
-        ?? theme.Lists.Find(list)
-        ?? PeopleWords.Lists.Find(list)
+        recipe.Words.Find(file, list)
+        ?? recipe.Words.Find(recipe.Theme, list)
+        ?? recipe.Words.Find("common", list)
         ?? throw new KeyNotFoundException($"There is no list of words called {list}.");
 
     private string Fill(string text, bool isNew)
@@ -69,6 +74,8 @@ internal sealed class TextTemplates(Theme theme, Lexicon words, ulong seed)
         {
             filled.Append(text, at, open - at);
             at = text.IndexOf('}', open) + 1;
+            if (at <= open + 2)
+                throw new InvalidOperationException($"'{text}' has a {{ without a list's name and a }}.");
             var slot = text[(open + 1)..(at - 1)];
             var isCapital = char.IsAsciiLetterUpper(slot[0]);
             slot = isCapital ? char.ToLowerInvariant(slot[0]) + slot[1..] : slot;

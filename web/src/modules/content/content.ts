@@ -4,12 +4,14 @@ import type { Module } from '../../client/main';
 import { draw } from './draw';
 import { browse, readAnswer } from './wire';
 
-/** What players have let in, the newest first; from `world.module('content')`. A map's name is empty. */
+/** Accepted assets, the newest first; from `world.module('content')`. An empty `kind` means all kinds. */
 export function newestThings(
   content: Pick<Module, 'request'>,
   count: number,
-): { name: string; creation: Uint8Array }[] {
-  return readAnswer(content.request(browse('', 0, 0, count))).things.map(({ texts: [name = ''], creation }) => ({
+  kind = '',
+): { id: string; name: string; creation: Uint8Array }[] {
+  return readAnswer(content.request(browse('', kind, 0, count))).things.map(({ id, texts: [name = ''], creation }) => ({
+    id,
     name,
     creation,
   }));

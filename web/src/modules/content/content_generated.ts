@@ -119,19 +119,32 @@ export enum DialogTopic {
   Riddle = 5
 }
 
+export enum ValueKind {
+  None = 0,
+  Number = 1,
+  Flag = 2,
+  Text = 3,
+  Choice = 4,
+  Grid = 5,
+  Bytes = 6,
+  List = 7,
+  Record = 8
+}
+
 export enum Thing {
   NONE = 0,
   Character = 1,
   Item = 2,
   Quest = 3,
   Map = 4,
-  Dialog = 5
+  Dialog = 5,
+  Custom = 6
 }
 
 export function unionToThing(
   type: Thing,
-  accessor: (obj:Character|Dialog|Item|Map|Quest) => Character|Dialog|Item|Map|Quest|null
-): Character|Dialog|Item|Map|Quest|null {
+  accessor: (obj:Character|Custom|Dialog|Item|Map|Quest) => Character|Custom|Dialog|Item|Map|Quest|null
+): Character|Custom|Dialog|Item|Map|Quest|null {
   switch(Thing[type]) {
     case 'NONE': return null; 
     case 'Character': return accessor(new Character())! as Character;
@@ -139,15 +152,16 @@ export function unionToThing(
     case 'Quest': return accessor(new Quest())! as Quest;
     case 'Map': return accessor(new Map())! as Map;
     case 'Dialog': return accessor(new Dialog())! as Dialog;
+    case 'Custom': return accessor(new Custom())! as Custom;
     default: return null;
   }
 }
 
 export function unionListToThing(
   type: Thing, 
-  accessor: (index: number, obj:Character|Dialog|Item|Map|Quest) => Character|Dialog|Item|Map|Quest|null, 
+  accessor: (index: number, obj:Character|Custom|Dialog|Item|Map|Quest) => Character|Custom|Dialog|Item|Map|Quest|null, 
   index: number
-): Character|Dialog|Item|Map|Quest|null {
+): Character|Custom|Dialog|Item|Map|Quest|null {
   switch(Thing[type]) {
     case 'NONE': return null; 
     case 'Character': return accessor(index, new Character())! as Character;
@@ -155,6 +169,7 @@ export function unionListToThing(
     case 'Quest': return accessor(index, new Quest())! as Quest;
     case 'Map': return accessor(index, new Map())! as Map;
     case 'Dialog': return accessor(index, new Dialog())! as Dialog;
+    case 'Custom': return accessor(index, new Custom())! as Custom;
     default: return null;
   }
 }
@@ -920,8 +935,15 @@ tilesArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
+name():string|null
+name(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+name(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
 static startMap(builder:flatbuffers.Builder) {
-  builder.startObject(3);
+  builder.startObject(4);
 }
 
 static addWidth(builder:flatbuffers.Builder, width:number) {
@@ -948,16 +970,21 @@ static startTilesVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
+static addName(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, nameOffset, 0);
+}
+
 static endMap(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createMap(builder:flatbuffers.Builder, width:number, height:number, tilesOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createMap(builder:flatbuffers.Builder, width:number, height:number, tilesOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset):flatbuffers.Offset {
   Map.startMap(builder);
   Map.addWidth(builder, width);
   Map.addHeight(builder, height);
   Map.addTiles(builder, tilesOffset);
+  Map.addName(builder, nameOffset);
   return Map.endMap(builder);
 }
 }
@@ -1029,6 +1056,192 @@ static createDialog(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset, 
 }
 }
 
+export class FieldValue {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):FieldValue {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsFieldValue(bb:flatbuffers.ByteBuffer, obj?:FieldValue):FieldValue {
+  return (obj || new FieldValue()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsFieldValue(bb:flatbuffers.ByteBuffer, obj?:FieldValue):FieldValue {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new FieldValue()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+name():string|null
+name(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+name(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+kind():ValueKind {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : ValueKind.None;
+}
+
+number():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readFloat64(this.bb_pos + offset) : 0.0;
+}
+
+text():string|null
+text(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+text(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+data(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+dataLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+dataArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+items(index: number, obj?:FieldValue):FieldValue|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? (obj || new FieldValue()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+itemsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+static startFieldValue(builder:flatbuffers.Builder) {
+  builder.startObject(6);
+}
+
+static addName(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, nameOffset, 0);
+}
+
+static addKind(builder:flatbuffers.Builder, kind:ValueKind) {
+  builder.addFieldInt8(1, kind, ValueKind.None);
+}
+
+static addNumber(builder:flatbuffers.Builder, number:number) {
+  builder.addFieldFloat64(2, number, 0.0);
+}
+
+static addText(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, textOffset, 0);
+}
+
+static addData(builder:flatbuffers.Builder, dataOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, dataOffset, 0);
+}
+
+static createDataVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startDataVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addItems(builder:flatbuffers.Builder, itemsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(5, itemsOffset, 0);
+}
+
+static createItemsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startItemsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static endFieldValue(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createFieldValue(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset, kind:ValueKind, number:number, textOffset:flatbuffers.Offset, dataOffset:flatbuffers.Offset, itemsOffset:flatbuffers.Offset):flatbuffers.Offset {
+  FieldValue.startFieldValue(builder);
+  FieldValue.addName(builder, nameOffset);
+  FieldValue.addKind(builder, kind);
+  FieldValue.addNumber(builder, number);
+  FieldValue.addText(builder, textOffset);
+  FieldValue.addData(builder, dataOffset);
+  FieldValue.addItems(builder, itemsOffset);
+  return FieldValue.endFieldValue(builder);
+}
+}
+
+export class Custom {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Custom {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsCustom(bb:flatbuffers.ByteBuffer, obj?:Custom):Custom {
+  return (obj || new Custom()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsCustom(bb:flatbuffers.ByteBuffer, obj?:Custom):Custom {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Custom()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+record(obj?:FieldValue):FieldValue|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? (obj || new FieldValue()).__init(this.bb!.__indirect(this.bb_pos + offset), this.bb!) : null;
+}
+
+static startCustom(builder:flatbuffers.Builder) {
+  builder.startObject(2);
+}
+
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, kindOffset, 0);
+}
+
+static addRecord(builder:flatbuffers.Builder, recordOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, recordOffset, 0);
+}
+
+static endCustom(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  builder.requiredField(offset, 6) // record
+  return offset;
+}
+
+}
+
 export class Creation {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
@@ -1074,8 +1287,23 @@ seed():bigint {
   return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
 }
 
+original(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+originalLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+originalArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
 static startCreation(builder:flatbuffers.Builder) {
-  builder.startObject(5);
+  builder.startObject(6);
 }
 
 static addThingType(builder:flatbuffers.Builder, thingType:Thing) {
@@ -1098,19 +1326,36 @@ static addSeed(builder:flatbuffers.Builder, seed:bigint) {
   builder.addFieldInt64(4, seed, BigInt('0'));
 }
 
+static addOriginal(builder:flatbuffers.Builder, originalOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(5, originalOffset, 0);
+}
+
+static createOriginalVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startOriginalVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
 static endCreation(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 6) // thing
   return offset;
 }
 
-static createCreation(builder:flatbuffers.Builder, thingType:Thing, thingOffset:flatbuffers.Offset, themeOffset:flatbuffers.Offset, level:number, seed:bigint):flatbuffers.Offset {
+static createCreation(builder:flatbuffers.Builder, thingType:Thing, thingOffset:flatbuffers.Offset, themeOffset:flatbuffers.Offset, level:number, seed:bigint, originalOffset:flatbuffers.Offset):flatbuffers.Offset {
   Creation.startCreation(builder);
   Creation.addThingType(builder, thingType);
   Creation.addThing(builder, thingOffset);
   Creation.addTheme(builder, themeOffset);
   Creation.addLevel(builder, level);
   Creation.addSeed(builder, seed);
+  Creation.addOriginal(builder, originalOffset);
   return Creation.endCreation(builder);
 }
 }
@@ -1167,8 +1412,15 @@ wishesLength():number {
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
+kindName():string|null
+kindName(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kindName(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
 static startGeneratorInput(builder:flatbuffers.Builder) {
-  builder.startObject(5);
+  builder.startObject(6);
 }
 
 static addKind(builder:flatbuffers.Builder, kind:number) {
@@ -1203,19 +1455,201 @@ static startWishesVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
+static addKindName(builder:flatbuffers.Builder, kindNameOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(5, kindNameOffset, 0);
+}
+
 static endGeneratorInput(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createGeneratorInput(builder:flatbuffers.Builder, kind:number, themeOffset:flatbuffers.Offset, level:number, seed:bigint, wishesOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createGeneratorInput(builder:flatbuffers.Builder, kind:number, themeOffset:flatbuffers.Offset, level:number, seed:bigint, wishesOffset:flatbuffers.Offset, kindNameOffset:flatbuffers.Offset):flatbuffers.Offset {
   GeneratorInput.startGeneratorInput(builder);
   GeneratorInput.addKind(builder, kind);
   GeneratorInput.addTheme(builder, themeOffset);
   GeneratorInput.addLevel(builder, level);
   GeneratorInput.addSeed(builder, seed);
   GeneratorInput.addWishes(builder, wishesOffset);
+  GeneratorInput.addKindName(builder, kindNameOffset);
   return GeneratorInput.endGeneratorInput(builder);
 }
+}
+
+export class FieldForm {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):FieldForm {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsFieldForm(bb:flatbuffers.ByteBuffer, obj?:FieldForm):FieldForm {
+  return (obj || new FieldForm()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsFieldForm(bb:flatbuffers.ByteBuffer, obj?:FieldForm):FieldForm {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new FieldForm()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+name():string|null
+name(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+name(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+kind():ValueKind {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : ValueKind.None;
+}
+
+min():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readFloat64(this.bb_pos + offset) : 0.0;
+}
+
+max():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readFloat64(this.bb_pos + offset) : 0.0;
+}
+
+isWhole():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+isOptional():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+options(index: number):string
+options(index: number,optionalEncoding:flatbuffers.Encoding):string|Uint8Array
+options(index: number,optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.__string(this.bb!.__vector(this.bb_pos + offset) + index * 4, optionalEncoding) : null;
+}
+
+optionsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+editor():string|null
+editor(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+editor(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+fields(index: number, obj?:FieldForm):FieldForm|null {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? (obj || new FieldForm()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+fieldsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+initial(obj?:FieldValue):FieldValue|null {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? (obj || new FieldValue()).__init(this.bb!.__indirect(this.bb_pos + offset), this.bb!) : null;
+}
+
+width():number {
+  const offset = this.bb!.__offset(this.bb_pos, 24);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
+}
+
+height():number {
+  const offset = this.bb!.__offset(this.bb_pos, 26);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
+}
+
+static startFieldForm(builder:flatbuffers.Builder) {
+  builder.startObject(12);
+}
+
+static addName(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, nameOffset, 0);
+}
+
+static addKind(builder:flatbuffers.Builder, kind:ValueKind) {
+  builder.addFieldInt8(1, kind, ValueKind.None);
+}
+
+static addMin(builder:flatbuffers.Builder, min:number) {
+  builder.addFieldFloat64(2, min, 0.0);
+}
+
+static addMax(builder:flatbuffers.Builder, max:number) {
+  builder.addFieldFloat64(3, max, 0.0);
+}
+
+static addIsWhole(builder:flatbuffers.Builder, isWhole:boolean) {
+  builder.addFieldInt8(4, +isWhole, +false);
+}
+
+static addIsOptional(builder:flatbuffers.Builder, isOptional:boolean) {
+  builder.addFieldInt8(5, +isOptional, +false);
+}
+
+static addOptions(builder:flatbuffers.Builder, optionsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(6, optionsOffset, 0);
+}
+
+static createOptionsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startOptionsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addEditor(builder:flatbuffers.Builder, editorOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(7, editorOffset, 0);
+}
+
+static addFields(builder:flatbuffers.Builder, fieldsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(8, fieldsOffset, 0);
+}
+
+static createFieldsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startFieldsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addInitial(builder:flatbuffers.Builder, initialOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(9, initialOffset, 0);
+}
+
+static addWidth(builder:flatbuffers.Builder, width:number) {
+  builder.addFieldInt8(10, width, 0);
+}
+
+static addHeight(builder:flatbuffers.Builder, height:number) {
+  builder.addFieldInt8(11, height, 0);
+}
+
+static endFieldForm(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
 }
 

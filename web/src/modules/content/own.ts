@@ -8,10 +8,14 @@ export interface Own {
   isRule: boolean;
   bytes: Uint8Array<ArrayBuffer>;
   module: WebAssembly.Module;
+  /** Absent if it came from a file. */
+  manifest?: { id: string; author: string; version: string; dependencies: string[] };
 }
 
+export type Kernel = Omit<Own, 'module'>;
+
 const KEY = 'own';
-const OWN_MAX = 16;
+export const OWN_MAX = 16;
 const BYTES_MAX = 1 << 20;
 /** As `ContentKernel` in C# has them. */
 const FUEL_MAX = 20_000_000n;
@@ -30,21 +34,30 @@ export class OwnKernels {
 
   /** Takes back what was kept. */
   async restore(): Promise<void> {
-    const kept = ((await shelfRead(KEY).catch(() => null)) ?? []) as Omit<Own, 'module'>[];
+    const kept = ((await shelfRead(KEY).catch(() => null)) ?? []) as Kernel[];
     const compiled = await Promise.allSettled(kept.map(async (own) => ({ ...own, module: await compile(own.bytes) })));
     this.all = compiled.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
   }
 
-  /** Rejects with a sentence where it is none. */
-  async add(name: string, isRule: boolean, bytes: Uint8Array<ArrayBuffer>): Promise<void> {
-    if (bytes.length > BYTES_MAX) throw new Error(`It has ${bytes.length} bytes; it may have ${BYTES_MAX}.`);
-    if (this.all.length >= OWN_MAX) throw new Error(`You have ${OWN_MAX} already. Remove one first.`);
-    const module = await compile(bytes);
-    await this.#keep([...this.all.filter((own) => own.name !== name), { name, isRule, bytes, module }]);
+  /** Adds all or none; rejects with the reason. It replaces other versions, unless another mod depends on them. */
+  async add(kernels: Kernel[]): Promise<void> {
+    const added = await Promise.all(
+      kernels.map(async (kernel) => ({ ...kernel, module: await compile(kernel.bytes) })),
+    );
+    const isReplacedBy = (old: Own, { name, manifest }: Own) =>
+      old.name === name &&
+      old.manifest?.author === manifest?.author &&
+      (old.manifest?.id === manifest?.id || !this.#dependent(old));
+    const all = [...this.all.filter((old) => !added.some((next) => isReplacedBy(old, next))), ...added];
+    if (all.length > OWN_MAX) throw new Error(`You can have ${OWN_MAX} generators and rules. Remove one first.`);
+    await this.#keep(all);
   }
 
-  async remove(name: string): Promise<void> {
-    await this.#keep(this.all.filter((own) => own.name !== name));
+  /** Rejects if another mod depends on it. */
+  async remove(removed: Own): Promise<void> {
+    const dependent = this.#dependent(removed);
+    if (dependent) throw new Error(`“${dependent.name}” needs it. Remove that first.`);
+    await this.#keep(this.all.filter((own) => own !== removed));
   }
 
   /** Its answer. Rejects with a sentence where it fails. */
@@ -54,9 +67,13 @@ export class OwnKernels {
     return run;
   }
 
+  #dependent({ manifest }: Own): Own | undefined {
+    return manifest && this.all.find((own) => own.manifest?.dependencies.includes(manifest.id));
+  }
+
   async #keep(all: Own[]): Promise<void> {
     this.all = all;
-    const kept = all.map(({ name, isRule, bytes }) => ({ name, isRule, bytes }));
+    const kept = all.map(({ name, isRule, bytes, manifest }) => ({ name, isRule, bytes, manifest }));
     await shelfWrite(KEY, kept).catch((error: Error) => {
       throw new Error(`It works until this page is closed. The browser does not keep it (${error.message}).`);
     });
@@ -96,6 +113,7 @@ export class OwnKernels {
 }
 
 async function compile(bytes: Uint8Array<ArrayBuffer>): Promise<WebAssembly.Module> {
+  if (bytes.length > BYTES_MAX) throw new Error(`It has ${bytes.length} bytes; it may have ${BYTES_MAX}.`);
   const module = await WebAssembly.compile(bytes).catch(() => {
     throw new Error('This is no WebAssembly module.');
   });

@@ -4,6 +4,46 @@
 import * as flatbuffers from 'flatbuffers';
 
 
+export enum ContestPart {
+  NONE = 0,
+  Announcement = 1,
+  Submission = 2,
+  VoteSheet = 3
+}
+
+export function unionToContestPart(
+  type: ContestPart,
+  accessor: (obj:Announcement|Submission|VoteSheet) => Announcement|Submission|VoteSheet|null
+): Announcement|Submission|VoteSheet|null {
+  switch(ContestPart[type]) {
+    case 'NONE': return null; 
+    case 'Announcement': return accessor(new Announcement())! as Announcement;
+    case 'Submission': return accessor(new Submission())! as Submission;
+    case 'VoteSheet': return accessor(new VoteSheet())! as VoteSheet;
+    default: return null;
+  }
+}
+
+export function unionListToContestPart(
+  type: ContestPart, 
+  accessor: (index: number, obj:Announcement|Submission|VoteSheet) => Announcement|Submission|VoteSheet|null, 
+  index: number
+): Announcement|Submission|VoteSheet|null {
+  switch(ContestPart[type]) {
+    case 'NONE': return null; 
+    case 'Announcement': return accessor(index, new Announcement())! as Announcement;
+    case 'Submission': return accessor(index, new Submission())! as Submission;
+    case 'VoteSheet': return accessor(index, new VoteSheet())! as VoteSheet;
+    default: return null;
+  }
+}
+
+export enum SyncStep {
+  Records = 0,
+  Digest = 1,
+  Keys = 2
+}
+
 export enum Word {
   NONE = 0,
   Proposal = 1,
@@ -16,13 +56,18 @@ export enum Word {
   Who = 8,
   Seek = 9,
   Found = 10,
-  NewerTrust = 11
+  Roster = 11,
+  ContestSync = 12,
+  RosterQuery = 13,
+  StoreQuery = 14,
+  Receipt = 15,
+  Complaint = 16
 }
 
 export function unionToWord(
   type: Word,
-  accessor: (obj:Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who) => Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who|null
-): Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who|null {
+  accessor: (obj:Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who) => Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who|null
+): Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who|null {
   switch(Word[type]) {
     case 'NONE': return null; 
     case 'Proposal': return accessor(new Proposal())! as Proposal;
@@ -35,16 +80,21 @@ export function unionToWord(
     case 'Who': return accessor(new Who())! as Who;
     case 'Seek': return accessor(new Seek())! as Seek;
     case 'Found': return accessor(new Found())! as Found;
-    case 'NewerTrust': return accessor(new NewerTrust())! as NewerTrust;
+    case 'Roster': return accessor(new Roster())! as Roster;
+    case 'ContestSync': return accessor(new ContestSync())! as ContestSync;
+    case 'RosterQuery': return accessor(new RosterQuery())! as RosterQuery;
+    case 'StoreQuery': return accessor(new StoreQuery())! as StoreQuery;
+    case 'Receipt': return accessor(new Receipt())! as Receipt;
+    case 'Complaint': return accessor(new Complaint())! as Complaint;
     default: return null;
   }
 }
 
 export function unionListToWord(
   type: Word, 
-  accessor: (index: number, obj:Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who) => Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who|null, 
+  accessor: (index: number, obj:Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who) => Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who|null, 
   index: number
-): Ballot|Certificate|Found|NewerTrust|Proposal|Review|Reviews|Seek|Summary|Want|Who|null {
+): Ballot|Certificate|Complaint|ContestSync|Found|Proposal|Receipt|Review|Reviews|Roster|RosterQuery|Seek|StoreQuery|Summary|Want|Who|null {
   switch(Word[type]) {
     case 'NONE': return null; 
     case 'Proposal': return accessor(index, new Proposal())! as Proposal;
@@ -57,7 +107,12 @@ export function unionListToWord(
     case 'Who': return accessor(index, new Who())! as Who;
     case 'Seek': return accessor(index, new Seek())! as Seek;
     case 'Found': return accessor(index, new Found())! as Found;
-    case 'NewerTrust': return accessor(index, new NewerTrust())! as NewerTrust;
+    case 'Roster': return accessor(index, new Roster())! as Roster;
+    case 'ContestSync': return accessor(index, new ContestSync())! as ContestSync;
+    case 'RosterQuery': return accessor(index, new RosterQuery())! as RosterQuery;
+    case 'StoreQuery': return accessor(index, new StoreQuery())! as StoreQuery;
+    case 'Receipt': return accessor(index, new Receipt())! as Receipt;
+    case 'Complaint': return accessor(index, new Complaint())! as Complaint;
     default: return null;
   }
 }
@@ -82,53 +137,83 @@ export enum Request {
   Share = 2,
   Browse = 3,
   Review = 4,
-  Rename = 5,
+  Open = 5,
   MyTaste = 6,
   Appeal = 7,
   Decide = 8,
   Appeals = 9,
-  Adopt = 10
+  Adopt = 10,
+  Edit = 11,
+  ListKinds = 12,
+  Train = 13,
+  Complaint = 14,
+  ListContests = 15,
+  StartContest = 16,
+  EnterContest = 17,
+  VoteInContest = 18
 }
 
 export function unionToRequest(
   type: Request,
-  accessor: (obj:Adopt|Appeal|Appeals|Browse|Decide|Make|MyTaste|Rename|Review|Share) => Adopt|Appeal|Appeals|Browse|Decide|Make|MyTaste|Rename|Review|Share|null
-): Adopt|Appeal|Appeals|Browse|Decide|Make|MyTaste|Rename|Review|Share|null {
+  accessor: (obj:Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest) => Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest|null
+): Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest|null {
   switch(Request[type]) {
     case 'NONE': return null; 
     case 'Make': return accessor(new Make())! as Make;
     case 'Share': return accessor(new Share())! as Share;
     case 'Browse': return accessor(new Browse())! as Browse;
     case 'Review': return accessor(new Review())! as Review;
-    case 'Rename': return accessor(new Rename())! as Rename;
+    case 'Open': return accessor(new Open())! as Open;
     case 'MyTaste': return accessor(new MyTaste())! as MyTaste;
     case 'Appeal': return accessor(new Appeal())! as Appeal;
     case 'Decide': return accessor(new Decide())! as Decide;
     case 'Appeals': return accessor(new Appeals())! as Appeals;
     case 'Adopt': return accessor(new Adopt())! as Adopt;
+    case 'Edit': return accessor(new Edit())! as Edit;
+    case 'ListKinds': return accessor(new ListKinds())! as ListKinds;
+    case 'Train': return accessor(new Train())! as Train;
+    case 'Complaint': return accessor(new Complaint())! as Complaint;
+    case 'ListContests': return accessor(new ListContests())! as ListContests;
+    case 'StartContest': return accessor(new StartContest())! as StartContest;
+    case 'EnterContest': return accessor(new EnterContest())! as EnterContest;
+    case 'VoteInContest': return accessor(new VoteInContest())! as VoteInContest;
     default: return null;
   }
 }
 
 export function unionListToRequest(
   type: Request, 
-  accessor: (index: number, obj:Adopt|Appeal|Appeals|Browse|Decide|Make|MyTaste|Rename|Review|Share) => Adopt|Appeal|Appeals|Browse|Decide|Make|MyTaste|Rename|Review|Share|null, 
+  accessor: (index: number, obj:Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest) => Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest|null, 
   index: number
-): Adopt|Appeal|Appeals|Browse|Decide|Make|MyTaste|Rename|Review|Share|null {
+): Adopt|Appeal|Appeals|Browse|Complaint|Decide|Edit|EnterContest|ListContests|ListKinds|Make|MyTaste|Open|Review|Share|StartContest|Train|VoteInContest|null {
   switch(Request[type]) {
     case 'NONE': return null; 
     case 'Make': return accessor(index, new Make())! as Make;
     case 'Share': return accessor(index, new Share())! as Share;
     case 'Browse': return accessor(index, new Browse())! as Browse;
     case 'Review': return accessor(index, new Review())! as Review;
-    case 'Rename': return accessor(index, new Rename())! as Rename;
+    case 'Open': return accessor(index, new Open())! as Open;
     case 'MyTaste': return accessor(index, new MyTaste())! as MyTaste;
     case 'Appeal': return accessor(index, new Appeal())! as Appeal;
     case 'Decide': return accessor(index, new Decide())! as Decide;
     case 'Appeals': return accessor(index, new Appeals())! as Appeals;
     case 'Adopt': return accessor(index, new Adopt())! as Adopt;
+    case 'Edit': return accessor(index, new Edit())! as Edit;
+    case 'ListKinds': return accessor(index, new ListKinds())! as ListKinds;
+    case 'Train': return accessor(index, new Train())! as Train;
+    case 'Complaint': return accessor(index, new Complaint())! as Complaint;
+    case 'ListContests': return accessor(index, new ListContests())! as ListContests;
+    case 'StartContest': return accessor(index, new StartContest())! as StartContest;
+    case 'EnterContest': return accessor(index, new EnterContest())! as EnterContest;
+    case 'VoteInContest': return accessor(index, new VoteInContest())! as VoteInContest;
     default: return null;
   }
+}
+
+export enum ContestPhase {
+  Entering = 0,
+  Voting = 1,
+  Ended = 2
 }
 
 export class Member {
@@ -259,8 +344,38 @@ objection(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
+publicKey(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+publicKeyLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+publicKeyArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+signature(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+signatureLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+signatureArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
 static startProposal(builder:flatbuffers.Builder) {
-  builder.startObject(6);
+  builder.startObject(8);
 }
 
 static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
@@ -301,6 +416,38 @@ static addAppeal(builder:flatbuffers.Builder, appeal:number) {
 
 static addObjection(builder:flatbuffers.Builder, objectionOffset:flatbuffers.Offset) {
   builder.addFieldOffset(5, objectionOffset, 0);
+}
+
+static addPublicKey(builder:flatbuffers.Builder, publicKeyOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(6, publicKeyOffset, 0);
+}
+
+static createPublicKeyVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startPublicKeyVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addSignature(builder:flatbuffers.Builder, signatureOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(7, signatureOffset, 0);
+}
+
+static createSignatureVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startSignatureVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
 }
 
 static endProposal(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -1456,48 +1603,116 @@ static createFound(builder:flatbuffers.Builder, number:bigint, certificatesOffse
 }
 }
 
-export class NewerTrust {
+export class Roster {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):NewerTrust {
+  __init(i:number, bb:flatbuffers.ByteBuffer):Roster {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsNewerTrust(bb:flatbuffers.ByteBuffer, obj?:NewerTrust):NewerTrust {
-  return (obj || new NewerTrust()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsRoster(bb:flatbuffers.ByteBuffer, obj?:Roster):Roster {
+  return (obj || new Roster()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsNewerTrust(bb:flatbuffers.ByteBuffer, obj?:NewerTrust):NewerTrust {
+static getSizePrefixedRootAsRoster(bb:flatbuffers.ByteBuffer, obj?:Roster):Roster {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new NewerTrust()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new Roster()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-snapshot(index: number):number|null {
+time():bigint {
   const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
 }
 
-snapshotLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
+voters(index: number, obj?:Elector):Elector|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? (obj || new Elector()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 24, this.bb!) : null;
+}
+
+votersLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-snapshotArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 4);
+removed(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+removedLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+publicKey(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+publicKeyLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+publicKeyArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-static startNewerTrust(builder:flatbuffers.Builder) {
-  builder.startObject(1);
+signature(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
 }
 
-static addSnapshot(builder:flatbuffers.Builder, snapshotOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(0, snapshotOffset, 0);
+signatureLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-static createSnapshotVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+signatureArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startRoster(builder:flatbuffers.Builder) {
+  builder.startObject(5);
+}
+
+static addTime(builder:flatbuffers.Builder, time:bigint) {
+  builder.addFieldInt64(0, time, BigInt('0'));
+}
+
+static addVoters(builder:flatbuffers.Builder, votersOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, votersOffset, 0);
+}
+
+static startVotersVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(24, numElems, 8);
+}
+
+static addRemoved(builder:flatbuffers.Builder, removedOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, removedOffset, 0);
+}
+
+static createRemovedVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startRemovedVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static addPublicKey(builder:flatbuffers.Builder, publicKeyOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, publicKeyOffset, 0);
+}
+
+static createPublicKeyVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
   builder.startVector(1, data.length, 1);
   for (let i = data.length - 1; i >= 0; i--) {
     builder.addInt8(data[i]!);
@@ -1505,20 +1720,789 @@ static createSnapshotVector(builder:flatbuffers.Builder, data:number[]|Uint8Arra
   return builder.endVector();
 }
 
-static startSnapshotVector(builder:flatbuffers.Builder, numElems:number) {
+static startPublicKeyVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static endNewerTrust(builder:flatbuffers.Builder):flatbuffers.Offset {
+static addSignature(builder:flatbuffers.Builder, signatureOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, signatureOffset, 0);
+}
+
+static createSignatureVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startSignatureVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static endRoster(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
-  builder.requiredField(offset, 4) // snapshot
   return offset;
 }
 
-static createNewerTrust(builder:flatbuffers.Builder, snapshotOffset:flatbuffers.Offset):flatbuffers.Offset {
-  NewerTrust.startNewerTrust(builder);
-  NewerTrust.addSnapshot(builder, snapshotOffset);
-  return NewerTrust.endNewerTrust(builder);
+static createRoster(builder:flatbuffers.Builder, time:bigint, votersOffset:flatbuffers.Offset, removedOffset:flatbuffers.Offset, publicKeyOffset:flatbuffers.Offset, signatureOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Roster.startRoster(builder);
+  Roster.addTime(builder, time);
+  Roster.addVoters(builder, votersOffset);
+  Roster.addRemoved(builder, removedOffset);
+  Roster.addPublicKey(builder, publicKeyOffset);
+  Roster.addSignature(builder, signatureOffset);
+  return Roster.endRoster(builder);
+}
+}
+
+export class Announcement {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Announcement {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsAnnouncement(bb:flatbuffers.ByteBuffer, obj?:Announcement):Announcement {
+  return (obj || new Announcement()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsAnnouncement(bb:flatbuffers.ByteBuffer, obj?:Announcement):Announcement {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Announcement()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+theme():string|null
+theme(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+theme(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+entriesUntil():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+votesUntil():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+static startAnnouncement(builder:flatbuffers.Builder) {
+  builder.startObject(4);
+}
+
+static addTheme(builder:flatbuffers.Builder, themeOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, themeOffset, 0);
+}
+
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, kindOffset, 0);
+}
+
+static addEntriesUntil(builder:flatbuffers.Builder, entriesUntil:bigint) {
+  builder.addFieldInt64(2, entriesUntil, BigInt('0'));
+}
+
+static addVotesUntil(builder:flatbuffers.Builder, votesUntil:bigint) {
+  builder.addFieldInt64(3, votesUntil, BigInt('0'));
+}
+
+static endAnnouncement(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createAnnouncement(builder:flatbuffers.Builder, themeOffset:flatbuffers.Offset, kindOffset:flatbuffers.Offset, entriesUntil:bigint, votesUntil:bigint):flatbuffers.Offset {
+  Announcement.startAnnouncement(builder);
+  Announcement.addTheme(builder, themeOffset);
+  Announcement.addKind(builder, kindOffset);
+  Announcement.addEntriesUntil(builder, entriesUntil);
+  Announcement.addVotesUntil(builder, votesUntil);
+  return Announcement.endAnnouncement(builder);
+}
+}
+
+export class Submission {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Submission {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsSubmission(bb:flatbuffers.ByteBuffer, obj?:Submission):Submission {
+  return (obj || new Submission()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsSubmission(bb:flatbuffers.ByteBuffer, obj?:Submission):Submission {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Submission()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+creation(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+creationLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+creationArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startSubmission(builder:flatbuffers.Builder) {
+  builder.startObject(1);
+}
+
+static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, creationOffset, 0);
+}
+
+static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static endSubmission(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createSubmission(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Submission.startSubmission(builder);
+  Submission.addCreation(builder, creationOffset);
+  return Submission.endSubmission(builder);
+}
+}
+
+export class Preference {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Preference {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+winner():bigint {
+  return this.bb!.readUint64(this.bb_pos);
+}
+
+loser():bigint {
+  return this.bb!.readUint64(this.bb_pos + 8);
+}
+
+static sizeOf():number {
+  return 16;
+}
+
+static createPreference(builder:flatbuffers.Builder, winner: bigint, loser: bigint):flatbuffers.Offset {
+  builder.prep(8, 16);
+  builder.writeInt64(loser);
+  builder.writeInt64(winner);
+  return builder.offset();
+}
+
+}
+
+export class VoteSheet {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):VoteSheet {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsVoteSheet(bb:flatbuffers.ByteBuffer, obj?:VoteSheet):VoteSheet {
+  return (obj || new VoteSheet()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsVoteSheet(bb:flatbuffers.ByteBuffer, obj?:VoteSheet):VoteSheet {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new VoteSheet()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+votes(index: number, obj?:Preference):Preference|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? (obj || new Preference()).__init(this.bb!.__vector(this.bb_pos + offset) + index * 16, this.bb!) : null;
+}
+
+votesLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+static startVoteSheet(builder:flatbuffers.Builder) {
+  builder.startObject(1);
+}
+
+static addVotes(builder:flatbuffers.Builder, votesOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, votesOffset, 0);
+}
+
+static startVotesVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(16, numElems, 8);
+}
+
+static endVoteSheet(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createVoteSheet(builder:flatbuffers.Builder, votesOffset:flatbuffers.Offset):flatbuffers.Offset {
+  VoteSheet.startVoteSheet(builder);
+  VoteSheet.addVotes(builder, votesOffset);
+  return VoteSheet.endVoteSheet(builder);
+}
+}
+
+export class ContestRecord {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):ContestRecord {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsContestRecord(bb:flatbuffers.ByteBuffer, obj?:ContestRecord):ContestRecord {
+  return (obj || new ContestRecord()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsContestRecord(bb:flatbuffers.ByteBuffer, obj?:ContestRecord):ContestRecord {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new ContestRecord()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+contest():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+time():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+partType():ContestPart {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : ContestPart.NONE;
+}
+
+part<T extends flatbuffers.Table>(obj:any):any|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__union(obj, this.bb_pos + offset) : null;
+}
+
+publicKey(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+publicKeyLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+publicKeyArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+signature(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+signatureLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+signatureArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startContestRecord(builder:flatbuffers.Builder) {
+  builder.startObject(6);
+}
+
+static addContest(builder:flatbuffers.Builder, contest:bigint) {
+  builder.addFieldInt64(0, contest, BigInt('0'));
+}
+
+static addTime(builder:flatbuffers.Builder, time:bigint) {
+  builder.addFieldInt64(1, time, BigInt('0'));
+}
+
+static addPartType(builder:flatbuffers.Builder, partType:ContestPart) {
+  builder.addFieldInt8(2, partType, ContestPart.NONE);
+}
+
+static addPart(builder:flatbuffers.Builder, partOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, partOffset, 0);
+}
+
+static addPublicKey(builder:flatbuffers.Builder, publicKeyOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, publicKeyOffset, 0);
+}
+
+static createPublicKeyVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startPublicKeyVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addSignature(builder:flatbuffers.Builder, signatureOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(5, signatureOffset, 0);
+}
+
+static createSignatureVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startSignatureVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static endContestRecord(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  builder.requiredField(offset, 10) // part
+  return offset;
+}
+
+static createContestRecord(builder:flatbuffers.Builder, contest:bigint, time:bigint, partType:ContestPart, partOffset:flatbuffers.Offset, publicKeyOffset:flatbuffers.Offset, signatureOffset:flatbuffers.Offset):flatbuffers.Offset {
+  ContestRecord.startContestRecord(builder);
+  ContestRecord.addContest(builder, contest);
+  ContestRecord.addTime(builder, time);
+  ContestRecord.addPartType(builder, partType);
+  ContestRecord.addPart(builder, partOffset);
+  ContestRecord.addPublicKey(builder, publicKeyOffset);
+  ContestRecord.addSignature(builder, signatureOffset);
+  return ContestRecord.endContestRecord(builder);
+}
+}
+
+export class ContestSync {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):ContestSync {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsContestSync(bb:flatbuffers.ByteBuffer, obj?:ContestSync):ContestSync {
+  return (obj || new ContestSync()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsContestSync(bb:flatbuffers.ByteBuffer, obj?:ContestSync):ContestSync {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new ContestSync()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+step():SyncStep {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : SyncStep.Records;
+}
+
+digest():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+keys(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+keysLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+records(index: number, obj?:ContestRecord):ContestRecord|null {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? (obj || new ContestRecord()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+recordsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+static startContestSync(builder:flatbuffers.Builder) {
+  builder.startObject(4);
+}
+
+static addStep(builder:flatbuffers.Builder, step:SyncStep) {
+  builder.addFieldInt8(0, step, SyncStep.Records);
+}
+
+static addDigest(builder:flatbuffers.Builder, digest:bigint) {
+  builder.addFieldInt64(1, digest, BigInt('0'));
+}
+
+static addKeys(builder:flatbuffers.Builder, keysOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, keysOffset, 0);
+}
+
+static createKeysVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startKeysVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static addRecords(builder:flatbuffers.Builder, recordsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(3, recordsOffset, 0);
+}
+
+static createRecordsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startRecordsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static endContestSync(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createContestSync(builder:flatbuffers.Builder, step:SyncStep, digest:bigint, keysOffset:flatbuffers.Offset, recordsOffset:flatbuffers.Offset):flatbuffers.Offset {
+  ContestSync.startContestSync(builder);
+  ContestSync.addStep(builder, step);
+  ContestSync.addDigest(builder, digest);
+  ContestSync.addKeys(builder, keysOffset);
+  ContestSync.addRecords(builder, recordsOffset);
+  return ContestSync.endContestSync(builder);
+}
+}
+
+export class RosterQuery {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):RosterQuery {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsRosterQuery(bb:flatbuffers.ByteBuffer, obj?:RosterQuery):RosterQuery {
+  return (obj || new RosterQuery()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsRosterQuery(bb:flatbuffers.ByteBuffer, obj?:RosterQuery):RosterQuery {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new RosterQuery()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+time():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readInt64(this.bb_pos + offset) : BigInt('0');
+}
+
+static startRosterQuery(builder:flatbuffers.Builder) {
+  builder.startObject(1);
+}
+
+static addTime(builder:flatbuffers.Builder, time:bigint) {
+  builder.addFieldInt64(0, time, BigInt('0'));
+}
+
+static endRosterQuery(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createRosterQuery(builder:flatbuffers.Builder, time:bigint):flatbuffers.Offset {
+  RosterQuery.startRosterQuery(builder);
+  RosterQuery.addTime(builder, time);
+  return RosterQuery.endRosterQuery(builder);
+}
+}
+
+export class StoreQuery {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):StoreQuery {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsStoreQuery(bb:flatbuffers.ByteBuffer, obj?:StoreQuery):StoreQuery {
+  return (obj || new StoreQuery()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsStoreQuery(bb:flatbuffers.ByteBuffer, obj?:StoreQuery):StoreQuery {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new StoreQuery()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+text():string|null
+text(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+text(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+keys(index: number):bigint|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint64(this.bb!.__vector(this.bb_pos + offset) + index * 8) : BigInt(0);
+}
+
+keysLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+static startStoreQuery(builder:flatbuffers.Builder) {
+  builder.startObject(3);
+}
+
+static addText(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, textOffset, 0);
+}
+
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, kindOffset, 0);
+}
+
+static addKeys(builder:flatbuffers.Builder, keysOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, keysOffset, 0);
+}
+
+static createKeysVector(builder:flatbuffers.Builder, data:bigint[]):flatbuffers.Offset {
+  builder.startVector(8, data.length, 8);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt64(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startKeysVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(8, numElems, 8);
+}
+
+static endStoreQuery(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createStoreQuery(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset, kindOffset:flatbuffers.Offset, keysOffset:flatbuffers.Offset):flatbuffers.Offset {
+  StoreQuery.startStoreQuery(builder);
+  StoreQuery.addText(builder, textOffset);
+  StoreQuery.addKind(builder, kindOffset);
+  StoreQuery.addKeys(builder, keysOffset);
+  return StoreQuery.endStoreQuery(builder);
+}
+}
+
+export class Receipt {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Receipt {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsReceipt(bb:flatbuffers.ByteBuffer, obj?:Receipt):Receipt {
+  return (obj || new Receipt()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsReceipt(bb:flatbuffers.ByteBuffer, obj?:Receipt):Receipt {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Receipt()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+creation(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+creationLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+creationArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+problem():string|null
+problem(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+problem(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+static startReceipt(builder:flatbuffers.Builder) {
+  builder.startObject(2);
+}
+
+static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, creationOffset, 0);
+}
+
+static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addProblem(builder:flatbuffers.Builder, problemOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, problemOffset, 0);
+}
+
+static endReceipt(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createReceipt(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, problemOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Receipt.startReceipt(builder);
+  Receipt.addCreation(builder, creationOffset);
+  Receipt.addProblem(builder, problemOffset);
+  return Receipt.endReceipt(builder);
+}
+}
+
+export class Complaint {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Complaint {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsComplaint(bb:flatbuffers.ByteBuffer, obj?:Complaint):Complaint {
+  return (obj || new Complaint()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsComplaint(bb:flatbuffers.ByteBuffer, obj?:Complaint):Complaint {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Complaint()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+creation(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+creationLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+creationArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+reason():string|null
+reason(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+reason(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+static startComplaint(builder:flatbuffers.Builder) {
+  builder.startObject(2);
+}
+
+static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, creationOffset, 0);
+}
+
+static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addReason(builder:flatbuffers.Builder, reasonOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, reasonOffset, 0);
+}
+
+static endComplaint(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createComplaint(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, reasonOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Complaint.startComplaint(builder);
+  Complaint.addCreation(builder, creationOffset);
+  Complaint.addReason(builder, reasonOffset);
+  return Complaint.endComplaint(builder);
 }
 }
 
@@ -1652,11 +2636,6 @@ reviewsLength():number {
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-isHearsay():boolean {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
-}
-
 static startKeptThing(builder:flatbuffers.Builder) {
   builder.startObject(4);
 }
@@ -1693,21 +2672,16 @@ static startReviewsVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(4, numElems, 4);
 }
 
-static addIsHearsay(builder:flatbuffers.Builder, isHearsay:boolean) {
-  builder.addFieldInt8(3, +isHearsay, +false);
-}
-
 static endKeptThing(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // certificate
   return offset;
 }
 
-static createKeptThing(builder:flatbuffers.Builder, certificateOffset:flatbuffers.Offset, reviewsOffset:flatbuffers.Offset, isHearsay:boolean):flatbuffers.Offset {
+static createKeptThing(builder:flatbuffers.Builder, certificateOffset:flatbuffers.Offset, reviewsOffset:flatbuffers.Offset):flatbuffers.Offset {
   KeptThing.startKeptThing(builder);
   KeptThing.addCertificate(builder, certificateOffset);
   KeptThing.addReviews(builder, reviewsOffset);
-  KeptThing.addIsHearsay(builder, isHearsay);
   return KeptThing.endKeptThing(builder);
 }
 }
@@ -1770,23 +2744,33 @@ profileArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-trust(index: number):number|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+roster(obj?:Roster):Roster|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? (obj || new Roster()).__init(this.bb!.__indirect(this.bb_pos + offset), this.bb!) : null;
 }
 
-trustLength():number {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
+contests(index: number, obj?:ContestRecord):ContestRecord|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? (obj || new ContestRecord()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+contestsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
   return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
-trustArray():Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 10);
-  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+outbox(index: number, obj?:Proposal):Proposal|null {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? (obj || new Proposal()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+outboxLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
 }
 
 static startShelf(builder:flatbuffers.Builder) {
-  builder.startObject(4);
+  builder.startObject(7);
 }
 
 static addThings(builder:flatbuffers.Builder, thingsOffset:flatbuffers.Offset) {
@@ -1837,20 +2821,40 @@ static startProfileVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static addTrust(builder:flatbuffers.Builder, trustOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(3, trustOffset, 0);
+static addRoster(builder:flatbuffers.Builder, rosterOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, rosterOffset, 0);
 }
 
-static createTrustVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
-  builder.startVector(1, data.length, 1);
+static addContests(builder:flatbuffers.Builder, contestsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(5, contestsOffset, 0);
+}
+
+static createContestsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
   for (let i = data.length - 1; i >= 0; i--) {
-    builder.addInt8(data[i]!);
+    builder.addOffset(data[i]!);
   }
   return builder.endVector();
 }
 
-static startTrustVector(builder:flatbuffers.Builder, numElems:number) {
-  builder.startVector(1, numElems, 1);
+static startContestsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addOutbox(builder:flatbuffers.Builder, outboxOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(6, outboxOffset, 0);
+}
+
+static createOutboxVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startOutboxVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
 }
 
 static endShelf(builder:flatbuffers.Builder):flatbuffers.Offset {
@@ -1858,14 +2862,6 @@ static endShelf(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createShelf(builder:flatbuffers.Builder, thingsOffset:flatbuffers.Offset, memoriesOffset:flatbuffers.Offset, profileOffset:flatbuffers.Offset, trustOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Shelf.startShelf(builder);
-  Shelf.addThings(builder, thingsOffset);
-  Shelf.addMemories(builder, memoriesOffset);
-  Shelf.addProfile(builder, profileOffset);
-  Shelf.addTrust(builder, trustOffset);
-  return Shelf.endShelf(builder);
-}
 }
 
 export class Make {
@@ -1886,9 +2882,11 @@ static getSizePrefixedRootAsMake(bb:flatbuffers.ByteBuffer, obj?:Make):Make {
   return (obj || new Make()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-kind():number {
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 4);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
 theme():string|null
@@ -1913,12 +2911,17 @@ count():number {
   return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
 }
 
-static startMake(builder:flatbuffers.Builder) {
-  builder.startObject(5);
+isLearned():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
-static addKind(builder:flatbuffers.Builder, kind:number) {
-  builder.addFieldInt8(0, kind, 0);
+static startMake(builder:flatbuffers.Builder) {
+  builder.startObject(6);
+}
+
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, kindOffset, 0);
 }
 
 static addTheme(builder:flatbuffers.Builder, themeOffset:flatbuffers.Offset) {
@@ -1937,18 +2940,23 @@ static addCount(builder:flatbuffers.Builder, count:number) {
   builder.addFieldInt8(4, count, 0);
 }
 
+static addIsLearned(builder:flatbuffers.Builder, isLearned:boolean) {
+  builder.addFieldInt8(5, +isLearned, +false);
+}
+
 static endMake(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createMake(builder:flatbuffers.Builder, kind:number, themeOffset:flatbuffers.Offset, level:number, seed:bigint, count:number):flatbuffers.Offset {
+static createMake(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset, themeOffset:flatbuffers.Offset, level:number, seed:bigint, count:number, isLearned:boolean):flatbuffers.Offset {
   Make.startMake(builder);
-  Make.addKind(builder, kind);
+  Make.addKind(builder, kindOffset);
   Make.addTheme(builder, themeOffset);
   Make.addLevel(builder, level);
   Make.addSeed(builder, seed);
   Make.addCount(builder, count);
+  Make.addIsLearned(builder, isLearned);
   return Make.endMake(builder);
 }
 }
@@ -2044,9 +3052,11 @@ text(optionalEncoding?:any):string|Uint8Array|null {
   return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
-kind():number {
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
   const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
 }
 
 order():Order {
@@ -2072,8 +3082,8 @@ static addText(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset) {
   builder.addFieldOffset(0, textOffset, 0);
 }
 
-static addKind(builder:flatbuffers.Builder, kind:number) {
-  builder.addFieldInt8(1, kind, 0);
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, kindOffset, 0);
 }
 
 static addOrder(builder:flatbuffers.Builder, order:Order) {
@@ -2093,10 +3103,10 @@ static endBrowse(builder:flatbuffers.Builder):flatbuffers.Offset {
   return offset;
 }
 
-static createBrowse(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset, kind:number, order:Order, first:number, count:number):flatbuffers.Offset {
+static createBrowse(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset, kindOffset:flatbuffers.Offset, order:Order, first:number, count:number):flatbuffers.Offset {
   Browse.startBrowse(builder);
   Browse.addText(builder, textOffset);
-  Browse.addKind(builder, kind);
+  Browse.addKind(builder, kindOffset);
   Browse.addOrder(builder, order);
   Browse.addFirst(builder, first);
   Browse.addCount(builder, count);
@@ -2104,22 +3114,22 @@ static createBrowse(builder:flatbuffers.Builder, textOffset:flatbuffers.Offset, 
 }
 }
 
-export class Rename {
+export class Open {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
-  __init(i:number, bb:flatbuffers.ByteBuffer):Rename {
+  __init(i:number, bb:flatbuffers.ByteBuffer):Open {
   this.bb_pos = i;
   this.bb = bb;
   return this;
 }
 
-static getRootAsRename(bb:flatbuffers.ByteBuffer, obj?:Rename):Rename {
-  return (obj || new Rename()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+static getRootAsOpen(bb:flatbuffers.ByteBuffer, obj?:Open):Open {
+  return (obj || new Open()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
-static getSizePrefixedRootAsRename(bb:flatbuffers.ByteBuffer, obj?:Rename):Rename {
+static getSizePrefixedRootAsOpen(bb:flatbuffers.ByteBuffer, obj?:Open):Open {
   bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
-  return (obj || new Rename()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+  return (obj || new Open()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
 }
 
 creation(index: number):number|null {
@@ -2137,22 +3147,8 @@ creationArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
-name():string|null
-name(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
-name(optionalEncoding?:any):string|Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 6);
-  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
-}
-
-story():string|null
-story(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
-story(optionalEncoding?:any):string|Uint8Array|null {
-  const offset = this.bb!.__offset(this.bb_pos, 8);
-  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
-}
-
-static startRename(builder:flatbuffers.Builder) {
-  builder.startObject(3);
+static startOpen(builder:flatbuffers.Builder) {
+  builder.startObject(1);
 }
 
 static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
@@ -2171,26 +3167,157 @@ static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
-static addName(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(1, nameOffset, 0);
-}
-
-static addStory(builder:flatbuffers.Builder, storyOffset:flatbuffers.Offset) {
-  builder.addFieldOffset(2, storyOffset, 0);
-}
-
-static endRename(builder:flatbuffers.Builder):flatbuffers.Offset {
+static endOpen(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   builder.requiredField(offset, 4) // creation
   return offset;
 }
 
-static createRename(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset, nameOffset:flatbuffers.Offset, storyOffset:flatbuffers.Offset):flatbuffers.Offset {
-  Rename.startRename(builder);
-  Rename.addCreation(builder, creationOffset);
-  Rename.addName(builder, nameOffset);
-  Rename.addStory(builder, storyOffset);
-  return Rename.endRename(builder);
+static createOpen(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Open.startOpen(builder);
+  Open.addCreation(builder, creationOffset);
+  return Open.endOpen(builder);
+}
+}
+
+export class Edit {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Edit {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsEdit(bb:flatbuffers.ByteBuffer, obj?:Edit):Edit {
+  return (obj || new Edit()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsEdit(bb:flatbuffers.ByteBuffer, obj?:Edit):Edit {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Edit()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+fields(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+fieldsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+fieldsArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+theme():string|null
+theme(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+theme(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+level():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : 0;
+}
+
+seed():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+original(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+originalLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+originalArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startEdit(builder:flatbuffers.Builder) {
+  builder.startObject(6);
+}
+
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, kindOffset, 0);
+}
+
+static addFields(builder:flatbuffers.Builder, fieldsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, fieldsOffset, 0);
+}
+
+static createFieldsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startFieldsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addTheme(builder:flatbuffers.Builder, themeOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, themeOffset, 0);
+}
+
+static addLevel(builder:flatbuffers.Builder, level:number) {
+  builder.addFieldInt8(3, level, 0);
+}
+
+static addSeed(builder:flatbuffers.Builder, seed:bigint) {
+  builder.addFieldInt64(4, seed, BigInt('0'));
+}
+
+static addOriginal(builder:flatbuffers.Builder, originalOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(5, originalOffset, 0);
+}
+
+static createOriginalVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startOriginalVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static endEdit(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createEdit(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset, fieldsOffset:flatbuffers.Offset, themeOffset:flatbuffers.Offset, level:number, seed:bigint, originalOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Edit.startEdit(builder);
+  Edit.addKind(builder, kindOffset);
+  Edit.addFields(builder, fieldsOffset);
+  Edit.addTheme(builder, themeOffset);
+  Edit.addLevel(builder, level);
+  Edit.addSeed(builder, seed);
+  Edit.addOriginal(builder, originalOffset);
+  return Edit.endEdit(builder);
 }
 }
 
@@ -2553,6 +3680,332 @@ static createAdopt(builder:flatbuffers.Builder, inputOffset:flatbuffers.Offset, 
 }
 }
 
+export class ListKinds {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):ListKinds {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsListKinds(bb:flatbuffers.ByteBuffer, obj?:ListKinds):ListKinds {
+  return (obj || new ListKinds()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsListKinds(bb:flatbuffers.ByteBuffer, obj?:ListKinds):ListKinds {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new ListKinds()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static startListKinds(builder:flatbuffers.Builder) {
+  builder.startObject(0);
+}
+
+static endListKinds(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createListKinds(builder:flatbuffers.Builder):flatbuffers.Offset {
+  ListKinds.startListKinds(builder);
+  return ListKinds.endListKinds(builder);
+}
+}
+
+export class Train {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Train {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsTrain(bb:flatbuffers.ByteBuffer, obj?:Train):Train {
+  return (obj || new Train()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsTrain(bb:flatbuffers.ByteBuffer, obj?:Train):Train {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Train()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+static startTrain(builder:flatbuffers.Builder) {
+  builder.startObject(1);
+}
+
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, kindOffset, 0);
+}
+
+static endTrain(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createTrain(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Train.startTrain(builder);
+  Train.addKind(builder, kindOffset);
+  return Train.endTrain(builder);
+}
+}
+
+export class ListContests {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):ListContests {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsListContests(bb:flatbuffers.ByteBuffer, obj?:ListContests):ListContests {
+  return (obj || new ListContests()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsListContests(bb:flatbuffers.ByteBuffer, obj?:ListContests):ListContests {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new ListContests()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static startListContests(builder:flatbuffers.Builder) {
+  builder.startObject(0);
+}
+
+static endListContests(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createListContests(builder:flatbuffers.Builder):flatbuffers.Offset {
+  ListContests.startListContests(builder);
+  return ListContests.endListContests(builder);
+}
+}
+
+export class StartContest {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):StartContest {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsStartContest(bb:flatbuffers.ByteBuffer, obj?:StartContest):StartContest {
+  return (obj || new StartContest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsStartContest(bb:flatbuffers.ByteBuffer, obj?:StartContest):StartContest {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new StartContest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+theme():string|null
+theme(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+theme(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+entrySeconds():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+voteSeconds():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+static startStartContest(builder:flatbuffers.Builder) {
+  builder.startObject(4);
+}
+
+static addTheme(builder:flatbuffers.Builder, themeOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, themeOffset, 0);
+}
+
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, kindOffset, 0);
+}
+
+static addEntrySeconds(builder:flatbuffers.Builder, entrySeconds:number) {
+  builder.addFieldInt32(2, entrySeconds, 0);
+}
+
+static addVoteSeconds(builder:flatbuffers.Builder, voteSeconds:number) {
+  builder.addFieldInt32(3, voteSeconds, 0);
+}
+
+static endStartContest(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createStartContest(builder:flatbuffers.Builder, themeOffset:flatbuffers.Offset, kindOffset:flatbuffers.Offset, entrySeconds:number, voteSeconds:number):flatbuffers.Offset {
+  StartContest.startStartContest(builder);
+  StartContest.addTheme(builder, themeOffset);
+  StartContest.addKind(builder, kindOffset);
+  StartContest.addEntrySeconds(builder, entrySeconds);
+  StartContest.addVoteSeconds(builder, voteSeconds);
+  return StartContest.endStartContest(builder);
+}
+}
+
+export class EnterContest {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):EnterContest {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsEnterContest(bb:flatbuffers.ByteBuffer, obj?:EnterContest):EnterContest {
+  return (obj || new EnterContest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsEnterContest(bb:flatbuffers.ByteBuffer, obj?:EnterContest):EnterContest {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new EnterContest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+contest():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+creation(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+creationLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+creationArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+static startEnterContest(builder:flatbuffers.Builder) {
+  builder.startObject(2);
+}
+
+static addContest(builder:flatbuffers.Builder, contest:bigint) {
+  builder.addFieldInt64(0, contest, BigInt('0'));
+}
+
+static addCreation(builder:flatbuffers.Builder, creationOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, creationOffset, 0);
+}
+
+static createCreationVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startCreationVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static endEnterContest(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createEnterContest(builder:flatbuffers.Builder, contest:bigint, creationOffset:flatbuffers.Offset):flatbuffers.Offset {
+  EnterContest.startEnterContest(builder);
+  EnterContest.addContest(builder, contest);
+  EnterContest.addCreation(builder, creationOffset);
+  return EnterContest.endEnterContest(builder);
+}
+}
+
+export class VoteInContest {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):VoteInContest {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsVoteInContest(bb:flatbuffers.ByteBuffer, obj?:VoteInContest):VoteInContest {
+  return (obj || new VoteInContest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsVoteInContest(bb:flatbuffers.ByteBuffer, obj?:VoteInContest):VoteInContest {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new VoteInContest()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+contest():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+winner():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+loser():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+static startVoteInContest(builder:flatbuffers.Builder) {
+  builder.startObject(3);
+}
+
+static addContest(builder:flatbuffers.Builder, contest:bigint) {
+  builder.addFieldInt64(0, contest, BigInt('0'));
+}
+
+static addWinner(builder:flatbuffers.Builder, winner:bigint) {
+  builder.addFieldInt64(1, winner, BigInt('0'));
+}
+
+static addLoser(builder:flatbuffers.Builder, loser:bigint) {
+  builder.addFieldInt64(2, loser, BigInt('0'));
+}
+
+static endVoteInContest(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createVoteInContest(builder:flatbuffers.Builder, contest:bigint, winner:bigint, loser:bigint):flatbuffers.Offset {
+  VoteInContest.startVoteInContest(builder);
+  VoteInContest.addContest(builder, contest);
+  VoteInContest.addWinner(builder, winner);
+  VoteInContest.addLoser(builder, loser);
+  return VoteInContest.endVoteInContest(builder);
+}
+}
+
 export class Question {
   bb: flatbuffers.ByteBuffer|null = null;
   bb_pos = 0;
@@ -2753,8 +4206,49 @@ isAsked():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 38);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+preview():string|null
+preview(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+preview(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 40);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+original(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 42);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+originalLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 42);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+originalArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 42);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+originalName():string|null
+originalName(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+originalName(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 44);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+isPending():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 46);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startListed(builder:flatbuffers.Builder) {
-  builder.startObject(17);
+  builder.startObject(22);
 }
 
 static addId(builder:flatbuffers.Builder, idOffset:flatbuffers.Offset) {
@@ -2885,11 +4379,502 @@ static addIsAsked(builder:flatbuffers.Builder, isAsked:boolean) {
   builder.addFieldInt8(16, +isAsked, +false);
 }
 
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(17, kindOffset, 0);
+}
+
+static addPreview(builder:flatbuffers.Builder, previewOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(18, previewOffset, 0);
+}
+
+static addOriginal(builder:flatbuffers.Builder, originalOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(19, originalOffset, 0);
+}
+
+static createOriginalVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startOriginalVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addOriginalName(builder:flatbuffers.Builder, originalNameOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(20, originalNameOffset, 0);
+}
+
+static addIsPending(builder:flatbuffers.Builder, isPending:boolean) {
+  builder.addFieldInt8(21, +isPending, +false);
+}
+
 static endListed(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
+}
+
+export class KindInfo {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):KindInfo {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsKindInfo(bb:flatbuffers.ByteBuffer, obj?:KindInfo):KindInfo {
+  return (obj || new KindInfo()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsKindInfo(bb:flatbuffers.ByteBuffer, obj?:KindInfo):KindInfo {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new KindInfo()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+name():string|null
+name(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+name(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+form(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+formLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+formArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+canGenerate():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+canLearn():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
+themes(index: number):string
+themes(index: number,optionalEncoding:flatbuffers.Encoding):string|Uint8Array
+themes(index: number,optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__string(this.bb!.__vector(this.bb_pos + offset) + index * 4, optionalEncoding) : null;
+}
+
+themesLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+playUrl():string|null
+playUrl(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+playUrl(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+static startKindInfo(builder:flatbuffers.Builder) {
+  builder.startObject(6);
+}
+
+static addName(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, nameOffset, 0);
+}
+
+static addForm(builder:flatbuffers.Builder, formOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, formOffset, 0);
+}
+
+static createFormVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startFormVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addCanGenerate(builder:flatbuffers.Builder, canGenerate:boolean) {
+  builder.addFieldInt8(2, +canGenerate, +false);
+}
+
+static addCanLearn(builder:flatbuffers.Builder, canLearn:boolean) {
+  builder.addFieldInt8(3, +canLearn, +false);
+}
+
+static addThemes(builder:flatbuffers.Builder, themesOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(4, themesOffset, 0);
+}
+
+static createThemesVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startThemesVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addPlayUrl(builder:flatbuffers.Builder, playUrlOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(5, playUrlOffset, 0);
+}
+
+static endKindInfo(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createKindInfo(builder:flatbuffers.Builder, nameOffset:flatbuffers.Offset, formOffset:flatbuffers.Offset, canGenerate:boolean, canLearn:boolean, themesOffset:flatbuffers.Offset, playUrlOffset:flatbuffers.Offset):flatbuffers.Offset {
+  KindInfo.startKindInfo(builder);
+  KindInfo.addName(builder, nameOffset);
+  KindInfo.addForm(builder, formOffset);
+  KindInfo.addCanGenerate(builder, canGenerate);
+  KindInfo.addCanLearn(builder, canLearn);
+  KindInfo.addThemes(builder, themesOffset);
+  KindInfo.addPlayUrl(builder, playUrlOffset);
+  return KindInfo.endKindInfo(builder);
+}
+}
+
+export class Problem {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Problem {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsProblem(bb:flatbuffers.ByteBuffer, obj?:Problem):Problem {
+  return (obj || new Problem()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsProblem(bb:flatbuffers.ByteBuffer, obj?:Problem):Problem {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Problem()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+message():string|null
+message(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+message(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+path():string|null
+path(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+path(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+static startProblem(builder:flatbuffers.Builder) {
+  builder.startObject(2);
+}
+
+static addMessage(builder:flatbuffers.Builder, messageOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, messageOffset, 0);
+}
+
+static addPath(builder:flatbuffers.Builder, pathOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, pathOffset, 0);
+}
+
+static endProblem(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createProblem(builder:flatbuffers.Builder, messageOffset:flatbuffers.Offset, pathOffset:flatbuffers.Offset):flatbuffers.Offset {
+  Problem.startProblem(builder);
+  Problem.addMessage(builder, messageOffset);
+  Problem.addPath(builder, pathOffset);
+  return Problem.endProblem(builder);
+}
+}
+
+export class Budget {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):Budget {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsBudget(bb:flatbuffers.ByteBuffer, obj?:Budget):Budget {
+  return (obj || new Budget()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsBudget(bb:flatbuffers.ByteBuffer, obj?:Budget):Budget {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new Budget()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+label():string|null
+label(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+label(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+used():number {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+max():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readInt32(this.bb_pos + offset) : 0;
+}
+
+static startBudget(builder:flatbuffers.Builder) {
+  builder.startObject(3);
+}
+
+static addLabel(builder:flatbuffers.Builder, labelOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(0, labelOffset, 0);
+}
+
+static addUsed(builder:flatbuffers.Builder, used:number) {
+  builder.addFieldInt32(1, used, 0);
+}
+
+static addMax(builder:flatbuffers.Builder, max:number) {
+  builder.addFieldInt32(2, max, 0);
+}
+
+static endBudget(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createBudget(builder:flatbuffers.Builder, labelOffset:flatbuffers.Offset, used:number, max:number):flatbuffers.Offset {
+  Budget.startBudget(builder);
+  Budget.addLabel(builder, labelOffset);
+  Budget.addUsed(builder, used);
+  Budget.addMax(builder, max);
+  return Budget.endBudget(builder);
+}
+}
+
+export class ContestEntry {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):ContestEntry {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsContestEntry(bb:flatbuffers.ByteBuffer, obj?:ContestEntry):ContestEntry {
+  return (obj || new ContestEntry()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsContestEntry(bb:flatbuffers.ByteBuffer, obj?:ContestEntry):ContestEntry {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new ContestEntry()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+key():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+asset(obj?:Listed):Listed|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? (obj || new Listed()).__init(this.bb!.__indirect(this.bb_pos + offset), this.bb!) : null;
+}
+
+wins():number {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+losses():number {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+static startContestEntry(builder:flatbuffers.Builder) {
+  builder.startObject(4);
+}
+
+static addKey(builder:flatbuffers.Builder, key:bigint) {
+  builder.addFieldInt64(0, key, BigInt('0'));
+}
+
+static addAsset(builder:flatbuffers.Builder, assetOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, assetOffset, 0);
+}
+
+static addWins(builder:flatbuffers.Builder, wins:number) {
+  builder.addFieldInt32(2, wins, 0);
+}
+
+static addLosses(builder:flatbuffers.Builder, losses:number) {
+  builder.addFieldInt32(3, losses, 0);
+}
+
+static endContestEntry(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+}
+
+export class ContestInfo {
+  bb: flatbuffers.ByteBuffer|null = null;
+  bb_pos = 0;
+  __init(i:number, bb:flatbuffers.ByteBuffer):ContestInfo {
+  this.bb_pos = i;
+  this.bb = bb;
+  return this;
+}
+
+static getRootAsContestInfo(bb:flatbuffers.ByteBuffer, obj?:ContestInfo):ContestInfo {
+  return (obj || new ContestInfo()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+static getSizePrefixedRootAsContestInfo(bb:flatbuffers.ByteBuffer, obj?:ContestInfo):ContestInfo {
+  bb.setPosition(bb.position() + flatbuffers.SIZE_PREFIX_LENGTH);
+  return (obj || new ContestInfo()).__init(bb.readInt32(bb.position()) + bb.position(), bb);
+}
+
+key():bigint {
+  const offset = this.bb!.__offset(this.bb_pos, 4);
+  return offset ? this.bb!.readUint64(this.bb_pos + offset) : BigInt('0');
+}
+
+theme():string|null
+theme(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+theme(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 6);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+kind():string|null
+kind(optionalEncoding:flatbuffers.Encoding):string|Uint8Array|null
+kind(optionalEncoding?:any):string|Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 8);
+  return offset ? this.bb!.__string(this.bb_pos + offset, optionalEncoding) : null;
+}
+
+phase():ContestPhase {
+  const offset = this.bb!.__offset(this.bb_pos, 10);
+  return offset ? this.bb!.readUint8(this.bb_pos + offset) : ContestPhase.Entering;
+}
+
+secondsLeft():number {
+  const offset = this.bb!.__offset(this.bb_pos, 12);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+entryCount():number {
+  const offset = this.bb!.__offset(this.bb_pos, 14);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+voteCount():number {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
+entries(index: number, obj?:ContestEntry):ContestEntry|null {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? (obj || new ContestEntry()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+entriesLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+static startContestInfo(builder:flatbuffers.Builder) {
+  builder.startObject(8);
+}
+
+static addKey(builder:flatbuffers.Builder, key:bigint) {
+  builder.addFieldInt64(0, key, BigInt('0'));
+}
+
+static addTheme(builder:flatbuffers.Builder, themeOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(1, themeOffset, 0);
+}
+
+static addKind(builder:flatbuffers.Builder, kindOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(2, kindOffset, 0);
+}
+
+static addPhase(builder:flatbuffers.Builder, phase:ContestPhase) {
+  builder.addFieldInt8(3, phase, ContestPhase.Entering);
+}
+
+static addSecondsLeft(builder:flatbuffers.Builder, secondsLeft:number) {
+  builder.addFieldInt32(4, secondsLeft, 0);
+}
+
+static addEntryCount(builder:flatbuffers.Builder, entryCount:number) {
+  builder.addFieldInt32(5, entryCount, 0);
+}
+
+static addVoteCount(builder:flatbuffers.Builder, voteCount:number) {
+  builder.addFieldInt32(6, voteCount, 0);
+}
+
+static addEntries(builder:flatbuffers.Builder, entriesOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(7, entriesOffset, 0);
+}
+
+static createEntriesVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startEntriesVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static endContestInfo(builder:flatbuffers.Builder):flatbuffers.Offset {
+  const offset = builder.endObject();
+  return offset;
+}
+
+static createContestInfo(builder:flatbuffers.Builder, key:bigint, themeOffset:flatbuffers.Offset, kindOffset:flatbuffers.Offset, phase:ContestPhase, secondsLeft:number, entryCount:number, voteCount:number, entriesOffset:flatbuffers.Offset):flatbuffers.Offset {
+  ContestInfo.startContestInfo(builder);
+  ContestInfo.addKey(builder, key);
+  ContestInfo.addTheme(builder, themeOffset);
+  ContestInfo.addKind(builder, kindOffset);
+  ContestInfo.addPhase(builder, phase);
+  ContestInfo.addSecondsLeft(builder, secondsLeft);
+  ContestInfo.addEntryCount(builder, entryCount);
+  ContestInfo.addVoteCount(builder, voteCount);
+  ContestInfo.addEntries(builder, entriesOffset);
+  return ContestInfo.endContestInfo(builder);
+}
 }
 
 export class Answer {
@@ -2974,8 +4959,68 @@ generatorInputArray():Uint8Array|null {
   return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
 }
 
+kinds(index: number, obj?:KindInfo):KindInfo|null {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? (obj || new KindInfo()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+kindsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 16);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+fields(index: number):number|null {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.readUint8(this.bb!.__vector(this.bb_pos + offset) + index) : 0;
+}
+
+fieldsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+fieldsArray():Uint8Array|null {
+  const offset = this.bb!.__offset(this.bb_pos, 18);
+  return offset ? new Uint8Array(this.bb!.bytes().buffer, this.bb!.bytes().byteOffset + this.bb!.__vector(this.bb_pos + offset), this.bb!.__vector_len(this.bb_pos + offset)) : null;
+}
+
+problems(index: number, obj?:Problem):Problem|null {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? (obj || new Problem()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+problemsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 20);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+budgets(index: number, obj?:Budget):Budget|null {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? (obj || new Budget()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+budgetsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 22);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+contests(index: number, obj?:ContestInfo):ContestInfo|null {
+  const offset = this.bb!.__offset(this.bb_pos, 24);
+  return offset ? (obj || new ContestInfo()).__init(this.bb!.__indirect(this.bb!.__vector(this.bb_pos + offset) + index * 4), this.bb!) : null;
+}
+
+contestsLength():number {
+  const offset = this.bb!.__offset(this.bb_pos, 24);
+  return offset ? this.bb!.__vector_len(this.bb_pos + offset) : 0;
+}
+
+isEstablished():boolean {
+  const offset = this.bb!.__offset(this.bb_pos, 26);
+  return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
+}
+
 static startAnswer(builder:flatbuffers.Builder) {
-  builder.startObject(6);
+  builder.startObject(12);
 }
 
 static addListed(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset) {
@@ -3050,12 +5095,96 @@ static startGeneratorInputVector(builder:flatbuffers.Builder, numElems:number) {
   builder.startVector(1, numElems, 1);
 }
 
+static addKinds(builder:flatbuffers.Builder, kindsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(6, kindsOffset, 0);
+}
+
+static createKindsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startKindsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addFields(builder:flatbuffers.Builder, fieldsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(7, fieldsOffset, 0);
+}
+
+static createFieldsVector(builder:flatbuffers.Builder, data:number[]|Uint8Array):flatbuffers.Offset {
+  builder.startVector(1, data.length, 1);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addInt8(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startFieldsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(1, numElems, 1);
+}
+
+static addProblems(builder:flatbuffers.Builder, problemsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(8, problemsOffset, 0);
+}
+
+static createProblemsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startProblemsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addBudgets(builder:flatbuffers.Builder, budgetsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(9, budgetsOffset, 0);
+}
+
+static createBudgetsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startBudgetsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addContests(builder:flatbuffers.Builder, contestsOffset:flatbuffers.Offset) {
+  builder.addFieldOffset(10, contestsOffset, 0);
+}
+
+static createContestsVector(builder:flatbuffers.Builder, data:flatbuffers.Offset[]):flatbuffers.Offset {
+  builder.startVector(4, data.length, 4);
+  for (let i = data.length - 1; i >= 0; i--) {
+    builder.addOffset(data[i]!);
+  }
+  return builder.endVector();
+}
+
+static startContestsVector(builder:flatbuffers.Builder, numElems:number) {
+  builder.startVector(4, numElems, 4);
+}
+
+static addIsEstablished(builder:flatbuffers.Builder, isEstablished:boolean) {
+  builder.addFieldInt8(11, +isEstablished, +false);
+}
+
 static endAnswer(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createAnswer(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset, total:number, textOffset:flatbuffers.Offset, profileOffset:flatbuffers.Offset, wishesOffset:flatbuffers.Offset, generatorInputOffset:flatbuffers.Offset):flatbuffers.Offset {
+static createAnswer(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset, total:number, textOffset:flatbuffers.Offset, profileOffset:flatbuffers.Offset, wishesOffset:flatbuffers.Offset, generatorInputOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, fieldsOffset:flatbuffers.Offset, problemsOffset:flatbuffers.Offset, budgetsOffset:flatbuffers.Offset, contestsOffset:flatbuffers.Offset, isEstablished:boolean):flatbuffers.Offset {
   Answer.startAnswer(builder);
   Answer.addListed(builder, listedOffset);
   Answer.addTotal(builder, total);
@@ -3063,6 +5192,12 @@ static createAnswer(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset
   Answer.addProfile(builder, profileOffset);
   Answer.addWishes(builder, wishesOffset);
   Answer.addGeneratorInput(builder, generatorInputOffset);
+  Answer.addKinds(builder, kindsOffset);
+  Answer.addFields(builder, fieldsOffset);
+  Answer.addProblems(builder, problemsOffset);
+  Answer.addBudgets(builder, budgetsOffset);
+  Answer.addContests(builder, contestsOffset);
+  Answer.addIsEstablished(builder, isEstablished);
   return Answer.endAnswer(builder);
 }
 }

@@ -1,27 +1,74 @@
 import { Builder, ByteBuffer, type Offset } from 'flatbuffers';
+import { all, readForm, type Form } from './fields';
 import {
   Adopt,
   Answer,
   Appeal,
   Appeals,
   Browse,
+  Complaint,
   Decide,
+  Edit,
+  EnterContest,
+  ListContests,
+  ListKinds,
   Make,
   MyTaste,
+  Open,
   Question,
-  Rename,
   Request,
   Review,
   Share,
+  StartContest,
+  Train,
+  VoteInContest,
+  type ContestInfo,
+  type ContestPhase,
+  type KindInfo,
   type Listed,
   type Order,
 } from './sharing_generated';
 
-/** What can be made: `ThingType` of content.fbs. */
-export const KINDS = ['Character', 'Item', 'Quest', 'Map', 'Dialog'] as const;
+/** `KindInfo` in sharing.fbs. */
+export interface Kind {
+  name: string;
+  form: Form;
+  canGenerate: boolean;
+  canLearn: boolean;
+  themes: string[];
+  playUrl: string;
+}
+
+/** `ContestInfo` in sharing.fbs. */
+export interface Contest {
+  key: bigint;
+  theme: string;
+  kind: string;
+  phase: ContestPhase;
+  secondsLeft: number;
+  entryCount: number;
+  voteCount: number;
+  entries: { key: bigint; asset: Thing; wins: number; losses: number }[];
+}
+
+export interface Problem {
+  message: string;
+  /** Such as `steps.2` or `tiles.X.Y`; empty for the whole asset. */
+  path: string;
+}
+
+/** What an asset has besides its fields. */
+export interface Header {
+  kind: string;
+  theme: string;
+  level: number;
+  seed: bigint;
+  original: Uint8Array;
+}
 
 export interface Wish {
-  kind: number;
+  kind: string;
+  isLearned: boolean;
   theme: string;
   level: number;
   count: number;
@@ -51,6 +98,16 @@ export interface Thing {
   objection: string;
   /** The player may decide now. */
   isAsked: boolean;
+  kind: string;
+  /** A player id; empty for drafts and blind contest entries. */
+  author: string;
+  /** The content of an SVG image; may be empty. */
+  preview: string;
+  /** The id of the asset that this one remixes; may be empty. */
+  original: string;
+  originalName: string;
+  /** The server does not have it yet, so no room can load it. */
+  isPending: boolean;
 }
 
 export interface Reply {
@@ -64,12 +121,19 @@ export interface Reply {
   wishes: string[];
   /** What the player's own generators get for the same wish. */
   generatorInput: Uint8Array;
+  kinds: Kind[];
+  fields: Uint8Array;
+  problems: Problem[];
+  budgets: { label: string; used: number; max: number }[];
+  contests: Contest[];
+  isEstablished: boolean;
 }
 
 /** Things that the player will probably like. */
-export function make({ kind, theme, level, count }: Wish): Uint8Array {
+export function make({ kind, theme, level, count, isLearned }: Wish): Uint8Array {
+  const seed = crypto.getRandomValues(new BigUint64Array(1))[0]!;
   return ask(Request.Make, (to) =>
-    Make.createMake(to, kind, to.createString(theme), level, crypto.getRandomValues(new BigUint64Array(1))[0]!, count),
+    Make.createMake(to, to.createString(kind), to.createString(theme), level, seed, count, isLearned),
   );
 }
 
@@ -84,10 +148,54 @@ export function share(creation: Uint8Array): Uint8Array {
   return ask(Request.Share, (to) => Share.createShare(to, Share.createCreationVector(to, creation)));
 }
 
-export function rename(creation: Uint8Array, name: string, story = ''): Uint8Array {
-  return ask(Request.Rename, (to) =>
-    Rename.createRename(to, Rename.createCreationVector(to, creation), to.createString(name), to.createString(story)),
+export function open(creation: Uint8Array): Uint8Array {
+  return ask(Request.Open, (to) => Open.createOpen(to, to.createByteVector(creation)));
+}
+
+export function edit({ kind, theme, level, seed, original }: Header, fields: Uint8Array): Uint8Array {
+  return ask(Request.Edit, (to) =>
+    Edit.createEdit(
+      to,
+      to.createString(kind),
+      to.createByteVector(fields),
+      to.createString(theme),
+      level,
+      seed,
+      to.createByteVector(original),
+    ),
   );
+}
+
+export function listKinds(): Uint8Array {
+  return ask(Request.ListKinds, ListKinds.createListKinds);
+}
+
+export function train(kind: string): Uint8Array {
+  return ask(Request.Train, (to) => Train.createTrain(to, to.createString(kind)));
+}
+
+export function report(id: Uint8Array, reason: string): Uint8Array {
+  return ask(Request.Complaint, (to) =>
+    Complaint.createComplaint(to, to.createByteVector(id), to.createString(reason)),
+  );
+}
+
+export function listContests(): Uint8Array {
+  return ask(Request.ListContests, ListContests.createListContests);
+}
+
+export function startContest(theme: string, kind: string, entrySeconds: number, voteSeconds: number): Uint8Array {
+  return ask(Request.StartContest, (to) =>
+    StartContest.createStartContest(to, to.createString(theme), to.createString(kind), entrySeconds, voteSeconds),
+  );
+}
+
+export function enterContest(key: bigint, creation: Uint8Array): Uint8Array {
+  return ask(Request.EnterContest, (to) => EnterContest.createEnterContest(to, key, to.createByteVector(creation)));
+}
+
+export function voteInContest(key: bigint, winner: bigint, loser: bigint): Uint8Array {
+  return ask(Request.VoteInContest, (to) => VoteInContest.createVoteInContest(to, key, winner, loser));
 }
 
 export function review(id: Uint8Array, stars: number): Uint8Array {
@@ -111,8 +219,10 @@ export function appeals(): Uint8Array {
   return ask(Request.Appeals, (to) => Appeals.createAppeals(to));
 }
 
-export function browse(text: string, kind: number, order: Order, count: number): Uint8Array {
-  return ask(Request.Browse, (to) => Browse.createBrowse(to, to.createString(text), kind, order, 0, count));
+export function browse(text: string, kind: string, order: Order, count: number): Uint8Array {
+  return ask(Request.Browse, (to) =>
+    Browse.createBrowse(to, to.createString(text), to.createString(kind), order, 0, count),
+  );
 }
 
 /** What is known of the player's taste; adds what another machine knew, or forgets it. */
@@ -124,6 +234,19 @@ export function readAnswer(bytes: Uint8Array): Reply {
   const answer = Answer.getRootAsAnswer(new ByteBuffer(bytes));
   return {
     things: all(answer.listedLength(), (i) => thing(answer.listed(i)!)),
+    kinds: all(answer.kindsLength(), (i) => kind(answer.kinds(i)!)),
+    fields: answer.fieldsArray()?.slice() ?? new Uint8Array(),
+    problems: all(answer.problemsLength(), (i) => answer.problems(i)!).map((problem) => ({
+      message: problem.message() ?? '',
+      path: problem.path() ?? '',
+    })),
+    budgets: all(answer.budgetsLength(), (i) => answer.budgets(i)!).map((budget) => ({
+      label: budget.label() ?? '',
+      used: budget.used(),
+      max: budget.max(),
+    })),
+    contests: all(answer.contestsLength(), (i) => contest(answer.contests(i)!)),
+    isEstablished: answer.isEstablished(),
     total: answer.total(),
     text: answer.text() ?? '',
     profile: answer.profileArray()?.slice() ?? new Uint8Array(),
@@ -133,9 +256,10 @@ export function readAnswer(bytes: Uint8Array): Reply {
 }
 
 function thing(listed: Listed): Thing {
-  const idBytes = listed.idArray()!.slice();
+  const idBytes = listed.idArray()?.slice() ?? new Uint8Array();
+  const author = [listed.author()?.high() ?? 0n, listed.author()?.low() ?? 0n];
   return {
-    id: Array.from(idBytes, (byte) => byte.toString(16).padStart(2, '0')).join(''),
+    id: hex(idBytes),
     idBytes,
     creation: listed.creationArray()?.slice() ?? new Uint8Array(),
     tags: all(listed.tagsLength(), (i) => listed.tags(i)),
@@ -151,11 +275,46 @@ function thing(listed: Listed): Thing {
     expected: listed.expected(),
     objection: listed.objection() ?? '',
     isAsked: listed.isAsked(),
+    kind: listed.kind() ?? '',
+    author: author.some(Boolean) ? author.map((half) => half.toString(16).padStart(16, '0')).join('') : '',
+    preview: listed.preview() ?? '',
+    original: hex(listed.originalArray()),
+    originalName: listed.originalName() ?? '',
+    isPending: listed.isPending(),
   };
 }
 
-function all<T>(length: number, at: (index: number) => T): T[] {
-  return Array.from({ length }, (_, i) => at(i));
+function kind(info: KindInfo): Kind {
+  return {
+    name: info.name()!,
+    form: readForm(info.formArray()!),
+    canGenerate: info.canGenerate(),
+    canLearn: info.canLearn(),
+    themes: all(info.themesLength(), (i) => info.themes(i)),
+    playUrl: info.playUrl() ?? '',
+  };
+}
+
+function contest(info: ContestInfo): Contest {
+  return {
+    key: info.key(),
+    theme: info.theme() ?? '',
+    kind: info.kind() ?? '',
+    phase: info.phase(),
+    secondsLeft: info.secondsLeft(),
+    entryCount: info.entryCount(),
+    voteCount: info.voteCount(),
+    entries: all(info.entriesLength(), (i) => info.entries(i)!).map((entry) => ({
+      key: entry.key(),
+      asset: thing(entry.asset()!),
+      wins: entry.wins(),
+      losses: entry.losses(),
+    })),
+  };
+}
+
+function hex(bytes: Uint8Array | null): string {
+  return Array.from(bytes ?? [], (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 function ask(type: Request, write: (to: Builder) => Offset): Uint8Array {

@@ -1,0 +1,139 @@
+using System.Collections.Immutable;
+using Egregore.Content.Sharing;
+
+namespace Egregore.Content.Contests;
+
+/// <summary>
+/// All contests, as a set of signed records. What it keeps depends only on the records and the roster, so clients and
+/// the server converge in any order of arrival.
+/// </summary>
+internal sealed class ContestBook(ContentCatalog catalog)
+{
+    public const int RecordsAtOnce = 32;
+
+    private const int BytesAtOnce = 24_000;
+    private const long PhaseMsMax = 30L * 24 * 3_600_000;
+
+    /// <summary>The latest deadline first.</summary>
+    public List<Contest> Contests { get; private set; } = [];
+
+    /// <summary>A new roster drops what was taken down, and the records of players who have lost their vote.</summary>
+    public Voters Voters
+    {
+        get;
+        set
+        {
+            field = value;
+            Contests.RemoveAll(contest => IsVoid(contest.Announced));
+            foreach (var contest in Contests)
+            {
+                contest.Entries.RemoveAll(IsVoid);
+                contest.Sheets.RemoveAll(IsVoid);
+            }
+        }
+    } = new(new Roster());
+
+    /// <summary>Each announcement comes before its contest's other records.</summary>
+    public IEnumerable<Filed> All => Contests.SelectMany(one => one.Entries.Concat(one.Sheets).Prepend(one.Announced));
+
+    public IEnumerable<ContestRecord> Records => All.Select(filed => filed.Record);
+
+    public ulong Digest => All.Aggregate(0UL, (digest, filed) => digest ^ filed.Key);
+
+    public Contest? Find(ulong key) => Contests.Find(contest => contest.Announced.Key == key);
+
+    /// <summary>Whether a record is worth verifying.</summary>
+    public bool Wants(ContestRecord record, long nowMs) =>
+        record.Time <= nowMs + Signed.AheadMsMax && File(record) is { } filed && !All.Any(one => one.Key == filed.Key);
+
+    /// <summary>Takes a record whose signature is right. Returns it if it is valid, and was kept.</summary>
+    public Filed? Add(ContestRecord record)
+    {
+        if (File(record) is not { } filed || Find(filed.Key) is not null || Check(record) is not null)
+            return null;
+        if (Find(record.Contest) is { } contest)
+        {
+            contest.Add(filed);
+            return contest.Entries.Concat(contest.Sheets).FirstOrDefault(one => one.Key == filed.Key);
+        }
+
+        var max = catalog.Options.ContestsMax;
+        var byHost = Latest(Contests.Append(new Contest(filed))).GroupBy(one => one.Announced.Author);
+        Contests = [.. Latest(byHost.SelectMany(hosted => hosted.Take(max / 2))).Take(max)];
+        return Find(filed.Key)?.Announced;
+
+        static IEnumerable<Contest> Latest(IEnumerable<Contest> all) =>
+            all.OrderByDescending(one => (one.Rules.VotesUntil, one.Announced.Key));
+    }
+
+    /// <summary>Returns why a record is invalid, as a sentence for its author, or null.</summary>
+    public string? Check(ContestRecord record) =>
+        (record.Part.Value, Find(record.Contest)) switch
+        {
+            (Announcement rules, _) when record is { Contest: 0, Time: > 0 } => Check(rules, record.Time),
+            (Submission entry, { } contest) when contest.PhaseAt(record.Time) == ContestPhase.Entering => Check(
+                entry,
+                contest.Rules.Kind
+            ),
+            (VoteSheet { Votes.Length: <= Contest.EntriesMax }, { } contest)
+                when contest.PhaseAt(record.Time) == ContestPhase.Voting => null,
+            _ => "The contest is not open for that.",
+        };
+
+    /// <summary>The next step of anti-entropy, or null if there is none.</summary>
+    public ContestSync? Reply(ContestSync sync)
+    {
+        var keys = All.Select(filed => filed.Key);
+        if (sync.Step == SyncStep.Digest)
+            return sync.Digest == Digest ? null : new ContestSync { Step = SyncStep.Keys, Keys = [.. keys] };
+        var (listed, areHeld) = (sync.Keys.ToHashSet(), sync.Step == SyncStep.Keys);
+        var reply = new ContestSync
+        {
+            Records = Fit(All.Where(filed => listed.Contains(filed.Key) != areHeld)),
+            Keys = areHeld ? [.. sync.Keys.Except(keys).Take(RecordsAtOnce)] : [],
+        };
+        return reply.Records.IsEmpty && reply.Keys.IsEmpty ? null : reply;
+    }
+
+    private static ImmutableArray<ContestRecord> Fit(IEnumerable<Filed> records)
+    {
+        var bytes = 0;
+        return
+        [
+            .. records
+                .Select(one => one.Record)
+                .Take(RecordsAtOnce)
+                .TakeWhile(one => (bytes += one.SizeMax) <= BytesAtOnce),
+        ];
+    }
+
+    private string? Check(Announcement rules, long timeMs) =>
+        rules.Theme.Length is 0 or > ContentTexts.NameLengthMax || !ContentClient.IsDecent(rules.Theme)
+            ? $"Name a theme in 1 to {ContentTexts.NameLengthMax} characters, without offensive words."
+        : catalog.Find(rules.Kind) is null ? "This game has no such kind."
+        : (rules.EntriesUntil - timeMs, rules.VotesUntil - rules.EntriesUntil)
+            is (> 0 and <= PhaseMsMax, > 0 and <= PhaseMsMax)
+            ? null
+        : "Each phase lasts from one second to 30 days.";
+
+    private string? Check(Submission entry, string kind) =>
+        entry.Creation.Length > Contest.EntryBytesMax ? $"An entry may have {Contest.EntryBytesMax} bytes."
+        : catalog.Check(entry.Creation.Span, out var creation).Problems is [var problem, ..] ? problem.Message
+        : Voters.IsRemoved(ContentId.Of(entry.Creation.Span).A) ? ContentClient.TakenDown
+        : catalog.KindOf(creation).Kind == kind ? null
+        : $"This contest is for the kind {kind}.";
+
+    private Filed? File(ContestRecord record) =>
+        Signed.Signer(record.PublicKey, record.Signature) is { } author
+        && Voters.Has(author)
+        && new Filed(ContentId.Of(Signed.Bytes(record)).A, author, record) is var filed
+        && !IsVoid(filed)
+            ? filed
+            : null;
+
+    private bool IsVoid(Filed filed) =>
+        !Voters.Has(filed.Author)
+        || Voters.IsRemoved(
+            filed.Record.Part.Value is Submission entry ? ContentId.Of(entry.Creation.Span).A : filed.Key
+        );
+}

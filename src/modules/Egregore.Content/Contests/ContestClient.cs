@@ -1,0 +1,200 @@
+using System.Collections.Immutable;
+using Egregore.Content.Sharing;
+using Egregore.Modules;
+using Egregore.Wire;
+
+namespace Egregore.Content.Contests;
+
+/// <summary>
+/// A player's part in contests. It publishes the player's records by gossip. While a page shows contests, it also
+/// compares its book with those of linked peers and of the server.
+/// </summary>
+internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Action changed)
+{
+    private const int SyncMs = 1_000;
+    private const int WatchedMs = 30_000;
+    private const int PeersMax = 1_024;
+    private const int MessagesPerSecond = 4;
+
+    private readonly Latest<PeerId, TokenBucket> _peers = new(PeersMax);
+
+    // Signing takes a moment, in which the player may vote again.
+    private ContestRecord? _lastOwn;
+    private long _watchedUntilMs;
+    private long _syncDueMs;
+
+    public ContestBook Book { get; } = new(catalog);
+
+    public void Tick()
+    {
+        var nowMs = host.NowMs;
+        if (nowMs < _syncDueMs || nowMs > _watchedUntilMs)
+            return;
+        _syncDueMs = nowMs + SyncMs;
+        var digest = Word.ContestSync(new ContestSync { Step = SyncStep.Digest, Digest = Book.Digest }).Pack();
+        host.SendToServer(digest);
+        if (host.Linked is { Count: > 0 } linked)
+            host.Send(linked[host.Random(linked.Count)], digest);
+    }
+
+    /// <summary>Returns whether to forward a published message.</summary>
+    public bool Receive(PeerId from, ContestSync sync, bool isDirect)
+    {
+        if (!(isDirect || (Book.Voters.Has(from) && sync.Records.Length == 1)) || !IsWithinRate(from))
+            return false;
+        Verify(sync.Records);
+        if (isDirect && Book.Reply(sync) is { } reply)
+            host.Send(from, Word.ContestSync(reply).Pack());
+        return true;
+    }
+
+    public void ReceiveFromServer(ContestSync sync)
+    {
+        foreach (var record in sync.Records)
+            Add(record);
+        if (Book.Reply(sync) is { } reply)
+            host.SendToServer(Word.ContestSync(reply).Pack());
+    }
+
+    public string? Start(StartContest start)
+    {
+        var entriesUntil = host.NowMs + (1_000L * start.EntrySeconds);
+        return Publish(
+            0,
+            ContestPart.Announcement(
+                new Announcement
+                {
+                    Theme = start.Theme,
+                    Kind = start.Kind,
+                    EntriesUntil = entriesUntil,
+                    VotesUntil = entriesUntil + (1_000L * start.VoteSeconds),
+                }
+            )
+        );
+    }
+
+    public string? Enter(EnterContest enter) =>
+        Publish(enter.Contest, ContestPart.Submission(new Submission { Creation = enter.Creation }));
+
+    public string? Vote(VoteInContest vote) =>
+        Publish(
+            vote.Contest,
+            ContestPart.VoteSheet(
+                new VoteSheet { Votes = OwnVotes(vote.Contest).Add(new Preference(vote.Winner, vote.Loser)) }
+            )
+        );
+
+    public ImmutableArray<ContestInfo> List(Func<Creation, Listed> describe)
+    {
+        _watchedUntilMs = host.NowMs + WatchedMs;
+        return [.. Book.Contests.Select(contest => Describe(contest, describe))];
+    }
+
+    private ContestInfo Describe(Contest contest, Func<Creation, Listed> describe)
+    {
+        var (rules, phase) = (contest.Rules, contest.PhaseAt(host.NowMs));
+        var leftMs = (phase == ContestPhase.Entering ? rules.EntriesUntil : rules.VotesUntil) - host.NowMs;
+        var shown = phase switch
+        {
+            ContestPhase.Entering => contest.Entries.Where(entry => entry.Author == host.Self).Select(Entry),
+            ContestPhase.Voting => NextPair(contest).Select(Entry),
+            _ => contest
+                .Rank(Book.Voters)
+                .Select(one => Entry(one.Entry) with { Wins = (uint)one.Wins, Losses = (uint)one.Losses }),
+        };
+        return new ContestInfo
+        {
+            Key = contest.Announced.Key,
+            Theme = rules.Theme,
+            Kind = rules.Kind,
+            Phase = phase,
+            SecondsLeft = (uint)Math.Max(0, (leftMs + 999) / 1_000),
+            EntryCount = (uint)contest.Entries.Count,
+            VoteCount = (uint)contest.Sheets.Sum(sheet => ((VoteSheet)sheet.Record.Part.Value).Votes.Length),
+            Entries = [.. shown],
+        };
+
+        ContestEntry Entry(Filed filed)
+        {
+            Creation.TryRead(((Submission)filed.Record.Part.Value).Creation.Span, out var creation);
+            return new ContestEntry
+            {
+                Key = filed.Key,
+                Asset = describe(creation!) with { Author = phase == ContestPhase.Ended ? (Member)filed.Author : null },
+            };
+        }
+    }
+
+    private Filed[] NextPair(Contest contest)
+    {
+        var votes = OwnVotes(contest.Announced.Key);
+        return contest
+            .PairsFor(host.Self)
+            .FirstOrDefault(pair =>
+                !votes.Contains(new(pair[0].Key, pair[1].Key)) && !votes.Contains(new(pair[1].Key, pair[0].Key))
+            )
+            ?? [];
+    }
+
+    private ImmutableArray<Preference> OwnVotes(ulong contest) =>
+        (
+            _lastOwn is { Part.Value: VoteSheet } && _lastOwn.Contest == contest
+                ? _lastOwn
+                : Book.Find(contest)?.Sheets.Find(sheet => sheet.Author == host.Self)?.Record
+        )
+            ?.Part
+            .Value
+            is VoteSheet own
+            ? own.Votes
+            : [];
+
+    private string? Publish(ulong contest, ContestPart part)
+    {
+        if (!Book.Voters.Has(host.Self))
+            return "Only established players take part in contests. Play the game, or ask its operator.";
+        var record = new ContestRecord
+        {
+            Contest = contest,
+            Time = Math.Max(host.NowMs, _lastOwn?.Time + 1 ?? 0),
+            Part = part,
+            PublicKey = host.PublicKey,
+        };
+        if (Book.Check(record) is { } problem)
+            return problem;
+        (_lastOwn, _watchedUntilMs) = (record, host.NowMs + WatchedMs);
+        host.Sign(Signed.Bytes(record), signature =>
+        {
+            var signed = record with { Signature = signature };
+            Add(signed);
+            host.Publish(Word.ContestSync(new ContestSync { Records = [signed] }).Pack());
+        });
+        return null;
+    }
+
+    private void Verify(ImmutableArray<ContestRecord> records)
+    {
+        foreach (var record in records.Take(ContestBook.RecordsAtOnce).Where(record => Book.Wants(record, host.NowMs)))
+        {
+            host.Verify(record.PublicKey.Span, record.Signature.Span, Signed.Bytes(record), isRight =>
+            {
+                if (isRight)
+                    Add(record);
+            });
+        }
+    }
+
+    private void Add(ContestRecord record)
+    {
+        if (Book.Add(record) is not null)
+            changed();
+    }
+
+    private bool IsWithinRate(PeerId peer)
+    {
+        if (!_peers.TryGetValue(peer, out var bucket))
+            bucket = new TokenBucket(MessagesPerSecond, 2 * MessagesPerSecond, host.NowMs);
+        var isWithin = bucket.TryTake(1, host.NowMs);
+        _peers.Set(peer, bucket);
+        return isWithin;
+    }
+}

@@ -1,0 +1,58 @@
+namespace Egregore.Content;
+
+/// <summary>Why an asset is invalid.</summary>
+/// <param name="Message">A sentence for the player.</param>
+/// <param name="Path">The field, such as <c>damage</c>, <c>steps.2</c> or, for a tile, <c>tiles.X.Y</c>.</param>
+public sealed record ContentProblem(string Message, string Path = "");
+
+/// <summary>
+/// Collects what a validator finds. The studio shows each problem at its field while the player edits.
+/// </summary>
+public sealed class ContentCheck
+{
+    private const int ProblemsMax = 16;
+
+    internal ContentCheck() { }
+
+    /// <summary>The level of an asset of a standard kind, 1 to 20.</summary>
+    internal int Level { get; set; }
+
+    internal List<ContentProblem> Problems { get; } = [];
+
+    internal List<(string Label, int Used, int Max)> Budgets { get; } = [];
+
+    /// <summary>Rejects the asset unless a condition holds, and returns the condition.</summary>
+    /// <param name="condition">What must be true.</param>
+    /// <param name="message">A sentence that says what to change.</param>
+    /// <param name="field">
+    /// The field to point to, such as <c>nameof(Weapon.Damage)</c> or <c>"Waves.2.Count"</c>.
+    /// </param>
+    public bool Require(bool condition, string message, string field = "") => Report(condition ? null : message, field);
+
+    /// <summary>The same for a tile of a grid.</summary>
+    /// <param name="condition">What must be true.</param>
+    /// <param name="message">A sentence that says what to change.</param>
+    /// <param name="field">The grid.</param>
+    /// <param name="x">The tile's column, from 0.</param>
+    /// <param name="y">The tile's row, from 0.</param>
+    public bool Require(bool condition, string message, string field, int x, int y) =>
+        condition || Report(message, $"{field}.{x}.{y}");
+
+    /// <summary>Rejects the asset if it spends more than a budget. The studio draws a meter.</summary>
+    /// <param name="label">What is spent, such as <c>Power</c>.</param>
+    /// <param name="used">What the asset spends.</param>
+    /// <param name="max">What it may spend.</param>
+    public void Budget(string label, int used, int max)
+    {
+        Budgets.Add((label, used, max));
+        Require(used <= max, $"{label} is {used}; it may be at most {max}.");
+    }
+
+    /// <summary>Adds a problem unless it is null, and returns whether it is.</summary>
+    internal bool Report(string? problem, string field = "")
+    {
+        if (problem is not null && Problems.Count < ProblemsMax)
+            Problems.Add(new(problem, string.Join('.', field.Split('.').Select(FieldCodec.CamelCase))));
+        return problem is null;
+    }
+}

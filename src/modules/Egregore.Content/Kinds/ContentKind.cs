@@ -1,0 +1,156 @@
+using System.Diagnostics.CodeAnalysis;
+using Egregore.Wire;
+
+namespace Egregore.Content;
+
+#pragma warning disable EGGAME105 // The mutable fields are caches.
+
+/// <summary>A kind of asset in <see cref="Game.Modules"/>; see <see cref="Content{T}"/>.</summary>
+public abstract class ContentKind : Module
+{
+    private protected ContentKind(Type record) => (Record, Kind) = (record, Game.Lower(record.Name));
+
+    /// <summary>
+    /// Names the kind in stored assets, pages and tags: up to 24 lower-case letters, digits and hyphens. Default: the
+    /// record's name, as in <c>battle-map</c>. Set it to the old name when you rename the record.
+    /// </summary>
+    public string Kind { get; init; }
+
+    /// <summary>
+    /// The page that plays an asset, relative to the studio, with <c>{id}</c> for its id: <c>"./?map={id}"</c>. The
+    /// studio then offers <i>Play</i>. Default: none.
+    /// </summary>
+    public string PlayUrl { get; init; } = "";
+
+    /// <inheritdoc/>
+    public sealed override string Name => "content-" + Kind;
+
+    internal Type Record { get; }
+
+    /// <summary>The standard kinds have tables of their own in content.fbs.</summary>
+    internal ThingType Type { get; init; } = ThingType.Custom;
+
+    /// <summary>Changes the description of each field, where a generated record can have no attributes.</summary>
+    internal Func<FieldForm, FieldForm>? Refine { get; init; }
+
+    /// <summary>Creates a model that learns from valid assets of this kind.</summary>
+    internal Func<IReadOnlyList<Creation>, Learning.LearnedModel>? Learn { get; init; }
+
+    internal FieldForm Form => field ??= Refine is null ? Codec.Form : Refined(Codec.Form);
+
+    internal abstract bool CanGenerate { get; }
+
+    private protected FieldCodec Codec
+    {
+        [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "See ILLink.Descriptors.xml.")]
+        [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Exported clients do not run the module.")]
+        get => field ??= FieldCodec.Of(Record, Record.Name);
+    }
+
+    internal sealed override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) =>
+        modules.Any(module => module is ContentModule) ? modules : [.. modules, new ContentModule()];
+
+    internal bool Holds(Thing thing) => thing.Type == Type && (thing.Value is not Custom custom || custom.Kind == Kind);
+
+    /// <summary>Checks an untrusted asset of this kind.</summary>
+    internal abstract void Check(Thing thing, ContentCheck check);
+
+    internal abstract Thing Make(Recipe recipe);
+
+    internal abstract string Draw(Thing valid);
+
+    internal abstract FieldValue ToFields(Thing valid);
+
+    /// <summary>Takes a value that <see cref="FieldRules"/> accepts.</summary>
+    internal abstract Thing FromFields(FieldValue fields);
+
+    private FieldForm Refined(FieldForm form) => Refine!(form with { Fields = [.. form.Fields.Select(Refined)] });
+}
+
+/// <summary>
+/// Makes a record a kind of asset, which players edit in the studio, share, rate and enter in contests. Reducers load
+/// one with <see cref="ContentRules.FindAsset{T}"/>. See docs/guides/content.md.
+/// </summary>
+/// <typeparam name="T">
+/// A record of numbers, booleans, strings, enums, bytes, records and <c>ImmutableArray</c>s of these. Its first string
+/// is the asset's name.
+/// </typeparam>
+public sealed class Content<T>() : ContentKind(typeof(T))
+    where T : class
+{
+    /// <summary>
+    /// The rules beyond the fields' bounds, which hold when it is called. It runs on every client and on the server,
+    /// so it must be deterministic. If it throws, the asset is invalid. Default: no rules.
+    /// </summary>
+    public Action<T, ContentCheck>? Validate { get; init; }
+
+    /// <summary>Makes a random asset. The studio tries 32 seeds for a valid one. Default: no generator.</summary>
+    public Func<DeterministicRandom, T>? Generate { get; init; }
+
+    /// <summary>
+    /// Draws a valid asset as the content of an SVG image of 64 by 64 units. Default: the studio shows its first grid.
+    /// </summary>
+    public Func<T, string>? Preview { get; init; }
+
+    /// <summary>A generator that follows a theme, a level and tags.</summary>
+    internal Func<Recipe, T>? Follow { get; init; }
+
+    internal Func<T, Thing> Wrap
+    {
+        get => field ?? (value => Thing.Custom(new Custom { Kind = Kind, Record = Codec.Write(value) }));
+        init;
+    }
+
+    internal Func<Thing, T> Unwrap
+    {
+        get => field ?? (thing => (T)(thing.Value is Custom custom ? Codec.Read(custom.Record)! : thing.Value));
+        init;
+    }
+
+    internal override bool CanGenerate => Generate is not null || Follow is not null;
+
+    /// <summary>Returns the bytes in which a value is shared. It does not validate them.</summary>
+    public byte[] Encode(T value) =>
+        new Creation
+        {
+            Thing = Wrap(value),
+            Theme = Type == ThingType.Custom ? "" : ContentGenerator.Themes[0],
+            Level = 1,
+        }.ToArray();
+
+    internal override void Check(Thing thing, ContentCheck check)
+    {
+        if (thing.Value is Custom custom)
+            FieldRules.Check(custom.Record.Name is "" ? custom.Record : null, Form, check);
+        if (check.Problems.Count > 0)
+            return;
+        try
+        {
+            var value = Unwrap(thing);
+            Validate?.Invoke(value, check);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            check.Report($"The game's rules cannot check this {Kind}: {e.GetBaseException().Message}");
+        }
+    }
+
+    internal override Thing Make(Recipe recipe) => Wrap(Follow?.Invoke(recipe) ?? Generate!(new(recipe.Seed)));
+
+    internal override string Draw(Thing valid)
+    {
+        try
+        {
+            return Preview?.Invoke(Unwrap(valid)) ?? "";
+        }
+        // One asset must not keep the whole library from being listed.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return $"<text y='32' font-size='4' fill='red'>Preview: {e.GetType().Name}</text>";
+        }
+    }
+
+    internal override FieldValue ToFields(Thing valid) => Codec.Write(Unwrap(valid));
+
+    internal override Thing FromFields(FieldValue fields) => Wrap((T)Codec.Read(fields)!);
+}

@@ -1,0 +1,98 @@
+using Egregore.Content.Characters;
+using Egregore.Content.Dialogs;
+using Egregore.Content.Items;
+using Egregore.Content.Learning;
+using Egregore.Content.Maps;
+using Egregore.Content.Quests;
+
+namespace Egregore.Content;
+
+/// <summary>The kinds that come with the module. A game that lists no kind has <see cref="All"/>.</summary>
+public static class StandardContent
+{
+    /// <summary>People with a class, attributes, traits and a backstory.</summary>
+    public static Content<Character> Characters { get; } =
+        new()
+        {
+            Type = ThingType.Character,
+            Wrap = Thing.Character,
+            Refine = Refine,
+            Validate = CharacterRules.Check,
+            Learn = characters => new NameModel(characters),
+            Follow = recipe => CharacterGenerator.Make(new(recipe, "characters"), new(recipe.Wanted), recipe.Level),
+        };
+
+    /// <summary>Weapons, armour and potions, with stats within a budget.</summary>
+    public static Content<Item> Items { get; } =
+        new()
+        {
+            Type = ThingType.Item,
+            Wrap = Thing.Item,
+            Refine = Refine,
+            Validate = ItemRules.Check,
+            Follow = recipe => ItemGenerator.Make(new(recipe, "items"), new(recipe.Wanted), recipe.Level),
+        };
+
+    /// <summary>Branching quests in which no player can get stuck.</summary>
+    public static Content<Quest> Quests { get; } =
+        new()
+        {
+            Type = ThingType.Quest,
+            Wrap = Thing.Quest,
+            Refine = Refine,
+            Validate = QuestRules.Check,
+            Follow = recipe => QuestGenerator.Make(new(recipe, "quests"), new(recipe.Wanted), recipe.Level),
+        };
+
+    /// <summary>Dungeons and landscapes with an entry and an exit.</summary>
+    public static Content<MapLayout> Maps { get; } =
+        new()
+        {
+            Kind = "map",
+            Type = ThingType.Map,
+            Wrap = layout => Thing.Map(layout.ToMap()),
+            Learn = maps => new MapModel(maps),
+            Unwrap = thing => MapLayout.Of((Map)thing.Value),
+            Validate = (layout, check) => MapRules.Check(layout.ToMap(), check),
+            Follow = recipe => MapLayout.Of((Map)MapGenerator.Make(recipe).Thing.Value),
+        };
+
+    /// <summary>Conversations in Yarn that always end.</summary>
+    public static Content<Dialog> Dialogs { get; } =
+        new()
+        {
+            Type = ThingType.Dialog,
+            Wrap = Thing.Dialog,
+            Refine = Refine,
+            Validate = (dialog, check) => check.Report(DialogRules.Check(dialog), nameof(Dialog.Yarn)),
+            Follow = recipe => DialogGenerator.Make(new(recipe, "dialogs"), new(recipe.Wanted), recipe.Speaker),
+        };
+
+    /// <summary>Generators and validators that players write, share and install in their studios.</summary>
+    public static Content<ContentMod> Mods { get; } = new() { Kind = "mod", Validate = ContentMod.Check };
+
+    /// <summary>All six.</summary>
+    public static IReadOnlyList<ContentKind> All { get; } = [Characters, Items, Quests, Maps, Dialogs, Mods];
+
+    private static FieldForm Refine(FieldForm field) =>
+        field.Name switch
+        {
+            "backstory" or "lore" or "summary" => field with { Max = ContentTexts.StoryLengthMax },
+            "text" => field with { Max = ContentTexts.LineLengthMax },
+            "choice" => field with { Min = 0 },
+            "yarn" => field with { Max = DialogRules.YarnLengthMax, Editor = "yarn" },
+            "person" => field with { Editor = "people" },
+            "place" => field with { Editor = "places" },
+            "item" or "needs" => field with { Editor = "items" },
+            "step" => field with { Editor = "steps" },
+            "attributes" => Bounded(field, CharacterRules.AttributeMin, CharacterRules.AttributeMax(Recipe.LevelMax)),
+            "stats" => Bounded(field, 0, ItemRules.Budget((int)Rarity.Legendary, Recipe.LevelMax)),
+            _ => field,
+        };
+
+    private static FieldForm Bounded(FieldForm record, int min, int max) =>
+        record with
+        {
+            Fields = [.. record.Fields.Select(field => field with { Min = min, Max = max })],
+        };
+}

@@ -1,0 +1,118 @@
+using Egregore.Content.Maps;
+
+namespace Egregore.Content.Learning;
+
+/// <summary>Learns each tile of a map from the tiles before it, the theme and the distance to the edges.</summary>
+/// <param name="maps">Valid maps, at least one.</param>
+internal sealed class MapModel(IReadOnlyList<Creation> maps) : LearnedModel(Inputs, Symbols, StepsPerMap * maps.Count)
+{
+    public const int Inputs = 17;
+    public const int Symbols = Outside + 1;
+
+    private const byte Outside = (int)Tile.Pillar + 1;
+    private const int StepsPerMap = 3_000;
+    private const int RoomMin = 6;
+    private const int Tries = 4;
+
+    private static readonly (int X, int Y)[] Neighbours =
+    [
+        (-1, 0),
+        (0, -1),
+        (-1, -1),
+        (1, -1),
+        (-2, 0),
+        (0, -2),
+        (2, -1),
+        (-2, -1),
+        (1, -2),
+        (-1, -2),
+        (-3, 0),
+        (0, -3),
+        (3, -1),
+        (2, -2),
+    ];
+
+    /// <summary>Writes the <see cref="Inputs"/> symbols from which a cell is predicted.</summary>
+    public static void ReadContext(ReadOnlySpan<byte> tiles, int width, string theme, int cell, Span<byte> context)
+    {
+        var (y, x) = Math.DivRem(cell, width);
+        for (var i = 0; i < Neighbours.Length; i++)
+        {
+            var (dx, dy) = Neighbours[i];
+            context[i] = (uint)(x + dx) < width && y + dy >= 0 ? tiles[cell + (dy * width) + dx] : Outside;
+        }
+        context[^3] = (byte)ContentGenerator.Themes.IndexOf(theme);
+        context[^2] = (byte)Math.Min(width - 1 - x, 4);
+        context[^1] = (byte)Math.Min((tiles.Length / width) - 1 - y, 4);
+    }
+
+    public override Creation Make(Recipe recipe) =>
+        MapGenerator.Make(
+            maps.Any(map => map.Theme == recipe.Theme)
+                ? recipe
+                : recipe with
+                {
+                    Theme = maps[(int)(recipe.Seed % (ulong)maps.Count)].Theme,
+                },
+            this
+        );
+
+    /// <summary>Samples a map without entry, exit and treasure. Returns false if it has too little ground.</summary>
+    public bool TryDraw(Grid grid, MapTheme theme, DeterministicRandom random)
+    {
+        var tiles = new byte[grid.Count];
+        Span<byte> context = stackalloc byte[Inputs];
+        for (var attempt = 0; attempt < Tries; attempt++)
+        {
+            for (var cell = 0; cell < tiles.Length; cell++)
+            {
+                ReadContext(tiles, grid.Width, theme.Name, cell, context);
+                var tile = (Tile)Net.Sample(context, random);
+                grid[cell] =
+                    tile > Tile.Pillar || (grid.IsEdge(cell) && MapRules.IsWalkable(tile)) ? theme.Solid
+                    : tile is Tile.Entry or Tile.Exit or Tile.Treasure ? theme.Ground
+                    : tile;
+                tiles[cell] = (byte)grid[cell];
+            }
+            if (TryConnect(grid, theme))
+                return true;
+        }
+        return false;
+    }
+
+    protected override byte DrawExample(DeterministicRandom random, Span<byte> context)
+    {
+        var example = maps[random.Next(maps.Count)];
+        var map = (Map)example.Thing.Value;
+        var cell = random.Next(map.Tiles.Length);
+        ReadContext(map.Tiles.Span, map.Width, example.Theme, cell, context);
+        return map.Tiles.Span[cell];
+    }
+
+    // The network sees only a few tiles, so it cannot know whether rooms are connected.
+    private static bool TryConnect(Grid grid, MapTheme theme)
+    {
+        List<int> sizes = [];
+        grid.Split(sizes);
+        if (sizes.Where(size => size >= RoomMin).Sum() < grid.Count / 5)
+            return false;
+        var start = 0;
+        for (var cell = 0; cell < grid.Count; cell++)
+        {
+            if (grid.IsWalkable(cell) && sizes[grid.RoomOf(cell)] < RoomMin)
+                grid[cell] = theme.Solid;
+            start = grid.IsWalkable(cell) ? cell : start;
+        }
+        grid.Walk(start);
+        while (grid.Dig(theme.Ground))
+            grid.Walk(start);
+
+        var tiles = grid.ToBytes();
+        for (var cell = 0; cell < grid.Count; cell++)
+        {
+            if (grid[cell] == Tile.Door && !MapRules.IsInWall(tiles, cell, grid.Width))
+                grid[cell] = theme.Ground;
+        }
+        return true;
+    }
+}

@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using Egregore.Content.Sharing;
+using Egregore.Modules;
+using static Egregore.Content.ContentModule;
+
+namespace Egregore.Content.Store;
+
+/// <summary>Reads the module's shared tables between transactions, which adds nothing to a journal.</summary>
+internal sealed class AssetStore(IWorldHost world, ContentOptions options)
+{
+    private const int FoundMax = 60;
+    private const int ReportsMax = 2_000;
+    private const int ReportsPerPlayerMax = 20;
+
+    /// <summary>The time of the roster; never 0, which stands for none.</summary>
+    public long Revision => Read(db => db.Table<ContentRevision, int>().Find(0)?.AtMs ?? 1);
+
+    public ContentContest[] ContestRecords => Read(db => db.Table<ContentContest, ulong>().Rows.ToArray());
+
+    public Roster ReadRoster() =>
+        Read(db => new Roster
+        {
+            Time = Revision,
+            Voters =
+            [
+                .. db.Table<ContentVoter, PeerId>()
+                    .Rows.Where(one => one.Weight > 0)
+                    .OrderByDescending(one => one.Weight)
+                    .Take(Voters.CountMax)
+                    .Select(one => new Elector((Member)one.Player, (uint)one.Weight)),
+            ],
+            Removed =
+            [
+                .. db.Table<ContentTakedown, ulong>()
+                    .Rows.OrderByDescending(one => one.AtMs)
+                    .Take(Voters.RemovedMax)
+                    .Select(one => one.Key),
+            ],
+        });
+
+    public ContentAsset? Find(ulong key) => Read(db => Assets(db).Find(key));
+
+    public ContentRating[] RatingsOf(ulong asset) =>
+        Read(db => db.Table<ContentRating, string>().Where("asset", asset).ToArray());
+
+    /// <summary>The newest matches. Newcomers have their own places, so they cannot push others out.</summary>
+    public ImmutableArray<ulong> Search(StoreQuery query, Voters voters) =>
+        Read(db =>
+            Assets(db)
+                .Rows.Where(one =>
+                    (query.Kind is "" || one.Kind == query.Kind)
+                    && one.Words.Contains(query.Text, StringComparison.OrdinalIgnoreCase)
+                )
+                .OrderByDescending(one => one.AtMs)
+                .GroupBy(one => one.Author == default || voters.Has(one.Author))
+                .OrderByDescending(group => group.Key)
+                .SelectMany(group => group.Take(FoundMax))
+                .Select(one => one.Key)
+                .ToImmutableArray()
+        );
+
+    /// <summary>Returns why there is no room for another asset of an author, or null.</summary>
+    public string? CheckRoom(PeerId author, Voters voters) =>
+        Read(db =>
+            Assets(db).Where("author", author).Count >= options.StoredPerAuthorMax
+                ? $"The server stores {options.StoredPerAuthorMax} assets of each player."
+            : Assets(db).Count >= options.StoredMax
+            || (!voters.Has(author) && Assets(db).Rows.Count(one => !voters.Has(one.Author)) >= options.StoredMax / 2)
+                ? "The server has no room for more assets. Tell its operator."
+            : null
+        );
+
+    /// <summary>Newcomers can fill half of the operator's queue.</summary>
+    public bool HasRoomForReport(PeerId player, Voters voters) =>
+        Read(db =>
+            db.Table<ContentReport, string>() is var reports
+            && reports.Count < (voters.Has(player) ? ReportsMax : ReportsMax / 2)
+            && reports.Where("player", player).Count < ReportsPerPlayerMax
+        );
+
+    public ContentCounts Count(int submitted, int rejected) =>
+        Read(db => new ContentCounts(
+            submitted,
+            rejected,
+            Assets(db).Count,
+            db.Table<ContentRating, string>().Count,
+            db.Table<ContentPlay, ulong>().Rows.Sum(one => (long)one.Count),
+            db.Table<ContentReport, string>().Count,
+            db.Table<ContentTakedown, ulong>().Count
+        ));
+
+    private static Table<ContentAsset, ulong> Assets(Database db) => db.Table<ContentAsset, ulong>();
+
+    private T Read<T>(Func<Database, T> read) =>
+        world.Truth.Db.Shared is { } shared ? shared.Read(read) : read(world.Truth.Db);
+}
+
+/// <summary>
+/// The dashboard's figures. The first two count since the world has opened; the others are the game's.
+/// </summary>
+internal sealed record ContentCounts(
+    int Submitted,
+    int Rejected,
+    int Accepted,
+    int Ratings,
+    long Plays,
+    int Reports,
+    int TakenDown
+);

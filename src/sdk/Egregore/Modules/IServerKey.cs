@@ -1,0 +1,13 @@
+namespace Egregore.Modules;
+
+/// <summary>The key of the server, which all its nodes share. Every <see cref="IWorldHost"/> implements it.</summary>
+internal interface IServerKey
+{
+    ReadOnlyMemory<byte> PublicKey { get; }
+
+    /// <summary>Signs bytes, which must start with a prefix that no other kind of message has.</summary>
+    byte[] Sign(ReadOnlySpan<byte> bytes);
+
+    /// <summary>Verifies a player's signature, and that the server has certified a further device's key.</summary>
+    bool Verify(ReadOnlySpan<byte> playerKey, ReadOnlySpan<byte> signature, ReadOnlySpan<byte> bytes);
+}

@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using Egregore.Content.Sharing;
+using Egregore.Testing;
+using Egregore.Wire;
+
+namespace Egregore.Content.Tests;
+
+#pragma warning disable CA1822 // Reducers cannot be static.
+
+public enum Element
+{
+    Fire,
+    Ice,
+}
+
+public sealed record Rune(Element Element, [Between(0.1, 0.3)] float Chance);
+
+public sealed record Weapon(
+    string Name,
+    [Between(1, 50)] int Damage,
+    [Between(0, 2)] ImmutableArray<Rune> Runes = default,
+    [Sprite(2, 2)] string Icon = "..\n.."
+);
+
+/// <summary>A game with a kind of its own.</summary>
+public sealed partial class Armoury : Game
+{
+    public static readonly Content<Weapon> Weapons = new()
+    {
+        Validate = (weapon, check) => check.Budget("Power", weapon.Damage + (10 * weapon.Runes.Length), 50),
+        Generate = random => new Weapon("Club", random.Next(1, 200)),
+    };
+
+    public override IReadOnlyList<Module> Modules => [Weapons, new ContentModule(new() { StoredMax = 6 })];
+
+    [Reducer]
+    private int Wield(ReducerContext ctx, string id) => ctx.FindAsset<Weapon>(id)?.Damage ?? 0;
+
+    [Reducer]
+    private string WhoAmI(ReducerContext ctx) => NameOf(ctx.Sender);
+
+    [Reducer]
+    private void Win(ReducerContext ctx) => ctx.Establish(ctx.Sender);
+}
+
+/// <summary>What a player does in the studio.</summary>
+internal static class StudioRequests
+{
+    public static Answer Ask(this TestPlayer player, Request request) =>
+        ContentRules.Read<Answer>(player.RequestModule("content", new Question { Request = request }.ToArray()));
+
+    public static ImmutableArray<Listed> Browse(this TestPlayer player) =>
+        player.Ask(Request.Browse(new Browse { Count = 100 })).Listed;
+
+    /// <summary>Returns the asset's id.</summary>
+    public static string Share(this TestPlayer player, Weapon weapon)
+    {
+        var bytes = Armoury.Weapons.Encode(weapon);
+        Assert.Equal("", player.Ask(Request.Share(new Share { Creation = bytes })).Text);
+        return ContentId.Of(bytes).ToString();
+    }
+}

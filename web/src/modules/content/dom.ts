@@ -1,0 +1,109 @@
+const FILE_BYTES_MAX = 1 << 20;
+
+export function element<T extends HTMLElement = HTMLElement>(id: string): T {
+  return document.getElementById(id) as T;
+}
+
+/** Creates an element. Strings become text, never markup; `false` is skipped. */
+export function h<Tag extends keyof HTMLElementTagNameMap>(
+  tag: Tag,
+  properties: Partial<HTMLElementTagNameMap[Tag]> = {},
+  ...children: (Node | string | false)[]
+): HTMLElementTagNameMap[Tag] {
+  const made = document.createElement(tag);
+  made.append(...children.filter((child) => child !== false));
+  return Object.assign(made, properties);
+}
+
+export function button(
+  text: string,
+  press: () => unknown,
+  properties: Partial<HTMLButtonElement> = {},
+): HTMLButtonElement {
+  return h('button', { type: 'button', onclick: () => void press(), ...properties }, text);
+}
+
+/** A button for a minor action. */
+export function link(text: string, press: () => unknown): HTMLButtonElement {
+  return button(text, press, { className: 'link' });
+}
+
+export function row(...children: (Node | string | false)[]): HTMLElement {
+  return h('div', { className: 'actions' }, ...children);
+}
+
+/** A button that reads a file of up to 1 MiB. If that or `take` fails, `status` shows why. */
+export function fileButton(
+  text: string,
+  accept: string,
+  status: HTMLElement,
+  take: (bytes: Uint8Array<ArrayBuffer>, name: string) => unknown,
+): HTMLElement {
+  const input = h('input', { type: 'file', accept, hidden: true });
+  input.onchange = async () => {
+    const [file] = input.files ?? [];
+    input.value = '';
+    if (!file) return;
+    status.textContent = '';
+    try {
+      if (file.size > FILE_BYTES_MAX) throw new Error('The file is too large: it may have 1 MiB.');
+      await take(new Uint8Array(await file.arrayBuffer()), file.name);
+    } catch (error) {
+      status.textContent = (error as Error).message;
+    }
+  };
+  return h(
+    'span',
+    {},
+    button(text, () => input.click()),
+    input,
+  );
+}
+
+export function download(name: string, content: BlobPart): void {
+  const href = URL.createObjectURL(new Blob([content]));
+  h('a', { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 10_000);
+}
+
+/** Like `replaceChildren`, but children that stay keep their focus. */
+export function reconcile(parent: Element, children: Element[]): void {
+  const focused = document.activeElement as HTMLElement | null;
+  for (const old of [...parent.children]) if (!children.includes(old)) old.remove();
+  children.forEach((child, i) => {
+    if (parent.children[i] !== child) parent.insertBefore(child, parent.children[i] ?? null);
+  });
+  if (focused !== document.activeElement) focused?.focus({ preventScroll: true });
+}
+
+/** Sets the status line of a card or a section. */
+export function tell(within: HTMLElement, text: string): void {
+  within.querySelector('.state')!.textContent = text;
+}
+
+export function showNotice(text: string): void {
+  element('notice').hidden = false;
+  element('notice').textContent = text;
+}
+
+export function isTyping(within: HTMLElement): boolean {
+  return document.activeElement instanceof HTMLInputElement && within.contains(document.activeElement);
+}
+
+/** A tag without its prefix. */
+export function plain(tag: string): string {
+  return tag.slice(tag.indexOf(':') + 1);
+}
+
+/** Turns `fireRate` or `fire-rate` into `Fire rate`. */
+export function labelOf(name: string): string {
+  return name
+    .replace(/([a-z])([A-Z])/g, '$1 $2')
+    .replaceAll('-', ' ')
+    .toLowerCase()
+    .replace(/^./, (first) => first.toUpperCase());
+}
+
+export function sleep(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}

@@ -1,0 +1,183 @@
+import { ByteBuffer } from 'flatbuffers';
+import { preview } from '../card';
+import { Creation } from '../content_generated';
+import { button, element, labelOf, showNotice, tell } from '../dom';
+import { leaves, withDefaults, writeFields, type Fields } from '../fields';
+import { play } from '../publish';
+import { ask, fieldsOf, kindOf, onAsset, world } from '../session';
+import { shelfRead, shelfWrite } from '../shelf';
+import { standing } from '../standing';
+import { edit, share, type Header, type Kind, type Thing } from '../wire';
+import type { Host } from './binding';
+import { focusField, showBudgets, showProblems } from './feedback';
+import { recordFields } from './form';
+import { History } from './history';
+
+interface Draft extends Header {
+  fields: Fields;
+}
+
+const section = element('editor');
+/** It spans drafts, so undo also brings back a draft that another has replaced. */
+const history = new History<Draft>();
+const undo = button('Undo', () => travel(-1));
+const redo = button('Redo', () => travel(1));
+const playButton = button(
+  'Play',
+  ifValid((thing) => void play(thing, section)),
+);
+let draft: Draft;
+let host: Host;
+/** The card that the draft came from. */
+let source: HTMLElement | undefined;
+/** The draft as an asset, while it has no problems. */
+export let validDraft: Thing | undefined;
+
+/** Restores the stored draft. `show` makes the card for a finished one. */
+export async function beginEditor(show: (thing: Thing) => HTMLElement): Promise<void> {
+  const shareDraft = ({ creation }: Thing) => {
+    const { text } = ask(share(creation));
+    if (text) tell(section, text);
+  };
+  section.querySelector('.actions')!.append(
+    undo,
+    redo,
+    button('Share', ifValid(shareDraft)),
+    button(
+      'Done',
+      ifValid((thing) => finish(show(thing))),
+    ),
+    button('Close', close),
+  );
+  section.onkeydown = onKey;
+  element('resume').onclick = () => {
+    setOpen(true);
+    focusField('');
+  };
+  onAsset((thing) => thing.id === validDraft?.id && tell(section, standing(thing)));
+  const stored = (await shelfRead(`draft/${world.self}`).catch(() => null)) as {
+    draft?: Draft;
+    isOpen: boolean;
+  } | null;
+  if (stored?.draft && kindOf(stored.draft.kind)) start(stored.draft, stored.isOpen);
+}
+
+export function editNew({ name, themes }: Kind, theme: string, level: number): void {
+  start({
+    kind: name,
+    theme: theme || (themes[0] ?? ''),
+    level: themes.length ? level : 1,
+    seed: 0n,
+    original: new Uint8Array(),
+    fields: {},
+  });
+}
+
+export function editAsset(thing: Thing, card: HTMLElement, isRemix: boolean): void {
+  const fields = fieldsOf(thing);
+  if (!fields) return tell(card, 'This version of the game cannot open it.');
+  const creation = Creation.getRootAsCreation(new ByteBuffer(thing.creation));
+  const original = isRemix ? thing.idBytes : (creation.originalArray()?.slice() ?? new Uint8Array());
+  start({
+    kind: thing.kind,
+    theme: creation.theme() ?? '',
+    level: creation.level(),
+    seed: creation.seed(),
+    original,
+    fields,
+  });
+  if (!isRemix) source = card;
+}
+
+function start(next: Draft, isOpen = true): void {
+  draft = { ...next, fields: withDefaults(kindOf(next.kind)!.form, next.fields) as Fields };
+  source = undefined;
+  history.push(draft);
+  setOpen(isOpen);
+  render('');
+}
+
+function render(focus?: string): void {
+  const { form, playUrl, themes } = kindOf(draft.kind)!;
+  host = {
+    form,
+    draft,
+    commit,
+    render,
+    onValidated: [],
+    reveal: new Map(),
+    views: host?.form === form ? host.views : new Map(),
+  };
+  element('editor-title').textContent =
+    `${labelOf(draft.kind)} ${draft.original.length ? 'remix' : 'draft'}` +
+    (themes.length ? ` (${draft.theme}, level ${draft.level})` : '');
+  element('editor-fields').replaceChildren(recordFields(host, form, draft.fields));
+  element('editor-preview').replaceChildren();
+  if (playUrl) redo.after(playButton);
+  else playButton.remove();
+  validate();
+  if (focus !== undefined) focusField(focus);
+}
+
+function commit(group?: string): void {
+  history.push(draft, group);
+  store();
+  validate();
+}
+
+function validate(): void {
+  const { things, problems, budgets, text } = ask(edit(draft, writeFields(host.form, draft.fields)));
+  if (text && problems.length === 0) problems.push({ message: text, path: '' });
+  validDraft = problems.length === 0 ? things[0] : undefined;
+  showProblems(host, problems);
+  showBudgets(budgets);
+  tell(section, validDraft ? 'No problems.' : '');
+  if (validDraft) element('editor-preview').replaceChildren(preview(validDraft, leaves(host.form, draft.fields)));
+  undo.ariaDisabled = String(!history.canMove(-1));
+  redo.ariaDisabled = String(!history.canMove(1));
+}
+
+function travel(step: -1 | 1): void {
+  const state = history.move(step);
+  if (!state) return;
+  draft = state;
+  store();
+  render(document.activeElement?.closest<HTMLElement>('[data-path]')?.dataset['path']);
+}
+
+/** While the draft has problems, the action leads to the first one instead. */
+function ifValid(action: (thing: Thing) => void): () => void {
+  return () => (validDraft ? action(validDraft) : element('problems').querySelector('button')?.click());
+}
+
+function finish(card: HTMLElement): void {
+  if (source?.isConnected) source.replaceWith(card);
+  else element('drafts').prepend(card);
+  source = card;
+  close();
+}
+
+function close(): void {
+  setOpen(false);
+  ((source?.isConnected && source.querySelector<HTMLElement>('.actions button')) || element('resume')).focus();
+}
+
+function setOpen(isOpen: boolean): void {
+  section.hidden = !isOpen;
+  element('resume').hidden = isOpen;
+  store();
+}
+
+function store(): void {
+  shelfWrite(`draft/${world.self}`, { draft, isOpen: !section.hidden }).catch(() =>
+    showNotice('The browser cannot store your draft. Share or export it before you leave.'),
+  );
+}
+
+function onKey(event: KeyboardEvent): void {
+  const shortcut = event.ctrlKey || event.metaKey ? event.key.toLowerCase() : '';
+  if (event.key === 'Escape') close();
+  else if (shortcut === 'z' || shortcut === 'y') travel(shortcut === 'y' || event.shiftKey ? 1 : -1);
+  else return;
+  event.preventDefault();
+}

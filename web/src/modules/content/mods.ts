@@ -1,0 +1,101 @@
+import { withDependencies, type Mod } from './dependencies';
+import { button, element, fileButton, h, sleep } from './dom';
+import { OwnKernels } from './own';
+import { fieldsOf, findAsset, world } from './session';
+import type { Thing } from './wire';
+
+const FETCH_MS_MAX = 8_000;
+const POLL_MS = 250;
+const status = element('own-text');
+export const own = new OwnKernels();
+let onChange: () => void;
+
+export async function beginMods(changed: () => void): Promise<void> {
+  onChange = changed;
+  const adder = (text: string, isRule: boolean, done: string) =>
+    fileButton(text, '.wasm', status, async (bytes, file) => {
+      await apply(own.add([{ name: file.replace(/(\.metered)?\.wasm$/, ''), isRule, bytes }]));
+      status.textContent = done;
+    });
+  element('own')
+    .querySelector('.actions')!
+    .append(
+      adder('Add a generator', false, 'Make something: its things come after the others.'),
+      adder('Add a rule', true, 'It judges what you see from now on.'),
+    );
+  await own.restore();
+  render();
+}
+
+/** Installs a mod with its dependencies, or rejects with the reason. */
+export async function install(thing: Thing): Promise<void> {
+  const mod = modOf(thing);
+  if (!mod) throw new Error('This is not a valid mod.');
+  await apply(own.add(await withDependencies(mod, fetchMod)));
+  element<HTMLDetailsElement>('own').open = true;
+}
+
+/** Hides a card that one of the player's rules refuses. A rule that fails hides nothing. */
+export async function applyRules(card: HTMLElement, thing: Thing): Promise<void> {
+  for (const rule of own.all.filter(({ isRule }) => isRule)) {
+    const verdict = await own.run(rule, thing.creation).catch((error: Error) => {
+      status.textContent = error.message;
+    });
+    if (!verdict?.length) continue;
+    card.hidden = true;
+    return showHiddenCount();
+  }
+}
+
+export function showHiddenCount(): void {
+  const count = element('library').querySelectorAll(':scope > [hidden]').length;
+  element('hidden').hidden = count === 0;
+  element('hidden').textContent = `Your own rules hide ${count === 1 ? 'one thing' : `${count} things`}.`;
+}
+
+async function fetchMod(id: string): Promise<Mod | null> {
+  for (let waited = 0; waited < FETCH_MS_MAX; waited += POLL_MS) {
+    const found = findAsset(id);
+    if (found) return modOf(found);
+    await sleep(POLL_MS);
+  }
+  return null;
+}
+
+/** Reads the fields of `ContentMod`. */
+function modOf(thing: Thing): Mod | null {
+  const fields = thing.kind === 'mod' && fieldsOf(thing);
+  if (!fields) return null;
+  const dependencies = (fields['dependencies'] as string[]).map((id) => id.toLowerCase());
+  return {
+    name: fields['name'] as string,
+    isRule: fields['role'] === 'Validator',
+    bytes: fields['code'] as Uint8Array<ArrayBuffer>,
+    manifest: { id: thing.id, author: thing.author || world.self, version: fields['version'] as string, dependencies },
+  };
+}
+
+/** The rules that the library's cards were checked with. */
+let rules: readonly unknown[] = [];
+
+function apply(change: Promise<void>): Promise<void> {
+  return change.finally(() => {
+    const before = rules;
+    render();
+    if (rules.length !== before.length || rules.some((rule) => !before.includes(rule))) onChange();
+  });
+}
+
+function render(): void {
+  rules = own.all.filter(({ isRule }) => isRule);
+  const items = own.all.map((kernel) => {
+    const remove = () => apply(own.remove(kernel)).catch((error: Error) => (status.textContent = error.message));
+    return h(
+      'li',
+      {},
+      `${kernel.name} ${kernel.manifest?.version ?? ''} (${kernel.isRule ? 'a rule' : 'a generator'}) `,
+      button('Remove', remove),
+    );
+  });
+  element('own-list').replaceChildren(...items);
+}
