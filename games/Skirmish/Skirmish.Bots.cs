@@ -75,7 +75,9 @@ public sealed partial class Skirmish
             var enemy = npc.Nearby.FirstOrDefault(other =>
                 Living(npc, other.Id) is { } fighter
                 && fighter.Team != self.Team
-                && _level.IsClear(npc.Here, other.At, (x, y) => npc.Find<Door>(TileId(x, y))?.OpenUntilMs > npc.TimeMs)
+                && _level
+                    .With(TilesOf(npc.Find<Loadout>(0)))
+                    .IsClear(npc.Here, other.At, (x, y) => npc.Find<Door>(TileId(x, y))?.OpenUntilMs > npc.TimeMs)
                 && npc.Rows<Crate>().All(crate => crate.Body.Raycast(npc.Here, other.At) is null)
             );
             return enemy is null ? null : Vec.Of(enemy.At) - Vec.Of(npc.Here);

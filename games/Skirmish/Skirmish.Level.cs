@@ -43,7 +43,7 @@ public sealed partial class Skirmish
     /// <summary>Where a line meets a wall, a closed door or a crate; null if it does not.</summary>
     private Vec? Impact(ReducerContext ctx, Vec from, Vec to)
     {
-        var end = _level.Raycast(from.ToPosition(), to.ToPosition(), IsOpen(ctx));
+        var end = Level.Raycast(from.ToPosition(), to.ToPosition(), IsOpen(ctx));
         foreach (var crate in Crates.Rows)
             end = crate.Body.Raycast(from.ToPosition(), end ?? to.ToPosition()) ?? end;
         return end is { } at ? Vec.Of(at) : null;
@@ -52,7 +52,7 @@ public sealed partial class Skirmish
     // A door opens early enough for the row to reach a running player's client before the player reaches the door.
     private void OpenDoors(ReducerContext ctx, List<Target> living)
     {
-        foreach (var door in _doors.Select(Vec.Of))
+        foreach (var door in Level.Find('+').Select(Vec.Of))
         {
             var tile = TileId((int)door.X, (int)door.Y);
             var staysOpen = Doors.Find(tile)?.OpenUntilMs > ctx.WorldTimeMs + (DoorOpenMs / 2);

@@ -27,7 +27,7 @@ public sealed partial class Skirmish
         if (ctx.WorldTimeMs < thrower.GrenadeAtMs - JitterMs)
             throw ctx.Reject("Your next grenade is not ready.");
         var readyAtMs = Math.Max(thrower.GrenadeAtMs, ctx.WorldTimeMs) + GrenadeReloadMs;
-        Reload(ctx, thrower with { GrenadeAtMs = readyAtMs }, RifleReloadMs);
+        Reload(ctx, thrower with { GrenadeAtMs = readyAtMs }, Rifle.ReloadMs);
         var body = RigidBody.Sphere(ctx.Here, radius: 0.2) with
         {
             Velocity = (Vec.OfAngle(angle) * GrenadeSpeed).ToPosition(),
@@ -57,7 +57,7 @@ public sealed partial class Skirmish
     {
         foreach (var crate in Crates.Rows)
             Crates.Delete(crate.Id);
-        foreach (var at in _level.Find('c'))
+        foreach (var at in Level.Find('c'))
             Crates.Insert(new Crate(0, RigidBody.Box(at, width: 0.9, height: 0.9) with { IsAsleep = true }));
     }
 

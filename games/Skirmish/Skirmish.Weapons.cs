@@ -3,8 +3,6 @@ using Egregore;
 // The rifle (hitscan), rockets (projectiles), bites, damage and knockback.
 public sealed partial class Skirmish
 {
-    private const int RifleRange = 10;
-    private const int RifleReloadMs = 220;
     private const int RocketReloadMs = 600;
     private const int RocketSpeed = 13;
     private const int RocketLifeMs = 1_000;
@@ -44,7 +42,7 @@ public sealed partial class Skirmish
     [Reducer]
     private void Shoot(ReducerContext ctx, ushort angle)
     {
-        var shooter = Reload(ctx, Shooter(ctx), RifleReloadMs);
+        var shooter = Reload(ctx, Shooter(ctx), Rifle.ReloadMs);
         var seen = Living(ctx).Select(target => target with { At = SeenBySender(ctx, target) });
         FireRifle(ctx, shooter, Vec.Of(ctx.Here), Vec.OfAngle(angle), seen);
     }
@@ -98,7 +96,7 @@ public sealed partial class Skirmish
 
     private void FireRifle(ReducerContext ctx, Fighter shooter, Vec from, Vec aim, IEnumerable<Target> targets)
     {
-        var range = Impact(ctx, from, from + (aim * RifleRange))?.DistanceTo(from) ?? RifleRange;
+        var range = Impact(ctx, from, from + (aim * Rifle.Range))?.DistanceTo(from) ?? Rifle.Range;
         Target? nearest = null;
         foreach (var target in targets.Where(target => target.Team != shooter.Team))
         {
@@ -109,7 +107,7 @@ public sealed partial class Skirmish
 
         ctx.Emit(new Shot(shooter.Seat, from, from + (aim * range)));
         if (nearest is not null)
-            Hurt(ctx, shooter.Seat, nearest, damage: 20, push: aim * 3);
+            Hurt(ctx, shooter.Seat, nearest, Rifle.Damage, push: aim * 3);
         else
             PushCrates(from + (aim * range), radius: 0.1f, _ => aim * 2);
     }

@@ -1,4 +1,5 @@
 using Egregore;
+using Egregore.Content;
 using Egregore.Npcs;
 using Egregore.Physics;
 
@@ -43,9 +44,6 @@ public sealed partial class Skirmish : Game
 
     private readonly string _tiles;
     private readonly TileMap _level;
-    private readonly IReadOnlyList<Position>[] _spawns;
-    private readonly Position[] _doors;
-    private readonly Pickup[] _pickups;
 
     /// <summary>Plays in the standard arena.</summary>
     public Skirmish()
@@ -58,16 +56,9 @@ public sealed partial class Skirmish : Game
         _level = new TileMap(tiles)
         {
             IsOpen = static (in step, x, y) => step.Table<Door, int>().Find(TileId(x, y))?.OpenUntilMs > step.TimeMs,
+            Layout = static (in step) => TilesOf(step.Table<Loadout, int>().Find(0)),
             HasAutomaticDoors = true,
         };
-        _spawns = [_level.Find('b'), _level.Find('r'), _level.Find('m')];
-        _doors = [.. _level.Find('+')];
-        _pickups =
-        [
-            .. "h*s"
-                .SelectMany((tile, kind) => _level.Find(tile).Select(at => (Kind: (Item)kind, At: Vec.Of(at))))
-                .Select((spot, id) => new Pickup(id, spot.Kind, spot.At, 0)),
-        ];
     }
 
     /// <summary>The sides of the fight.</summary>
@@ -119,7 +110,7 @@ public sealed partial class Skirmish : Game
     public override int PlayersMax => 16;
 
     public override IReadOnlyList<Module> Modules =>
-        [new PhysicsModule(), new NpcsModule(new Bot(_level), new Monster(_level))];
+        [new PhysicsModule(), new NpcsModule(new Bot(_level), new Monster(_level)), Maps, Weapons];
 
     protected override IMotion Motion =>
         new TopDown
@@ -162,7 +153,7 @@ public sealed partial class Skirmish : Game
     }
 
     [Query]
-    private string LevelText() => _tiles;
+    private string LevelText() => TilesOf(Loadouts.Find(0)) ?? _tiles;
 
     [Query]
     private int Goal() => KillsToWin;
@@ -188,7 +179,8 @@ public sealed partial class Skirmish : Game
     private void StartRound(ReducerContext ctx)
     {
         Rounds.Put(new Round(0, ctx.WorldTimeMs + RoundMs));
-        foreach (var pickup in _pickups)
+        var spots = "h*s".SelectMany((tile, kind) => Level.Find(tile).Select(at => (Kind: (Item)kind, At: Vec.Of(at))));
+        foreach (var pickup in spots.Select((spot, id) => new Pickup(id, spot.Kind, spot.At, 0)))
             Pickups.Put(pickup);
         PlaceCrates();
         foreach (var wound in Wounds.Rows)
@@ -206,7 +198,12 @@ public sealed partial class Skirmish : Game
         foreach (var grenade in Grenades.Rows)
             Grenades.Delete(grenade.Id);
         foreach (var member in People(ctx).Where(member => TeamOf(member.Seat) == winner))
+        {
             Careers.Put(new Career(member.Player, (Careers.Find(member.Player)?.Wins ?? 0) + 1));
+            // Not with assets, which can be made for easy kills.
+            if (Fighters.Find(member.Seat)?.Kills >= KillsForVote && Rifle == Standard)
+                ctx.Establish(member.Player);
+        }
     }
 
     private void Play(ReducerContext ctx)
@@ -236,9 +233,9 @@ public sealed partial class Skirmish : Game
     private void SeatNpcs(ReducerContext ctx)
     {
         var taken = Members.Rows.Select(member => member.Seat).ToList();
-        foreach (var seat in Enumerable.Range(0, 2 * _spawns[(int)Team.Blue].Count).Except(taken))
+        foreach (var seat in Enumerable.Range(0, 2 * Level.Find('b').Count).Except(taken))
             Seat(ctx, seat, ctx.Spawn<Bot>($"{BotNames[seat % BotNames.Length]} (bot)", SpawnPoint(seat)));
-        foreach (var seat in Enumerable.Range(FirstMonsterSeat, _spawns[(int)Team.Monsters].Count).Except(taken))
+        foreach (var seat in Enumerable.Range(FirstMonsterSeat, Level.Find('m').Count).Except(taken))
             Seat(ctx, seat, ctx.Spawn<Monster>("Monster", SpawnPoint(seat)));
     }
 
@@ -292,7 +289,7 @@ public sealed partial class Skirmish : Game
 
     private Position SpawnPoint(int seat)
     {
-        var spawns = _spawns[(int)TeamOf(seat)];
+        var spawns = Level.Find("brm"[(int)TeamOf(seat)]);
         return spawns[(seat >= FirstMonsterSeat ? seat : seat / 2) % spawns.Count];
     }
 

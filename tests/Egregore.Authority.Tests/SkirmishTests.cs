@@ -366,6 +366,30 @@ public sealed class SkirmishTests
         return $"{wall}\n#h#{row}#\n{wall}";
     }
 
+    [Fact]
+    public void A_room_plays_on_the_map_and_with_the_weapon_that_its_creator_picks()
+    {
+        // In the standard arena, this row has a wall between them, and none behind Ada.
+        var lines = Enumerable.Range(0, 24).Select(y => (y == 2 ? "#####.b....r..h" : "").PadRight(40, '#'));
+        _world = new TestWorld(() => new Skirmish());
+        var map = _world.Call(Content.ContentModule.Calls.AddAsset(Maps.Encode(new("Lane", string.Join('\n', lines)))));
+        var weapon = _world.Call(Content.ContentModule.Calls.AddAsset(Weapons.Encode(new("Gun", 70, 8, 900))));
+        (_ada, _bob) = (_world.Join("Ada", "own", options: new Picks(map, weapon)), _world.Join("Bob", "own"));
+        _world.Call(Content.ContentModule.Calls.TakeDownAsset(map));
+        _world.Restart();
+        _world.Advance(seconds: 8);
+
+        _ada.Move(new TopDownInput(-127, 0));
+        _world.Advance(seconds: 2);
+        _ada.Call(Calls.Shoot(Right));
+
+        Assert.InRange(_world.PositionOf(_ada.Id, "own")!.Value.X, 5, 5.5);
+        Assert.Equal(30, _world.Rows<Fighter>("own").Single(fighter => fighter.Player == _bob.Id).Health);
+        Assert.True(JournalReplay.Run(WorldDefinition.Of(new Skirmish()), _world.Journal("own")).IsEqual);
+        var refusal = Assert.ThrowsAny<Exception>(() => _world.Join("Eve", "late", options: new Picks(map)));
+        Assert.Contains("does not have that map", refusal.Message);
+    }
+
     /// <summary>Ada is blue and Bob is red. Returns when both have spawned and their shields are gone.</summary>
     private void Duel(string row, int killsToWin = 20, int others = 0)
     {

@@ -10,7 +10,7 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
     private const string World = $"(await {CoinRushPlayer.World})";
 
     [Fact]
-    public async Task A_maker_creates_a_shooter_and_two_players_fight_with_mouse_and_touch()
+    public async Task A_maker_creates_a_shooter_and_players_fight_in_it_and_paint_a_map_for_it()
     {
         using var maker = new Maker();
         await maker.RunAsync("new", "install", Maker.Package("Egregore.Templates"));
@@ -23,6 +23,50 @@ public sealed class SkirmishTemplateTests(BrowserFixture browser) : IClassFixtur
         using var server = maker.Start("run", "--no-build", "--", "--url", maker.Address);
         await server.SaysAsync("Open it in two windows");
 
+        await FightAsync(maker);
+        await PaintAsync(maker);
+    }
+
+    private async Task PaintAsync(Maker maker)
+    {
+        var studio = maker.Address + "/studio?room=studio";
+        await using var cid = await browser.VisitAsync(studio);
+        await using (
+            Player one = await browser.VisitAsync(studio),
+                two = await browser.VisitAsync(studio),
+                three = await browser.VisitAsync(studio)
+        )
+        {
+            var key = await File.ReadAllTextAsync(Path.Combine(maker.Game, "data", "operator.key"));
+            await StudioTests.EstablishAsync(maker.Address, key.Trim(), [cid, one, two, three]);
+            var editor = await StudioTests.NewAsync(cid, "Battle");
+            await StudioTests.Field(cid, "name").FillAsync("Pillar");
+            foreach (var press in (string[])["ArrowDown", "ArrowRight", "ArrowRight", "2", "Space"])
+                await editor.Locator(".board").PressAsync(press);
+            await StudioTests.PressAsync(editor, "Share");
+            await Assertions.Expect(cid.Page.Locator("#library .state")).ToContainTextAsync("of 3 votes");
+        }
+
+        await using var dora = await EnterAsync(maker.Address, "Dora", isPhone: true);
+        await dora.Page.TapAsync("#new-room");
+        await dora.Page.SelectOptionAsync("[name=map]", new SelectOptionValue { Label = "Pillar" });
+        await dora.PictureAsync("skirmish-picker");
+        await StudioTests.PressAsync(dora.Page.Locator("#picker"), "Start");
+        await dora.Page.WaitForURLAsync(address => address.Contains("?room=", StringComparison.Ordinal));
+        await dora.UntilAsync($"{World}.levelText().split('\\n')[1].startsWith('#.#.') && {World}.rounds.get(0)");
+
+        // Alone now, Cid plays a new draft straight from the editor.
+        var weapon = await StudioTests.NewAsync(cid, "Weapon");
+        await StudioTests.Field(cid, "name").FillAsync("Pea shooter");
+        await StudioTests.PressAsync(weapon, "Play");
+        await cid.Page.WaitForURLAsync(address => address.Contains("?weapon=", StringComparison.Ordinal));
+        await cid.Page.ClickAsync("#start button");
+        await cid.Page.WaitForURLAsync(address => address.Contains("?room=", StringComparison.Ordinal));
+        Assert.All([cid, dora], player => Assert.Empty(player.Errors));
+    }
+
+    private async Task FightAsync(Maker maker)
+    {
         await using var ada = await EnterAsync(maker.Address, "Ada", isPhone: false);
         await using var bob = await EnterAsync(maker.Address, "Bob", isPhone: true);
         await ada.UntilAsync($"{World}.players.some((p) => p.name.endsWith('(bot)'))");

@@ -1,16 +1,18 @@
 import { join, load } from './egregore.js';
 import { readInput } from './input.js';
+import { offerRooms, pickedRoom } from './rooms.js';
 import { play } from './sound.js';
 import { COLOURS, View } from './view.js';
 
 // As in Skirmish.Weapons.cs. The server enforces them; the page uses them to show a shot at once.
-const RIFLE_RANGE = 10;
 const HIT_RADIUS = 0.55;
-const RELOAD_MS = { shoot: 220, launch: 600, lob: 220 };
+const ROCKET_RELOAD_MS = 600;
 
 const $ = (selector) => document.querySelector(selector);
 const world = await enter();
 const view = new View(world);
+const rifle = world.loadouts.get(0);
+const RELOAD_MS = { shoot: rifle.reloadMs, launch: ROCKET_RELOAD_MS, lob: rifle.reloadMs };
 const goal = world.goal();
 const poses = new Map(); // by seat: what the page remembers of a fighter between frames
 let lastFrameMs = performance.now();
@@ -39,7 +41,8 @@ async function enter() {
     });
     try {
       $('#status').textContent = 'Joining…';
-      const joined = await join({ name });
+      const joined = await join({ name, ...pickedRoom() });
+      offerRooms(joined, name);
       $('#start').remove();
       $('main').hidden = false;
       return joined;
@@ -86,7 +89,7 @@ function figureOf(fighter, now, seconds) {
 /** A thumb is less precise than a mouse, so it snaps to an enemy within 15 degrees. */
 function assist(angle, enemies) {
   const turns = enemies
-    .filter(({ x, y }) => Math.hypot(x - world.me.x, y - world.me.y) < RIFLE_RANGE)
+    .filter(({ x, y }) => Math.hypot(x - world.me.x, y - world.me.y) < rifle.range)
     .map((enemy) => turnBetween(angle, angleTo(world.me, enemy)))
     .filter((turn) => Math.abs(turn) < Math.PI / 12);
   return angle + (turns.sort((a, b) => Math.abs(a) - Math.abs(b))[0] ?? 0);
@@ -104,7 +107,7 @@ function fire(input, mine, enemies, now) {
   play(reducer === 'shoot' ? 'shot' : 'launch');
   view.shake(0.08);
   if (reducer !== 'shoot') return;
-  let range = RIFLE_RANGE;
+  let range = rifle.range;
   for (const enemy of enemies) {
     const [turn, distance] = [
       turnBetween(mine.angle, angleTo(mine, enemy)),
