@@ -22,6 +22,7 @@ public sealed class SeekTests
         {
             _town.Villagers.Add(villager);
             villager.Part.Start(villager);
+            _town.Establish(villager.Self, 1);
         }
 
         _town.Run(2_000);
