@@ -2,7 +2,6 @@ using Egregore.Authority.Identity;
 using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
-using Egregore.Language;
 using Egregore.Wire;
 using Egregore.World;
 
@@ -64,7 +63,7 @@ internal sealed partial class WorldAuthority
         }
 
         var name = PlayerName.Clean(hello.Name);
-        if (_options.FiltersLanguage && LanguageFilter.Default.Check(name) is not null)
+        if (Chat.Language?.Check(name) is not null)
             name = "Guest";
         // A player who arrives from another zone has its name stored only there.
         if (!hello.IsSpectator && (hello.Session == 0 || (Zone is not null && old is null)))

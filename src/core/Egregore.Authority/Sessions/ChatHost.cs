@@ -17,6 +17,9 @@ internal sealed class ChatHost(AuthorityOptions options, SessionTable sessions, 
     private readonly byte[] _envelope = new byte[EnvelopeCodec.SizeMax(ProtocolLimits.ChatBytesMax)];
     private TokenBucket _bytes = new(options.ChatBytesPerSecond, 2 * options.ChatBytesPerSecond, 0);
 
+    /// <summary>Null if it is turned off. Its lists load with the world, so that no player waits for them.</summary>
+    public LanguageFilter? Language { get; } = options.FiltersLanguage ? LanguageFilter.Default : null;
+
     /// <summary>Whether the game's <c>OnChat</c> sees each message. Its sender then receives the result, too.</summary>
     public bool IsFiltered => isFiltered;
 
@@ -46,7 +49,7 @@ internal sealed class ChatHost(AuthorityOptions options, SessionTable sessions, 
             text = Filter(sender, text, nowMs);
         if (text.IsEmpty)
             return;
-        if (options.FiltersLanguage && LanguageFilter.Default.Check(Encoding.UTF8.GetString(text)) is not null)
+        if (Language?.Check(Encoding.UTF8.GetString(text)) is not null)
         {
             Refuse(sender, "Your message was not sent, because it has a word that is not allowed.");
             return;
