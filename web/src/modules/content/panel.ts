@@ -49,7 +49,7 @@ async function refresh(): Promise<void> {
 // Players wrote the texts and the reasons, so they never become markup.
 function item({ id, kind, texts: [name = id, ...more], author, authorWeight, plays, reports }: Queued): HTMLElement {
   const [row, details] = [text('li', ''), text('details', '')];
-  details.append(text('summary', `${name} (${kind}, ${plays} plays)`), text('p', [`Id ${id}.`, ...more].join(' ')));
+  details.append(text('summary', `${name} (${kind}, plays: ${plays})`), text('p', [`Id ${id}.`, ...more].join(' ')));
   row.append(details, ...reports.map((reason) => text('p', `Reported: ${reason}`)));
   row.append(action('Take down', 'takedown', { id }, `Remove “${name}” everywhere, for good?`));
   if (reports.length > 0) row.append(' ', action('Dismiss reports', 'dismiss', { id }));
