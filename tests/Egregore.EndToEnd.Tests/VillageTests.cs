@@ -119,13 +119,21 @@ public sealed class VillageTests(BrowserFixture browser) : IClassFixture<Browser
         await ada.Page.TapAsync("#open-chat");
         await ada.Page.Keyboard.TypeAsync("<b>Hello</b>");
         await ada.Page.TapAsync("#chat-form button");
-        await Expect(bob.Page.Locator("#chat-log p")).ToHaveTextAsync("Ada <b>Hello</b>");
+        await Expect(bob.Page.Locator("#chat-log p")).ToHaveTextAsync("Ada <b>Hello</b> Mute");
         // These letters are also keys of the game.
         await bob.Page.Keyboard.PressAsync("Enter");
         await bob.Page.Keyboard.TypeAsync("help");
         await bob.Page.Keyboard.PressAsync("Enter");
-        await Expect(ada.Page.Locator("#chat-log p").Last).ToHaveTextAsync("Bob help");
+        await Expect(ada.Page.Locator("#chat-log p").Last).ToHaveTextAsync("Bob help Mute");
         await Expect(bob.Page.Locator("#help")).ToBeHiddenAsync();
+
+        await ada.Page.TapAsync("#open-chat");
+        await ada.Page.TapAsync("#chat-log button");
+        await ada.Page.EvaluateAsync($"async () => (await {CoinRushPlayer.World}).onSay(() => (window.heard = true))");
+        await bob.Page.EvaluateAsync($"async () => (await {CoinRushPlayer.World}).say('Spam')");
+        await ada.UntilAsync("window.heard");
+        await Expect(ada.Page.Locator("#chat-log p").Last).ToHaveTextAsync("Bob help Unmute");
+        await ada.Page.Keyboard.PressAsync("Escape");
 
         foreach (var (width, height) in ((int, int)[])[(390, 780), (780, 390), (1280, 720)])
         {
