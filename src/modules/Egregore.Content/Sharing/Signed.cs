@@ -16,7 +16,7 @@ internal static class Signed
     public static byte[] Bytes(ContestRecord record) =>
         [.. "egregore/contest/1"u8, .. (record with { Signature = default }).ToArray()];
 
-    /// <summary>The player whom a key claims to speak for; null if the key or the signature is malformed.</summary>
+    /// <summary>The unverified player id of a public key; null if the key or the signature is malformed.</summary>
     public static PeerId? Signer(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> signature) =>
         PlayerKeys.IsWellFormed(key.Span) && signature.Length == EnvelopeCodec.SignatureBytes
             ? PeerId.FromPublicKey(key.Span)
