@@ -6,7 +6,7 @@ namespace Egregore.Content.Tests.Sharing;
 /// <summary>Players who care for some kinds of things only.</summary>
 public sealed class KindTests
 {
-    private static readonly ContentOptions Quests = new() { Kinds = [ThingType.Quest] };
+    private static readonly ContentOptions Quests = new() { Kinds = ["quest"] };
 
     private readonly Town _town = new();
 
@@ -34,6 +34,21 @@ public sealed class KindTests
         // What the player makes is another matter.
         var item = Share(few[0], ThingType.Item);
         Assert.Equal((true, false, true), (few[0].Part.Has(item), few[1].Part.Has(item), all[0].Part.Has(item)));
+    }
+
+    [Fact]
+    public void Each_of_a_games_own_kinds_is_a_sub_network()
+    {
+        var runes = new Content<Rune>();
+        var town = new Town { Kinds = [Armoury.Weapons, runes] };
+        var (ada, _) = (town.Add("Ada"), town.Add("Bob"));
+        var smith = town.Add("Smith", new() { Kinds = ["weapon"] });
+        byte[][] assets = [Armoury.Weapons.Encode(new("Axe", 3)), runes.Encode(new(Element.Ice, 0.2f))];
+        Assert.All(assets, asset => Assert.Null(ada.Part.Share(asset)));
+        town.Run(3_000);
+        Assert.Equal(2, ada.Part.Count);
+        Assert.Equal([true, false], assets.Select(asset => smith.Part.Has(ContentId.Of(asset))));
+        Assert.EndsWith("are weapon, rune.", Assert.Throws<ArgumentException>(() => town.Add("Eve", Quests)).Message);
     }
 
     private ContentId Share(Villager villager, ThingType kind)

@@ -139,6 +139,22 @@ public sealed class SeekTests
         Assert.Equal(Small.ThingsMax, _late.Part.Count);
     }
 
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void Established_players_who_pose_as_super_peers_do_not_hide_a_thing()
+    {
+        for (ulong i = 0; i < 40; i++)
+        {
+            var liar = new PeerId(~_id.A ^ i, i);
+            _town.Establish(liar, 1);
+            _late.Part.Receive(liar, Word.Summary(new Summary { Breadth = 16 }).Pack(), isDirect: false);
+        }
+        _town.Run(2_000);
+        _late.Part.Seek(_id);
+        _town.Run(6_000);
+        Assert.True(_late.Part.Has(_id));
+    }
+
     private ImmutableArray<Listed> Browse()
     {
         var request = Request.Browse(new Browse { Text = _name, Count = 100 });

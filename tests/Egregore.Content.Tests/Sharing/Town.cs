@@ -18,6 +18,8 @@ internal sealed class Town
     /// <summary>The weight that each added player gets; 0 makes newcomers.</summary>
     public uint Weight { get; set; } = 1;
 
+    public IReadOnlyList<ContentKind> Kinds { get; init; } = StandardContent.All;
+
     public List<Villager> Villagers { get; } = [];
 
     public long NowMs { get; private set; } = 1_700_000_000_000;
@@ -104,7 +106,7 @@ internal sealed class Villager(Town town, string name, ContentOptions? options) 
 
     public Town Town => town;
 
-    public ContentClient Part { get; } = new((options ?? new()) with { VotersMin = 1 });
+    public ContentClient Part { get; } = new(new ContentCatalog(town.Kinds, (options ?? new()) with { VotersMin = 1 }));
 
     public EcdsaP256 Key => _key;
 

@@ -24,7 +24,7 @@ public sealed record SharingReport
     /// <summary>Things in honest libraries that no honest player has shared: a number, over all peers.</summary>
     public int ContentInvalidAccepted { get; init; }
 
-    /// <summary>Honest things that some honest player's library still lacks at the end.</summary>
+    /// <summary>Honest things that some honest follower of their kind still lacks at the end.</summary>
     public int ContentValidBlocked { get; init; }
 
     /// <summary>Searches for things that the seeker's library had no room for.</summary>
@@ -44,6 +44,9 @@ public sealed record SharingReport
 
     /// <summary>Bytes that a player sent each second while others searched, came and went, in the mean.</summary>
     public double BytesPerSecond { get; init; }
+
+    /// <summary>The load of ordinary peers, specialists and super-peers.</summary>
+    public IReadOnlyList<SharingRole> Roles { get; init; } = [];
 
     /// <summary>Honest things in all.</summary>
     public int Things { get; init; }
@@ -102,6 +105,15 @@ public sealed record SharingReport
             ContestCorrelation is { } correlation
                 ? $"\n  contest         correlation {correlation:0.00}, winners changed {ContestWinnersChanged}"
                 : ""
+        )
+        + string.Concat(
+            Roles.Select(one =>
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"\n  {one.Role, -15} {one.Players} players; each accepted {one.Accepted} ({one.Foreign} of other "
+                        + $"kinds), keeps {one.Kept} for others, and got {one.Queries} queries"
+                )
+            )
         )
         + string.Concat(Failures.Select(failure => "\n  FAILED " + failure));
 }

@@ -11,6 +11,9 @@ public sealed class SharingResult
 
     internal List<float> SeekMs { get; } = [];
 
+    /// <summary>One for each honest player.</summary>
+    internal List<SharingRole> Roles { get; } = [];
+
     internal int Seeks { get; set; }
 
     internal int Found { get; set; }
@@ -60,6 +63,14 @@ public sealed class SharingResult
                 2
             ),
             BytesPerSecond = Math.Round(results.Average(result => result.BytesPerSecond)),
+            Roles =
+            [
+                .. results
+                    .SelectMany(result => result.Roles)
+                    .GroupBy(one => one.Role)
+                    .Select(SharingRole.Mean)
+                    .OrderBy(one => one.Role, StringComparer.Ordinal),
+            ],
             Failures = [.. results.SelectMany(result => result.Failures).Take(20)],
             Command = command,
         };

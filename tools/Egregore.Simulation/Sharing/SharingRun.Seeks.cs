@@ -13,7 +13,7 @@ public sealed partial class SharingRun
     private const int SeekMs = 10_000;
     private const int ElectorsMax = 24;
 
-    private readonly Dictionary<ContentId, string> _old = [];
+    private readonly Dictionary<ContentId, (string Name, ContentKind Kind)> _old = [];
     private readonly List<Sought> _seeks = [];
 
     /// <summary>One search: for a thing, or for any of a name.</summary>
@@ -37,10 +37,10 @@ public sealed partial class SharingRun
     private KeptThing Certify(int number, EcdsaP256[] electors)
     {
         var creation = ContentGenerator.Make(
-            new Recipe(ThingType.Item, SimulationRandom.Of(_settings.Seed, (ulong)number, 5))
+            new Recipe(KindAt(number).Type, SimulationRandom.Of(_settings.Seed, (ulong)number, 5))
         );
         var bytes = creation.ToArray();
-        _old[ContentId.Of(bytes)] = ((Item)creation.Thing.Value).Name;
+        _old[ContentId.Of(bytes)] = (ContentTexts.NameOf(creation), KindAt(number));
         var certificate = Certify(bytes, Swarm.World.NowMs - 3_600_000 + number, electors);
         return new KeptThing { Certificate = certificate.ToArray() };
     }
@@ -69,20 +69,18 @@ public sealed partial class SharingRun
         if (_settings.Seeks == 0)
             return;
         var (beganMs, bytesBefore) = (Swarm.NowMs, Swarm.BytesOut);
-        var ids = _old.Keys.ToArray();
         for (var i = 0; i < _settings.Seeks; i++)
         {
             if (_settings.ChurnMs > 0 && i * _settings.IntervalMs % _settings.ChurnMs < _settings.IntervalMs)
                 Replace();
             var player = Swarm.Pick(_honest);
-            var id = Swarm.Pick(ids);
-            while (player.Content.Has(id))
-                id = Swarm.Pick(ids);
-            _seeks.Add(new Sought(player, i % 2 == 0 ? id : default, _old[id], Swarm.NowMs));
+            var missing = _old.Keys.Where(one => !player.Content.Has(one)).ToList();
+            var id = Swarm.Pick(missing.FindAll(one => player.Follows(_old[one].Kind)) is [_, ..] own ? own : missing);
+            _seeks.Add(new Sought(player, i % 2 == 0 ? id : default, _old[id].Name, Swarm.NowMs));
             if (i % 2 == 0)
                 player.Content.Seek(id);
             else
-                player.Content.Seek(_old[id]);
+                player.Content.Seek(_old[id].Name);
             Swarm.Advance(_settings.IntervalMs);
         }
 
@@ -117,13 +115,13 @@ public sealed partial class SharingRun
 
     private bool TakeOld(Player player, ContentId creation)
     {
-        if (!_old.TryGetValue(creation, out var name))
+        if (!_old.TryGetValue(creation, out var old))
             return false;
         foreach (var seek in _seeks)
         {
             if (seek.Player != player || seek.IsFound || !(seek.Creation == creation || seek.Creation == default))
                 continue;
-            if (seek.Creation == default && seek.Name != name)
+            if (seek.Creation == default && seek.Name != old.Name)
                 continue;
             seek.IsFound = true;
             _result.SeekMs.Add((float)(Swarm.NowMs - seek.SinceMs));

@@ -71,6 +71,7 @@ public sealed partial class SharingRun
         run.HoldContest();
         run.Finish();
         run.SeekOld();
+        run._result.Roles.AddRange(run._honest.Select(run.RoleOf));
         run._result.Failures.AddRange(run.Swarm.Failures);
         return run._result;
     }
@@ -108,16 +109,19 @@ public sealed partial class SharingRun
             Signature = Swarm.World.Signatures.Sign(author, Signed.Asset(ContentId.Of(proposal.Creation.Span))),
         };
 
-    private bool IsEverywhere => _things.Values.Concat(_writes.Values).All(one => one.Count == _honest.Count);
+    private bool IsEverywhere => _things.Values.Concat(_writes.Values).All(HasArrived);
+
+    private bool HasArrived(Spread spread) =>
+        (spread.Kind is { } kind ? FollowersOf(kind) : _honest).TrueForAll(spread.HasReached);
 
     private void Join(bool isMalicious)
     {
         var test = Swarm.Join();
+        var options = isMalicious ? null : NextOptions();
         var player = _byId[test.Id] = new Player(
             test,
-            isMalicious
-                ? new MaliciousPlayer(this, test.Client.Key)
-                : new ContentClient(new ContentOptions { ThingsMax = _settings.Room })
+            isMalicious ? new MaliciousPlayer(this, test.Client.Key) : new ContentClient(options),
+            options
         );
         Swarm.World.Call(ContentModule.Calls.SetVoterWeight(test.Id, 1));
         test.ClientCore.Modules.Add(ModuleName, player.Part);
@@ -140,10 +144,11 @@ public sealed partial class SharingRun
 
     private void Share(ulong number)
     {
-        var author = Swarm.Pick(_honest);
-        var recipe = new Recipe((ThingType)(1 + (number % 5)), SimulationRandom.Of(_settings.Seed, number, 3));
+        var kind = KindAt((int)number);
+        var author = Swarm.Pick(FollowersOf(kind) is [_, ..] followers ? followers : _honest);
+        var recipe = new Recipe(kind.Type, SimulationRandom.Of(_settings.Seed, number, 3));
         var creation = ContentGenerator.Make(recipe).ToArray();
-        _things.Add(ContentId.Of(creation), new Spread(Swarm.NowMs));
+        _things.Add(ContentId.Of(creation), new Spread(Swarm.NowMs) { Kind = kind });
         var problem = author.Content.Share(creation);
         Swarm.Require(problem is null, $"{author.Test.Name} could not share: {problem}");
     }
@@ -167,7 +172,7 @@ public sealed partial class SharingRun
     private void Finish()
     {
         _result.Things = _things.Count;
-        _result.ValidBlocked = _things.Values.Count(thing => thing.Count < _honest.Count);
+        _result.ValidBlocked = _things.Values.Count(thing => !HasArrived(thing));
         _result.ConsensusMs.AddRange(_things.Values.SelectMany(thing => thing.TimesMs));
         foreach (var write in _writes.Values)
         {
@@ -177,11 +182,13 @@ public sealed partial class SharingRun
         }
     }
 
-    private sealed record Player(TestPlayer Test, ClientModule Part)
+    private sealed record Player(TestPlayer Test, ClientModule Part, ContentOptions? Options)
     {
         public EcdsaP256 Key => Test.Client.Key;
 
         public ContentClient Content => (ContentClient)Part;
+
+        public bool Follows(ContentKind kind) => Options!.Kinds.IsEmpty || Options.Kinds.Contains(kind.Kind);
     }
 
     /// <summary>When something reached each honest player.</summary>
@@ -191,7 +198,10 @@ public sealed partial class SharingRun
 
         public List<float> TimesMs { get; } = [];
 
-        public int Count => _reached.Count;
+        /// <summary>Null for a write to the shared state.</summary>
+        public ContentKind? Kind { get; init; }
+
+        public bool HasReached(Player player) => _reached.Contains(player.Test.Id);
 
         public void Reach(PeerId player, double nowMs)
         {

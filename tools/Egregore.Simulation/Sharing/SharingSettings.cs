@@ -48,6 +48,12 @@ public sealed record SharingSettings
     /// <summary>A player is replaced so often meanwhile, milliseconds. Default 0: never.</summary>
     public int ChurnMs { get; init; }
 
+    /// <summary>Share of honest players who store 16 times more, and announce it in the warm-up. Default 0.</summary>
+    public double SuperPeers { get; init; }
+
+    /// <summary>Share of the other honest players who follow only one of five kinds. Default 0.</summary>
+    public double Specialists { get; init; }
+
     /// <summary>Entries of a contest, 3 to 32, each of which gets about 30 votes. Default 0: no contest.</summary>
     public int Entries { get; init; }
 
@@ -71,6 +77,8 @@ public sealed record SharingSettings
     public string Check() =>
         Peers is < 4 or > 1_000 ? "--peers must be 4 to 1000"
         : !(Malicious is >= 0 and < 1 / 3.0) ? "--malicious must be below a third"
+        : !(SuperPeers is >= 0 and <= 1 && Specialists is >= 0 and <= 1)
+            ? "--super-peers and --specialists must be 0 to 1"
         : !(Loss is >= 0 and <= 0.5) ? "--loss must be 0 to 0.5"
         : LatencyMinMs < 1 || LatencyMaxMs < LatencyMinMs || LatencyMaxMs > 10_000
             ? "--latency-min and --latency-max must be 1 to 10000, the lower one first"
@@ -95,6 +103,8 @@ public sealed record SharingSettings
         new("warmup", s => s.WarmupMs, (s, v) => s with { WarmupMs = (int)v }),
         new("entries", s => s.Entries, (s, v) => s with { Entries = (int)v }),
         new("fresh", s => s.Fresh, (s, v) => s with { Fresh = (int)v }),
+        new("super-peers", s => s.SuperPeers, (s, v) => s with { SuperPeers = v }),
+        new("specialists", s => s.Specialists, (s, v) => s with { Specialists = v }),
         new("old", s => s.Old, (s, v) => s with { Old = (int)v }),
         new("room", s => s.Room, (s, v) => s with { Room = (int)v }),
         new("seeks", s => s.Seeks, (s, v) => s with { Seeks = (int)v }),

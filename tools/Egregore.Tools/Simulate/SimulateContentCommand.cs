@@ -8,7 +8,7 @@ internal sealed class SimulateContentCommand()
         "content",
         "Players share things and vote on them: how soon everybody has them, and what a third of liars can do; "
             + "knobs: --peers, --malicious, --loss, --latency-min, --latency-max, --things, --interval, --warmup, "
-            + "--old, --room, --seeks, --churn, --entries, --fresh"
+            + "--old, --room, --seeks, --churn, --super-peers, --specialists, --entries, --fresh"
     )
 {
     protected override bool TryParse(IReadOnlyList<string> knobs, out SharingSettings settings, out string error) =>

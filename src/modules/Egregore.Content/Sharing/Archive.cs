@@ -24,7 +24,7 @@ internal sealed class Archive(ContentOptions options, Func<Entry, Backing> backi
     private const int LeadsMax = 4_096;
 
     private readonly Dictionary<ContentId, Entry> _things = [];
-    private readonly Latest<ContentId, Lead> _leads = new(LeadsMax);
+    private readonly Latest<ContentId, Lead> _leads = new(LeadsMax * options.Breadth);
 
     public IReadOnlyCollection<Entry> Things => _things.Values;
 

@@ -25,6 +25,7 @@ public sealed partial class ContentClient
     private long _greetedMs = long.MinValue / 2;
     private long _beganMs = long.MaxValue / 2;
     private long _metMs;
+    private byte _greetedBreadth;
 
     /// <summary>
     /// When a player was last heard, whether the mesh knew them since, how much they keep, which kinds, and
@@ -58,8 +59,8 @@ public sealed partial class ContentClient
         : Kinds.All;
 
     /// <summary>The kind of a thing, or all for bytes that are none: everybody may judge those.</summary>
-    private static byte KindsOf(ReadOnlySpan<byte> creation) =>
-        Creation.TryRead(creation, out var read) == VerifyError.None ? Kinds.Of(read!.Thing.Type) : Kinds.All;
+    private byte KindsOf(ReadOnlySpan<byte> creation) =>
+        Creation.TryRead(creation, out var read) == VerifyError.None ? Kinds.Of(_catalog, read!.Thing) : Kinds.All;
 
     private void Heard(PeerId player, object? word = null, byte? listed = null)
     {
@@ -69,7 +70,7 @@ public sealed partial class ContentClient
             _known.Remove(_known.MinBy(one => (_trust.Has(one.Key), one.Value.HeardMs)).Key);
         var greeting = word as Summary;
         var isGreeting = greeting is { Breadth: > 0 };
-        var breadth = isGreeting ? Math.Min((int)greeting!.Breadth, BreadthMax) : BreadthOf(player);
+        var breadth = isGreeting ? Math.Min((int)greeting!.Breadth, ContentOptions.BreadthMax) : BreadthOf(player);
         var kinds = isGreeting ? Kinds.Read(greeting!.Kinds) : Kinds.Read(listed ?? KindsOf(player));
         var abstains = word switch
         {
@@ -119,13 +120,14 @@ public sealed partial class ContentClient
                 Host.Send(player, Signed.Pack(Word.Who(new Who { Abstains = !CanJudge })));
         }
 
-        if (nowMs - _greetedMs < GreetEveryMs)
+        var breadth = nowMs - _beganMs < _options.SuperPeerAfterMs ? (byte)1 : _options.Breadth;
+        if (nowMs - _greetedMs < GreetEveryMs && breadth == _greetedBreadth)
             return;
-        _greetedMs = nowMs;
+        (_greetedMs, _greetedBreadth) = (nowMs, breadth);
         var greeting = new Summary
         {
             Digest = _library.Digest,
-            Breadth = Breadth,
+            Breadth = breadth,
             Kinds = Kinds.Write(_kinds),
             Abstains = !CanJudge,
         };

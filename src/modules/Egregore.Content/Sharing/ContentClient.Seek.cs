@@ -23,7 +23,6 @@ public sealed partial class ContentClient
     private const int TendSoonMs = 1_000;
     private const int AnswersPerSecond = 20;
     private const int SteadyMs = 600_000;
-    private const int BreadthMax = 16;
 
     private readonly Archive _archive;
     private readonly Dictionary<ulong, Search> _searches = [];
@@ -33,6 +32,12 @@ public sealed partial class ContentClient
     private ulong _tendNumber;
     private uint _tendAfter;
     private long _tendDueMs;
+
+    /// <summary>The assets that this machine stores for the hash table.</summary>
+    internal int KeptCount => _archive.Things.Count;
+
+    /// <summary>The queries by id or by words that this machine has received.</summary>
+    internal int QueryCount { get; private set; }
 
     /// <summary>One search and the peers that it has asked.</summary>
     private sealed class Search(ContentId creation, ImmutableArray<ulong> words, ulong key)
@@ -97,6 +102,10 @@ public sealed partial class ContentClient
     private PeerId[] NextKeepers(Search search)
     {
         var (players, key) = (PlayersByKind(), search.Key);
+        // Anybody can claim to be a super-peer, so the claim counts only in every third round.
+        var usesSuperPeers = search.Rounds % 3 == 1;
+        // A key does not tell its kind. Two of three rounds prefer peers that follow all of this player's kinds.
+        var asksAnyKind = search.Rounds % 3 == 0;
         // Many keys near a thing may be one player's who hides it. They are new, as a rule. They also make the world
         // look larger than it is, and so the others too far away: the next nearest are asked as well.
         return _known
@@ -104,12 +113,19 @@ public sealed partial class ContentClient
             .Select(one =>
                 (
                     one.Key,
-                    one.Value.Breadth,
-                    IsNear: Archive.IsNear(key, one.Key, Fewest(players, one.Value.Kinds), one.Value.Breadth)
+                    Breadth: usesSuperPeers ? one.Value.Breadth : 1,
+                    HasOwnKinds: (one.Value.Kinds & _kinds) == _kinds,
+                    IsNear: Archive.IsNear(
+                        key,
+                        one.Key,
+                        Fewest(players, one.Value.Kinds),
+                        usesSuperPeers ? one.Value.Breadth : 1
+                    )
                 )
             )
-            .OrderByDescending(one => one.IsNear && _trust.Has(one.Key))
+            .OrderByDescending(one => one.IsNear && _trust.Has(one.Key) && (one.HasOwnKinds || asksAnyKind))
             .ThenBy(one => _knownSinceMs.GetValueOrDefault(one.Key, long.MaxValue) / SteadyMs)
+            .ThenByDescending(one => one.IsNear && (one.HasOwnKinds || asksAnyKind))
             .ThenByDescending(one => one.IsNear)
             .ThenByDescending(one => one.IsNear ? one.Breadth : 0)
             .ThenBy(one => one.IsNear ? (ulong)Host.Random(int.MaxValue) : key ^ one.Key.High)
@@ -165,7 +181,8 @@ public sealed partial class ContentClient
         var players = PlayersByKind();
         var near = _known
             .Where(one =>
-                (one.Value.Kinds & _kinds) != 0 && Archive.IsNear(one.Key.High, Host.Self, _known.Count, Breadth)
+                (one.Value.Kinds & _kinds) != 0
+                && Archive.IsNear(one.Key.High, Host.Self, _known.Count, _options.Breadth)
             )
             .Select(one => one.Key)
             .ToArray();
@@ -181,7 +198,7 @@ public sealed partial class ContentClient
             [
                 .. _library
                     .Entries.Where(entry =>
-                        Archive.IsNear(entry.Id.A, Host.Self, AboutPlayers(players, entry.Kinds), Breadth)
+                        Archive.IsNear(entry.Id.A, Host.Self, AboutPlayers(players, entry.Kinds), _options.Breadth)
                     )
                     .Concat(_archive.Things)
                     .Select(entry => entry.Id.A)
@@ -206,6 +223,7 @@ public sealed partial class ContentClient
     private void Answer(PeerId from, Seek seek)
     {
         var found = new Found { Number = seek.Number };
+        QueryCount += seek.Words.IsEmpty && seek.Creation.IsEmpty ? 0 : 1;
         if (!seek.Words.IsEmpty)
         {
             var leads = _archive.Leads.Where(lead => seek.Words.All(lead.Words.Contains)).TakeLast(LeadsAtOnce);
@@ -242,8 +260,8 @@ public sealed partial class ContentClient
             Host.Route(from, Signed.Pack(Word.Found(found)));
     }
 
-    private static bool IsForPlayer(Lead lead, PeerId player, int players) =>
-        lead.Words.Any(word => Archive.IsNear(word, player, players));
+    private bool IsForPlayer(Lead lead, PeerId player, int players) =>
+        lead.Words.Any(word => Archive.IsNear(word, player, players, BreadthOf(player)));
 
     private static ImmutableArray<Certificate> Fit(IEnumerable<Entry> entries)
     {
@@ -317,7 +335,7 @@ public sealed partial class ContentClient
     /// <summary>How many players care for each kind.</summary>
     private int[] PlayersByKind()
     {
-        var players = new int[Kinds.Count];
+        var players = new int[Math.Min(_catalog.Kinds.Count, Kinds.Count)];
         Array.Fill(players, 1);
         foreach (var presence in _known.Values)
         {
@@ -347,20 +365,12 @@ public sealed partial class ContentClient
     private void KeepForOthers(Entry entry)
     {
         var players = AboutPlayers(PlayersByKind(), entry.Kinds);
-        if (Archive.IsNear(entry.Id.A, Host.Self, players, Breadth))
+        if (Archive.IsNear(entry.Id.A, Host.Self, players, _options.Breadth))
             _archive.Add(entry, Host.Self);
         var lead = Archive.LeadTo(entry);
-        if (lead.Words.Any(word => Archive.IsNear(word, Host.Self, players, Breadth)))
+        if (lead.Words.Any(word => Archive.IsNear(word, Host.Self, players, _options.Breadth)))
             _archive.Add(lead);
     }
-
-    /// <summary>
-    /// Machines with much room that have been here for a while keep more for others, and are asked first.
-    /// </summary>
-    private byte Breadth =>
-        Host.NowMs - _beganMs < SteadyMs
-            ? (byte)1
-            : (byte)Math.Clamp(_options.KeptMax / new ContentOptions().KeptMax, 1, BreadthMax);
 
     /// <summary>Too few hits for what the player types: others are asked once the player stops typing.</summary>
     private void SeekWhatIsTyped(string text, int hits)

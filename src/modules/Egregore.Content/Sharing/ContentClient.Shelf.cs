@@ -68,7 +68,7 @@ public sealed partial class ContentClient
     public override void Restore(ReadOnlySpan<byte> state)
     {
         if (
-            state.Length > KeptBytesMax
+            state.Length > Math.Max(KeptBytesMax, 2 * (_options.BytesMax + _options.KeptBytesMax))
             || Shelf.TryRead(state, VerifyLimits.OfSize(state.Length), out var shelf) != VerifyError.None
         )
         {

@@ -51,7 +51,7 @@ public sealed partial class ContentClient : ClientModule
             new Studio(catalog),
             _drafts.ContainsKey
         );
-        _kinds = Kinds.Of(_options.Kinds);
+        _kinds = Kinds.Followed(catalog);
         _library = new Library(_options, entry => entry.WorthBy(_trust), KeepForOthers);
         _archive = new Archive(_options, entry => entry.WorthBy(_trust).Backing);
     }
@@ -412,7 +412,10 @@ public sealed partial class ContentClient : ClientModule
             return;
         }
 
-        var entry = new Entry(verdict) { IsOwn = round.Proposal.Author == Host.Self };
+        var entry = new Entry(verdict, Kinds.Of(_catalog, round.Creation.Thing))
+        {
+            IsOwn = round.Proposal.Author == Host.Self,
+        };
         if ((entry.Kinds & _kinds) == 0 && entry.Maker != Host.Self && !_sought.Contains(entry.Id))
             return;
         entry.IsSought = _sought.Contains(entry.Id);

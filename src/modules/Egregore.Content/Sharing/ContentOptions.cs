@@ -6,6 +6,12 @@ namespace Egregore.Content.Sharing;
 /// <summary>Bounds of what players share, with units and defaults.</summary>
 public sealed record ContentOptions
 {
+    internal const int BreadthMax = 16;
+
+    private const int DefaultKeptMax = 1_000;
+
+    private readonly long? _keptBytesMax;
+
     /// <summary>Things that a player's machine keeps. Default 2,000.</summary>
     public int ThingsMax { get; init; } = 2_000;
 
@@ -13,19 +19,26 @@ public sealed record ContentOptions
     public long BytesMax { get; init; } = 8 << 20;
 
     /// <summary>
-    /// Things that a player's machine keeps for others, beyond the library. Default 1,000. A machine that keeps many
-    /// times more is asked first.
+    /// Assets that a machine keeps for others, beyond the library. Default 1,000. With 2,000 or more, the machine
+    /// is a super-peer: it covers that many times more keys of the hash table, up to 16 times, and is queried first.
     /// </summary>
-    public int KeptMax { get; init; } = 1_000;
+    public int KeptMax { get; init; } = DefaultKeptMax;
 
-    /// <summary>Bytes of them. Default 4 MiB.</summary>
-    public long KeptBytesMax { get; init; } = 4 << 20;
+    /// <summary>Bytes of them. Default 4 MiB for every 1,000 of <see cref="KeptMax"/>.</summary>
+    public long KeptBytesMax
+    {
+        get => _keptBytesMax ?? (4L << 20) * Breadth;
+        init => _keptBytesMax = value;
+    }
+
+    /// <summary>How long a super-peer is online before it announces itself. Default 600,000 ms.</summary>
+    public int SuperPeerAfterMs { get; init; } = 600_000;
 
     /// <summary>
-    /// Kinds of things that the player cares for: this machine votes on no others and keeps no others, except what the
-    /// player makes or looks for. Default none: all.
+    /// The sub-networks that this machine joins, by <see cref="ContentKind.Kind"/>. It votes on no other kinds and
+    /// keeps no others, except what the player makes or looks for. Default none: all.
     /// </summary>
-    public ImmutableArray<ThingType> Kinds { get; init; } = [];
+    public ImmutableArray<string> Kinds { get; init; } = [];
 
     /// <summary>Things that are voted on at one time, and as many objections. Default 64.</summary>
     public int RoundsMax { get; init; } = 64;
@@ -61,6 +74,13 @@ public sealed record ContentOptions
     /// </summary>
     public LanguageFilter? Language { get; init; }
 
+    /// <summary>
+    /// The game's commands and functions that shared dialogs may use, by their names in Yarn. The dialog's author
+    /// chooses the arguments. Default none: only the functions of Yarn and of NPCs.
+    /// </summary>
+    public IReadOnlyDictionary<string, YarnSignature> DialogMethods { get; init; } =
+        new Dictionary<string, YarnSignature>();
+
     /// <summary>The words of the standard generators. Default <see cref="Vocabulary.English"/>.</summary>
     public Vocabulary Words { get; init; } = Vocabulary.English;
 
@@ -80,6 +100,9 @@ public sealed record ContentOptions
 
     /// <summary>The contests that are kept, 2 to 12. One host can have half of them. Default 8.</summary>
     public int ContestsMax { get; init; } = 8;
+
+    /// <summary>How many times more keys than an ordinary peer this machine covers.</summary>
+    internal byte Breadth => (byte)Math.Clamp(KeptMax / DefaultKeptMax, 1, BreadthMax);
 
     internal ContentOptions Validated() =>
         this

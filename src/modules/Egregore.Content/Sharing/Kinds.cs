@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Egregore.Content.Sharing;
 
 /// <summary>
@@ -10,16 +8,29 @@ internal static class Kinds
 {
     public const byte All = (1 << Count) - 1;
 
-    /// <summary>How many there are. A game's own kinds share the last bit.</summary>
-    public const int Count = 6;
+    /// <summary>The most sub-networks. A game's eighth kind shares the bit of its first, and so on.</summary>
+    public const int Count = 7;
 
-    public static byte Of(ThingType kind) => (byte)(1 << ((int)kind - 1));
+    /// <summary>The bit of an asset's kind, or all bits if the game has no such kind.</summary>
+    public static byte Of(ContentCatalog catalog, Thing thing) => Read(Bits(catalog, kind => kind.Holds(thing)));
 
-    public static byte Of(ImmutableArray<ThingType> kinds) =>
-        Read((byte)kinds.Aggregate(0, (all, kind) => all | Of(kind)));
+    /// <summary>The bits of <see cref="ContentOptions.Kinds"/>.</summary>
+    public static byte Followed(ContentCatalog catalog) =>
+        catalog.Options.Kinds.FirstOrDefault(name => catalog.Find(name) is null) is { } unknown
+            ? throw new ArgumentException(
+                $"ContentOptions.Kinds has '{unknown}', but the game's kinds are "
+                    + $"{string.Join(", ", catalog.Kinds.Select(kind => kind.Kind))}."
+            )
+            : Read(Bits(catalog, kind => catalog.Options.Kinds.Contains(kind.Kind)));
 
     /// <summary>As messages have them: 0 stands for all.</summary>
     public static byte Read(byte sent) => (sent & All) == 0 ? All : (byte)(sent & All);
 
     public static byte Write(byte kinds) => kinds == All ? (byte)0 : kinds;
+
+    private static byte Bits(ContentCatalog catalog, Func<ContentKind, bool> matches) =>
+        (byte)
+            catalog
+                .Kinds.Index()
+                .Aggregate(0, (bits, one) => bits | (matches(one.Item) ? 1 << (one.Index % Count) : 0));
 }

@@ -25,7 +25,7 @@ internal enum Backing
 }
 
 /// <summary>A thing that players have let in, and perhaps taken out again.</summary>
-internal sealed class Entry(Verdict letIn)
+internal sealed class Entry(Verdict letIn, byte kinds)
 {
     /// <summary>Taken out, and back again: that is final.</summary>
     public const int AppealsMax = 2;
@@ -49,7 +49,7 @@ internal sealed class Entry(Verdict letIn)
     public Round Round => letIn.Round;
 
     /// <summary>Its kind, as a bit.</summary>
-    public byte Kinds { get; } = Sharing.Kinds.Of(letIn.Round.Creation.Thing.Type);
+    public byte Kinds => kinds;
 
     public PeerId Maker => letIn.Round.Proposal.Author;
 
