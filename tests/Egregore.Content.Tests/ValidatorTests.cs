@@ -121,10 +121,9 @@ public sealed class ValidatorTests
                 "A player can get stuck at step 2 of the quest, since every path needs an item."
             },
             { Talk("hello"), "Line 1 of the Yarn file is neither a header nor ---." },
-            { Talk("title: A\n---\n<<jump B>>\n===\n"), "The dialog jumps to the node B, which it does not have." },
-            { Talk("title: A\n---\n<<jump A>>\n===\n"), "The dialog cannot end any more after the node A." },
+            { Talk("title: A\n---\n<<jump B>>\n===\n"), "The dialog, line 3: there is no node B." },
+            { Talk("title: A\n---\n-> Again.\n<<jump A>>\n===\n"), "The dialog cannot end any more after the node A." },
             { Talk("title: A\n---\nHi.\n===\ntitle: B\n---\nHi.\n===\n"), "No way leads to the node B of the dialog." },
-            { Talk("title: A\n---\n<<set $a to 1>>\n===\n"), "The dialog uses $a without declaring it." },
             {
                 Talk("title: A\n---\n<<declare $a = false>>\n-> Hi. <<if $a>>\n===\n"),
                 "A player can come to the node A of the dialog and have nothing to choose."
@@ -135,31 +134,16 @@ public sealed class ValidatorTests
             },
             {
                 Talk("title: A\n---\n<<give_gold 900>>\n===\n"),
-                "Line 3 of the Yarn file is a command that dialogs do not know."
+                "The dialog, line 3: there is no command give_gold; the game has none."
             },
             {
                 Talk("title: A\n---\n-> Yes.\n    You have {$gold} gold.\n===\n"),
-                "Line 4 of the Yarn file has an expression or a hashtag in a text."
+                "The dialog, line 4: $gold is neither declared nor set; add <<declare $gold = …>>."
             },
-            {
-                Talk("title: A\n---\nHi. #hidden\n===\n"),
-                "Line 3 of the Yarn file has an expression or a hashtag in a text."
-            },
+            { Talk("title: A\n---\nHi. #hidden\n===\n"), "Line 3 of the Yarn file has a hashtag." },
             {
                 Talk("title: A\nnote: hidden\n---\nHi.\n===\n"),
                 "A node may have no header but its title, of up to 40 letters from A to Z."
-            },
-            {
-                Talk("title: A\n---\n<<set $a to 100>>\n===\n"),
-                "Line 3 of the Yarn file has a value that is not true, false or 0 to 99."
-            },
-            {
-                Talk("title: A\n---\n<<set $a to \"hidden\">>\n===\n"),
-                "Line 3 of the Yarn file has a value that is not true, false or 0 to 99."
-            },
-            {
-                Talk("title: A\n---\n-> Hi. <<if gold() > 1>>\n===\n"),
-                "Line 3 of the Yarn file has a condition that is no comparison of a variable with a value."
             },
         };
 
@@ -240,7 +224,7 @@ public sealed class ValidatorTests
             yarn.Append("No.\n");
         }
         Assert.Equal(
-            "The dialog takes more than 20000 steps to play in every way; use fewer variables.",
+            "The dialog takes more than 20000 steps to play in every way; look for a loop, or use fewer variables.",
             Check(Creation(Talk(yarn.Append("===\n").ToString())))
         );
     }

@@ -53,11 +53,25 @@ public static class ContentTexts
             case Dialog dialog:
                 texts.Add(new("name", dialog.Name, NameLengthMax));
                 if (SharedYarn.Parse(dialog.Yarn, out var file) is null)
-                {
-                    foreach (var node in file.Nodes)
-                        AddBody(texts, node.Title, node.Body);
-                }
+                    texts.AddRange(Of(file));
                 break;
+        }
+        return texts.ToImmutable();
+    }
+
+    /// <summary>A dialog's lines and options, and the strings in its expressions and commands.</summary>
+    internal static ImmutableArray<ContentText> Of(YarnFile file)
+    {
+        var texts = ImmutableArray.CreateBuilder<ContentText>();
+        foreach (var node in file.Nodes)
+        {
+            AddBody(texts, node.Title, node.Body);
+            foreach (var expression in SharedYarn.ExpressionsOf(node))
+            {
+                // It may name a node or an item.
+                if (expression is YarnLiteral(string text and not ""))
+                    texts.Add(new(node.Title, text.Replace('_', ' '), LineLengthMax));
+            }
         }
         return texts.ToImmutable();
     }

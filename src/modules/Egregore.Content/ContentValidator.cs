@@ -24,17 +24,17 @@ public static class ContentValidator
     /// <returns>Null if all is right, else one plain sentence: what is wrong, where, and the bound.</returns>
     /// <remarks>It knows the standard kinds.</remarks>
     public static string? Check(ReadOnlySpan<byte> bytes, out Creation creation) =>
-        Check(bytes, StandardContent.All, language: null, out creation).Problems.FirstOrDefault()?.Message;
+        Check(bytes, StandardContent.All, new(), out creation).Problems.FirstOrDefault()?.Message;
 
-    /// <summary>The same for a game's kinds and word lists, with all problems and their places.</summary>
+    /// <summary>The same for a game's kinds and options, with all problems and their places.</summary>
     internal static ContentCheck Check(
         ReadOnlySpan<byte> bytes,
         IReadOnlyList<ContentKind> kinds,
-        LanguageFilter? language,
+        Sharing.ContentOptions options,
         out Creation creation
     )
     {
-        var check = new ContentCheck();
+        var check = new ContentCheck { Options = options };
         if (!check.Report(Read(bytes, out creation) ?? CheckEnvelope(creation)))
             return check;
         var thing = creation.Thing;
@@ -47,10 +47,10 @@ public static class ContentValidator
         check.Level = creation.Level;
         // The standard kinds' problems quote texts, while the texts of other kinds are named by untrusted field names.
         if (kind.Type != ThingType.Custom)
-            CheckTexts(creation, language, check);
+            CheckTexts(creation, options.Language, check);
         kind.Check(thing, check);
         if (kind.Type == ThingType.Custom && check.Problems.Count == 0)
-            CheckTexts(creation, language, check);
+            CheckTexts(creation, options.Language, check);
         // This also finds fields that this version does not know, and would not check.
         check.Require(
             check.Problems.Count > 0 || creation.ToArray().AsSpan().SequenceEqual(bytes),
@@ -98,7 +98,7 @@ public static class ContentValidator
         }
     }
 
-    private static string? Complain(string text, int lengthMax, LanguageFilter? language)
+    internal static string? Complain(string text, int lengthMax, LanguageFilter? language)
     {
         if (text.Length == 0 || text.Length > lengthMax)
             return $"has {text.Length} characters; it may have 1 to {lengthMax}.";

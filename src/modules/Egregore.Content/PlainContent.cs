@@ -60,10 +60,10 @@ public static class PlainContent
         var lines = file.Nodes.SelectMany(node => node.Body).OfType<YarnLine>();
         var name = speaker.Split(' ')[0];
         var first = lines.FirstOrDefault(line => line.Speaker is not null);
-        if (first?.Speaker is not { } written || !name.All(char.IsLetter))
+        if (first?.Speaker is not YarnLiteral(string written) || !name.All(char.IsLetter))
             return dialog.Yarn;
-        var renamed = ContentTexts.Rename(dialog.Yarn, SharedYarn.TextOf(written), name);
-        return DialogRules.Check(dialog with { Yarn = renamed }) is null ? renamed : dialog.Yarn;
+        var renamed = ContentTexts.Rename(dialog.Yarn, written, name);
+        return DialogRules.Check(dialog with { Yarn = renamed }, new()) is null ? renamed : dialog.Yarn;
     }
 
     /// <summary>The steps of one way through a valid quest, from the first to the last.</summary>

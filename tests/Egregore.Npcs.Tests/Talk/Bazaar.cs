@@ -76,6 +76,7 @@ public sealed partial class Bazaar(string script) : Game
             new DialogsModule(this, script)
             {
                 ScriptOf = (_, npc) => OwnScripts.Find(npc)?.Text,
+                ScriptMethods = ["tip"],
                 AllowsText = text => !text.Contains("rival", StringComparison.Ordinal),
             },
         ];
@@ -121,6 +122,9 @@ public sealed partial class Bazaar(string script) : Game
 
     [YarnFunction]
     internal int Gold(ReducerContext ctx) => Purses.Find(ctx.Sender)!.Gold;
+
+    [YarnCommand]
+    internal void Tip(ReducerContext ctx) => Pay(ctx);
 
     [YarnCommand]
     internal void Pay(ReducerContext ctx, int gold = 1) =>

@@ -117,7 +117,26 @@ public sealed class DialogTests
     }
 
     [Fact]
-    public void An_NPCs_own_script_reaches_nothing_of_the_game()
+    public void An_NPCs_own_script_runs_exposed_commands_and_its_words_are_filtered()
+    {
+        var osk = _world.Add("Osk");
+        _world.Call(Bazaar.Calls.SetScript(osk, "title: A\n---\n<<tip>>\n{\"sh\" + \"it\"}\n===\n"));
+        _ada.Call(Calls.StartDialog(osk));
+        Assert.Equal("…", _ada.Said());
+        Assert.Equal(1, _world.Rows<Bazaar.Purse>().Single(purse => purse.Player == _ada.Id).Gold);
+    }
+
+    [Fact]
+    public void An_NPCs_own_script_cannot_loop_over_long_expressions()
+    {
+        var (osk, sum) = (_world.Add("Osk"), string.Join('+', Enumerable.Repeat(1, 100)));
+        _world.Call(Bazaar.Calls.SetScript(osk, $"title: A\n---\n<<set $a to {sum}>>\n<<jump A>>\n===\n"));
+        var error = Assert.Throws<InvalidOperationException>(() => _ada.Call(Calls.StartDialog(osk)));
+        Assert.Contains("100000 parts of expressions", error.ToString());
+    }
+
+    [Fact]
+    public void An_NPCs_own_script_reaches_nothing_else_of_the_game()
     {
         var osk = _world.Add("Osk");
         Start("<<set $bought to 9>>\n{npc()} {$bought}\n-> A\n-> B");
@@ -148,7 +167,7 @@ public sealed class DialogTests
     }
 
     [Theory]
-    [InlineData("<<pya 1>>", "script 1, line 3: there is no command pya; the game has listen, pay, remember.")]
+    [InlineData("<<pya 1>>", "script 1, line 3: there is no command pya; the game has listen, pay, remember, tip.")]
     [InlineData("<<listen>>\n-> A\n-> B <<if true>>", "script 1, line 3: <<listen>> needs options directly below it")]
     [InlineData("Hi.", "No dialog can start: title its first node like a kind of NPC (StallKeeper, Stroller).")]
     [InlineData("<<if>>", "script 1: Line 3 of the Yarn file lacks a value")]

@@ -24,12 +24,13 @@ public sealed record YarnTurn(
 /// is with the caller. It is deterministic if the host is. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A group without an available option is skipped. One call runs at most 10,000 statements, detours nest at most 16
-/// deep, and a string has at most 1,000 characters.
+/// A group without an available option is skipped. One call runs at most 10,000 statements and 100,000 parts of
+/// expressions, detours nest at most 16 deep, and a string has at most 1,000 characters.
 /// </remarks>
 public sealed class YarnRunner(YarnProgram program, IYarnHost host)
 {
     private const int StepsMax = 10_000;
+    private const int OperationsMax = 100_000;
     private const int LinesMax = 100;
     private const int DetoursMax = 16;
     private const int TextLengthMax = 1_000;
@@ -37,13 +38,24 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
     // The step that runs, and the steps of the detours that led to it.
     private YarnProgram.Step _step = null!;
     private ImmutableArray<int> _detours;
+    private int _operations;
+
+    /// <summary>For validators: called for each statement, branch and part of an expression.</summary>
+    internal Action? Working { get; init; }
+
+    /// <summary>Called with the title of each node that begins.</summary>
+    internal Action<string>? Entered { get; init; }
+
+    /// <summary>Called with the node's title when a group has no available option.</summary>
+    internal Action<string>? Skipped { get; init; }
 
     /// <summary>Runs from the beginning of a node.</summary>
     /// <exception cref="YarnException">The node is missing, a bound is exceeded, or a value is invalid.</exception>
     public YarnTurn Start(string title)
     {
         var node = program.NodeOf(title) ?? throw new YarnException($"There is no Yarn node titled {title}.");
-        _detours = [];
+        (_detours, _operations) = ([], 0);
+        Entered?.Invoke(title);
         return Run(node, node.Start);
     }
 
@@ -54,7 +66,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
     /// <exception cref="YarnException">The script exceeds a bound, or a value is invalid.</exception>
     public YarnTurn? Choose(ImmutableArray<int> position, int index)
     {
-        (_step, _detours) = (program.StepAt(position[^1]), position[..^1]);
+        (_step, _detours, _operations) = (program.StepAt(position[^1]), position[..^1], 0);
         return (uint)index < _step.Branches.Count && IsAvailable(index) ? Run(_step.Node, Take(index)) : null;
     }
 
@@ -81,6 +93,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
                 continue;
             }
 
+            Working?.Invoke();
             var index = next;
             _step = program.StepAt(index);
             next = _step.Next;
@@ -102,6 +115,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
                     break;
                 case YarnJump jump:
                     node = Jump(jump, index);
+                    Entered?.Invoke(node.Source.Title);
                     next = node.Start;
                     break;
                 case YarnReturn or YarnStop:
@@ -116,6 +130,9 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
                 case YarnOptions options when Available().ToArray() is [_, ..] available:
                     var offered = available.Select(one => (one, TextOf(options.Branches[one].Text!)));
                     return new(lines.ToImmutable(), [.. offered], _detours.Add(index));
+                case YarnOptions:
+                    Skipped?.Invoke(node.Source.Title);
+                    break;
             }
         }
         throw Error($"the dialog has run {StepsMax} statements without an option; it may be an endless loop");
@@ -143,6 +160,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
 
     private bool IsAvailable(int index)
     {
+        CountOperation();
         var (branch, _, once) = _step.Branches[index];
         return (once is null || host.Load(once) is null) && (branch.If is null || (bool)Evaluate(branch.If));
     }
@@ -159,6 +177,7 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
 
     private object Evaluate(YarnExpression expression)
     {
+        CountOperation();
         var value = expression switch
         {
             YarnLiteral literal => literal.Value,
@@ -180,6 +199,13 @@ public sealed class YarnRunner(YarnProgram program, IYarnHost host)
             string { Length: > TextLengthMax } => throw Error($"a text has more than {TextLengthMax} characters"),
             _ => value,
         };
+    }
+
+    private void CountOperation()
+    {
+        Working?.Invoke();
+        if (++_operations > OperationsMax)
+            throw Error($"the dialog has evaluated {OperationsMax} parts of expressions without an option");
     }
 
     // A value that an earlier version of the script stored with another type counts as absent.

@@ -1,4 +1,6 @@
+using Egregore.Content.Sharing;
 using Egregore.Content.Words;
+using Egregore.Language;
 
 namespace Egregore.Content.Dialogs;
 
@@ -8,8 +10,20 @@ internal static class DialogRules
     public const int YarnLengthMax = 8_000;
     public const int NodesMax = 24;
 
+    private const int VariablesMax = 16;
+
+    /// <summary>The functions that <c>DialogsModule</c> gives to every script.</summary>
+    private static readonly Dictionary<string, YarnSignature> NpcFunctions = new()
+    {
+        ["player"] = new(typeof(string), []),
+        ["npc"] = new(typeof(string), []),
+        ["rumour"] = new(typeof(string), []),
+        ["opinion"] = new(typeof(int), []),
+        ["remembers"] = new(typeof(bool), [typeof(string)]),
+    };
+
     /// <summary>What is wrong, as one sentence; null if nothing is.</summary>
-    public static string? Check(Dialog dialog)
+    public static string? Check(Dialog dialog, ContentOptions options)
     {
         if ((int)dialog.Topic >= Names.Topics.Length)
             return $"The dialog's topic is {(int)dialog.Topic}; the last one is {Names.Topics.Length - 1}.";
@@ -19,17 +33,39 @@ internal static class DialogRules
             return unread;
         if (file.Nodes.Length > NodesMax)
             return $"The dialog has {file.Nodes.Length} nodes; it may have {NodesMax}.";
-        for (var i = 0; i < file.Nodes.Length; i++)
-        {
-            for (var j = 0; j < i; j++)
-            {
-                if (file.Nodes[i].Title == file.Nodes[j].Title)
-                    return $"The dialog has two nodes called {file.Nodes[i].Title}; jumps need one.";
-            }
-        }
+        if (CountVariables(file) is > VariablesMax and var count)
+            return $"The dialog has {count} variables and uses of <<once>>; it may have {VariablesMax}.";
         // What the parser drops would be text that nobody checks.
         return file.Write() == dialog.Yarn
-            ? DialogPlayer.Play(file)
+            ? Play(file, options)
             : "The dialog's file is not written as YarnFile writes it; comments and hashtags must not be in it.";
+    }
+
+    // A server stores each of them for each player.
+    private static int CountVariables(YarnFile file)
+    {
+        var statements = file.Nodes.SelectMany(SharedYarn.StatementsOf).ToArray();
+        return statements.Select(SharedYarn.VariableOf).OfType<string>().Distinct().Count()
+            + statements.OfType<YarnFork>().Sum(fork => fork.Branches.Count(branch => branch.IsOnce));
+    }
+
+    /// <summary>Checks names and types, and plays the dialog. Returns the problem, or null.</summary>
+    public static string? Play(YarnFile file, ContentOptions options)
+    {
+        try
+        {
+            var methods = options.DialogMethods.UnionBy(NpcFunctions, method => method.Key).ToDictionary();
+            var computed = DialogPlayer.Play(file, methods).Except(ContentTexts.Of(file).Select(one => one.Text));
+            return computed
+                .Where(text => text is not "")
+                .Select(text => ContentValidator.Complain(text, ContentTexts.LineLengthMax, options.Language))
+                .OfType<string>()
+                .Select(complaint => $"A text that the dialog puts together {complaint}")
+                .FirstOrDefault();
+        }
+        catch (YarnException error)
+        {
+            return error.Message;
+        }
     }
 }

@@ -2,13 +2,9 @@ using Egregore.Language;
 
 namespace Egregore.Content.Dialogs;
 
-/// <summary>
-/// The part of Yarn that a shared dialog may use. It runs no command, has only constant texts, and has few enough
-/// states that <see cref="DialogPlayer"/> can try them all.
-/// </summary>
+/// <summary>Reads a shared dialog, which has no headers or hashtags: nobody would check their text.</summary>
 internal static class SharedYarn
 {
-    private const int NumberMax = 99;
     private const int NameLengthMax = 40;
 
     /// <summary>Like <see cref="YarnFile.Parse"/>, but it also refuses what a shared dialog may not use.</summary>
@@ -16,68 +12,79 @@ internal static class SharedYarn
     {
         if (YarnFile.Parse(text, out file) is { } error)
             return error;
-        foreach (var node in file.Nodes)
+        if (file.Nodes.Any(node => !node.Headers.IsEmpty || !IsName(node.Title)))
+            return $"A node may have no header but its title, of up to {NameLengthMax} letters from A to Z.";
+        foreach (var statement in file.Nodes.SelectMany(StatementsOf))
         {
-            if (!node.Headers.IsEmpty || !IsName(node.Title))
-                return $"A node may have no header but its title, of up to {NameLengthMax} letters from A to Z.";
-            foreach (var statement in node.Bodies().SelectMany(body => body))
-            {
-                if (Complain(statement) is { } complaint)
-                    return $"Line {statement.LineNumber} of the Yarn file {complaint}.";
-            }
+            var complaint =
+                statement is YarnLine { Tags: not [] } ? "has a hashtag"
+                : VariableOf(statement) is { } variable && !IsName(variable[1..])
+                    ? $"names a variable that is not up to {NameLengthMax} letters from A to Z"
+                : null;
+            if (complaint is not null)
+                return $"Line {statement.LineNumber} of the Yarn file {complaint}.";
         }
         return null;
     }
 
-    public static string TextOf(YarnExpression? constant) => (string)((YarnLiteral)constant!).Value;
+    public static IEnumerable<YarnStatement> StatementsOf(YarnNode node) => node.Bodies().SelectMany(body => body);
+
+    /// <summary>The variable that a statement declares or sets, or null.</summary>
+    public static string? VariableOf(YarnStatement statement) =>
+        (statement as YarnDeclare)?.Variable ?? (statement as YarnSet)?.Variable;
+
+    /// <summary>A text, with an ellipsis for each of its expressions.</summary>
+    public static string TextOf(YarnExpression? text) =>
+        text switch
+        {
+            YarnLiteral(string constant) => constant,
+            YarnTemplate template => string.Concat(template.Parts.Select(TextOf)),
+            _ => "…",
+        };
 
     public static string TextOf(YarnLine line) =>
         line.Speaker is null ? TextOf(line.Text) : $"{TextOf(line.Speaker)}: {TextOf(line.Text)}";
 
-    /// <summary>A condition as a comparison of a variable with a constant; null if it is anything else.</summary>
-    public static (string Variable, string Operator, YarnLiteral Value)? AsComparison(YarnExpression condition) =>
-        condition switch
+    /// <summary>All parts of a node's expressions, without the constant text of lines, options and jumps.</summary>
+    public static List<YarnExpression> ExpressionsOf(YarnNode node)
+    {
+        var all = StatementsOf(node).SelectMany(ExpressionsOf).OfType<YarnExpression>().ToList();
+        for (var i = 0; i < all.Count; i++)
         {
-            YarnVariable variable => (variable.Name, "==", new(true)),
-            YarnUnary { Operator: "not", Operand: YarnVariable variable } => (variable.Name, "==", new(false)),
-            YarnBinary("==" or "!=", YarnVariable variable, YarnLiteral value) binary => (
-                variable.Name,
-                binary.Operator,
-                value
-            ),
-            YarnBinary("<" or "<=" or ">" or ">=", YarnVariable variable, YarnLiteral(double) value) binary => (
-                variable.Name,
-                binary.Operator,
-                value
-            ),
-            _ => null,
-        };
+            all.AddRange(
+                all[i] switch
+                {
+                    YarnTemplate template => template.Parts,
+                    YarnCall call => call.Arguments,
+                    YarnUnary unary => [unary.Operand],
+                    YarnBinary binary => [binary.Left, binary.Right],
+                    _ => [],
+                }
+            );
+        }
+        return all;
+    }
 
-    private static string? Complain(YarnStatement statement) =>
+    private static IEnumerable<YarnExpression?> ExpressionsOf(YarnStatement statement) =>
         statement switch
         {
-            YarnLine { Text: YarnLiteral, Speaker: null or YarnLiteral, Tags: [] } => null,
-            YarnLine => "has an expression or a hashtag in a text",
-            YarnStop or YarnJump { Title: YarnLiteral, IsDetour: false } => null,
-            YarnDeclare declare => Complain(declare.Variable, declare.Value),
-            YarnSet set => Complain(set.Variable, set.Value),
-            YarnIf or YarnOptions => ((YarnFork)statement)
-                .Branches.Select(Complain)
-                .FirstOrDefault(complaint => complaint is not null),
-            _ => "is a command that dialogs do not know",
+            YarnLine line => Embedded(line.Speaker).Concat(Embedded(line.Text)),
+            YarnFork fork => fork.Branches.SelectMany(branch => Embedded(branch.Text).Append(branch.If)),
+            YarnJump jump => Embedded(jump.Title),
+            YarnDeclare declare => [declare.Value],
+            YarnSet set => [set.Value],
+            YarnCommand command => command.Arguments,
+            YarnEvaluate evaluate => [evaluate.Call],
+            _ => [],
         };
 
-    private static string? Complain(YarnBranch branch) =>
-        branch is not { IsOnce: false, Text: null or YarnLiteral } ? "has <<once>>, or an expression in an option"
-        : branch.If is null ? null
-        : AsComparison(branch.If) is { } comparison ? Complain(comparison.Variable, comparison.Value)
-        : "has a condition that is no comparison of a variable with a value";
-
-    private static string? Complain(string variable, YarnExpression value) =>
-        !IsName(variable[1..]) ? $"names a variable that is not up to {NameLengthMax} letters from A to Z"
-        : value is YarnLiteral(bool) || (value is YarnLiteral(double and >= 0 and <= NumberMax and var n) && n % 1 == 0)
-            ? null
-        : $"has a value that is not true, false or 0 to {NumberMax}";
+    private static IEnumerable<YarnExpression?> Embedded(YarnExpression? text) =>
+        text switch
+        {
+            null or YarnLiteral(string) => [],
+            YarnTemplate template => template.Parts.SelectMany(Embedded),
+            _ => [text],
+        };
 
     private static bool IsName(string name) => name.Length <= NameLengthMax && name.All(char.IsAscii);
 }

@@ -14,7 +14,7 @@ internal sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentO
 
     public ContentCheck Check(ReadOnlySpan<byte> bytes, out Creation creation)
     {
-        var check = ContentValidator.Check(bytes, Kinds, Options.Language, out creation);
+        var check = ContentValidator.Check(bytes, Kinds, Options, out creation);
         check.Require(
             bytes.Length <= SharedBytesMax,
             $"It is {bytes.Length - SharedBytesMax} bytes too large to send to the others."

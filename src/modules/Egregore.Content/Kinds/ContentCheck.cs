@@ -17,6 +17,12 @@ public sealed class ContentCheck
     /// <summary>The level of an asset of a standard kind, 1 to 20.</summary>
     internal int Level { get; set; }
 
+    internal Sharing.ContentOptions Options
+    {
+        get => field ??= new();
+        init;
+    }
+
     internal List<ContentProblem> Problems { get; } = [];
 
     internal List<(string Label, int Used, int Max)> Budgets { get; } = [];

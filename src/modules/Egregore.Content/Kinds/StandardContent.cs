@@ -64,7 +64,7 @@ public static class StandardContent
             Type = ThingType.Dialog,
             Wrap = Thing.Dialog,
             Refine = Refine,
-            Validate = (dialog, check) => check.Report(DialogRules.Check(dialog), nameof(Dialog.Yarn)),
+            Validate = (dialog, check) => check.Report(DialogRules.Check(dialog, check.Options), nameof(Dialog.Yarn)),
             Follow = recipe => DialogGenerator.Make(new(recipe, "dialogs"), new(recipe.Wanted), recipe.Speaker),
         };
 

@@ -71,9 +71,13 @@ internal sealed class Studio(ContentCatalog catalog)
         if (check.Problems.Count > 0)
             return AnswerOf(check);
         var thing = kind.FromFields(fields!);
-        // Only if it may be shared, so that a problem's line number is that of the draft.
         if (thing.Value is Dialog dialog && Dialogs.SharedYarn.Parse(dialog.Yarn, out var file) is null)
+        {
+            // Before it is rewritten, so that a problem's line number is that of the draft.
+            if (!check.Report(Dialogs.DialogRules.Play(file, catalog.Options), nameof(Dialog.Yarn)))
+                return AnswerOf(check);
             thing = Thing.Dialog(dialog with { Yarn = file.Write() });
+        }
         var theme = kind.Type == ThingType.Custom ? "" : edit.Theme;
         return Open(
             new Creation

@@ -102,8 +102,21 @@ internal sealed class DialogRun(ReducerContext context, Game game, DialogScript 
             var next = new YarnRunner(script.Program, this).Choose(turn.Position, turn.Options[^1].Index)!;
             turn = next with { Lines = turn.Lines.AddRange(next.Lines) };
         }
-        return turn;
+        return script.Hash == 0 ? turn : Filter(turn);
     }
+
+    // A script can put words together from values that no validator has tried.
+    private static YarnTurn Filter(YarnTurn turn) =>
+        turn with
+        {
+            Lines =
+            [
+                .. turn.Lines.Select(line => line with { Speaker = Filter(line.Speaker), Text = Filter(line.Text) }),
+            ],
+            Options = [.. turn.Options.Select(option => (option.Index, Filter(option.Text)))],
+        };
+
+    private static string Filter(string text) => LanguageFilter.Default.Check(text) is null ? text : "…";
 
     // An NPC's own script has its own variables, so it cannot change those of the game's.
     private string KeyOf(string name) =>

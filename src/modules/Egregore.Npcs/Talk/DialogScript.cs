@@ -59,12 +59,25 @@ internal sealed class DialogScript
         return script;
     }
 
-    /// <summary>An NPC's own script. A player may have written it, so it gets nothing that changes the game.</summary>
+    /// <summary>The built-in functions, and these of the game's commands and functions.</summary>
+    /// <exception cref="YarnException">The game has no such method.</exception>
+    public Dictionary<string, MethodInfo> Expose(IEnumerable<string> names)
+    {
+        var exposed = new Dictionary<string, MethodInfo>(BuiltInFunctions);
+        foreach (var name in names)
+        {
+            exposed[name] = Methods.GetValueOrDefault(name)
+                ?? throw new YarnException($"ScriptMethods has {name}, but the game has no such command or function.");
+        }
+        return exposed;
+    }
+
+    /// <summary>An NPC's own script. A player may have written it, so it gets only the exposed methods.</summary>
     /// <exception cref="YarnException">It is invalid.</exception>
-    public static DialogScript OfNpc(string name, string text) =>
+    public static DialogScript OfNpc(string name, string text, Dictionary<string, MethodInfo> exposed) =>
         text.Length > OwnLengthMax
             ? throw new YarnException($"The script of {name} has more than {OwnLengthMax} characters.")
-            : new([($"the script of {name}", text)], BuiltInFunctions)
+            : new([($"the script of {name}", text)], exposed)
             {
                 Hash = BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))),
             };

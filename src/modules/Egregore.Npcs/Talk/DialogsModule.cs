@@ -69,9 +69,16 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
 
     /// <summary>
     /// Returns an NPC's own script, of at most 16,000 characters, or null for that of its kind. Such a script starts in
-    /// its first node, has its own variables, and can use no command and none of the game's functions.
+    /// its first node, has its own variables, and can use only built-in functions and <see cref="ScriptMethods"/>.
+    /// Its lines and options pass through the language filter.
     /// </summary>
     public Func<ReducerContext, PeerId, string?>? ScriptOf { get; init; }
+
+    /// <summary>
+    /// The commands and functions that such a script may use, by their names in Yarn. If players write scripts, these
+    /// methods must distrust their arguments as reducers do, and can run thousands of times in a turn. Default: none.
+    /// </summary>
+    public ImmutableArray<string> ScriptMethods { get; init; } = [];
 
     /// <summary>A player's current conversation. Only that player receives the row.</summary>
     /// <param name="Player">The player.</param>
@@ -136,6 +143,7 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
         try
         {
             var script = DialogScript.OfGame(game.GetType(), scripts);
+            _ = script.Expose(ScriptMethods);
             if (script.FirstTitle is null && ScriptOf is null)
                 throw new YarnException("DialogsModule has no dialog: add a .yarn file to the game's project.");
             var titles = npcs.Kinds.Select(kind => DialogScript.TitleOf(kind.Name)).ToArray();
@@ -236,9 +244,9 @@ public sealed partial class DialogsModule(Game game, params string[] scripts) : 
     private DialogRun RunWith(ReducerContext ctx, PeerId id)
     {
         var npc = ctx.FindNpc(id)!;
-        var script = ScriptOf?.Invoke(ctx, id) is { } own
-            ? DialogScript.OfNpc(npc.Name, own)
-            : DialogScript.OfGame(game.GetType(), scripts);
+        var script = DialogScript.OfGame(game.GetType(), scripts);
+        if (ScriptOf?.Invoke(ctx, id) is { } own)
+            script = DialogScript.OfNpc(npc.Name, own, script.Expose(ScriptMethods));
         return new DialogRun(ctx, game, script, npc);
     }
 

@@ -5,7 +5,7 @@ export interface YarnNode {
   body: string;
 }
 
-const JUMP = /<<\s*jump\s+([^\s>]+)\s*>>/g;
+const JUMP = /<<\s*(jump|detour)\s+([^\s>{]+)\s*>>/g;
 
 /** The inverse of `joinNodes`. It loses no text, whatever the player has typed into a node. */
 export function splitNodes(text: string): YarnNode[] {
@@ -44,7 +44,7 @@ export function readYarn(bytes: Uint8Array, lengthMax: number): string {
 }
 
 export function jumpsOf({ body }: YarnNode): string[] {
-  return [...new Set(Array.from(body.matchAll(JUMP), ([, title]) => title!))];
+  return [...new Set(Array.from(body.matchAll(JUMP), ([, , title]) => title!))];
 }
 
 /** Appends an option. A final jump or stop would make it unreachable, so that becomes an option too. */
@@ -57,8 +57,8 @@ export function withOption(body: string, target: string): string {
 export function renameNode(nodes: YarnNode[], index: number, title: string): boolean {
   if (!/^[^\s>]+$/.test(title) || nodes.some((node, i) => i !== index && node.title === title)) return false;
   for (const node of nodes)
-    node.body = node.body.replace(JUMP, (jump, target) =>
-      target === nodes[index]!.title ? `<<jump ${title}>>` : jump,
+    node.body = node.body.replace(JUMP, (jump, verb, target) =>
+      target === nodes[index]!.title ? `<<${verb} ${title}>>` : jump,
     );
   nodes[index]!.title = title;
   return true;
@@ -77,7 +77,7 @@ export function locate(nodes: YarnNode[], message: string): { node: number; star
     }
     line -= lines.length;
   }
-  for (const [, name] of message.matchAll(/\b(?:nodes? (?:called )?|jumps to )(\w+)/gi)) {
+  for (const [, name] of message.matchAll(/\b(?:nodes? (?:called |titled )?|jumps to )(\w+)/gi)) {
     const named = nodes.findIndex(({ title }) => title === name);
     const node = named >= 0 ? named : nodes.findIndex((from) => jumpsOf(from).includes(name!));
     if (node >= 0) return { node, start: 0, end: 0 };
