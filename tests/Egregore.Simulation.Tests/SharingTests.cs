@@ -48,6 +48,30 @@ public sealed class SharingTests
         Assert.Equal(Run(settings, runs: 1).ToJsonLine(), Run(settings, runs: 1).ToJsonLine());
     }
 
+    [Fact]
+    public void Specialists_get_only_their_kind_and_super_peers_store_more() =>
+        RunWithRoles(peers: 20, seeks: 4, specialists: 0.1);
+
+    [Fact]
+    [Trait("Suite", "Full")]
+    public void In_a_large_network_super_peers_take_most_of_the_hash_tables_load()
+    {
+        var (peer, superPeer) = RunWithRoles(peers: 300, seeks: 40, specialists: 0.5);
+        Assert.InRange(peer.Kept, 1, superPeer.Kept / 4);
+        Assert.True(superPeer.Queries > 4 * peer.Queries);
+    }
+
+    private static (SharingRole Peer, SharingRole SuperPeer) RunWithRoles(int peers, int seeks, double specialists)
+    {
+        var settings = Village with { Peers = peers, Things = 5, IntervalMs = 100, Old = 30, Room = 3, Seeks = seeks };
+        var report = Run(settings with { SuperPeers = 0.05, Specialists = specialists }, runs: 1);
+        Assert.True(report.Passed && report.Found == seeks, report.ToString());
+        var (peer, specialist, superPeer) = (report.Roles[0], report.Roles[1], report.Roles[2]);
+        Assert.Equal((5, 1, 0), (peer.Accepted, specialist.Accepted, specialist.Foreign));
+        Assert.True(specialist.Kept < peer.Kept && peer.Kept < superPeer.Kept, report.ToString());
+        return (peer, superPeer);
+    }
+
     private static void RunWithLiars(int runs)
     {
         var report = Run(Village with { Malicious = 0.33, Loss = 0.02 }, runs);

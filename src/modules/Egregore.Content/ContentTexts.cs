@@ -53,14 +53,14 @@ public static class ContentTexts
             case Dialog dialog:
                 texts.Add(new("name", dialog.Name, NameLengthMax));
                 if (SharedYarn.Parse(dialog.Yarn, out var file) is null)
-                    texts.AddRange(Of(file));
+                    texts.AddRange(OfYarn(file));
                 break;
         }
         return texts.ToImmutable();
     }
 
     /// <summary>A dialog's lines and options, and the strings in its expressions and commands.</summary>
-    internal static ImmutableArray<ContentText> Of(YarnFile file)
+    internal static ImmutableArray<ContentText> OfYarn(YarnFile file)
     {
         var texts = ImmutableArray.CreateBuilder<ContentText>();
         foreach (var node in file.Nodes)

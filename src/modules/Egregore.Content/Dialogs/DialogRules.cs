@@ -55,7 +55,7 @@ internal static class DialogRules
         try
         {
             var methods = options.DialogMethods.UnionBy(NpcFunctions, method => method.Key).ToDictionary();
-            var computed = DialogPlayer.Play(file, methods).Except(ContentTexts.Of(file).Select(one => one.Text));
+            var computed = DialogPlayer.Play(file, methods).Except(ContentTexts.OfYarn(file).Select(one => one.Text));
             return computed
                 .Where(text => text is not "")
                 .Select(text => ContentValidator.Complain(text, ContentTexts.LineLengthMax, options.Language))

@@ -23,6 +23,7 @@ public sealed partial class ContentClient
     private readonly HashSet<PeerId> _askedWho = [];
     private readonly HashSet<PeerId> _toldWho = [];
     private long _greetedMs = long.MinValue / 2;
+    private long _greetedEarlyMs = long.MinValue / 2;
     private long _beganMs = long.MaxValue / 2;
     private long _metMs;
     private byte _greetedBreadth;
@@ -132,6 +133,16 @@ public sealed partial class ContentClient
             Abstains = !CanJudge,
         };
         Host.Publish(Signed.Pack(Word.Summary(greeting)));
+    }
+
+    /// <summary>
+    /// Answers follow the reverse route of this player's last greeting, whose links may have closed since. This renews
+    /// the route, at most once in a greeting interval.
+    /// </summary>
+    private void GreetEarly()
+    {
+        if (Host.NowMs - _greetedEarlyMs >= GreetEveryMs)
+            (_greetedEarlyMs, _greetedMs) = (Host.NowMs, long.MinValue / 2);
     }
 
     private bool Receive(PeerId from, Who who)

@@ -54,6 +54,8 @@ public sealed partial class ContentClient
 
         public long AskedMs { get; set; } = long.MinValue / 2;
 
+        public bool IsAnswered { get; set; }
+
         public int Followed { get; set; }
     }
 
@@ -148,12 +150,14 @@ public sealed partial class ContentClient
 
         foreach (var (number, search) in _searches.Where(one => nowMs - one.Value.AskedMs >= SeekMs).ToArray())
         {
-            if (search.Rounds++ == SeekRounds)
+            if (search.Rounds++ == SeekRounds || _library.Find(search.Creation) is not null)
             {
                 _searches.Remove(number);
                 continue;
             }
 
+            if (search is { Rounds: > 1, IsAnswered: false })
+                GreetEarly();
             search.AskedMs = nowMs;
             var seek = new Seek
             {
@@ -277,6 +281,7 @@ public sealed partial class ContentClient
 
     private void Receive(Found found)
     {
+        _searches.GetValueOrDefault(found.Number)?.IsAnswered = true;
         if (found.Number == _tendNumber && _tendNumber != 0)
         {
             _tendNumber = 0;
