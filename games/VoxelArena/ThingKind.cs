@@ -1,6 +1,6 @@
 namespace VoxelArena;
 
-/// <summary>What players bring from their workshop into the world, numbered as there. Kept in rows.</summary>
+/// <summary>What players bring from their studio into the world, numbered as there. Kept in rows.</summary>
 public enum ThingKind : byte
 {
     None = 0,

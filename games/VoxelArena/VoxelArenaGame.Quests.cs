@@ -9,6 +9,8 @@ namespace VoxelArena;
 // Quests. A player takes one and is paid in a dialog. No call says that a step is done: the server sees the deed.
 public partial class VoxelArenaGame
 {
+    private const int VoteWeightMax = 10;
+
     /// <summary>How far from its site a step can be done, in blocks.</summary>
     public const int SiteBlocks = 5;
 
@@ -158,6 +160,9 @@ public partial class VoxelArenaGame
             WorksAtMs = isRepeatable ? ctx.WorldTimeMs + DayTakesMs : player.WorksAtMs,
         };
         Pay(ctx, player, errand.Gold, $"\"{errand.Title}\"");
+        // Only the village's quests earn a vote in the studio: anybody can write an easy one.
+        if (errand.Thing == 0)
+            ctx.Establish(ctx.Sender, Math.Min(player.QuestsDone, VoteWeightMax));
         if (errand.Steps[0].Deed == Deed.Fence)
             RaiseFence(ctx, VillagePlan.Fields.MinBy(plot => plot.Middle.DistanceTo(errand.Steps[0].At)));
         // A player with a full bag gets only the gold.

@@ -5,7 +5,7 @@ using Egregore.Voxels;
 
 namespace VoxelArena;
 
-// What players bring from their workshop: characters, their quests and dialogs, and items that lie on the ground.
+// What players bring from their studio: characters, their quests and dialogs, and items that lie on the ground.
 public partial class VoxelArenaGame
 {
     /// <summary>Things in the world. Where one more comes, the oldest of those whose makers are away goes.</summary>
@@ -72,7 +72,7 @@ public partial class VoxelArenaGame
     [Table]
     public partial record Belonging([Key] ulong Id, [Index] PeerId Owner, string Name, ReadOnlyMemory<byte> Creation);
 
-    // The workshop of the engine offers it under this name (docs/guides/content.md).
+    // The studio of the engine offers it under this name (docs/guides/content.md).
     [Reducer]
     private void PutThing(ReducerContext ctx, ReadOnlyMemory<byte> creation)
     {

@@ -88,16 +88,16 @@ public sealed partial class FirstGameTests(BrowserFixture browser, ITestOutputHe
         );
         Assert.True(twoPlayersAfter < Patience, $"two players after {twoPlayersAfter.TotalSeconds:0} s");
 
-        // One line more, and players have a workshop.
-        const string Workshop =
+        // One line more, and players have a studio.
+        const string Studio =
             "public override IReadOnlyList<Module> Modules => [new Egregore.Content.ContentModule()];";
-        await AddAsync(Workshop, starts: 4);
+        await AddAsync(Studio, starts: 4);
         await using (var kate = await browser.VisitAsync(maker.Address + "/studio"))
             await kate.UntilAsync("document.querySelector('main:not([hidden])') !== null");
 
-        // For .NET 8, where Godot is, the same rules are also in a native program. There is no workshop for it.
+        // For .NET 8, where Godot is, the same rules are also in a native program. There is no studio for it.
         second.Kill();
-        await maker.ChangeAsync("MyGame.cs", text => text.Replace(Workshop, "", StringComparison.Ordinal));
+        await maker.ChangeAsync("MyGame.cs", text => text.Replace(Studio, "", StringComparison.Ordinal));
         await maker.ChangeAsync("MyGame.csproj", _ => project.Replace("net10.0", "net8.0", StringComparison.Ordinal));
         await maker.BuildDesktopAsync();
 

@@ -8,7 +8,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>Players make things in the workshop, judge them and spread them, also while no server is there.</summary>
+/// <summary>Players make things in the studio, judge them and spread them, also while no server is there.</summary>
 [Trait("Suite", "Full")]
 public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -85,7 +85,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         // The server is still gone. Eve lets the late one in, who then finds the others.
         await late.Page.GotoAsync(server.Address + "/studio");
         await MeetAsync(late, eve);
-        await late.UntilAsync("window.workshop.direct() === 5");
+        await late.UntilAsync("window.studio.direct() === 5");
         await late.UntilAsync("document.querySelectorAll('#library li').length === 5");
         await ShareAsync(late, "Item", bob, eve);
         foreach (var player in (Player[])[ada, bob, eve, late])
@@ -107,7 +107,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         await bob.Page.GotoAsync(server.Address + "/studio");
         await Expect(bob.Page.Locator("#notice")).ToContainTextAsync("This device has no room left.");
         await MakesAsync(bob);
-        await ada.UntilAsync("window.workshop.direct() === 1");
+        await ada.UntilAsync("window.studio.direct() === 1");
         await ada.Page.GetByText("Make four").ClickAsync();
         var draft = ada.Page.Locator("#drafts li").First;
 
@@ -138,7 +138,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
 
         // A damaged library is lost alone.
         var self = await ada.Page.EvaluateAsync<string>(Self);
-        // From another page: the workshop could write a healthy one over it.
+        // From another page: the studio could write a healthy one over it.
         await ada.Page.GotoAsync(server.Address + "/icon.svg");
         await ada.Page.EvaluateAsync(
             """
@@ -167,7 +167,7 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         var context = first.Page.Context;
         var second = await Player.PlayAsync(context, first.Page.Url);
         foreach (var tab in (Player[])[first, second])
-            await tab.UntilAsync("window.workshop?.direct() === 1");
+            await tab.UntilAsync("window.studio?.direct() === 1");
         await Expect(second.Page.Locator("#notice")).ToContainTextAsync("another player than the first tab");
         var self = await first.Page.EvaluateAsync<string>(Self);
         await ShareAsync(first, "Item", second);
@@ -558,17 +558,16 @@ public sealed class StudioTests(BrowserFixture browser) : IClassFixture<BrowserF
         http.DefaultRequestHeaders.Authorization = new("Bearer", key);
         foreach (var player in players)
         {
-            await player.UntilAsync("window.workshop");
+            await player.UntilAsync("window.studio");
             var voter = new { player = await player.Page.EvaluateAsync<string>(Self), weight = 1 };
             using var response = await http.PostAsJsonAsync(address + "/api/content/voters", voter);
             response.EnsureSuccessStatusCode();
         }
-        // Clients ask for the roster every five seconds, and a page shows only its own player's status.
-        await Task.Delay(6_000);
         foreach (var player in players)
         {
+            await player.UntilAsync($"document.querySelector('#voters').textContent.endsWith(' {players.Length}.')");
             await Expect(player.Page.Locator("#newcomer")).ToBeHiddenAsync();
-            await player.UntilAsync($"window.workshop.direct() === {players.Length - 1}");
+            await player.UntilAsync($"window.studio.direct() === {players.Length - 1}");
         }
     }
 

@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 
 namespace Egregore.EndToEnd.Tests;
 
-/// <summary>What players make in their workshop is in the arena: by keys, clicks and links alone.</summary>
+/// <summary>What players make in their studio is in the arena: by keys, clicks and links alone.</summary>
 [Trait("Suite", "Full")]
 public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
@@ -68,12 +68,12 @@ public sealed class ThingsTests(BrowserFixture browser) : IClassFixture<BrowserF
             await player.HoldAsync(from < 0 ? ahead : back, $"{place} * {Math.Sign(from)} < 1");
     }
 
-    /// <summary>To the workshop and back, in the same tab: the player stands where they stood.</summary>
+    /// <summary>To the studio and back, in the same tab: the player stands where they stood.</summary>
     private static async Task PutAsync(Player player, params string[] kinds)
     {
         // The mouse belongs to the game while it is locked.
         await player.Page.DispatchEventAsync("#open-menu", "click");
-        await player.Page.Locator("#menu").GetByText("Workshop").ClickAsync();
+        await player.Page.Locator("#menu").GetByText("Studio").ClickAsync();
         await player.UntilAsync("document.querySelector('#kinds input')");
         foreach (var kind in kinds)
         {

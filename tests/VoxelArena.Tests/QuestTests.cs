@@ -1,5 +1,6 @@
 using Egregore;
 using Egregore.Content;
+using Egregore.Content.Sharing;
 using Egregore.Wire;
 using Xunit.Abstractions;
 using Npc = Egregore.Npcs.NpcsModule.Npc;
@@ -37,11 +38,20 @@ public sealed class QuestTests(ITestOutputHelper output)
         world.Dig(new(13, 22, 7));
         world.Say("Odo");
         var done = world.Choice("It is done.");
+        Assert.False(HasVote());
         world.Ada.Call(done);
         Assert.Equal("The conversation has moved on.", world.Refusal(done));
         Assert.True(world.Purse is { Gold: 15, Stone: 0, QuestsDone: 1 });
         Assert.Equal("Buy a sword from Mira.", world.Goal.Text);
+        world.AdvanceUntil(HasVote);
         world.AssertSound();
+
+        bool HasVote()
+        {
+            var question = new Question { Request = Request.ListContests(new()) };
+            Answer.TryRead(world.Ada.RequestModule("content", question.ToArray()), out var answer);
+            return answer!.IsEstablished;
+        }
     }
 
     [Fact]

@@ -36,7 +36,9 @@ public sealed class ContentServer : ServerModule
     {
         if (routes.ServiceProvider.GetRequiredService<Game>().Modules.Any(one => one is ContentModule or ContentKind))
             ModerationApi.Map(routes);
-        if (routes.ServiceProvider.GetRequiredService<ProseOptions>().Url.Length > 0)
-            routes.Map("/api/prose", routes.ServiceProvider.GetRequiredService<LlmTextApi>().AnswerAsync);
+        var hasModel = routes.ServiceProvider.GetRequiredService<ProseOptions>().Url.Length > 0;
+        routes.MapGet("/api/prose", () => hasModel);
+        if (hasModel)
+            routes.MapPost("/api/prose", routes.ServiceProvider.GetRequiredService<LlmTextApi>().AnswerAsync);
     }
 }

@@ -4,9 +4,8 @@ using Egregore.Wire;
 namespace Egregore.Content.Server;
 
 /// <summary>
-/// <c>/api/prose</c>, only there where the server has a language model: GET says so, POST takes a thing and gives it in
-/// other words, or nothing (204). The model costs its owner something, so few may ask at a time, and not
-/// too often.
+/// <c>POST /api/prose</c> takes an asset and returns it in other words, or nothing (204). The language model costs its
+/// owner something, so few may ask at a time, and not too often.
 /// </summary>
 internal sealed class LlmTextApi(LlmTextWriter writer) : IDisposable
 {
@@ -30,8 +29,6 @@ internal sealed class LlmTextApi(LlmTextWriter writer) : IDisposable
         context.Response.StatusCode = StatusCodes.Status204NoContent;
         context.Response.Headers.CacheControl = "no-store";
         context.Response.Headers.XContentTypeOptions = "nosniff";
-        if (!HttpMethods.IsPost(context.Request.Method))
-            return;
         // Pages of other servers cannot send this type without being asked.
         if (context.Request.ContentType != Bytes)
         {

@@ -28,11 +28,11 @@ internal static class ModerationApi
     }
 
     private static async Task<IResult> SetWeightAsync(EgregoreWorlds worlds, Voter voter) =>
-        PeerId.TryParse(voter.Player ?? "", out var player)
-            ? await CallAsync(worlds, Calls.SetVoterWeight(player, voter.Weight))
-            : BadRequest("player must be a player's id.");
+        PeerId.TryParse(voter.Player ?? "", out var player) && voter.Weight is { } weight
+            ? await CallAsync(worlds, Calls.SetVoterWeight(player, weight))
+            : BadRequest("player must be a player's id, and weight a number from 0 to 1000.");
 
-    /// <summary>What is reported, by the weight of its reporters, and then the newest assets and contests.</summary>
+    /// <summary>Reports by the weight of their senders, then the newest assets, contests and entries.</summary>
     private static async Task<Queued[]> ListAsync(EgregoreWorlds worlds)
     {
         var weights = (await worlds.RowsAsync<ContentVoter>()).ToDictionary(one => one.Player, one => one.Weight);
@@ -40,9 +40,7 @@ internal static class ModerationApi
         var reports = (await worlds.RowsAsync<ContentReport>()).ToLookup(one => one.Asset);
         var assets = (await worlds.RowsAsync<ContentAsset>()).ToDictionary(one => one.Key);
         var removed = (await worlds.RowsAsync<ContentTakedown>()).Select(one => one.Key).ToHashSet();
-        var contests = (await worlds.RowsAsync<ContentContest>()).Where(one =>
-            one.IsAnnouncement && !removed.Contains(one.Key)
-        );
+        var records = await worlds.RowsAsync<ContentContest>();
         var reported = reports
             .OrderByDescending(group => group.Sum(one => weights.GetValueOrDefault(one.Player)))
             .Select(group => group.Key);
@@ -50,7 +48,7 @@ internal static class ModerationApi
         return
         [
             .. reported.Take(ListedMax).Union(newest.Take(ListedMax)).Select(OfAsset),
-            .. contests.Select(OfContest),
+            .. records.Select(OfRecord).OfType<Queued>(),
         ];
 
         // Peers can share an asset that the server has never seen.
@@ -64,15 +62,19 @@ internal static class ModerationApi
                 )
                 : Of(key, "unknown", default, []);
 
-        Queued OfContest(ContentContest row)
+        // An entry need not be in the store.
+        Queued? OfRecord(ContentContest row)
         {
             var record = ContentRules.Read<ContestRecord>(row.Record);
-            return Of(
-                row.Key,
-                "contest",
-                PeerId.FromPublicKey(record.PublicKey.Span),
-                [((Announcement)record.Part.Value).Theme]
-            );
+            var author = PeerId.FromPublicKey(record.PublicKey.Span);
+            var key = record.Part.Value is Submission sent ? ContentId.Of(sent.Creation.Span).A : row.Key;
+            return record.Part.Value switch
+            {
+                _ when removed.Contains(key) || removed.Contains(record.Contest) => null,
+                Announcement rules => Of(key, "contest", author, [rules.Theme]),
+                Submission entry => Of(key, "contest entry", author, [.. PlainContent.Texts(entry.Creation)]),
+                _ => null,
+            };
         }
 
         Queued Of(ulong key, string kind, PeerId author, string[] texts) =>
@@ -83,7 +85,11 @@ internal static class ModerationApi
                 author == default ? null : $"{author}",
                 weights.GetValueOrDefault(author),
                 plays.GetValueOrDefault(key),
-                [.. reports[key].Select(one => one.Reason)]
+                [
+                    .. reports[key]
+                        .OrderByDescending(one => weights.GetValueOrDefault(one.Player))
+                        .Select(one => one.Reason),
+                ]
             );
     }
 
@@ -105,7 +111,7 @@ internal static class ModerationApi
 
     internal sealed record Target(string? Id);
 
-    internal sealed record Voter(string? Player, int Weight);
+    internal sealed record Voter(string? Player, int? Weight);
 
     internal sealed record Queued(
         string Id,

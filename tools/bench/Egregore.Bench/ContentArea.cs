@@ -89,7 +89,7 @@ public sealed class ContentArea : IBenchArea
             "content.tab_p50_ms",
             "ms",
             await InTabAsync(context, cancellation).ConfigureAwait(false),
-            "until the workshop's page has a new thing of the slowest kind, from an agent"
+            "until the studio's page has a new thing of the slowest kind, from an agent"
         );
     }
 

@@ -1,4 +1,4 @@
-// Asks the workshop's part, in a tab, what is on a line on standard input: a JSON array of arrays of questions, each in
+// Asks the studio's part, in a tab, what is on a line on standard input: a JSON array of arrays of questions, each in
 // base64. Answers with one JSON line: the median time of each array's questions, {"medianMs": [...]}.
 //
 //   node studio.mjs URL

@@ -16,7 +16,7 @@ export class People {
   readonly roles = new Map<string, Role>();
   /** From 0 to 1. */
   readonly healths = new Map<string, number>();
-  /** The drawings of characters from the workshop. */
+  /** The drawings of characters from the studio. */
   readonly pictures = new Map<string, Object3D>();
   readonly outlaws = new Set<string>();
   private readonly figures = new Map<string, Figure>();

@@ -12,7 +12,7 @@ import './things.css';
 /** As far as truth lets players take things: `VoxelArenaGame.NearBlocks`. */
 const NEAR_BLOCKS = 4;
 const SETTLE_MS = 200;
-/** Things of the library that the panel offers; the workshop shows all. */
+/** Things of the library that the panel offers; the studio shows all. */
 const LIBRARY_MAX = 8;
 const CHARACTER_BLOCKS = 2.1;
 
@@ -71,7 +71,7 @@ export class Things {
     this.scene.people.group.add(mesh.group);
   }
 
-  /** Gives each NPC that was made in the workshop its drawing, once both of its rows are in sight. */
+  /** Gives each NPC that was made in the studio its drawing, once both of its rows are in sight. */
   private dress(): void {
     const { world } = this;
     const pictures = this.scene.people.pictures as Map<string, Picture>;
@@ -124,7 +124,7 @@ export class Things {
           this.call(world.removeThing(id), `${name} has left.`);
         },
       });
-    choices.push({ text: 'To the workshop', aside: true, choose: () => location.assign('studio') });
+    choices.push({ text: 'To the studio', aside: true, choose: () => location.assign('studio') });
     panel.show({
       title: 'Library',
       lines: [things.length ? 'What is to be here?' : 'It is empty. Make something, and share it with others.'],

@@ -54,9 +54,8 @@ internal static class CharacterGenerator
     {
         var isShe = teller.Random.Chance(1, 2);
         teller["name"] = teller[isShe ? "she" : "he"];
-        (teller["he"], teller["his"], teller["him"], teller["himself"]) = isShe
-            ? ("she", "her", "her", "herself")
-            : ("he", "his", "him", "himself");
+        foreach (var pronoun in (string[])["he", "his", "him", "himself"])
+            teller[pronoun] = teller.First($"{(isShe ? "female" : "male")} {pronoun}");
         return $"{teller["name"]} {teller["surname"]}";
     }
 

@@ -42,6 +42,14 @@ internal sealed class ContestBook(ContentCatalog catalog)
 
     public Contest? Find(ulong key) => Contests.Find(contest => contest.Announced.Key == key);
 
+    /// <summary>Whether another contest of a host would displace no running one, and not be displaced itself.</summary>
+    public bool HasRoom(PeerId host, long nowMs)
+    {
+        var running = Contests.FindAll(contest => contest.PhaseAt(nowMs) != ContestPhase.Ended);
+        var max = catalog.Options.ContestsMax;
+        return running.Count < max && running.Count(contest => contest.Announced.Author == host) < max / 2;
+    }
+
     /// <summary>Whether a record is worth verifying.</summary>
     public bool Wants(ContestRecord record, long nowMs) =>
         record.Time <= nowMs + Signed.AheadMsMax && File(record) is { } filed && !All.Any(one => one.Key == filed.Key);

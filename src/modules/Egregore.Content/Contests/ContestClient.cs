@@ -58,6 +58,8 @@ internal sealed class ContestClient(IClientHost host, ContentCatalog catalog, Ac
 
     public string? Start(StartContest start)
     {
+        if (!Book.HasRoom(host.Self, host.NowMs))
+            return "Too many contests are running. Wait until one has ended.";
         var entriesUntil = host.NowMs + (1_000L * start.EntrySeconds);
         return Publish(
             0,

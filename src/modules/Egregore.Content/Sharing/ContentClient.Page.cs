@@ -3,7 +3,7 @@ using Egregore.Wire;
 
 namespace Egregore.Content.Sharing;
 
-// What the page of the players' workshop asks, and what it is told.
+// What the page of the players' studio asks, and what it is told.
 public sealed partial class ContentClient
 {
     private const int MakeMax = 12;
@@ -35,6 +35,7 @@ public sealed partial class ContentClient
             {
                 Contests = Contests.List(_studio.Describe),
                 IsEstablished = _trust.Has(Host.Self),
+                VoterCount = (uint)_trust.Roster.Voters.Length,
             },
             StartContest start => new Answer { Text = Contests.Start(start) ?? "" },
             EnterContest enter => new Answer { Text = Contests.Enter(enter) ?? "" },

@@ -24,7 +24,8 @@ public sealed partial class ContentClient
                 _hasHeardServer = true;
                 Adopt(roster);
                 break;
-            case Certificate certificate:
+            // While peers vote, the upload only claims the authorship. The outbox sends it again afterwards.
+            case Certificate certificate when !IsVotedOn(certificate):
                 AcceptVerified(certificate);
                 break;
             case Reviews reviews:
@@ -37,7 +38,10 @@ public sealed partial class ContentClient
                         .Where(key => !_library.HasForgotten(key))
                 );
                 break;
-            case Receipt receipt:
+            case Receipt { Creation.IsEmpty: true } refusal:
+                Host.Emit(new Answer { Text = refusal.Problem }.ToArray());
+                break;
+            case Receipt receipt when !_isVotedOn(ContentId.Read(receipt.Creation.Span)):
                 Receive(receipt);
                 break;
             case ContestSync sync:
@@ -48,6 +52,10 @@ public sealed partial class ContentClient
 
     /// <summary>The weight of a player's vote; 0 for a newcomer, and for one that this machine saw cheat.</summary>
     private int TrustedWeightOf(PeerId player) => Host.WeightOf(player) * _trust.WeightOf(player);
+
+    private bool IsVotedOn(Certificate certificate) =>
+        Proposal.TryRead(certificate.Proposal.Span, out var proposal) == VerifyError.None
+        && _isVotedOn(ContentId.Of(proposal!.Creation.Span));
 
     private void Receive(Receipt receipt)
     {

@@ -113,6 +113,9 @@ public sealed partial class ContentClient : ClientModule
             KeepAtOnce();
             Tell(_studio.Describe(read) with { Standing = Standing.Voting, IsPending = true });
             Propose(proposal, id);
+            // Otherwise a peer could copy it from the proposal, and be its author on the server.
+            if (_isVotedOn(id))
+                _server.Send(Word.Proposal(proposal));
         });
         return null;
     }

@@ -52,7 +52,7 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
                     && one.Words.Contains(query.Text, StringComparison.OrdinalIgnoreCase)
                 )
                 .OrderByDescending(one => one.AtMs)
-                .GroupBy(one => one.Author == default || voters.Has(one.Author))
+                .GroupBy(one => IsBacked(one, voters))
                 .OrderByDescending(group => group.Key)
                 .SelectMany(group => group.Take(FoundMax))
                 .Select(one => one.Key)
@@ -65,18 +65,27 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
             Assets(db).Where("author", author).Count >= options.StoredPerAuthorMax
                 ? $"The server stores {options.StoredPerAuthorMax} assets of each player."
             : Assets(db).Count >= options.StoredMax
-            || (!voters.Has(author) && Assets(db).Rows.Count(one => !voters.Has(one.Author)) >= options.StoredMax / 2)
+            || (!voters.Has(author) && Assets(db).Rows.Count(one => !IsBacked(one, voters)) >= options.StoredMax / 2)
                 ? "The server has no room for more assets. Tell its operator."
             : null
         );
 
-    /// <summary>Newcomers can fill half of the operator's queue.</summary>
-    public bool HasRoomForReport(PeerId player, Voters voters) =>
+    /// <summary>Returns why a report cannot be filed, or null. Newcomers can fill half of the queue.</summary>
+    public string? CheckReport(ulong asset, PeerId player, Voters voters) =>
         Read(db =>
-            db.Table<ContentReport, string>() is var reports
-            && reports.Count < (voters.Has(player) ? ReportsMax : ReportsMax / 2)
-            && reports.Where("player", player).Count < ReportsPerPlayerMax
-        );
+        {
+            var reports = db.Table<ContentReport, string>();
+            if (db.Table<ContentTakedown, ulong>().Contains(asset))
+                return ContentClient.TakenDown;
+            // The operator would have to dismiss invented ids one by one.
+            if (!voters.Has(player) && !Assets(db).Contains(asset))
+                return "The server does not have this asset. Ask an established player to report it.";
+            if (reports.Where("player", player).Count(one => one.Asset != asset) >= ReportsPerPlayerMax)
+                return $"You have {ReportsPerPlayerMax} open reports. Wait until the operator has read them.";
+            return reports.Count < (voters.Has(player) ? ReportsMax : ReportsMax / 2)
+                ? null
+                : "The operator's queue is full. Try again later.";
+        });
 
     public ContentCounts Count(int submitted, int rejected) =>
         Read(db => new ContentCounts(
@@ -88,6 +97,10 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
             db.Table<ContentReport, string>().Count,
             db.Table<ContentTakedown, ulong>().Count
         ));
+
+    /// <summary>Whether the game itself or an established player has made it.</summary>
+    private static bool IsBacked(ContentAsset asset, Voters voters) =>
+        asset.Author == default || voters.Has(asset.Author);
 
     private static Table<ContentAsset, ulong> Assets(Database db) => db.Table<ContentAsset, ulong>();
 

@@ -63,25 +63,36 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
                 Certify(player, proposal);
                 break;
             case Review review when TryCharge(player, WriteCost, nowMs):
-                Rate(player, review);
+                Rate(player, review, nowMs);
                 break;
-            case Complaint
-            {
-                Creation.Length: ContentId.SizeBytes,
-                Reason.Length: <= ContentTexts.LineLengthMax
-            } complaint when TryCharge(player, WriteCost, nowMs) && _store.HasRoomForReport(player, Voters):
-                world.Call(
-                    ContentModule.Calls.AddAssetReport(
-                        ContentId.Read(complaint.Creation.Span).A,
-                        player,
-                        complaint.Reason
-                    )
-                );
+            case Complaint complaint when TryChargeAlone(player, WriteCost, nowMs):
+                if (AddReport(player, complaint, nowMs) is { } problem)
+                    Send(player, Word.Receipt(new Receipt { Problem = $"Your report was not filed. {problem}" }));
                 break;
             case ContestSync sync when TryCharge(player, ReadCost, nowMs):
                 Synchronize(player, sync, nowMs);
                 break;
         }
+    }
+
+    /// <summary>Returns why the report is not in the operator's queue, or null.</summary>
+    private string? AddReport(PeerId player, Complaint complaint, long nowMs)
+    {
+        const string Busy = "The server is busy. Try again later.";
+        if (
+            complaint
+            is not { Creation.Length: ContentId.SizeBytes, Reason.Length: > 0 and <= ContentTexts.LineLengthMax }
+        )
+        {
+            return "It is malformed.";
+        }
+        var key = ContentId.Read(complaint.Creation.Span).A;
+        if (_store.CheckReport(key, player, Voters) is { } problem)
+            return problem;
+        if (!Voters.Has(player) && !_newcomers.TryTake(WriteCost, nowMs))
+            return Busy;
+        var outcome = world.Call(ContentModule.Calls.AddAssetReport(key, player, complaint.Reason));
+        return outcome.Code == RefusalCode.None ? null : Busy;
     }
 
     private void RefreshRoster()
@@ -98,7 +109,8 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         var problem = IsSignedBy(player, sent.PublicKey, sent.Signature, Signed.Asset(id))
             ? null
             : "Its signature is not yours.";
-        if (problem is null && _store.Find(id.A) is null && (problem = _store.CheckRoom(player, Voters)) is null)
+        var stored = _store.Find(id.A);
+        if (problem is null && stored is null && (problem = _store.CheckRoom(player, Voters)) is null)
         {
             var proposal = new Proposal
             {
@@ -114,11 +126,14 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
             problem = outcome.Code == RefusalCode.None ? null : outcome.Text;
         }
 
-        _submitted++;
+        // A client sends an asset both before and after its peers have voted.
+        _submitted += stored is null || problem is not null ? 1 : 0;
         if (problem is null)
             SendAsset(player, id.A);
         else
             _rejected++;
+        if (stored is not null && stored.Author != player)
+            problem ??= "Somebody else has shared the same asset first.";
         Send(player, Word.Receipt(new Receipt { Creation = id.ToArray(), Problem = problem ?? "" }));
     }
 
@@ -162,12 +177,13 @@ internal sealed class ContentWorld(IWorldHost world, ContentCatalog catalog) : W
         }
     }
 
-    private void Rate(PeerId player, Review review)
+    private void Rate(PeerId player, Review review, long nowMs)
     {
         var key = ContentId.Read(review.Creation.Span).A;
         var others = _store.RatingsOf(key).Count(one => one.Id != $"{key}:{player}");
         if (
             review.Stars is >= 1 and <= 5
+            && review.Time <= nowMs + Signed.AheadMsMax
             && _store.Find(key) is not null
             && others < (Voters.Has(player) ? Entry.ReviewsMax : NewcomersRatingsMax)
             && IsSignedBy(player, review.PublicKey, review.Signature, ContentClient.SignedBytes(review))

@@ -46,6 +46,9 @@ internal sealed class TextTemplates(Recipe recipe, string file)
         return Fill(entry, isNew: false);
     }
 
+    /// <summary>The first entry of a list, without a random draw.</summary>
+    public string First(string list) => Find(list)[0];
+
     /// <summary>A new word for a slot, which nothing remembers.</summary>
     private string Draw(string slot)
     {

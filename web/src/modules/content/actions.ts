@@ -17,7 +17,9 @@ let hasProse = false;
 const shown = new WeakMap<Element, Thing>();
 
 export async function findProse(): Promise<void> {
-  hasProse = (await fetch(PROSE).catch(() => null))?.status === 204;
+  hasProse = await fetch(PROSE)
+    .then(async (answer) => (await answer.text()) === 'true')
+    .catch(() => false);
 }
 
 /** A card with buttons, which follows its asset's state. */
@@ -113,7 +115,7 @@ function links(card: HTMLElement, thing: Thing): HTMLElement {
       () => {},
     );
   });
-  const send = (reason: string) => ask(report(thing.idBytes, reason)).text || 'Reported to the operator.';
+  const send = (reason: string) => ask(report(thing.idBytes, reason)).text || 'Sent to the server.';
   return h(
     'div',
     { className: 'links' },

@@ -37,7 +37,8 @@ function send(view: HTMLElement, request: Uint8Array): boolean {
 
 function refresh(): void {
   if (afterPress('contests', refresh)) return;
-  const { contests, isEstablished } = ask(listContests());
+  const { contests, isEstablished, voterCount } = ask(listContests());
+  element('voters').textContent = `Established players: ${voterCount}.`;
   element('newcomer').hidden = isEstablished;
   element('contest-new').hidden = !isEstablished;
   reconcile(

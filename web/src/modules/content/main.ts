@@ -19,7 +19,7 @@ import type { Thing } from './wire';
 declare global {
   interface Window {
     /** For tests: players with a direct link. */
-    workshop?: { direct(): number };
+    studio?: { direct(): number };
   }
 }
 
@@ -47,7 +47,7 @@ async function begin(): Promise<void> {
       onStatus: showStatus,
     });
     if (!world.modules.includes('content')) {
-      say('This game has no workshop.', 'lost');
+      say('This game has no studio.', 'lost');
       return;
     }
     await connect(world);
@@ -55,7 +55,7 @@ async function begin(): Promise<void> {
     if (!location.search.includes('identity=') && /^tab:(?!1$)/.test(tabName()))
       showNotice('This tab is another player than the first tab of this browser, with a library and taste of its own.');
     world.onNotice(showNotice);
-    window.workshop = { direct: () => world.figures().direct };
+    window.studio = { direct: () => world.figures().direct };
   } catch (error) {
     say(error instanceof Error ? error.message : String(error), 'lost');
     return;

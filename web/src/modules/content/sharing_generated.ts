@@ -5019,8 +5019,13 @@ isEstablished():boolean {
   return offset ? !!this.bb!.readInt8(this.bb_pos + offset) : false;
 }
 
+voterCount():number {
+  const offset = this.bb!.__offset(this.bb_pos, 28);
+  return offset ? this.bb!.readUint32(this.bb_pos + offset) : 0;
+}
+
 static startAnswer(builder:flatbuffers.Builder) {
-  builder.startObject(12);
+  builder.startObject(13);
 }
 
 static addListed(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset) {
@@ -5179,12 +5184,16 @@ static addIsEstablished(builder:flatbuffers.Builder, isEstablished:boolean) {
   builder.addFieldInt8(11, +isEstablished, +false);
 }
 
+static addVoterCount(builder:flatbuffers.Builder, voterCount:number) {
+  builder.addFieldInt32(12, voterCount, 0);
+}
+
 static endAnswer(builder:flatbuffers.Builder):flatbuffers.Offset {
   const offset = builder.endObject();
   return offset;
 }
 
-static createAnswer(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset, total:number, textOffset:flatbuffers.Offset, profileOffset:flatbuffers.Offset, wishesOffset:flatbuffers.Offset, generatorInputOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, fieldsOffset:flatbuffers.Offset, problemsOffset:flatbuffers.Offset, budgetsOffset:flatbuffers.Offset, contestsOffset:flatbuffers.Offset, isEstablished:boolean):flatbuffers.Offset {
+static createAnswer(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset, total:number, textOffset:flatbuffers.Offset, profileOffset:flatbuffers.Offset, wishesOffset:flatbuffers.Offset, generatorInputOffset:flatbuffers.Offset, kindsOffset:flatbuffers.Offset, fieldsOffset:flatbuffers.Offset, problemsOffset:flatbuffers.Offset, budgetsOffset:flatbuffers.Offset, contestsOffset:flatbuffers.Offset, isEstablished:boolean, voterCount:number):flatbuffers.Offset {
   Answer.startAnswer(builder);
   Answer.addListed(builder, listedOffset);
   Answer.addTotal(builder, total);
@@ -5198,6 +5207,7 @@ static createAnswer(builder:flatbuffers.Builder, listedOffset:flatbuffers.Offset
   Answer.addBudgets(builder, budgetsOffset);
   Answer.addContests(builder, contestsOffset);
   Answer.addIsEstablished(builder, isEstablished);
+  Answer.addVoterCount(builder, voterCount);
   return Answer.endAnswer(builder);
 }
 }

@@ -1,5 +1,5 @@
 /**
- * What the workshop's page itself keeps, in a database of its own: games' pages do not load it. Rejects where the
+ * What the studio's page itself keeps, in a database of its own: games' pages do not load it. Rejects where the
  * browser refuses, or has no room.
  */
 const DATABASE = 'egregore.studio';

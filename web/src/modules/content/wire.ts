@@ -127,6 +127,7 @@ export interface Reply {
   budgets: { label: string; used: number; max: number }[];
   contests: Contest[];
   isEstablished: boolean;
+  voterCount: number;
 }
 
 /** Things that the player will probably like. */
@@ -247,6 +248,7 @@ export function readAnswer(bytes: Uint8Array): Reply {
     })),
     contests: all(answer.contestsLength(), (i) => contest(answer.contests(i)!)),
     isEstablished: answer.isEstablished(),
+    voterCount: answer.voterCount(),
     total: answer.total(),
     text: answer.text() ?? '',
     profile: answer.profileArray()?.slice() ?? new Uint8Array(),

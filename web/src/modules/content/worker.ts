@@ -1,4 +1,4 @@
-// The workshop opens without its server, from what its page has kept (offline.ts). It controls no other page, and while
+// The studio opens without its server, from what its page has kept (offline.ts). It controls no other page, and while
 // the server answers, nothing comes from here.
 
 interface FetchEvent extends Event {

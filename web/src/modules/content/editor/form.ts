@@ -152,7 +152,7 @@ function list({ host, form, path, label, value }: Binding): HTMLElement {
     finish(i - 1, (index) => (index === i ? i - 1 : index === i - 1 ? i : index));
   };
   const views = items.map((item, i) => {
-    const name = `${label} ${i + 1}`;
+    const name = `${label}: ${i + 1} of ${items.length}`;
     const action = (text: string, run: (i: number) => void) =>
       button(text, () => run(i), { className: 'link', ariaLabel: `${text}: ${name}` });
     return field(

@@ -1,0 +1,95 @@
+using Egregore.Content.Sharing;
+using Egregore.Testing;
+using Egregore.Wire;
+using static Egregore.Content.ContentModule;
+
+namespace Egregore.Content.Tests;
+
+/// <summary>The bounds of the server's store, and what players read when they hit one.</summary>
+public sealed class StoreAttackTests
+{
+    private readonly TestWorld<Armoury> _world = new();
+
+    [Fact]
+    public void A_peer_who_copies_an_asset_during_its_vote_does_not_become_its_author()
+    {
+        var players = Enumerable.Range(0, 4).Select(i => Established($"Player {i}")).ToArray();
+        var eve = _world.Join("Eve", room: "far");
+        _world.Advance(seconds: 10);
+        // Without these electors, the vote stays open.
+        players[2].IsOffline = true;
+        players[3].IsOffline = true;
+        players[0].Share(new("Axe", 3));
+        _world.Advance(seconds: 0.02);
+        eve.Share(new("Axe", 3));
+        _world.Advance(seconds: 15);
+        Assert.Equal(players[0].Id, Assert.Single(_world.Rows<ContentAsset>()).Author);
+        Assert.False(Assert.Single(players[0].Browse()).IsPending);
+    }
+
+    [Fact]
+    public void A_reporter_reads_why_a_report_was_not_filed()
+    {
+        var (ada, eve, id) = (Established("Ada"), _world.Join("Eve"), AddAsset(1));
+        Assert.Contains("does not have this asset", Report(eve, new string('1', 64)));
+        for (ulong i = 1; i <= 1_000; i++)
+            _world.Call(Calls.AddAssetReport(i, i < 20 ? ada.Id : new(i, i), "Junk."));
+        Assert.Contains("queue is full", Report(eve, id));
+        Assert.Equal("", Report(ada, id));
+        Assert.Contains("20 open reports", Report(ada, AddAsset(2)));
+        Assert.Equal(1_001, _world.Rows<ContentReport>().Count);
+        _world.Call(Calls.TakeDownAsset(id));
+        Assert.Contains("taken it down", Report(ada, id));
+    }
+
+    [Fact]
+    public void The_games_own_assets_leave_room_for_newcomers()
+    {
+        for (var i = 1; i <= 3; i++)
+            AddAsset(i);
+        _world.Join("Ada").Share(new("Axe", 3));
+        _world.AdvanceUntil(() => _world.Rows<ContentAsset>().Count == 4);
+    }
+
+    [Fact]
+    public void A_new_contest_does_not_displace_a_running_one()
+    {
+        var ada = Established("Ada");
+        _world.Advance(seconds: 6);
+        var start = Request.StartContest(
+            new()
+            {
+                Theme = "Axes",
+                Kind = "weapon",
+                EntrySeconds = 3,
+                VoteSeconds = 3,
+            }
+        );
+        for (var i = 0; i < 4; i++)
+        {
+            Assert.Equal("", ada.Ask(start).Text);
+            _world.Advance(seconds: 1);
+        }
+        Assert.StartsWith("Too many contests", ada.Ask(start).Text);
+        _world.Advance(seconds: 3);
+        Assert.Equal("", ada.Ask(start).Text);
+    }
+
+    private TestPlayer Established(string name)
+    {
+        var player = _world.Join(name);
+        player.Call(Armoury.Calls.Win());
+        return player;
+    }
+
+    private string AddAsset(int damage) => _world.Call(Calls.AddAsset(Armoury.Weapons.Encode(new("Pike", damage))));
+
+    /// <summary>Returns what the player's page is told.</summary>
+    private string Report(TestPlayer player, string id)
+    {
+        var told = player.Ask(Request.Complaint(new() { Creation = Convert.FromHexString(id), Reason = "Ugly." })).Text;
+        player.ModuleEmitted += (_, answer) => told += ContentRules.Read<Answer>(answer).Text;
+        _world.Advance(seconds: 1);
+        return told;
+    }
+}
