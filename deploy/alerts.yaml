@@ -21,3 +21,7 @@ groups:
         expr: egregore_relayed_percent > 50
         for: 15m
         annotations: { summary: Most players have no direct links. Check that the STUN port is open for UDP }
+      - alert: PaymentsNeedAttention
+        expr: egregore_payments_alerts > 0
+        for: 15m
+        annotations: { summary: Payments have an open alert. The dashboard and the log say which }

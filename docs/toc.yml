@@ -71,8 +71,14 @@
       href: guides/contests.md
     - name: Moderation
       href: guides/moderation.md
+    - name: Sell things
+      href: guides/payments.md
+    - name: Take real money
+      href: guides/real-money.md
     - name: How assets are shared
       href: concepts/sharing.md
+    - name: The ledger
+      href: concepts/ledger.md
     - name: Content generators and validators
       href: guides/content-kernels.md
     - name: Tasks for helpers

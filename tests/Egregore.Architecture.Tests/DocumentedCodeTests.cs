@@ -70,6 +70,7 @@ public sealed partial class DocumentedCodeTests
 
     [Theory]
     [InlineData("docs/guides/accounts.md")]
+    [InlineData("docs/guides/payments.md")]
     [InlineData("docs/guides/action-games.md")]
     [InlineData("docs/guides/dialogs.md")]
     [InlineData("docs/guides/hidden-information.md")]

@@ -31,6 +31,8 @@ public sealed class PublicApiTests
     [InlineData("Egregore.Server")]
     [InlineData("Egregore.Testing")]
     [InlineData("Egregore.Helpers")]
+    [InlineData("Egregore.Payments")]
+    [InlineData("Egregore.Payments.Server")]
     [InlineData("Egregore.Accounts")]
     [InlineData("Egregore.Accounts.Server")]
     [InlineData("Egregore.Npcs")]

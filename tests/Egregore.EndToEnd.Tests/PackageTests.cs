@@ -11,6 +11,7 @@ public sealed class PackageTests
     internal static readonly string[] Libraries =
     [
         "Egregore",
+        "Egregore.Payments",
         .. "Server Client Testing Authority Accounts Helpers Physics Photos Content Language Npcs Voxels Cluster"
             .Split(' ')
             .Select(name => "Egregore." + name),
@@ -23,7 +24,7 @@ public sealed class PackageTests
         var modules = Directory
             .GetDirectories(Path.Combine(ServerProcess.Root(), "src/modules"))
             .Select(Path.GetFileName);
-        var others = $"{string.Join('|', modules)}|CodeAnalysis|Wasmtime|Orleans|Bench|Simulation";
+        var others = $"{string.Join('|', modules)}|CodeAnalysis|Wasmtime|Orleans|Stripe|Bench|Simulation";
         Assert.Contains("tools/net10.0/any/egregore.dll", FilesOf("Egregore"));
         Assert.All(FilesOf("Egregore"), file => Assert.DoesNotMatch(others, file));
     }

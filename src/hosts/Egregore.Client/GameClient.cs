@@ -166,7 +166,7 @@ public sealed partial class GameClient : IAsyncDisposable, IDisposable
     )
     {
         options ??= new GameClientOptions();
-        var hasAccounts = game.Modules.OfType<Modules.IAccountRules>().Any();
+        var hasAccounts = game.AccountRules is not null;
         if (options.Token is not null && !hasAccounts)
             throw new ArgumentException("A token needs new AccountsModule() in the game's Modules.", nameof(options));
         var key = PlayerKey.Load(options.KeyFile);

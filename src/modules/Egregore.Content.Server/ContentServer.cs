@@ -26,6 +26,7 @@ public sealed class ContentServer : ServerModule
     /// <inheritdoc/>
     public override void ConfigureServices(IServiceCollection services) =>
         services
+            .AddSingleton<Egregore.Server.Seams.IAssetCatalog>(s => AssetCatalog.Create(s)!)
             .AddModuleOptions<ProseOptions>("Prose")
             .AddSingleton(s => s.GetRequiredService<ProseOptions>().CreateClient())
             .AddSingleton(s => new LlmTextWriter(s.GetRequiredService<OpenAiChatClient>()))

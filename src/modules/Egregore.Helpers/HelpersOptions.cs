@@ -55,6 +55,14 @@ public sealed record HelpersOptions : IValidatableObject
     [Range(1, 3_600)]
     public int KeepEverySeconds { get; init; } = 2;
 
+    /// <summary>With payments: the interval at which earnings are stored and receipts sent, in milliseconds.</summary>
+    [Range(10, 10_000)]
+    public int EarningsBatchMs { get; init; } = 500;
+
+    /// <summary>With payments: the limit of receipts that wait for their batch. More are paid, but not sent.</summary>
+    [Range(0, 10_000_000)]
+    public int ReceiptsWaitingMax { get; init; } = 65_536;
+
     /// <summary>How long a blast of the dashboard's demonstration lasts, in seconds.</summary>
     [Range(0, 50)]
     public int BlastSeconds { get; init; } = 25;

@@ -16,7 +16,8 @@ internal sealed class WorkDecisions(
     WorkTally tally,
     Func<HelperId, HelperView?> standingOf,
     LocalRuns local,
-    Func<long> nowMs
+    Func<long> nowMs,
+    EarningsBatches? earnings
 ) : IWorkSink
 {
     private readonly Dictionary<ulong, ISettlements> _listeners = [];
@@ -68,6 +69,14 @@ internal sealed class WorkDecisions(
     {
         if (helpers.Find(helper) is not { } session)
             return;
+        if (earnings is not null && receipt.Credits > 0)
+            earnings.Withhold(session, receipt);
+        else
+            SendReceipt(session, receipt);
+    }
+
+    public void SendReceipt(HelperSession session, in Receipt receipt)
+    {
         session.Worked = true;
         var now = nowMs();
         var signature = signer.Sign(session.Owner, receipt, now);
@@ -97,5 +106,5 @@ internal sealed class WorkDecisions(
         _listeners.GetValueOrDefault(settlement.Tag & ~WorkHost.KeyMask)?.Settled(settlement);
     }
 
-    public void Posted(in LedgerLine line) { }
+    public void Posted(in LedgerLine line) => earnings?.Add(line, nowMs());
 }

@@ -5,6 +5,8 @@ using Egregore.Kernels;
 using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Server.Hosting;
+using Egregore.Server.Identity;
+using Egregore.Server.Seams;
 using Egregore.Tasks;
 using Egregore.Wire;
 using Egregore.Work;
@@ -48,11 +50,14 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     private readonly ReputationStore _keeper;
     private readonly ReceiptSigner _signer;
     private readonly WorkTally _tally;
+    private readonly WorkDemand _demand;
     private readonly HelperConnections _helpers;
     private readonly WorkDecisions _decisions;
     private readonly Thread _thread;
     private readonly AutoResetEvent _tickCameCloser = new(false);
     private readonly long _startTimestamp;
+    private readonly EarningsBatches? _earnings;
+    private Task _storing = Task.CompletedTask;
     private volatile bool _stopped;
     private long _wakesUs;
     private long _lastNowUs;
@@ -63,7 +68,8 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         TimeProvider time,
         RandomSource random,
         IHostApplicationLifetime lifetime,
-        ILogger<WorkHost> log
+        ILogger<WorkHost> log,
+        IHelperPayroll? payroll = null
     )
     {
         _options = helpers;
@@ -74,16 +80,19 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         _signer = new ReceiptSigner(options, helpers);
         _sandbox = new KernelSandbox(_options.Sandbox, time);
         Library = new KernelLibrary(_sandbox, log);
+        _demand = new WorkDemand(options.World);
         _tally = new WorkTally(Library);
         _helpers = new HelperConnections(_gate);
         _local = new LocalRuns(_sandbox, Library, _options.Coordinator.LocalRunsMax, LocalDone);
+        _earnings = payroll is null ? null : new(payroll, TruthKey.Load(options), helpers.ReceiptsWaitingMax);
         _decisions = new WorkDecisions(
             _helpers,
             _signer,
             _tally,
             helper => _coordinator!.StandingOf(helper, NowUs),
             _local,
-            () => NowMs
+            () => NowMs,
+            _earnings
         );
         _coordinator = new WorkCoordinator(_options.Coordinator, _decisions, seed: 0, random.NextUInt64);
         _coordinator.AddWorld(World, new WorldTerms());
@@ -107,6 +116,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         try
         {
             _keeper.Load(bytes => With((coordinator, nowUs) => coordinator.ImportStanding(bytes, nowUs, WallUs)));
+            _earnings?.CarryOver(options.DataFolder, _coordinator.Ledger);
         }
         catch (EgregoreEnvironmentException)
         {
@@ -132,6 +142,8 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     {
         _thread.Start();
         _keeper.Start();
+        if (_earnings is not null)
+            _lifetime.ApplicationStarted.Register(() => _storing = StoreEarningsAsync(_earnings));
         // The first task does not wait for a compiler.
         new Thread(Library.Warm)
         {
@@ -146,7 +158,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
     {
         _stopped = true;
         _tickCameCloser.Set();
-        return Task.CompletedTask;
+        return _storing.WaitAsync(cancellationToken);
     }
 
     public void Dispose()
@@ -156,6 +168,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         _keeper.Dispose();
         _sandbox.Dispose();
         _signer.Dispose();
+        _earnings?.Dispose();
     }
 
     /// <summary>Registers a receiver of settlements.</summary>
@@ -218,6 +231,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         lock (_gate)
         {
             result = _coordinator.Submit(task, NowUs);
+            _demand.Count(task.Origin, _lastNowUs / 1_000);
             waits = _coordinator.UnansweredCount > PromptTasksMax;
             WakeBy(waits ? _lastNowUs + 1_000 : _coordinator.NextTickUs);
         }
@@ -272,6 +286,9 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
             );
         }
     }
+
+    public List<WantedHelp> Wanted(IReadOnlySet<string> publicRooms) =>
+        _options.Enabled ? With((_, nowUs) => _demand.List(publicRooms, nowUs / 1_000)) : [];
 
     /// <summary>Tasks by kernel, for the dashboard.</summary>
     public IReadOnlyList<KernelInfo> KernelCounts()
@@ -356,6 +373,22 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
             return;
         _wakesUs = atUs;
         _tickCameCloser.Set();
+    }
+
+    private async Task StoreEarningsAsync(EarningsBatches earnings)
+    {
+        for (var isLast = false; !isLast; )
+        {
+            await Task.Delay(_options.EarningsBatchMs);
+            isLast = _stopped;
+            var receipts = await earnings.StoreAsync(NowMs);
+            lock (_gate)
+            {
+                foreach (var (session, receipt) in receipts.Where(one => _helpers.Find(one.Session.Id) == one.Session))
+                    _decisions.SendReceipt(session, receipt);
+            }
+            _helpers.Flush();
+        }
     }
 
     private void Run()

@@ -136,6 +136,8 @@ public sealed partial class NpcsModule : Module, INpcRules
     /// <inheritdoc/>
     public override WorldModule CreateWorld(IWorldHost world) => World = new NpcWorld(this, world);
 
+    internal override bool Controls(ReducerContext ctx, PeerId player) => ctx.IsNpc(player);
+
     /// <inheritdoc/>
     public override ClientModule? CreateClient() =>
         Kinds.Any(kind => kind.Hosts == NpcHosts.Anyone) ? new PlayerHost() : null;

@@ -331,6 +331,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
                 // Nobody is paid by the world for a picture of their own.
                 Beneficiary = photo.Player,
                 Payer = photo.Player,
+                Origin = _world.Name,
                 FuelExpected = (ulong)(_rayFuel * view.Tile.Width * view.Tile.Height * view.Samples),
                 Tag = _tag | ((ulong)photo.Serial << TileBits) | (uint)tile,
             }

@@ -182,6 +182,7 @@ internal sealed class PhysicsHost : WorldModule, IIslandWork, ISettlements
             {
                 Kernel = RapierIslands.Hash,
                 World = IWorkHost.World,
+                Origin = _world.Name,
                 Input = pending.Input,
                 DeadlineUs = _work.DeadlineUs(deadlineMs),
                 // All that follows waits for it: late is better than never, and better than truth computing again what

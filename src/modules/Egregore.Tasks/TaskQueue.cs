@@ -61,7 +61,7 @@ public sealed class TaskQueue : IDisposable
             _reports.Enqueue((id, report));
             _world.Wake();
         });
-        run.Start(task, payer);
+        run.Start(task, payer, _world.Name);
         _pending.Add(id, (run, Handle));
         return id;
 

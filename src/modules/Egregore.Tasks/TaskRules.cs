@@ -83,7 +83,7 @@ public static class TaskRules
         try
         {
             var host = ctx.Services.GetService(typeof(IWorkHost)) as IWorkHost ?? throw ctx.Fail(TaskRun.NoHost);
-            new TaskRun(host, Report).Start(TaskCodec.ReadTask<TResult>(data), ctx.Sender);
+            new TaskRun(host, Report).Start(TaskCodec.ReadTask<TResult>(data), ctx.Sender, ctx.Room);
         }
         // The game's own code names the kernel.
         catch (Exception e) when (e is not OutOfMemoryException)

@@ -28,7 +28,7 @@ internal sealed class TaskRun(IWorkHost host, Action<TaskReport> report) : ISett
     private TaskId _id;
     private ulong _tag;
 
-    public void Start<TResult>(ComputeTask<TResult> task, PeerId payer)
+    public void Start<TResult>(ComputeTask<TResult> task, PeerId payer, string? origin = null)
         where TResult : ITaskResult<TResult>
     {
         var kernel = TResult.Kernel;
@@ -57,6 +57,7 @@ internal sealed class TaskRun(IWorkHost host, Action<TaskReport> report) : ISett
             Replicas = kernel.Manifest.Invariant is null ? 2 : 0,
             Beneficiary = payer,
             Payer = payer,
+            Origin = origin,
             IsLocalIfCheaper = true,
             FuelExpected = (ulong)task.FuelExpected,
             Tag = _tag = host.Listen(this),

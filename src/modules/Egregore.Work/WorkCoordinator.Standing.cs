@@ -102,7 +102,7 @@ public sealed partial class WorkCoordinator
         HelperEntry helper,
         uint generation,
         KernelEntry kernel,
-        WorldEntry? world,
+        TaskEntry? task,
         ulong lease,
         ulong fuel,
         bool isChecked,
@@ -118,6 +118,7 @@ public sealed partial class WorkCoordinator
             record.ChecksInRow++;
         }
 
+        var world = task?.World;
         // Ringers are the operator's to pay, at the kernel's own price: an answer without pay would give them away.
         var price =
             (Int128)fuel * kernel.Manifest.PricePerMegafuel * (world?.Terms.PricePermille ?? 1_000) / 1_000_000_000;
@@ -141,7 +142,7 @@ public sealed partial class WorkCoordinator
                 world.Budget.Used += fuel;
             }
 
-            _sink.Posted(line);
+            _sink.Posted(line with { Payer = task?.Payer ?? default });
         }
         else
         {

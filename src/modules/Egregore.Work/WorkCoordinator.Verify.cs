@@ -295,7 +295,7 @@ public sealed partial class WorkCoordinator
                     answer.Helper,
                     answer.HelperGeneration,
                     task.Kernel,
-                    task.World,
+                    task,
                     answer.Lease,
                     answer.Fuel,
                     by != VerifiedBy.Trust,

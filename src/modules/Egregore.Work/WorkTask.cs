@@ -67,6 +67,9 @@ public readonly ref struct WorkTask
     /// </summary>
     public PeerId Payer { get; init; }
 
+    /// <summary>The name of the room or world that asks, for the host's statistics; null if it is unknown.</summary>
+    public string? Origin { get; init; }
+
     /// <summary>
     /// Whether the server runs it at once if a helper would save nothing: none is connected, the task is cheaper to run
     /// than to send, or it is critical and the server would run it anyway. Cosmetic tasks never run on the server.

@@ -52,6 +52,9 @@ public abstract class Module
     /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
     internal virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 
+    /// <summary>Whether a player is not a person, but run by this module.</summary>
+    internal virtual bool Controls(ReducerContext ctx, PeerId player) => false;
+
     /// <summary>Returns a game's list of modules, with those that they need, if it is valid.</summary>
     /// <exception cref="ArgumentException">An entry is null, or has an invalid or duplicate name.</exception>
     internal static IReadOnlyList<Module> Check(IReadOnlyList<Module>? modules)

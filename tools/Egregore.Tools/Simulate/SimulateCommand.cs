@@ -62,6 +62,7 @@ internal sealed class SimulateCommand : Command
         Add(new SimulateHonestCommand());
         Add(new SimulateContentCommand());
         Add(new SimulateClusterCommand());
+        Add(new SimulateMoneyCommand());
         Add(new SimulateNpcsCommand());
         // The rarer knobs (--jitter, --duplicate, --reorder, --replay, --liars, ...) are read by the simulator itself.
         TreatUnmatchedTokensAsErrors = false;

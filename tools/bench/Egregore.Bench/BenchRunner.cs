@@ -42,6 +42,7 @@ public sealed class BenchRunner
             new GamesArea(),
             new ImmunityArea(),
             new KernelsArea(),
+            new LedgerArea(),
             new MeshArea(),
             new NpcsArea(),
             new PreferencesArea(),

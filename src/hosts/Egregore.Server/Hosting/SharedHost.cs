@@ -46,6 +46,18 @@ internal sealed class SharedHost : IDisposable
     /// <param name="world">The name of a room or a zone; empty for the main world.</param>
     public (SharedData, string)? For(string world) => Data is null ? null : (Data, world);
 
+    /// <summary>Runs a short function on this node's copy of the tables, between transactions. Any thread.</summary>
+    /// <exception cref="JournalStoreException">They cannot be loaded.</exception>
+    public T Read<T>(Func<Database, T> read)
+    {
+        Data!.Open();
+        lock (Data.Gate)
+        {
+            Data.TryCatchUp();
+            return read(Data.Db);
+        }
+    }
+
     public void Dispose()
     {
         _thread?.Dispose();

@@ -17,10 +17,11 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
 
     public ContentContest[] ContestRecords => Read(db => db.Table<ContentContest, ulong>().Rows.ToArray());
 
-    public Roster ReadRoster() =>
-        Read(db => new Roster
+    public Roster ReadRoster() => Read(db => RosterOf(db) with { Time = Revision });
+
+    public static Roster RosterOf(Database db) =>
+        new()
         {
-            Time = Revision,
             Voters =
             [
                 .. db.Table<ContentVoter, PeerId>()
@@ -36,7 +37,7 @@ internal sealed class AssetStore(IWorldHost world, ContentOptions options)
                     .Take(Voters.RemovedMax)
                     .Select(one => one.Key),
             ],
-        });
+        };
 
     public ContentAsset? Find(ulong key) => Read(db => Assets(db).Find(key));
 

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Net.Http.Json;
+using System.Text.Json;
 using Egregore.Sandbox;
 using Egregore.Server;
 using Egregore.Wire;
@@ -76,6 +78,24 @@ internal sealed class LendCommand : Command
     {
         Description = "Start workers as ordinary processes even where bubblewrap is installed",
     };
+    private readonly Option<string?> _payTo = new("--pay-to")
+    {
+        Description = "The id of the player who gets the earnings, as /account shows it; needs --identity",
+    };
+    private readonly Option<double> _watts = new("--watts")
+    {
+        Description = "The extra power of one busy core, for the estimate of electricity",
+        DefaultValueFactory = _ => 10,
+    };
+    private readonly Option<double> _kwhPrice = new("--kwh-price")
+    {
+        Description = "The price of a kilowatt-hour, in the server's currency",
+        DefaultValueFactory = _ => 0.2,
+    };
+    private readonly Option<bool> _worlds = new("--worlds")
+    {
+        Description = "List the server's worlds that want help, and exit",
+    };
     private readonly Option<bool> _json = new("--json")
     {
         Description = "Print JSON lines: metrics each second, and each task and receipt",
@@ -93,6 +113,9 @@ internal sealed class LendCommand : Command
         Check(_busy, busy => busy is >= 1 and <= 100, "--busy is 1 to 100");
         Check(_seconds, seconds => seconds >= 0, "--seconds is 0 or more");
         Check(_name, name => name is { Length: <= NameMax }, $"--name has at most {NameMax} characters");
+        Check(_payTo, id => PeerId.TryParse(id, out _), "--pay-to is a player's id of 32 hexadecimal digits");
+        Check(_watts, watts => watts is >= 0 and <= 1_000, "--watts is 0 to 1000");
+        Check(_kwhPrice, price => price is >= 0 and <= 1e6, "--kwh-price is 0 to 1000000");
         Add(_url);
         foreach (
             var option in (Option[])
@@ -108,6 +131,10 @@ internal sealed class LendCommand : Command
                     _seconds,
                     _identity,
                     _noWalls,
+                    _payTo,
+                    _watts,
+                    _kwhPrice,
+                    _worlds,
                     _json,
                 ]
         )
@@ -130,6 +157,16 @@ internal sealed class LendCommand : Command
             return Usage("the url is http://HOST:PORT or https://HOST");
         }
 
+        using var http = new HttpClient
+        {
+            BaseAddress = new Uri(url.AbsoluteUri.TrimEnd('/') + "/"),
+            Timeout = TimeSpan.FromSeconds(20),
+        };
+        if (result.GetValue(_worlds))
+            return await ListWorldsAsync(http, result.GetValue(_json), cancel);
+        if (result.GetValue(_payTo) is not null && result.GetValue(_identity) is null)
+            return Usage("--pay-to needs --identity FILE, because uncollected earnings belong to the helper's key");
+
         if (memory / cores < WorkerMbMin)
         {
             return Usage(
@@ -148,11 +185,6 @@ internal sealed class LendCommand : Command
         var pages = (int)Math.Min(PagesMax, workerBytes / 2 / 65_536);
         var walls = await WallsAsync(result.GetValue(_noWalls), workerBytes, pages, cancel);
         using var key = HelperIdentity.Load(result.GetValue(_identity));
-        using var http = new HttpClient
-        {
-            BaseAddress = new Uri(url.AbsoluteUri.TrimEnd('/') + "/"),
-            Timeout = TimeSpan.FromSeconds(20),
-        };
         var options = new LendOptions
         {
             Url = url,
@@ -163,6 +195,7 @@ internal sealed class LendCommand : Command
             MemoryBytes = (long)memory << 20,
             Share = result.GetValue(_share) / 100.0,
             Worker = () => Isolation.Worker(walls, workerBytes, pages),
+            Pay = new(result.GetValue(_watts), result.GetValue(_kwhPrice), result.GetValue(_payTo)),
         };
         var senses = new IdleDetection(
             "/proc",
@@ -175,6 +208,25 @@ internal sealed class LendCommand : Command
             limit.CancelAfter(TimeSpan.FromSeconds(result.GetValue(_seconds)));
         await LendAsync(options, http, key, senses, result.GetValue(_json), limit.Token);
         return cancel.IsCancellationRequested ? ExitCodes.Cancelled : ExitCodes.Success;
+    }
+
+    private static async Task<int> ListWorldsAsync(HttpClient http, bool json, CancellationToken cancel)
+    {
+        try
+        {
+            var worlds = await http.GetFromJsonAsync<WantedHelp[]>("api/work/wanted", cancel) ?? [];
+            var lines = worlds.Select(one => $"{LendLedger.Clean(one.Name)}: {one.TasksPerMinute} tasks a minute");
+            Console.WriteLine(
+                json
+                    ? JsonSerializer.Serialize(worlds, JsonSerializerOptions.Web)
+                    : string.Join('\n', lines.DefaultIfEmpty("No world of this server has tasks at the moment."))
+            );
+            return ExitCodes.Success;
+        }
+        catch (Exception e) when (e is HttpRequestException or JsonException or TaskCanceledException)
+        {
+            throw new EgregoreEnvironmentException($"{http.BaseAddress} lists no worlds for helpers: {e.Message}", e);
+        }
     }
 
     private static async Task LendAsync(

@@ -28,6 +28,9 @@ internal sealed record LendOptions
     /// <summary>How a worker is started, for its share of the memory and its pages.</summary>
     public required Func<System.Diagnostics.ProcessStartInfo> Worker { get; init; }
 
+    /// <summary>Estimates whether lending pays; null: that is not shown.</summary>
+    public PayWatch? Pay { get; init; }
+
     /// <summary>Bytes of one worker.</summary>
     public long WorkerBytes => MemoryBytes / Cores;
 }

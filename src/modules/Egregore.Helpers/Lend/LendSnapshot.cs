@@ -18,6 +18,7 @@ namespace Egregore.Helpers.Lend;
 /// <param name="BalanceMillionths">Credits in all, as truth says; null: it has not.</param>
 /// <param name="RttMs">Round trip; null: not measured.</param>
 /// <param name="Restarts">Workers that were made anew.</param>
+/// <param name="Hourly">Earnings beside electricity.</param>
 internal sealed record LendSnapshot(
     string State,
     string Why,
@@ -34,13 +35,14 @@ internal sealed record LendSnapshot(
     long EarnedMillionths,
     long? BalanceMillionths,
     double? RttMs,
-    int Restarts
+    int Restarts,
+    HourlyPay? Hourly = null
 )
 {
     public override string ToString() =>
         $"{State}{(Why.Length == 0 ? "" : $" ({Why})")}: {TasksPerSecond:0.0} tasks/s, {Done} done, {Accepted} "
         + $"accepted, {Rejected + Failed} not, {EarnedMillionths / 1e6:0.######} credits, {Slots.Busy} of "
-        + $"{Slots.All} busy";
+        + $"{Slots.All} busy{(Hourly is null ? "" : $"; {Hourly}")}";
 }
 
 /// <summary>Workers by what they are at.</summary>

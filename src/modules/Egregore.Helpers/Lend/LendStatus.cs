@@ -5,9 +5,11 @@ internal sealed class LendStatus(
     ILendView view,
     LendLedger ledger,
     LendDispatcher desk,
-    IReadOnlyList<WorkerSlot> slots
+    IReadOnlyList<WorkerSlot> slots,
+    PayWatch? pay
 )
 {
+    private readonly long _startMs = Environment.TickCount64;
     private string _state = "connecting";
     private string _why = "";
     private long _showAtMs;
@@ -62,7 +64,8 @@ internal sealed class LendStatus(
                 ledger.Earned,
                 ledger.Standing?.Balance,
                 RttMs is { } rtt ? Math.Round(rtt, 2) : null,
-                slots.Sum(slot => slot.Restarts)
+                slots.Sum(slot => slot.Restarts),
+                pay?.Estimate(ledger.Earned, ledger.BusyMs, now - _startMs)
             ),
             ledger
         );

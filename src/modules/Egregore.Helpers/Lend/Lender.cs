@@ -59,7 +59,7 @@ internal sealed class Lender : IAsyncDisposable
         var blocks = new BlockCache(SharedMax, SharedBytesMax);
         _parking = new FreeSlots(_line, _kernels, blocks);
         _desk = new LendDispatcher(_slots, options.Share < 1, blocks, _parking, _line, _ledger, view);
-        _status = new LendStatus(view, _ledger, _desk, _slots);
+        _status = new LendStatus(view, _ledger, _desk, _slots, options.Pay);
         for (var i = 0; i < options.Cores; i++)
         {
             _slots.Add(
@@ -89,6 +89,7 @@ internal sealed class Lender : IAsyncDisposable
         // The clock goes on while the helper takes its leave.
         using var stop = new CancellationTokenSource();
         var ticking = _loop.TickAsync(Tick, TickMs, stop.Token);
+        var asking = _options.Pay?.RunAsync(_http, _key, stop.Token) ?? Task.CompletedTask;
         try
         {
             while (true)
@@ -106,7 +107,7 @@ internal sealed class Lender : IAsyncDisposable
         finally
         {
             await stop.CancelAsync();
-            await ticking;
+            await Task.WhenAll(ticking, asking);
         }
     }
 

@@ -76,6 +76,7 @@ internal sealed class LiveView(IAnsiConsole console, string title) : ILendView
             new Text(""),
             figures,
             workers,
+            new Text($"{snapshot.Hourly}"),
             new Text(""),
             Trust(ledger),
             Tasks(ledger)

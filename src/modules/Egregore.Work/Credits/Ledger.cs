@@ -64,7 +64,11 @@ public readonly record struct LedgerLine(
     long Amount,
     KernelHash Kernel,
     ulong Fuel
-);
+)
+{
+    /// <summary>The player who asked for the work, if any. Only <see cref="IWorkSink.Posted"/> has it.</summary>
+    public PeerId Payer { get; init; }
+}
 
 /// <summary>
 /// Credits in double entry: every line takes from one account what it gives to another, so all balances together are

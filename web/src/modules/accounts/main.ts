@@ -5,6 +5,7 @@ import { device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';
 import { DETOUR, tabValue } from '../../edge/store';
 import './account.css';
+import { loadWallet, type AccountSection } from './section';
 import { connect } from './session';
 
 const session = connect(device);
@@ -12,6 +13,7 @@ const { account } = session;
 const byId = (id: string) => document.getElementById(id)!;
 const controls = byId('controls') as HTMLFieldSetElement;
 const dialog = document.querySelector('dialog')!;
+let wallet: AccountSection | null = null;
 
 tabValue(DETOUR, 'account');
 (byId('back') as HTMLAnchorElement).search = location.search;
@@ -21,12 +23,19 @@ byId('export').onclick = () => run(download);
 byId('delete').onclick = () =>
   confirmThen(
     'Delete your account?',
-    'Your progress, logins and devices are deleted for good. A ban or a sanction stays.',
+    'Your progress, logins and devices are deleted for good. A ban or a sanction stays. ' +
+      (wallet?.deletionWarning() ?? ''),
     'Delete for good',
     () => account.delete().then(() => text('state', 'Your account is deleted. You are playing as a guest.')),
   );
 account.onChange(draw);
-void run(() => cryptoStart(location.search, true).then(session.load));
+account.onChange(() => wallet?.refresh().catch((error: unknown) => showProblem(messageOf(error))));
+void run(async () => {
+  await cryptoStart(location.search, true).then(session.load);
+  wallet = await loadWallet(run);
+  if (wallet) controls.prepend(wallet.element);
+  await wallet?.refresh();
+});
 
 async function run(action: () => Promise<unknown>): Promise<void> {
   const focused = document.activeElement as HTMLElement | null;
@@ -128,7 +137,8 @@ function element(tag: string, textContent = ''): HTMLElement {
 }
 
 async function download(): Promise<void> {
-  const file = new Blob([JSON.stringify(await account.export(), null, 2)], { type: 'application/json' });
+  const data = { ...((await account.export()) as object), ...(await wallet?.export()) };
+  const file = new Blob([JSON.stringify(data, null, 2)], { type: 'application/json' });
   const href = URL.createObjectURL(file);
   Object.assign(element('a'), { href, download: `account-${account.id}.json` }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);

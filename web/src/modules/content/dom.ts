@@ -1,26 +1,11 @@
+import { button, h } from '../../dashboard/dom';
+
+export { button, h };
+
 const FILE_BYTES_MAX = 1 << 20;
 
 export function element<T extends HTMLElement = HTMLElement>(id: string): T {
   return document.getElementById(id) as T;
-}
-
-/** Creates an element. Strings become text, never markup; `false` is skipped. */
-export function h<Tag extends keyof HTMLElementTagNameMap>(
-  tag: Tag,
-  properties: Partial<HTMLElementTagNameMap[Tag]> = {},
-  ...children: (Node | string | false)[]
-): HTMLElementTagNameMap[Tag] {
-  const made = document.createElement(tag);
-  made.append(...children.filter((child) => child !== false));
-  return Object.assign(made, properties);
-}
-
-export function button(
-  text: string,
-  press: () => unknown,
-  properties: Partial<HTMLButtonElement> = {},
-): HTMLButtonElement {
-  return h('button', { type: 'button', onclick: () => void press(), ...properties }, text);
 }
 
 /** A button for a minor action. */

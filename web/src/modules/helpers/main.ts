@@ -5,6 +5,7 @@ import { cryptoPublicKey, cryptoStart } from '../../edge/crypto';
 import { sessionAddress, sessionWorld } from '../../edge/session';
 import { storeOnDegraded } from '../../edge/store';
 import { formatDuration } from '../../dashboard/model';
+import { EarningsCard, showWanted } from './earnings';
 import { Kernels } from './kernels';
 import { Lender } from './lender';
 import { Link, type SocketPort } from './link';
@@ -30,6 +31,7 @@ const senses = new BrowserSenses();
 const pool = new RunnerPool(startRunner);
 const link = new Link(() => new WebSocket(sessionAddress('/work').replace(/^http/, 'ws')) as unknown as SocketPort);
 const lender = new Lender(link, pool, new Kernels(), { ...settings, cores: 0 }, receiptHolds, () => performance.now());
+const earnings = new EarningsCard();
 let stopTicker: (() => void) | null = null;
 let release: () => void = () => {};
 /** The next press of the button takes the turn of another tab. */
@@ -51,6 +53,7 @@ storeOnDegraded(
 sessionWorld()
   .then(({ name, game }) => text('world-note', `${name} · ${game}`))
   .catch(() => {});
+showWanted().catch(() => {});
 element('start').addEventListener('click', () => void start());
 element('pause').addEventListener('click', () => {
   lender.asked = !lender.asked;
@@ -133,6 +136,7 @@ function tick(): void {
   states.forEach((state, i) => state === 'busy' && worked.add(i));
   if (lender.running > 0 || worked.size > 0) busyAtMs = nowMs;
   showState(nowMs);
+  earnings.count(lender.ledger);
   if (document.hidden || nowMs - shownAtMs < SHOW_EVERY_MS) return;
   shownAtMs = nowMs;
   showCores(states.map((state, i) => (worked.has(i) ? 'busy' : state)));
@@ -142,6 +146,7 @@ function tick(): void {
   showKernels(lender.ledger);
   showTasks(lender.ledger, nowMs);
   showHardware();
+  earnings.show();
 }
 
 function showState(nowMs: number): void {

@@ -1,0 +1,38 @@
+namespace Egregore.Server.Seams;
+
+/// <summary>The content module's assets, for a marketplace. Neither module needs the other. Thread-safe.</summary>
+internal interface IAssetCatalog
+{
+    /// <summary>The digits of an id that a takedown names.</summary>
+    const int ShortIdLength = 16;
+
+    /// <summary>A certified asset by its untrusted id; null if it is unknown, invalid or taken down.</summary>
+    CatalogAsset? Find(string id);
+
+    /// <summary>The ids of an author's assets, the newest first.</summary>
+    IReadOnlyList<string> MadeBy(PeerId author);
+
+    /// <summary>The short ids of all assets that were taken down.</summary>
+    IReadOnlyList<string> TakenDown();
+
+    IReadOnlyList<ContestResult> ContestsEndedBy(long timeMs);
+}
+
+/// <summary>A certified asset. Ids are in lower case, and missing texts are empty.</summary>
+internal sealed record CatalogAsset(string Id, PeerId Author, string Kind, string Name)
+{
+    /// <summary>The id of the asset that it remixes.</summary>
+    public string Original { get; init; } = "";
+
+    public string Tags { get; init; } = "";
+
+    public string PlayUrl { get; init; } = "";
+
+    /// <summary>The content of an SVG image of 64 by 64 units.</summary>
+    public string Preview { get; init; } = "";
+
+    /// <summary>Without a preview: the asset itself, which the content module's script can draw.</summary>
+    public ReadOnlyMemory<byte> Bytes { get; init; }
+}
+
+internal sealed record ContestResult(ulong Contest, string Theme, int Entries, PeerId Winner);

@@ -1,0 +1,133 @@
+using System.Security.Cryptography;
+using Egregore.Server.Seams;
+using Egregore.Wire;
+using Egregore.Work;
+using Egregore.Work.Credits;
+
+namespace Egregore.Helpers;
+
+/// <summary>
+/// In a game with payments: sums up helpers' earnings, and stores them in signed batches. A helper gets a task's
+/// receipt only afterwards, so a crash loses nothing that was acknowledged.
+/// </summary>
+/// <param name="payroll">Stores the batches.</param>
+/// <param name="key">The server's key, for this object alone.</param>
+/// <param name="waitingMax">The limit of receipts that wait. More are not sent, but their pay is kept.</param>
+internal sealed class EarningsBatches(IHelperPayroll payroll, EcdsaP256 key, int waitingMax) : IDisposable
+{
+    private const string OpeningFile = "opening-balances.txt";
+    private const long HourMs = 3_600_000;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<(PeerId Helper, PeerId Payer, long HourMs), Total> _totals = [];
+    private readonly List<(HelperSession Session, Receipt Receipt)> _waiting = [];
+
+    /// <summary>
+    /// Carries over the balances from before the game had payments. The first start fixes them in a file, and each
+    /// start sends them under the same ids.
+    /// </summary>
+    public void CarryOver(string dataFolder, Ledger ledger)
+    {
+        var path = Path.Combine(dataFolder, OpeningFile);
+        if (!File.Exists(path))
+        {
+            using (
+                var file = new StreamWriter(
+                    new FileStream(
+                        path + ".part",
+                        FileMode.Create,
+                        FileAccess.Write,
+                        FileShare.None,
+                        0,
+                        FileOptions.WriteThrough
+                    )
+                )
+            )
+            {
+                foreach (
+                    var (account, balance) in ledger.Accounts.Where(one => one is ({ Kind: AccountKind.Owner }, > 0))
+                )
+                {
+                    file.WriteLine($"{NewId()} {account.Owner} {balance}");
+                }
+            }
+            File.Move(path + ".part", path);
+        }
+        foreach (var fields in File.ReadLines(path).Select(line => line.Split(' ')))
+        {
+            if (
+                fields is not [var id, var owner, var sum]
+                || !PeerId.TryParse(owner, out var helper)
+                || !long.TryParse(sum, out var work)
+            )
+            {
+                throw new EgregoreEnvironmentException($"{path} is damaged; restore it from a backup");
+            }
+            _totals[(helper, default, 0)] = new(id) { Work = work };
+        }
+    }
+
+    public void Add(in LedgerLine line, long nowMs)
+    {
+        if (line.To.Kind != AccountKind.Owner)
+            return;
+        var name = (line.To.Owner, line.Payer, nowMs / HourMs * HourMs);
+        lock (_gate)
+        {
+            if (!_totals.TryGetValue(name, out var total))
+                _totals[name] = total = new(NewId());
+            total.Work += line.Amount;
+            total.Fuel += (long)line.Fuel;
+        }
+    }
+
+    public void Withhold(HelperSession session, in Receipt receipt)
+    {
+        lock (_gate)
+        {
+            if (_waiting.Count < waitingMax)
+                _waiting.Add((session, receipt));
+        }
+    }
+
+    /// <summary>
+    /// Stores the totals that have grown, and returns the receipts that they cover. One call at a time.
+    /// </summary>
+    public async Task<List<(HelperSession Session, Receipt Receipt)>> StoreAsync(long nowMs)
+    {
+        List<EarningsReceipt> batch = [];
+        List<(HelperSession, Receipt)> covered;
+        lock (_gate)
+        {
+            covered = [.. _waiting];
+            foreach (var (name, total) in _totals)
+            {
+                if (total.Work > total.Stored)
+                    batch.Add(new(total.Id, name.Helper, name.Payer, name.HourMs, total.Work, total.Fuel));
+                else if (name.HourMs + HourMs <= nowMs)
+                    _totals.Remove(name);
+            }
+        }
+        if (batch.Count > 0 && !await payroll.TryRecordAsync(batch.ConvertAll(one => one.SignedWith(key))))
+            return [];
+        lock (_gate)
+        {
+            batch.ForEach(one => _totals[(one.Helper, one.Payer, one.HourMs)].Stored = one.Work);
+            _waiting.RemoveRange(0, covered.Count);
+        }
+        return covered;
+    }
+
+    public void Dispose() => key.Dispose();
+
+    private static string NewId() => RandomNumberGenerator.GetHexString(24, lowercase: true);
+
+    private sealed record Total(string Id)
+    {
+        public long Work { get; set; }
+
+        public long Fuel { get; set; }
+
+        public long Stored { get; set; }
+    }
+}

@@ -1,0 +1,121 @@
+using System.Net;
+using System.Net.Http.Json;
+using Egregore.Client;
+using Egregore.Wire;
+
+namespace Egregore.Helpers.Lend;
+
+/// <summary>This run's earnings and electricity for an hour.</summary>
+/// <param name="WorkCredits">By the receipts.</param>
+/// <param name="Credits">What the server's payments give for them; null if it has none.</param>
+/// <param name="Money">The part that can be paid out, going by the settled hours; all of it until one is.</param>
+/// <param name="WattHours">Estimated from the kernels' processor time.</param>
+/// <param name="Electricity">Their cost.</param>
+/// <param name="Currency">Of the money; empty if the server pays none.</param>
+/// <param name="Note">What the person has to do to be paid, if anything.</param>
+internal sealed record HourlyPay(
+    double WorkCredits,
+    double? Credits,
+    double Money,
+    double WattHours,
+    double Electricity,
+    string Currency,
+    string Note
+)
+{
+    public override string ToString() =>
+        (
+            Credits is { } credits
+                ? $"an hour earns {credits:0.####} credits"
+                : $"an hour earns {WorkCredits:0.#} work credits"
+        )
+        + (Currency is "" ? " (no money)" : $" (up to {Money:0.#####} {Currency})")
+        + $" and uses about {WattHours:0.##} Wh (costing {Electricity:0.#####})"
+        + (Note is "" ? "" : $"; {Note}");
+}
+
+/// <summary>Asks the server's payments module what work is worth, and names the player who gets the earnings.</summary>
+/// <param name="wattsPerCore">The extra power of one busy core.</param>
+/// <param name="kwhPrice">The price of a kilowatt-hour.</param>
+/// <param name="payTo">A player's id, or null.</param>
+internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? payTo)
+{
+    private const int AskEveryMs = 10_000;
+
+    private volatile Answer? _answer;
+
+    /// <summary>Ends when it is cancelled, or if the server has no payments.</summary>
+    public async Task RunAsync(HttpClient http, EcdsaP256 key, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested && await AskAsync(http, key, stop))
+            await Task.Delay(AskEveryMs, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public HourlyPay Estimate(long earnedMillionths, double busyMs, double elapsedMs)
+    {
+        var hours = Math.Max(1_000, elapsedMs) / 3_600_000;
+        var (work, wattHours) = (earnedMillionths / 1e6 / hours, wattsPerCore * busyMs / 3_600_000 / hours);
+        var pay = new HourlyPay(
+            work,
+            null,
+            0,
+            wattHours,
+            wattHours / 1_000 * kwhPrice,
+            "",
+            LendLedger.Clean(_answer?.Detail ?? "")
+        );
+        if (_answer is not { Terms: { CreditsPerUnit: > 0, Currency: not null } terms, Hours: { } past } answer)
+            return pay;
+        var credits = work * answer.CreditsPerWorkCredit;
+        var backed = past.Sum(hour => hour.Settled) is > 0 and var settled
+            ? past.Sum(hour => hour.Backed) / settled
+            : 1;
+        pay = pay with
+        {
+            Credits = credits,
+            Note = (answer.PayTo ?? payTo) is null ? "collect them with --pay-to" : "",
+        };
+        return terms.Provider == "PlayMoney"
+            ? pay
+            : pay with
+            {
+                Money = credits * backed / terms.CreditsPerUnit,
+                Currency = LendLedger.Clean(terms.Currency),
+            };
+    }
+
+    /// <summary>Returns false if the server has no payments.</summary>
+    private async Task<bool> AskAsync(HttpClient http, EcdsaP256 key, CancellationToken stop)
+    {
+        try
+        {
+            // The module's script shows without a login whether the server has it.
+            using var probe = _answer is null ? await http.GetAsync("modules/wallet.js", stop) : null;
+            if (probe?.StatusCode == HttpStatusCode.NotFound)
+            {
+                _answer = payTo is null ? null : new(null, 0, null, null, "this server has no payments for --pay-to");
+                return false;
+            }
+            var ticket = await new TruthLogin(http).TicketAsync(key, stop);
+            using var response = await http.PostAsJsonAsync("api/payments/helper", new { ticket, payTo }, stop);
+            _answer = await response.Content.ReadFromJsonAsync<Answer>(stop);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The lender itself shows why the server cannot be reached.
+        }
+        return true;
+    }
+
+    internal sealed record Answer(
+        Terms? Terms,
+        double CreditsPerWorkCredit,
+        string? PayTo,
+        Hour[]? Hours,
+        string? Detail
+    );
+
+    internal sealed record Terms(string? Provider, string? Currency, int CreditsPerUnit);
+
+    internal readonly record struct Hour(double Settled, double Backed);
+}

@@ -1,0 +1,43 @@
+using Egregore.Payments.Server.Storage;
+using static Egregore.Payments.Server.Accounting.AccountKind;
+
+namespace Egregore.Payments.Server.Accounting;
+
+/// <summary>The linked transfers of one event, with the ids <c>ID/0</c>, <c>ID/1</c> and so on.</summary>
+internal sealed class Chain(Sql sql, string id)
+{
+    private int _count;
+
+    public static List<Transfer> Read(Sql sql, string id)
+    {
+        List<Transfer> transfers = [];
+        while (sql.FindTransfer($"{id}/{transfers.Count}") is { } next)
+            transfers.Add(next);
+        return transfers;
+    }
+
+    /// <summary>An amount of 0 adds nothing.</summary>
+    public void Move(Account from, Account to, long amount, Reason reason, Phase phase = Phase.Immediate)
+    {
+        if (amount != 0)
+            sql.Post(new($"{id}/{_count++}", from, to, amount, reason, phase));
+    }
+
+    /// <summary>Moves as much of an amount as the account has, and returns that.</summary>
+    public long MoveUpTo(Account from, Account to, long amount, Reason reason)
+    {
+        amount = Math.Clamp(sql.BalanceOf(from).Available, 0, amount);
+        Move(from, to, amount, reason);
+        return amount;
+    }
+
+    /// <summary>Pays off a player's debt from its money, and returns the rest. Call it whenever either grows.</summary>
+    public long RepayDebt(PeerId player)
+    {
+        var debt = -sql.BalanceOf(new(Debt, player)).Posted;
+        if (debt == 0)
+            return 0;
+        debt -= MoveUpTo(new(Bought, player), new(Debt, player), debt, Reason.Repayment);
+        return debt - MoveUpTo(new(Earned, player), new(Debt, player), debt, Reason.Repayment);
+    }
+}

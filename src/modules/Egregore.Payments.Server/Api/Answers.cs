@@ -1,0 +1,62 @@
+using System.Data.Common;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Egregore.Accounts.Server;
+using Egregore.Payments.Server.Providers;
+using Egregore.World.Journal;
+using Microsoft.AspNetCore.Http.HttpResults;
+
+namespace Egregore.Payments.Server.Api;
+
+/// <summary>Turns a handler's result into JSON, and a refusal or an outage into problem details with a code.</summary>
+internal sealed class Answers(Failures failures) : IEndpointFilter
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        Converters = { new JsonStringEnumConverter(), new PlayerConverter() },
+    };
+
+    public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
+    {
+        context.HttpContext.Response.Headers.CacheControl = "no-store";
+        try
+        {
+            return await next(context) switch
+            {
+                null or EmptyHttpResult => Results.Json(new { }, Json),
+                IResult result => result,
+                var value => Results.Json(value, Json),
+            };
+        }
+        catch (PaymentRefusal refusal)
+        {
+            return Problem(refusal.Status, refusal.Code, refusal.Message);
+        }
+        catch (AccountRefusal refusal)
+        {
+            return Problem(refusal.Status, refusal.Code, refusal.Message);
+        }
+        catch (Exception e) when (e is ProviderException or DbException or TimeoutException or JournalStoreException)
+        {
+            failures.Note("a request", e);
+            var who = e is ProviderException ? "The payment provider" : "The ledger";
+            return Problem(
+                StatusCodes.Status503ServiceUnavailable,
+                "unavailable",
+                $"{who} does not answer. Try again."
+            );
+        }
+    }
+
+    private static ProblemHttpResult Problem(int status, string code, string text) =>
+        TypedResults.Problem(text, statusCode: status, extensions: [new("code", code)]);
+
+    private sealed class PlayerConverter : JsonConverter<PeerId>
+    {
+        public override PeerId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            Input.Player(reader.GetString());
+
+        public override void Write(Utf8JsonWriter writer, PeerId value, JsonSerializerOptions options) =>
+            writer.WriteStringValue(value.ToString());
+    }
+}

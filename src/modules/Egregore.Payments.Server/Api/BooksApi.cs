@@ -1,0 +1,86 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Views;
+using Egregore.Server.Access;
+
+namespace Egregore.Payments.Server.Api;
+
+/// <summary>The body of the operator's changes. Each route reads the fields that it needs.</summary>
+/// <param name="Credits">Of a grant, or received in all for a manual deposit.</param>
+/// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
+internal sealed record BooksRequest(long Credits = -1, string? Reference = null);
+
+/// <summary>The routes for holders of an API key. The audit log records each change with its target.</summary>
+internal static class BooksApi
+{
+    public static void Map(RouteGroupBuilder api, PaymentSystem payments)
+    {
+        var database = payments.Database;
+        Get("/overview", "Liabilities, disputes, mismatches and alerts", () =>
+            database.ReadAsync(sql => Overview.Read(sql, payments))
+        );
+        Get("/verify", "Checks every invariant of the ledger", () => database.ReadAsync(Audit.Verify));
+        Get("/ledger.csv", "All entries of the ledger", () => ExportAsync(payments));
+        Get("/players/{id}", "A player's wallet", (string id) =>
+            database.ReadAsync(sql => new Wallet(sql, payments, Input.Player(id)))
+        );
+        api.MapPost("/reconcile", () => payments.Reconciliation.CompareAsync(isForced: true))
+            .WithSummary("Compares the books with the provider's statement now")
+            .RequireApiKey(ApiRoles.Host);
+
+        Change("/players/{id}/grant", "Grants free credit", (id, body) =>
+            payments.Shop.GrantAsync(Input.Player(id), Input.Text(body.Reference, "reference"), body.Credits)
+        );
+        Change("/players/{id}/freeze", "Freezes a wallet", (id, _) =>
+            database.WriteAsync(sql => sql.Freeze(Input.Player(id), "operator"))
+        );
+        Change("/players/{id}/unfreeze", "Unfreezes a wallet", (id, _) =>
+            database.WriteAsync(sql => sql.Unfreeze(Input.Player(id)))
+        );
+        Change("/orders/{id}/refund", "Refunds a purchase in credits", (id, _) =>
+            payments.Shop.RefundAsync(id, buyer: null)
+        );
+        Change("/deposits/{id}/refund", "Refunds a deposit through Stripe", (id, _) =>
+            payments.Deposits.RefundAsync(id)
+        );
+        Change("/deposits/{id}/record", "Records a manual deposit", (id, body) =>
+            payments.Deposits.RecordAsync(id, body.Credits, body.Reference)
+        );
+        Change("/payouts/{id}/record", "Records a manual payout", (id, body) =>
+            payments.Payouts.RecordAsync(id, isPaid: true, body.Reference)
+        );
+        Change("/payouts/{id}/decline", "Declines a manual payout", (id, body) =>
+            payments.Payouts.RecordAsync(id, isPaid: false, body.Reference)
+        );
+        Change("/mismatches/{id}/dismiss", "Dismisses a mismatch", (id, _) =>
+            database.WriteAsync(sql => Reconciliation.Dismiss(sql, id))
+        );
+
+        void Get(string path, string summary, Delegate handle) =>
+            api.MapGet(path, handle).WithSummary(summary).RequireApiKey(ApiRoles.Auditor);
+
+        void Change(string path, string summary, Func<string, BooksRequest, Task> change) =>
+            api.MapPost(path, (string id, BooksRequest? body) => change(Input.Text(id, "id"), body ?? new()))
+                .WithSummary(summary)
+                .RequireApiKey(ApiRoles.Host);
+    }
+
+    /// <summary>Through a temporary file, so that a slow download does not hold a snapshot open.</summary>
+    private static async Task<IResult> ExportAsync(PaymentSystem payments)
+    {
+        var options = new FileStreamOptions { Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose };
+        var file = new FileStream(Path.GetTempFileName(), options);
+        try
+        {
+            await using (var csv = new StreamWriter(file, leaveOpen: true))
+                await payments.Database.ReadAsync(sql => Audit.Export(sql, csv));
+            file.Position = 0;
+            return Results.File(file, "text/csv", "ledger.csv");
+        }
+        catch
+        {
+            await file.DisposeAsync();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,201 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Providers;
+using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
+
+namespace Egregore.Payments.Server.Money;
+
+/// <summary>A purchase of credits. <c>Credited</c> is what the ledger has of it, after reversals.</summary>
+internal sealed record Deposit(
+    string Id,
+    PeerId Player,
+    PaymentProvider Provider,
+    long Credits,
+    long AtMs,
+    DepositState State,
+    long Credited,
+    string Checkout,
+    string Url,
+    string Payment,
+    string Charge,
+    bool WantsRefund,
+    long Version,
+    long DueMs
+);
+
+/// <summary>
+/// Money in. A webhook never moves credit: it marks a deposit, whose state is then fetched from the provider, and the
+/// ledger gets the difference.
+/// </summary>
+internal sealed class Deposits(
+    PaymentDatabase database,
+    PaymentOptions options,
+    IPaymentProvider provider,
+    Failures failures
+)
+{
+    private const int PollMsMin = 10_000;
+
+    public static void Note(Sql sql, Notice notice)
+    {
+        var (id, subject, dispute) = notice;
+        if (sql.Run($"INSERT INTO payment_notice VALUES ({id}, {subject}, {dispute}) ON CONFLICT DO NOTHING") == 0)
+            return;
+        sql.Run(
+            $"""
+            UPDATE payment_deposit SET due_ms = 1, version = version + 1
+            WHERE checkout = {subject} OR payment = {subject}
+            """
+        );
+    }
+
+    /// <summary>The player gets the checkout's address only when that is stored, so no payment is unknown.</summary>
+    public async Task<Deposit> BeginAsync(PeerId player, string? requestId, long credits)
+    {
+        if (options.Provider == PaymentProvider.PlayMoney)
+            throw PaymentRefusal.Conflict("play-money", "This game uses play money. Claim your free credits instead.");
+        Input.Number(credits, "number of credits", options.DepositMin, options.DepositMax);
+        var id = Input.IdOf("deposit", player, requestId);
+        var deposit = await database.WriteAsync(sql => Find(sql, id) ?? Insert(sql, id, player, credits));
+        if (deposit.Credits != credits || deposit.Provider != provider.Name)
+            throw PaymentRefusal.IdReused();
+        if (deposit.Checkout is not "")
+            return deposit;
+        var link = await provider.BeginCheckoutAsync(id, credits);
+        return await database.WriteAsync(sql =>
+        {
+            sql.Run(
+                $"""
+                UPDATE payment_deposit SET checkout = {link.Id}, url = {link.Url}, due_ms = {sql.NowMs + PollMsMin}
+                WHERE id = {id} AND checkout = ''
+                """
+            );
+            return Find(sql, id)!;
+        });
+    }
+
+    public Task ReceiveWebhookAsync(string body, IHeaderDictionary headers) =>
+        provider.ReadWebhook(body, headers, database.NowMs) is { } notice
+            ? database.WriteAsync(sql => Note(sql, notice))
+            : Task.CompletedTask;
+
+    /// <summary>Sets how much the operator has received, in all, for a manual deposit.</summary>
+    public Task RecordAsync(string id, long credits, string? reference) =>
+        database.WriteAsync(sql =>
+        {
+            if (Find(sql, id) is not { Provider: PaymentProvider.Manual } deposit)
+                throw PaymentRefusal.Unknown("manual deposit");
+            var state =
+                Input.Number(credits, "number of credits", 0, deposit.Credits) > 0 ? DepositState.Paid
+                : deposit.State is DepositState.Open or DepositState.Expired ? DepositState.Expired
+                : DepositState.Refunded;
+            Apply(sql, deposit, new(state, credits, Charge: Input.Text(reference, "reference")));
+        });
+
+    /// <summary>Has the upkeep return a deposit to the player's card.</summary>
+    public Task RefundAsync(string id) =>
+        database.WriteAsync(sql =>
+        {
+            if (Find(sql, id) is not { Payment: not "" })
+                throw PaymentRefusal.Unknown("paid deposit at Stripe. For a manual one, record 0 credits");
+            sql.Run($"UPDATE payment_deposit SET wants_refund = 1, due_ms = 1, version = version + 1 WHERE id = {id}");
+        });
+
+    public async Task SynchronizeAsync()
+    {
+        var due = await database.ReadAsync(sql =>
+            sql.Rows<Deposit>(
+                $"""
+                SELECT * FROM payment_deposit WHERE due_ms > 0 AND due_ms <= {sql.NowMs} AND provider = {provider.Name}
+                ORDER BY due_ms LIMIT {Upkeep.BatchSize}
+                """
+            )
+        );
+        foreach (var deposit in due)
+        {
+            if (await failures.TryAsync("checking a deposit", () => SynchronizeAsync(deposit)))
+                continue;
+            await database.WriteAsync(sql => SetDue(sql, deposit.Id, sql.NowMs + PollMsMin));
+            // The provider is probably down, and each further attempt would wait for its timeout.
+            return;
+        }
+    }
+
+    private static Deposit? Find(Sql sql, string id) =>
+        sql.Find<Deposit>($"SELECT * FROM payment_deposit WHERE id = {id}");
+
+    private static void SetDue(Sql sql, string id, long dueMs) =>
+        sql.Run($"UPDATE payment_deposit SET due_ms = {dueMs} WHERE id = {id}");
+
+    private static void Apply(Sql sql, Deposit deposit, PaymentStatus status)
+    {
+        var (player, chain) = (deposit.Player, new Chain(sql, $"{deposit.Id}-{deposit.Version}"));
+        var credits = Math.Min(status.Credits, deposit.Credits);
+        var change = checked((credits - deposit.Credited) * Ledger.Credit);
+        if (change >= 0)
+            chain.Move(AccountKind.Provider, new(AccountKind.Bought, player), change, Reason.Deposit);
+        else
+            chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
+        if (chain.RepayDebt(player) is > 0 and var debt && change < 0)
+            Orders.Unwind(sql, player, debt);
+        Reconciliation.NoteBooked(sql, status.Charge);
+
+        if (status.State is not (DepositState.Disputed or DepositState.ChargedBack))
+            sql.Unfreeze(player, deposit.Id);
+        else if (status.State != deposit.State)
+            sql.Freeze(player, deposit.Id);
+
+        // A notice that named the payment before its id was known has marked nothing.
+        var dueMs =
+            status.Payment != deposit.Payment
+            && sql.Exists($"SELECT 1 FROM payment_notice WHERE subject = {status.Payment}")
+                ? 1
+            : status.State is DepositState.Open or DepositState.Disputed
+                ? Times.RetryAt(sql.NowMs, deposit.AtMs, PollMsMin)
+            : 0;
+        sql.Run(
+            $"""
+            UPDATE payment_deposit SET state = {status.State}, credited = {credits}, payment = {status.Payment},
+              charge = {status.Charge}, wants_refund = 0, version = version + 1, due_ms = {dueMs}
+            WHERE id = {deposit.Id}
+            """
+        );
+    }
+
+    private Deposit Insert(Sql sql, string id, PeerId player, long credits)
+    {
+        sql.RequireActive(
+            player,
+            options.RequestsPerDayMax,
+            $"SELECT COUNT(*) FROM payment_deposit WHERE player = {player} AND at_ms > {sql.NowMs - Times.DayMs}"
+        );
+        sql.Run(
+            $"""
+            INSERT INTO payment_deposit
+            VALUES ({id}, {player}, {provider.Name}, {credits}, {sql.NowMs}, 'Open', 0, '', '', '', '', 0, 0, 0)
+            """
+        );
+        return Find(sql, id)!;
+    }
+
+    private async Task SynchronizeAsync(Deposit deposit)
+    {
+        var refusal = deposit.WantsRefund ? await provider.RefundAsync(deposit.Id, deposit.Payment) : null;
+        var disputes = await database.ReadAsync(sql =>
+            sql.Rows<string>(
+                $"SELECT DISTINCT dispute FROM payment_notice WHERE subject = {deposit.Payment} AND dispute <> ''"
+            )
+        );
+        var status = await provider.GetPaymentAsync(deposit.Checkout, disputes);
+        await database.WriteAsync(sql =>
+        {
+            if (refusal is not null)
+                Reconciliation.Report(sql, $"{deposit.Id}-refund", $"{deposit.Id} was not refunded: {refusal}");
+            // After another node or a notice has come between, nobody knows which state is the newer one.
+            if (status is not null && Find(sql, deposit.Id)!.Version == deposit.Version)
+                Apply(sql, deposit, status);
+            else
+                SetDue(sql, deposit.Id, status is null ? 0 : 1);
+        });
+    }
+}

@@ -1,0 +1,28 @@
+using Egregore.Payments.Server.Storage;
+
+namespace Egregore.Payments.Server.Money;
+
+/// <summary>
+/// A frozen player cannot deposit, buy or be paid out. The cause is a disputed deposit, or the operator.
+/// </summary>
+internal static class Freezes
+{
+    public static bool IsFrozen(this Sql sql, PeerId player) =>
+        sql.Exists($"SELECT 1 FROM payment_freeze WHERE player = {player}");
+
+    public static void Freeze(this Sql sql, PeerId player, string cause) =>
+        sql.Run($"INSERT INTO payment_freeze VALUES ({player}, {cause}) ON CONFLICT DO NOTHING");
+
+    /// <summary>Lifts one cause, or all if it is empty.</summary>
+    public static void Unfreeze(this Sql sql, PeerId player, string cause = "") =>
+        sql.Run($"DELETE FROM payment_freeze WHERE player = {player} AND {cause} IN (cause, '')");
+
+    /// <summary>Refuses a player who is frozen, or whose count of requests has reached the daily limit.</summary>
+    public static void RequireActive(this Sql sql, PeerId player, int perDayMax, FormattableString count)
+    {
+        if (sql.IsFrozen(player))
+            throw PaymentRefusal.Conflict("frozen", "Your wallet is frozen. Contact the operator of this game.");
+        if (sql.Find<long>(count) >= perDayMax)
+            throw PaymentRefusal.Conflict("daily-limit", $"You can do that {perDayMax} times a day. Try again later.");
+    }
+}

@@ -1,0 +1,150 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Providers;
+using Egregore.Payments.Server.Storage;
+
+namespace Egregore.Payments.Server.Money;
+
+internal enum PayoutState
+{
+    Pending,
+    Paid,
+    Failed,
+}
+
+/// <summary>Its reference is the provider's id of the transfer, or why it has failed.</summary>
+internal sealed record Payout(
+    string Id,
+    PeerId Player,
+    PaymentProvider Provider,
+    string Payee,
+    long Credits,
+    long AtMs,
+    PayoutState State,
+    string Reference
+);
+
+/// <summary>
+/// Money out: reserve the credit, commit, ask the provider, then post or void. Without a final answer, the credit
+/// stays reserved.
+/// </summary>
+internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, IPaymentProvider provider)
+{
+    /// <summary>Longer than an attempt can take, so that only one node at a time sends a payout.</summary>
+    private const long LeaseMs = 5 * Times.MinuteMs;
+
+    public bool IsManual => provider.Name == PaymentProvider.Manual;
+
+    public string? PayeeOf(Sql sql, PeerId player) =>
+        sql.Find<string>($"SELECT payee FROM payment_payee WHERE player = {player} AND provider = {provider.Name}");
+
+    /// <summary>Returns the provider's page for the setup; empty if there is none.</summary>
+    public async Task<string> OnboardAsync(PeerId player, string? details)
+    {
+        var (payee, earned) = await database.ReadAsync(sql =>
+            (PayeeOf(sql, player), sql.BalanceOf(new(AccountKind.Earned, player)))
+        );
+        // Strangers must not be able to fill the provider with accounts.
+        if (payee is null && earned == default)
+            throw PaymentRefusal.Conflict("balance", "You can set up payouts when you have earnings.");
+        var link = await provider.OnboardAsync(player, payee, details);
+        await database.WriteAsync(sql =>
+            sql.Run(
+                $"""
+                INSERT INTO payment_payee VALUES ({player}, {provider.Name}, {link.Id})
+                ON CONFLICT (player, provider) DO UPDATE SET payee = {link.Id}
+                """
+            )
+        );
+        return link.Url;
+    }
+
+    public async Task<Payout> RequestAsync(PeerId player, string? requestId, long credits)
+    {
+        Input.Number(credits, "number of credits", options.PayoutMin, Ledger.AmountMax / Ledger.Credit);
+        var id = Input.IdOf("payout", player, requestId);
+        var payout = await database.WriteAsync(sql => Find(sql, id) ?? Reserve(sql, id, player, credits));
+        return payout.Credits == credits ? payout : throw PaymentRefusal.IdReused();
+    }
+
+    /// <summary>
+    /// Ends a manual payout, with the reference of the operator's transfer or the reason for declining.
+    /// </summary>
+    public Task RecordAsync(string id, bool isPaid, string? reference) =>
+        database.WriteAsync(sql =>
+        {
+            if (Find(sql, id) is not { Provider: PaymentProvider.Manual })
+                throw PaymentRefusal.Unknown("manual payout");
+            End(sql, id, new(isPaid, Input.Text(reference, "reference")));
+        });
+
+    public async Task SendAsync()
+    {
+        for (var i = 0; i < Upkeep.BatchSize && await database.ReadAsync(FindDue) is not null; i++)
+        {
+            if (
+                await database.WriteAsync(Lease) is { } payout
+                && await provider.PayAsync(payout.Id, payout.Payee, payout.Credits) is { } result
+            )
+            {
+                await database.WriteAsync(sql => End(sql, payout.Id, result));
+            }
+        }
+    }
+
+    private static Payout? Find(Sql sql, string id) =>
+        sql.Find<Payout>($"SELECT * FROM payment_payout WHERE id = {id}");
+
+    private static void End(Sql sql, string id, PayoutResult result)
+    {
+        var (payout, state) = (Find(sql, id)!, result.IsPaid ? PayoutState.Paid : PayoutState.Failed);
+        if (payout.State == state)
+            return;
+        if (payout.State != PayoutState.Pending)
+            throw PaymentRefusal.Conflict("final", $"{id} has ended already, as {payout.State}.");
+        sql.EndPending(id, result.IsPaid);
+        new Chain(sql, id).RepayDebt(payout.Player);
+        Reconciliation.NoteBooked(sql, result.Reference);
+        sql.Run(
+            $"UPDATE payment_payout SET state = {state}, reference = {result.Reference}, due_ms = 0 WHERE id = {id}"
+        );
+    }
+
+    private Payout Reserve(Sql sql, string id, PeerId player, long credits)
+    {
+        sql.RequireActive(
+            player,
+            options.RequestsPerDayMax,
+            $"SELECT COUNT(*) FROM payment_payout WHERE player = {player} AND at_ms > {sql.NowMs - Times.DayMs}"
+        );
+        var earned = new Account(AccountKind.Earned, player);
+        if (sql.BalanceOf(earned).Available / Ledger.Credit is var payable && payable < credits)
+            throw PaymentRefusal.Conflict("balance", $"Only {payable} of your credits can be paid out now.");
+        var payee = PayeeOf(sql, player) ?? throw PaymentRefusal.Conflict("no-payee", "Set up payouts first.");
+        sql.Post(new(id, earned, AccountKind.Provider, credits * Ledger.Credit, Reason.Payout, Phase.Pending));
+        sql.Run(
+            $"""
+            INSERT INTO payment_payout
+            VALUES ({id}, {player}, {provider.Name}, {payee}, {credits}, {sql.NowMs}, 'Pending', '', {sql.NowMs})
+            """
+        );
+        return Find(sql, id)!;
+    }
+
+    private Payout? FindDue(Sql sql) =>
+        sql.Find<Payout>(
+            $"""
+            SELECT * FROM payment_payout WHERE due_ms > 0 AND due_ms <= {sql.NowMs} AND provider = {provider.Name}
+              AND player NOT IN (SELECT player FROM payment_freeze)
+            ORDER BY due_ms LIMIT 1
+            """
+        );
+
+    private Payout? Lease(Sql sql)
+    {
+        if (FindDue(sql) is not { } payout)
+            return null;
+        var dueMs = Times.RetryAt(sql.NowMs, payout.AtMs, LeaseMs);
+        sql.Run($"UPDATE payment_payout SET due_ms = {dueMs} WHERE id = {payout.Id}");
+        return payout;
+    }
+}

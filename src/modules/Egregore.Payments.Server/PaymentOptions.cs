@@ -1,0 +1,187 @@
+using System.ComponentModel.DataAnnotations;
+
+namespace Egregore.Payments.Server;
+
+/// <summary>
+/// Payments: the provider, prices and fees. One credit is the smallest unit of the currency, such as a cent.
+/// </summary>
+public sealed record PaymentOptions : IValidatableObject
+{
+    /// <summary>Who moves the money.</summary>
+    public PaymentProvider Provider { get; init; }
+
+    /// <summary>With Stripe: whether you send payouts yourself, by bank or in cryptocurrency.</summary>
+    public bool ManualPayouts { get; init; }
+
+    /// <summary>The ISO 4217 code, in lower case. It cannot change after the first deposit.</summary>
+    public string Currency { get; init; } = "usd";
+
+    /// <summary>Stripe's keys.</summary>
+    public StripeOptions Stripe { get; init; } = new();
+
+    /// <summary>With the manual provider: tells players where to send money, such as to your IBAN.</summary>
+    public string Instructions { get; init; } = "";
+
+    /// <summary>Overrides the game's products, by their ids.</summary>
+    public IReadOnlyDictionary<string, ProductOptions> Products { get; init; } =
+        new Dictionary<string, ProductOptions>();
+
+    /// <summary>Free credits that each player can claim once a day. Unset: 1,000 with play money, else 0.</summary>
+    [Range(0, Product.PriceMax)]
+    public int? DailyGrant { get; init; }
+
+    /// <summary>The smallest deposit, in credits.</summary>
+    [Range(1, Product.PriceMax)]
+    public int DepositMin { get; init; } = 500;
+
+    /// <summary>The largest deposit, in credits.</summary>
+    [Range(1, Product.PriceMax)]
+    public int DepositMax { get; init; } = 10_000;
+
+    /// <summary>How many deposits, and how many payouts, one player can begin in 24 hours.</summary>
+    [Range(1, 1_000)]
+    public int RequestsPerDayMax { get; init; } = 10;
+
+    /// <summary>How many purchases one player can make in 24 hours.</summary>
+    [Range(1, 100_000)]
+    public int PurchasesPerDayMax { get; init; } = 200;
+
+    /// <summary>The smallest payout, in credits.</summary>
+    [Range(1, Product.PriceMax)]
+    public int PayoutMin { get; init; } = 1_000;
+
+    /// <summary>For how many days earnings are held. A chargeback within this time costs you only the fees.</summary>
+    [Range(0, 365)]
+    public int HoldDays { get; init; } = 30;
+
+    /// <summary>For how many hours a buyer can return an asset, unless the holding period ends earlier.</summary>
+    [Range(0, 8_760)]
+    public int RefundHours { get; init; } = 48;
+
+    /// <summary>The highest price of a listing, in credits.</summary>
+    [Range(0, Product.PriceMax)]
+    public int ListingPriceMax { get; init; } = 10_000;
+
+    /// <summary>The creator's share of a sale. The rest is yours, and has to cover the provider's fees.</summary>
+    [Range(0, 100)]
+    public int CreatorPercent { get; init; } = 85;
+
+    /// <summary>The part of the creator's share that a remix pays to the author of its original.</summary>
+    [Range(0, 100)]
+    public int RemixPercent { get; init; } = 20;
+
+    /// <summary>Free credits for the winner of a contest, beside the badge.</summary>
+    [Range(0, Product.PriceMax)]
+    public int ContestPrize { get; init; }
+
+    /// <summary>The entries that a contest needs for a badge and a prize.</summary>
+    [Range(1, 32)]
+    public int ContestEntriesMin { get; init; } = 3;
+
+    /// <summary>The share of a product's price that is set aside to pay helpers for its buyer's tasks.</summary>
+    [Range(0, 100)]
+    public int HelperPercent { get; init; } = 20;
+
+    /// <summary>
+    /// The share of a product's price that pays helpers for the worlds' own tasks, such as physics. Players who pay
+    /// nothing can cause such tasks, and compute them for this money.
+    /// </summary>
+    [Range(0, 100)]
+    public int WorldHelperPercent { get; init; }
+
+    /// <summary>The credits for 21,600 work credits, which a typical core earns in a busy hour.</summary>
+    [Range(0, 1e9)]
+    public double HelperCoreHourPay { get; init; } = 0.4;
+
+    /// <summary>What a cloud core costs for an hour, in credits. The dashboard compares with it.</summary>
+    [Range(0, 10_000.0)]
+    public double CloudCoreHourPrice { get; init; } = 2.1;
+
+    /// <summary>What all your servers cost for an hour, in credits, for the dashboard.</summary>
+    [Range(0, 1e9)]
+    public double HostingHourPrice { get; init; }
+
+    /// <summary>The interval of retries, releases and refunds, in milliseconds.</summary>
+    [Range(50, 600_000)]
+    public int UpkeepMs { get; init; } = 2_000;
+
+    /// <summary>The limit of writes that wait for the ledger. More are answered with status 503.</summary>
+    [Range(1, 100_000)]
+    public int WritesWaitingMax { get; init; } = 4_096;
+
+    internal int GrantPerDay => DailyGrant ?? (Provider == PaymentProvider.PlayMoney ? 1_000 : 0);
+
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
+    {
+        var isStripe = Provider == PaymentProvider.Stripe;
+        (bool IsBroken, string Option, string Rule)[] rules =
+        [
+            (Currency.Length != 3 || !Currency.All(char.IsAsciiLetterLower), nameof(Currency), "a code such as usd"),
+            (DepositMax < DepositMin, nameof(DepositMax), "at least DepositMin"),
+            (HelperPercent + WorldHelperPercent > 100, nameof(WorldHelperPercent), "at most 100 with HelperPercent"),
+            (Provider == PaymentProvider.Manual && Instructions is "", nameof(Instructions), "set for manual payments"),
+            (
+                isStripe && !IsKey(Stripe.SecretKey, "sk_", "rk_"),
+                "Stripe:SecretKey",
+                "a key that begins with sk_ or rk_"
+            ),
+            (isStripe && !IsKey(Stripe.WebhookSecret, "whsec_"), "Stripe:WebhookSecret", "a secret such as whsec_…"),
+            (isStripe && !IsSecure(Stripe.ReturnUrl), "Stripe:ReturnUrl", "such as https://game.example/account"),
+            (isStripe && !IsSecure(Stripe.ApiUrl), "Stripe:ApiUrl", "an https address"),
+        ];
+        return rules
+            .Where(one => one.IsBroken)
+            .Select(one => new ValidationResult($"{one.Option} must be {one.Rule}", [one.Option]));
+
+        static bool IsKey(string key, params string[] prefixes) =>
+            key.Length >= 16 && !key.Any(char.IsWhiteSpace) && prefixes.Any(key.StartsWith);
+
+        static bool IsSecure(string text) =>
+            Uri.TryCreate(text, UriKind.Absolute, out var url)
+            && url is { Scheme: "https" } or { Scheme: "http", IsLoopback: true };
+    }
+}
+
+/// <summary>Who moves the money.</summary>
+public enum PaymentProvider
+{
+    /// <summary>Nobody: players get free credits every day.</summary>
+    PlayMoney,
+
+    /// <summary>Stripe Checkout and Stripe Connect.</summary>
+    Stripe,
+
+    /// <summary>The operator, who records each payment's reference.</summary>
+    Manual,
+}
+
+/// <summary>The operator's terms for a product.</summary>
+public sealed record ProductOptions
+{
+    /// <summary>The price in credits. Unset: the game's.</summary>
+    [Range(0, Product.PriceMax)]
+    public int? Price { get; init; }
+}
+
+/// <summary>How to reach Stripe.</summary>
+public sealed class StripeOptions
+{
+    /// <summary>The secret or restricted API key. Set it in the environment.</summary>
+    public string SecretKey { get; init; } = "";
+
+    /// <summary>The signing secret of the endpoint <c>/api/payments/webhook</c>.</summary>
+    public string WebhookSecret { get; init; } = "";
+
+    /// <summary>The public address of <c>/account</c>, to which players return from Stripe.</summary>
+    public string ReturnUrl { get; init; } = "";
+
+    /// <summary>The address of the API. Change it only for a test double.</summary>
+    public string ApiUrl { get; init; } = "https://api.stripe.com";
+
+    /// <summary>How long Stripe may take to answer one request, in seconds.</summary>
+    [Range(1, 60)]
+    public int TimeoutSeconds { get; init; } = 8;
+
+    internal bool IsTestMode => SecretKey.Contains("_test_", StringComparison.Ordinal);
+}

@@ -1,0 +1,124 @@
+using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Providers;
+using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
+using Egregore.Server.Seams;
+
+namespace Egregore.Payments.Server;
+
+/// <summary>What payments need from their host. The assets are null in a game without the content module.</summary>
+internal sealed record PaymentEnvironment(
+    PaymentDatabase Database,
+    HttpClient Http,
+    IGameLink Game,
+    IAssetCatalog? Assets,
+    ReadOnlyMemory<byte> ServerKey,
+    Failures Failures
+);
+
+/// <summary>One node's payments. All state is in the database, so a node can die at any point.</summary>
+internal sealed class PaymentSystem : IDisposable
+{
+    public const string CurrencySetting = "currency";
+
+    private readonly PaymentEnvironment _host;
+
+    public PaymentSystem(PaymentOptions options, IReadOnlyList<Product> products, PaymentEnvironment host)
+    {
+        (Options, _host) = (options, host);
+        Database.WaitingMax = options.WritesWaitingMax;
+        IPaymentProvider manual = new ManualProvider();
+        var provider = options.Provider == PaymentProvider.Stripe ? new StripeProvider(options, host.Http) : manual;
+        Deposits = new(Database, options, provider, Failures);
+        Payouts = new(Database, options, options.ManualPayouts ? manual : provider);
+        Reconciliation = new(Database, provider);
+        Deliveries = new(Database, host.Game, Failures);
+        Market = new(Database, options, Assets);
+        Shop = new(Database, options, products, Market, Deliveries);
+        Payroll = new(Database, options, host.ServerKey, Failures);
+    }
+
+    public PaymentOptions Options { get; }
+
+    public PaymentDatabase Database => _host.Database;
+
+    public IAssetCatalog? Assets => _host.Assets;
+
+    public Failures Failures => _host.Failures;
+
+    public Deposits Deposits { get; }
+
+    public Payouts Payouts { get; }
+
+    public Reconciliation Reconciliation { get; }
+
+    public Deliveries Deliveries { get; }
+
+    public Market Market { get; }
+
+    public Shop Shop { get; }
+
+    public Payroll Payroll { get; }
+
+    /// <exception cref="InvalidDataException">The options do not fit the game or the stored books.</exception>
+    public async Task OpenAsync()
+    {
+        if (Options.Products.Keys.Except(Shop.Products.Select(one => one.Id)).FirstOrDefault() is { } unknown)
+            throw new InvalidDataException($"Payments:Products:{unknown} is not a product of the game");
+        await Database.PrepareAsync();
+        await Database.WriteAsync(Adopt);
+    }
+
+    /// <summary>The upkeep that needs the game.</summary>
+    public async Task ServeGameAsync()
+    {
+        await Failures.TryAsync("refunding takedowns", Market.FollowTakedownsAsync);
+        await Failures.TryAsync("awarding prizes", Market.AwardPrizesAsync);
+        await Failures.TryAsync("paying helpers", Payroll.SettleEndedAsync);
+        await Failures.TryAsync("sending listings", Deliveries.SendListingsAsync);
+        await Failures.TryAsync("sending orders", Deliveries.SendOrdersAsync);
+    }
+
+    /// <summary>
+    /// The upkeep that needs the provider. It runs apart, so an outage of one does not delay the other.
+    /// </summary>
+    public async Task ServeProviderAsync()
+    {
+        await Failures.TryAsync("checking deposits", Deposits.SynchronizeAsync);
+        await Failures.TryAsync("releasing earnings", Reconciliation.CatchUpAndReleaseAsync);
+        await Failures.TryAsync("a payout", Payouts.SendAsync);
+        await Failures.TryAsync("the reconciliation", () => Reconciliation.CompareAsync(isForced: false));
+    }
+
+    public void Dispose()
+    {
+        Database.Dispose();
+        _host.Http.Dispose();
+    }
+
+    private void Adopt(Sql sql)
+    {
+        var isStripe = Options.Provider == PaymentProvider.Stripe;
+        var currency = Options.Currency + (isStripe && Options.Stripe.IsTestMode ? "-test" : "");
+        if (!sql.Exists($"SELECT 1 FROM payment_deposit LIMIT 1"))
+        {
+            sql.Set(CurrencySetting, currency);
+            sql.Set(Reconciliation.CaughtUpAt, $"{sql.NowMs}");
+            sql.Set(Reconciliation.ReconciledAt, $"{sql.NowMs}");
+        }
+        // A node with forgotten settings would hand out play money, and release earnings without asking Stripe.
+        else if (
+            Options.Provider == PaymentProvider.PlayMoney
+            || (!isStripe && sql.Exists($"SELECT 1 FROM payment_deposit WHERE provider = 'Stripe' LIMIT 1"))
+        )
+        {
+            throw new InvalidDataException("the ledger has deposits, so Payments:Provider must be set as before");
+        }
+        else if (sql.Setting(CurrencySetting) is var stored && stored != currency)
+        {
+            throw new InvalidDataException(
+                $"the ledger holds {stored}, but Payments:Currency and the key give {currency}; use new data for that"
+            );
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.CommandLine;
+using Egregore.Payments.Server.Api;
+using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
+using Egregore.Server;
+using Egregore.Server.Hosting;
+using Egregore.Server.Identity;
+using Egregore.Server.Nodes;
+using Egregore.Server.Seams;
+using Egregore.Storage.Sqlite;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Egregore.Payments.Server;
+
+/// <summary>The server part of <see cref="PaymentsModule"/>, configured by <see cref="PaymentOptions"/>.</summary>
+public sealed class PaymentsServer : ServerModule
+{
+    private const int WebhookBytesMax = 256 * 1_024;
+
+    /// <inheritdoc/>
+    public override IEnumerable<Command> Commands => [new LedgerCommand()];
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> ProtectedPages => ["market"];
+
+    /// <inheritdoc/>
+    public override void ConfigureServices(IServiceCollection services) =>
+        services
+            .AddModuleOptions<PaymentOptions>("Payments")
+            .AddSingleton(Create)
+            .AddSingleton<IHelperPayroll>(s => s.GetRequiredService<PaymentSystem>().Payroll)
+            .AddSingleton<WalletApi>()
+            .AddHostedService<Upkeep>();
+
+    /// <inheritdoc/>
+    public override void Map(IEndpointRouteBuilder routes)
+    {
+        var payments = routes.ServiceProvider.GetRequiredService<PaymentSystem>();
+        var api = routes
+            .MapGroup("/api/payments")
+            .WithTags("payments")
+            .AddEndpointFilter(new Answers(payments.Failures));
+        routes.ServiceProvider.GetRequiredService<WalletApi>().Map(api);
+        BooksApi.Map(api, payments);
+        api.MapPost("/webhook", async (HttpRequest request) =>
+            {
+                using var body = new StreamReader(request.Body);
+                await payments.Deposits.ReceiveWebhookAsync(await body.ReadToEndAsync(), request.Headers);
+            })
+            .WithMetadata(new RequestSizeLimitAttribute(WebhookBytesMax))
+            .WithSummary("Takes the provider's signed events");
+    }
+
+    /// <returns>Nothing but an empty object: the dashboard is public, so its panel asks with an API key.</returns>
+    /// <inheritdoc/>
+    public override object Report(IServiceProvider services, int players, long nowMs) => new { };
+
+    private static PaymentSystem Create(IServiceProvider services)
+    {
+        var (options, server, time) = (Get<PaymentOptions>(), Get<ServerOptions>(), Get<TimeProvider>());
+        var cluster = services.GetService<INodes>()?.Database;
+        var file = Path.Combine(server.DataFolder, PaymentDatabase.FileName);
+        PrivateFolder.Create(server.DataFolder);
+        using var key = TruthKey.Load(server);
+        var host = new PaymentEnvironment(
+            cluster is null ? PaymentDatabase.InFile(file, time) : PaymentDatabase.InPostgres(cluster, time),
+            new(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
+            {
+                Timeout = TimeSpan.FromSeconds(options.Stripe.TimeoutSeconds),
+            },
+            new GameLink(services),
+            services.GetService<IAssetCatalog>(),
+            key.PublicKey,
+            new(time, Get<ILogger<PaymentSystem>>())
+        );
+        return new(options, Get<Game>().Modules.OfType<PaymentsModule>().Single().Products, host);
+
+        T Get<T>()
+            where T : notnull => services.GetRequiredService<T>();
+    }
+
+    /// <summary>Resolves the worlds late, because they need the helpers, which need the payroll.</summary>
+    private sealed class GameLink(IServiceProvider services) : IGameLink
+    {
+        public Task CallAsync(ReducerCall call) => services.GetRequiredService<EgregoreWorlds>().CallAsync(call);
+
+        public IReadOnlyList<TRow> Rows<TRow>()
+            where TRow : class, Wire.IFlatTable<TRow> =>
+            services.GetRequiredService<SharedHost>().Read(db => db.Rows<TRow>());
+    }
+}

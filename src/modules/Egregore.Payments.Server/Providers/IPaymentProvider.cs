@@ -1,0 +1,87 @@
+namespace Egregore.Payments.Server.Providers;
+
+/// <summary>
+/// Moves real money, in whole credits. Every method may be repeated, and may throw <see cref="ProviderException"/>.
+/// </summary>
+internal interface IPaymentProvider
+{
+    PaymentProvider Name { get; }
+
+    /// <summary>Returns the checkout for a deposit, and the page on which the player pays.</summary>
+    Task<ProviderLink> BeginCheckoutAsync(string deposit, long credits);
+
+    /// <summary>The current state of a checkout; null if only the operator knows it.</summary>
+    /// <param name="checkout">From <see cref="BeginCheckoutAsync"/>.</param>
+    /// <param name="disputes">The disputes that notices have named for its payment.</param>
+    Task<PaymentStatus?> GetPaymentAsync(string checkout, IReadOnlyList<string> disputes);
+
+    /// <summary>Returns all that is left of a payment. The result is null, or why that is refused.</summary>
+    Task<string?> RefundAsync(string deposit, string payment);
+
+    /// <summary>Returns where a player's payouts go, and the page on which it completes the setup.</summary>
+    /// <param name="player">The player.</param>
+    /// <param name="payee">From an earlier call, or null.</param>
+    /// <param name="details">What the player has entered, if the provider has no page.</param>
+    Task<ProviderLink> OnboardAsync(PeerId player, string? payee, string? details);
+
+    /// <summary>Sends a payout at most once, however late it is repeated. Null: the operator sends it.</summary>
+    Task<PayoutResult?> PayAsync(string payout, string payee, long credits);
+
+    /// <summary>Verifies a webhook. Null: it is about something else.</summary>
+    /// <exception cref="PaymentRefusal">It is forged, or too old.</exception>
+    Notice? ReadWebhook(string body, IHeaderDictionary headers, long nowMs);
+
+    /// <summary>The notices since a time, whether or not their webhooks have arrived.</summary>
+    Task<List<Notice>> ListNoticesAsync(long sinceMs);
+
+    /// <summary>The statement since a time; null if there is none.</summary>
+    Task<List<Movement>?> ListMovementsAsync(long sinceMs);
+}
+
+/// <summary>An object's id at the provider, and its page. The address is empty if it has none.</summary>
+internal sealed record ProviderLink(string Id, string Url);
+
+internal enum DepositState
+{
+    Open,
+    Expired,
+    Paid,
+    Refunded,
+    Disputed,
+    ChargedBack,
+}
+
+/// <param name="State">Where the payment stands.</param>
+/// <param name="Credits">What was paid, less refunds and disputes. With both, it can be negative.</param>
+/// <param name="Payment">The id that notices use.</param>
+/// <param name="Charge">The id that statements use.</param>
+internal sealed record PaymentStatus(DepositState State, long Credits = 0, string Payment = "", string Charge = "");
+
+/// <summary>A final outcome, with the transfer's id or the reason for the refusal.</summary>
+internal sealed record PayoutResult(bool IsPaid, string Reference)
+{
+    public const string NoFunds = "The game's operator has to add funds first. Try again tomorrow.";
+}
+
+/// <summary>
+/// Says that a checkout or a payment has changed, but not how, so the order of notices is irrelevant.
+/// </summary>
+internal sealed record Notice(string Id, string Subject, string Dispute);
+
+internal enum MovementKind
+{
+    Deposit,
+    Payout,
+    PayoutReversal,
+    Other,
+}
+
+/// <summary>A line of the provider's statement. Its credits are null if it is in another currency.</summary>
+internal sealed record Movement(string Id, MovementKind Kind, string Source, long? Credits, long Fee)
+{
+    /// <summary>For a dispute: stands in for its notice, which may have expired during a long outage.</summary>
+    public Notice? Notice { get; init; }
+}
+
+/// <summary>The provider gave no final answer, so the request may have had its effect.</summary>
+internal sealed class ProviderException(string message, Exception cause) : IOException(message, cause);

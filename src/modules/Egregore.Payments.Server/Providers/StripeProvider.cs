@@ -1,0 +1,256 @@
+using System.Net;
+using Stripe;
+using Stripe.Checkout;
+
+namespace Egregore.Payments.Server.Providers;
+
+/// <summary>
+/// Hosted Checkout, and separate transfers to Express accounts
+/// (https://docs.stripe.com/connect/separate-charges-and-transfers). No card or bank data reaches the server.
+/// </summary>
+internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : IPaymentProvider
+{
+    private const int WebhookAgeSecondsMax = 300;
+    private const int PageSize = 100;
+
+    private static readonly List<string> EventTypes =
+    [
+        "checkout.session.completed",
+        "checkout.session.expired",
+        "checkout.session.async_payment_succeeded",
+        "charge.refunded",
+        "charge.refund.updated",
+        "charge.dispute.created",
+        "charge.dispute.updated",
+        "charge.dispute.closed",
+    ];
+
+    // The upkeep retries, also after a restart.
+    private readonly V1Services _api = new StripeClient(
+        options.Stripe.SecretKey,
+        httpClient: new SystemNetHttpClient(http, maxNetworkRetries: 0, enableTelemetry: false),
+        apiBase: options.Stripe.ApiUrl.TrimEnd('/')
+    ).V1;
+
+    public PaymentProvider Name => PaymentProvider.Stripe;
+
+    public async Task<ProviderLink> BeginCheckoutAsync(string deposit, long credits)
+    {
+        var price = new SessionLineItemPriceDataOptions
+        {
+            Currency = options.Currency,
+            UnitAmount = credits,
+            ProductData = new() { Name = $"{credits} credits" },
+        };
+        var request = new SessionCreateOptions
+        {
+            Mode = "payment",
+            ClientReferenceId = deposit,
+            LineItems = [new() { PriceData = price, Quantity = 1 }],
+            PaymentIntentData = new() { Description = deposit },
+            SuccessUrl = options.Stripe.ReturnUrl,
+            CancelUrl = options.Stripe.ReturnUrl,
+        };
+        var session = await Ask(_api.Checkout.Sessions.CreateAsync(request, Once(deposit)));
+        return new(session.Id, session.Url);
+    }
+
+    public async Task<PaymentStatus?> GetPaymentAsync(string checkout, IReadOnlyList<string> disputes)
+    {
+        var session = await Ask(_api.Checkout.Sessions.GetAsync(checkout));
+        if (session.PaymentStatus != "paid")
+            return new(session.Status == "expired" ? DepositState.Expired : DepositState.Open);
+        var charges = await Ask(_api.Charges.ListAsync(new() { PaymentIntent = session.PaymentIntentId }));
+        var charge = charges.FirstOrDefault(one => one.Status == "succeeded" && one.Currency == options.Currency)
+            ?? throw new ProviderException(
+                $"{checkout} has no charge in {options.Currency}",
+                new InvalidDataException()
+            );
+
+        var credits = charge.Amount - charge.AmountRefunded;
+        var state = credits > 0 ? DepositState.Paid : DepositState.Refunded;
+        // Its notice is still to come.
+        if (charge.Disputed && disputes.Count == 0)
+            state = DepositState.Disputed;
+        foreach (var id in disputes)
+        {
+            var dispute = await Ask(_api.Disputes.GetAsync(id));
+            if (dispute.Status is "won" or "warning_closed" or "prevented")
+                continue;
+            // An inquiry withdraws nothing.
+            if (!dispute.Status.StartsWith("warning_", StringComparison.Ordinal))
+                credits -= dispute.Amount;
+            if (state != DepositState.Disputed)
+                state = dispute.Status == "lost" ? DepositState.ChargedBack : DepositState.Disputed;
+        }
+        return new(state, credits, session.PaymentIntentId, charge.Id);
+    }
+
+    public async Task<string?> RefundAsync(string deposit, string payment)
+    {
+        try
+        {
+            await Ask(_api.Refunds.CreateAsync(new() { PaymentIntent = payment }, Once($"{deposit}-refund")));
+            return null;
+        }
+        catch (ProviderException e) when (FinalError(e) is { } error)
+        {
+            return error.Code == "charge_already_refunded" ? null : error.Message;
+        }
+    }
+
+    public async Task<ProviderLink> OnboardAsync(PeerId player, string? payee, string? details)
+    {
+        var account = new AccountCreateOptions
+        {
+            Type = "express",
+            Capabilities = new() { Transfers = new() { Requested = true } },
+            Metadata = new() { ["player"] = $"{player}" },
+        };
+        payee ??= (await Ask(_api.Accounts.CreateAsync(account, Once($"payee-{player}")))).Id;
+        var link = new AccountLinkCreateOptions
+        {
+            Account = payee,
+            Type = "account_onboarding",
+            ReturnUrl = options.Stripe.ReturnUrl,
+            RefreshUrl = options.Stripe.ReturnUrl,
+        };
+        return new(payee, (await Ask(_api.AccountLinks.CreateAsync(link))).Url);
+    }
+
+    public async Task<PayoutResult?> PayAsync(string payout, string payee, long credits)
+    {
+        // Stripe forgets an idempotency key after a day, but not the group.
+        if ((await Ask(_api.Transfers.ListAsync(new() { TransferGroup = payout }))).Data is [var earlier, ..])
+            return new(IsPaid: true, earlier.Id);
+        var transfer = new TransferCreateOptions
+        {
+            Amount = credits,
+            Currency = options.Currency,
+            Destination = payee,
+            TransferGroup = payout,
+        };
+        try
+        {
+            return new(IsPaid: true, (await Ask(_api.Transfers.CreateAsync(transfer, Once(payout)))).Id);
+        }
+        catch (ProviderException e) when (FinalError(e) is { } error)
+        {
+            return new(
+                IsPaid: false,
+                error.Code switch
+                {
+                    "insufficient_capabilities_for_transfer" => "Finish your payout setup first.",
+                    "balance_insufficient" => PayoutResult.NoFunds,
+                    _ => $"Stripe has refused it ({error.Code ?? error.Type}).",
+                }
+            );
+        }
+    }
+
+    public Notice? ReadWebhook(string body, IHeaderDictionary headers, long nowMs)
+    {
+        try
+        {
+            // Only ids are read, which all versions of the API have.
+            return NoticeOf(
+                EventUtility.ConstructEvent(
+                    body,
+                    headers["Stripe-Signature"].ToString(),
+                    options.Stripe.WebhookSecret,
+                    WebhookAgeSecondsMax,
+                    nowMs / 1_000,
+                    throwOnApiVersionMismatch: false
+                )
+            );
+        }
+        // The library throws many types for malformed input.
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw PaymentRefusal.Bad("The webhook is malformed, wrongly signed, or more than five minutes old.");
+        }
+    }
+
+    public async Task<List<Notice>> ListNoticesAsync(long sinceMs)
+    {
+        var events = _api.Events.ListAutoPagingAsync(
+            new()
+            {
+                Created = Since(sinceMs),
+                Types = EventTypes,
+                Limit = PageSize,
+            }
+        );
+        return await Ask(events.Select(NoticeOf).OfType<Notice>().ToListAsync().AsTask());
+    }
+
+    public async Task<List<Movement>?> ListMovementsAsync(long sinceMs)
+    {
+        var lines = _api.BalanceTransactions.ListAutoPagingAsync(
+            new()
+            {
+                Created = Since(sinceMs),
+                Expand = ["data.source"],
+                Limit = PageSize,
+            }
+        );
+        return await Ask(lines.Select(MovementOf).ToListAsync().AsTask());
+    }
+
+    private Movement MovementOf(BalanceTransaction line)
+    {
+        var kind = line.Type switch
+        {
+            "charge" or "payment" => MovementKind.Deposit,
+            "transfer" => MovementKind.Payout,
+            "transfer_refund" or "transfer_failure" or "transfer_cancel" => MovementKind.PayoutReversal,
+            _ => MovementKind.Other,
+        };
+        var fee = line.Type == "stripe_fee" ? line.Fee - line.Amount : line.Fee;
+        var movement = new Movement(line.Id, kind, line.SourceId ?? "", Math.Abs(line.Amount), fee)
+        {
+            Notice = line.Source is Dispute { PaymentIntentId: { } payment }
+                ? new(line.Id, payment, line.Source.Id)
+                : null,
+        };
+        return line.Currency == options.Currency ? movement : movement with { Credits = null, Fee = 0 };
+    }
+
+    private static Notice? NoticeOf(Event happened) =>
+        happened.Data?.Object switch
+        {
+            Session session => new(happened.Id, session.Id, ""),
+            Charge { PaymentIntentId: { } payment } => new(happened.Id, payment, ""),
+            Refund { PaymentIntentId: { } payment } => new(happened.Id, payment, ""),
+            Dispute { PaymentIntentId: { } payment } dispute => new(happened.Id, payment, dispute.Id),
+            _ => null,
+        };
+
+    private static DateRangeOptions Since(long timeMs) =>
+        new() { GreaterThanOrEqual = DateTimeOffset.FromUnixTimeMilliseconds(timeMs).UtcDateTime };
+
+    private static RequestOptions Once(string key) => new() { IdempotencyKey = key };
+
+    /// <summary>The error, if it proves that nothing has happened (https://docs.stripe.com/error-low-level).</summary>
+    private static StripeError? FinalError(ProviderException failure) =>
+        failure.InnerException
+            is StripeException
+            {
+                HttpStatusCode: HttpStatusCode.BadRequest or HttpStatusCode.PaymentRequired or HttpStatusCode.NotFound,
+                StripeError: { Type: "invalid_request_error" } error,
+            }
+            ? error
+            : null;
+
+    private static async Task<T> Ask<T>(Task<T> request)
+    {
+        try
+        {
+            return await request;
+        }
+        catch (Exception e) when (e is StripeException or HttpRequestException or OperationCanceledException)
+        {
+            throw new ProviderException($"Stripe: {e.Message}", e);
+        }
+    }
+}

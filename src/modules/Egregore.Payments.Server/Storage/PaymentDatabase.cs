@@ -1,0 +1,232 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using Microsoft.Data.Sqlite;
+
+namespace Egregore.Payments.Server.Storage;
+
+/// <summary>
+/// The ledger's database. Writes run one at a time on all nodes together, so each can check and then act. Those that
+/// wait share one commit (group commit). Thread-safe.
+/// </summary>
+/// <param name="connect">Opens a connection.</param>
+/// <param name="isPostgres">False for SQLite.</param>
+/// <param name="time">The clock.</param>
+/// <param name="scheduler">Runs the statements, which block.</param>
+internal sealed class PaymentDatabase(
+    Func<DbConnection> connect,
+    bool isPostgres,
+    TimeProvider time,
+    TaskScheduler scheduler
+) : IDisposable
+{
+    public const string FileName = "payments.db";
+
+    private const long WriteLock = 0x5041_594d_454e_5453;
+    private const int ReadersMax = 3;
+    private const int ReadWaitMs = 5_000;
+
+    private readonly TaskFactory _tasks = new(scheduler);
+    private readonly ConcurrentStack<Sql> _idleReaders = [];
+    private readonly ConcurrentStack<Sql> _idleWriter = [];
+    private readonly SemaphoreSlim _readers = new(ReadersMax);
+    private readonly Lock _gate = new();
+    private List<Write> _waiting = [];
+    private bool _isWriting;
+
+    public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>The limit of writes that wait for the next commit.</summary>
+    public int WaitingMax { get; set; } = new PaymentOptions().WritesWaitingMax;
+
+    public static PaymentDatabase InFile(string file, TimeProvider time) =>
+        new(() => ConnectTo(file), isPostgres: false, time, TaskScheduler.Default);
+
+    public static PaymentDatabase InPostgres(DbDataSource source, TimeProvider time) =>
+        new(source.OpenConnection, isPostgres: true, time, TaskScheduler.Default);
+
+    public static DbConnection ConnectTo(string file)
+    {
+        var isNew = !File.Exists(file);
+        var settings = new SqliteConnectionStringBuilder
+        {
+            DataSource = file,
+            Pooling = false,
+            DefaultTimeout = 5,
+        };
+        var connection = new SqliteConnection(settings.ToString());
+        connection.Open();
+        if (isNew && !OperatingSystem.IsWindows())
+            File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        new Sql(connection).RunScript(
+            "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA fullfsync=ON; PRAGMA temp_store=MEMORY; "
+                + "PRAGMA cache_size=-32000; PRAGMA wal_autocheckpoint=8000"
+        );
+        return connection;
+    }
+
+    /// <summary>Creates the tables if they are missing.</summary>
+    public Task PrepareAsync() => WriteAsync(sql => Schema.Prepare(sql, isPostgres));
+
+    /// <summary>Reads from one snapshot, beside the writes.</summary>
+    /// <exception cref="TimeoutException">Too many reads wait.</exception>
+    public async Task<T> ReadAsync<T>(Func<Sql, T> read)
+    {
+        if (!await _readers.WaitAsync(ReadWaitMs))
+            throw new TimeoutException("Too many reads of the ledger wait.");
+        try
+        {
+            T result = default!;
+            await _tasks.StartNew(() => Transact(writes: false, sql => result = read(sql)));
+            return result;
+        }
+        finally
+        {
+            _readers.Release();
+        }
+    }
+
+    /// <inheritdoc cref="WriteAsync(Action{Sql})"/>
+    public async Task<T> WriteAsync<T>(Func<Sql, T> write)
+    {
+        T result = default!;
+        await WriteAsync(sql =>
+        {
+            result = write(sql);
+        });
+        return result;
+    }
+
+    /// <summary>Runs an atomic write, and completes when it is durable. An exception undoes this write only.</summary>
+    /// <exception cref="DbException">The database has failed. The write may have been stored.</exception>
+    /// <exception cref="TimeoutException">Too many writes wait.</exception>
+    public Task WriteAsync(Action<Sql> write)
+    {
+        var waiting = new Write(write);
+        lock (_gate)
+        {
+            if (_waiting.Count >= WaitingMax)
+                throw new TimeoutException("Payments:WritesWaitingMax writes wait for the ledger.");
+            _waiting.Add(waiting);
+            if (_isWriting)
+                return waiting.Task;
+            _isWriting = true;
+        }
+        _ = _tasks.StartNew(Drain);
+        return waiting.Task;
+    }
+
+    public void Dispose()
+    {
+        while (_idleReaders.TryPop(out var sql) || _idleWriter.TryPop(out sql))
+            sql.Dispose();
+        _readers.Dispose();
+    }
+
+    private void Drain()
+    {
+        while (TakeGroup() is [_, ..] group)
+        {
+            try
+            {
+                Transact(writes: true, sql => group.ForEach(write => write.Run(sql)));
+                group.ForEach(write => write.Finish());
+            }
+            catch (Exception e)
+            {
+                group.ForEach(write => write.SetException(e));
+            }
+        }
+    }
+
+    private List<Write> TakeGroup()
+    {
+        lock (_gate)
+        {
+            (var group, _waiting) = (_waiting, []);
+            _isWriting = group.Count > 0;
+            return group;
+        }
+    }
+
+    private void Transact(bool writes, Action<Sql> run)
+    {
+        var idle = writes ? _idleWriter : _idleReaders;
+        var sql = idle.TryPop(out var open) ? open : new Sql(connect());
+        try
+        {
+            Begin(sql, writes);
+            sql.NowMs = NowMs;
+            run(sql);
+            sql.Run($"COMMIT");
+        }
+        catch
+        {
+            Abandon(sql);
+            throw;
+        }
+
+        // The cluster has its own pool.
+        if (isPostgres)
+            sql.Dispose();
+        else
+            idle.Push(sql);
+    }
+
+    private void Begin(Sql sql, bool writes) =>
+        sql.RunScript(
+            (isPostgres, writes) switch
+            {
+                // A frozen node must not keep the lock.
+                (true, true) =>
+                    "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = 10000; "
+                        + $"SET LOCAL synchronous_commit = on; SELECT pg_advisory_xact_lock({WriteLock})",
+                (true, false) => "BEGIN ISOLATION LEVEL REPEATABLE READ",
+                (false, true) => "BEGIN IMMEDIATE",
+                (false, false) => "BEGIN",
+            }
+        );
+
+    // A pooled connection would roll back only when it is used next.
+    private static void Abandon(Sql sql)
+    {
+        try
+        {
+            sql.RunScript("ROLLBACK");
+        }
+        catch (Exception e) when (e is DbException or InvalidOperationException)
+        {
+            // The transaction or the connection has ended already.
+        }
+        sql.Dispose();
+    }
+
+    private sealed class Write(Action<Sql> write)
+        : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        private Exception? _failure;
+
+        public void Run(Sql sql)
+        {
+            sql.Run($"SAVEPOINT one");
+            try
+            {
+                write(sql);
+            }
+            // After an error of its own, a database may have ended the whole transaction.
+            catch (Exception e) when (e is not DbException)
+            {
+                _failure = e;
+                sql.Run($"ROLLBACK TO one");
+            }
+            sql.Run($"RELEASE one");
+        }
+
+        public void Finish()
+        {
+            if (_failure is null)
+                SetResult();
+            else
+                SetException(_failure);
+        }
+    }
+}

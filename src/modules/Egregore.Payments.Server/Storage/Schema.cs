@@ -1,0 +1,43 @@
+using System.Globalization;
+
+namespace Egregore.Payments.Server.Storage;
+
+/// <summary>Creates the tables, and stores named settings beside them.</summary>
+internal static class Schema
+{
+    private const string Version = "1";
+
+    /// <exception cref="InvalidDataException">The tables are of another version.</exception>
+    public static void Prepare(Sql sql, bool isPostgres)
+    {
+        sql.RunScript("CREATE TABLE IF NOT EXISTS payment_setting (name text PRIMARY KEY, value text NOT NULL)");
+        if (sql.Setting("schema") is null)
+        {
+            // In SQLite, only "integer" makes the key the row's id.
+            var number = isPostgres ? "bigint" : "integer";
+            sql.RunScript(Read("schema.sql").Replace("ROW_NUMBER", number, StringComparison.Ordinal));
+            sql.RunScript(Read(isPostgres ? "postgres.sql" : "sqlite.sql"));
+            sql.Set("schema", Version);
+        }
+        if (sql.Setting("schema") != Version)
+            throw new InvalidDataException("it is of a newer version of Egregore");
+    }
+
+    public static string? Setting(this Sql sql, string name) =>
+        sql.Find<string>($"SELECT value FROM payment_setting WHERE name = {name}");
+
+    /// <summary>A setting that is a time; 0 if it is not set.</summary>
+    public static long TimeOf(this Sql sql, string name) =>
+        long.Parse(sql.Setting(name) ?? "0", CultureInfo.InvariantCulture);
+
+    public static void Set(this Sql sql, string name, string value) =>
+        sql.Run(
+            $"INSERT INTO payment_setting VALUES ({name}, {value}) ON CONFLICT (name) DO UPDATE SET value = {value}"
+        );
+
+    private static string Read(string name)
+    {
+        using var script = new StreamReader(typeof(Schema).Assembly.GetManifestResourceStream(name)!);
+        return script.ReadToEnd();
+    }
+}

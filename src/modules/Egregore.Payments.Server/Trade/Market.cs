@@ -1,0 +1,140 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Storage;
+using Egregore.Server.Seams;
+using static Egregore.Payments.Server.Accounting.AccountKind;
+
+namespace Egregore.Payments.Server.Trade;
+
+internal sealed record AssetOffer(string Title, Share[] Shares);
+
+/// <summary>Listings of players' assets, with ratings, takedowns and contest prizes.</summary>
+internal sealed class Market(PaymentDatabase database, PaymentOptions options, IAssetCatalog? assets)
+{
+    /// <summary>Votes can reach the server after the deadline.</summary>
+    private const long ContestGraceMs = 10 * Times.MinuteMs;
+
+    private const int RemixDepthMax = 64;
+
+    private readonly HashSet<string> _takenDown = [];
+    private long _awardAtMs;
+
+    public static Listing? FindListing(Sql sql, string asset) =>
+        sql.Find<Listing>($"SELECT * FROM payment_listing WHERE asset = {asset}");
+
+    /// <summary>Who would get an asset's price; null if there is no such asset.</summary>
+    public AssetOffer? FindOffer(string id)
+    {
+        if (assets?.Find(id) is not { } asset)
+            return null;
+        var original = OriginalOf(asset);
+        var royalty = original is null ? 0 : options.CreatorPercent * options.RemixPercent;
+        var sale = new Share(new(Earned, asset.Author), (100 * options.CreatorPercent) - royalty, Reason.Sale);
+        return new(
+            asset.Name,
+            original is null ? [sale] : [sale, new(new(Earned, original.Author), royalty, Reason.Royalty)]
+        );
+    }
+
+    /// <summary>Lists an asset, changes its price, or withdraws it. Earlier buyers keep it.</summary>
+    public Task ListAsync(PeerId seller, string? id, long price, bool isForSale)
+    {
+        Input.Number(price, "price", 0, isForSale ? options.ListingPriceMax : Product.PriceMax);
+        if (assets?.Find(id ?? "") is not { } asset || asset.Author != seller)
+            throw PaymentRefusal.Unknown("creation of yours. Share it in the studio first");
+        var (original, state) = (OriginalOf(asset), isForSale ? ListingState.ForSale : ListingState.Withdrawn);
+        var (shortId, words) = (asset.Id[..IAssetCatalog.ShortIdLength], $"{asset.Name} {asset.Kind} {asset.Tags}");
+        return database.WriteAsync(sql =>
+        {
+            if (
+                isForSale
+                && FindListing(sql, original?.Id ?? "") is { Price: > 0 } paid
+                && !sql.Owns(seller, paid.Asset)
+            )
+            {
+                throw PaymentRefusal.Conflict("original", $"Buy “{original!.Name}” before you list a remix of it.");
+            }
+            sql.Run(
+                $"""
+                INSERT INTO payment_listing AS old VALUES ({asset.Id}, {shortId}, {seller},
+                  {words.ToLowerInvariant()}, {price}, {state}, {sql.NowMs}, 1, 0, 0, 0)
+                ON CONFLICT (asset) DO UPDATE SET price = {price}, state = {state}, due_ms = 1,
+                  version = CASE WHEN old.version < {sql.NowMs} THEN {sql.NowMs} ELSE old.version + 1 END
+                WHERE old.state IN ('ForSale', 'Withdrawn')
+                """
+            );
+        });
+    }
+
+    public Task RateAsync(PeerId buyer, string? id, long stars) =>
+        database.WriteAsync(sql =>
+        {
+            var order = sql.FindOrder(Input.Text(id, "order"));
+            if (order is not { Kind: OrderKind.Asset, State: not OrderState.Refunded } || order.Buyer != buyer)
+                throw PaymentRefusal.Unknown("order");
+            sql.Run($"UPDATE payment_order SET stars = {Input.Number(stars, "stars", 1, 5)} WHERE id = {order.Id}");
+            Orders.Recount(sql, order);
+        });
+
+    /// <summary>Ends the listings of assets that were taken down, and refunds their buyers.</summary>
+    public async Task FollowTakedownsAsync()
+    {
+        foreach (var id in (assets?.TakenDown() ?? []).Where(id => !_takenDown.Contains(id)))
+        {
+            // Each batch is a write of its own, so that purchases go on meanwhile.
+            while (!await database.WriteAsync(sql => TakeDown(sql, id))) { }
+            _takenDown.Add(id);
+        }
+    }
+
+    public async Task AwardPrizesAsync()
+    {
+        if (assets is null || database.NowMs < _awardAtMs)
+            return;
+        _awardAtMs = database.NowMs + Times.MinuteMs;
+        var ended = assets.ContestsEndedBy(database.NowMs - ContestGraceMs);
+        foreach (var contest in ended.Where(contest => contest.Entries >= options.ContestEntriesMin))
+            await database.WriteAsync(sql => Award(sql, contest));
+    }
+
+    /// <summary>Returns whether all buyers have been refunded.</summary>
+    private static bool TakeDown(Sql sql, string shortId)
+    {
+        sql.Run($"UPDATE payment_listing SET state = 'TakenDown' WHERE short_id = {shortId}");
+        var orders = sql.Rows<Order>(
+            $"""
+            SELECT o.* FROM payment_listing l JOIN payment_order o ON o.item = l.asset
+            WHERE l.short_id = {shortId} AND o.state IN ('Held', 'Released') LIMIT {Upkeep.BatchSize}
+            """
+        );
+        orders.ForEach(order => Orders.Refund(sql, order, "It was taken down."));
+        return orders.Count < Upkeep.BatchSize;
+    }
+
+    private void Award(Sql sql, ContestResult contest)
+    {
+        var (id, winner) = ($"prize-{contest.Contest:x16}", contest.Winner);
+        if (sql.FindOrder(id) is not null)
+            return;
+        var title = $"Winner of the contest “{contest.Theme}”";
+        Orders.Place(
+            sql,
+            new(id, OrderKind.Prize, winner, default, PaymentsModule.ContestBadge, title, 0),
+            holdDays: 0
+        );
+        new Chain(sql, $"{id}-credit").Move(
+            Grants,
+            new(Granted, winner),
+            options.ContestPrize * Ledger.Credit,
+            Reason.Prize
+        );
+    }
+
+    /// <summary>The nearest ancestor by another player, so that remixing one's own remix avoids no royalty.</summary>
+    private CatalogAsset? OriginalOf(CatalogAsset remix)
+    {
+        var asset = remix;
+        for (var depth = 0; depth < RemixDepthMax && asset?.Author == remix.Author; depth++)
+            asset = assets!.Find(asset.Original);
+        return asset is { Author.IsNone: false } && asset.Author != remix.Author ? asset : null;
+    }
+}

@@ -1,0 +1,57 @@
+namespace Egregore.Payments.Server.Trade;
+
+internal enum OrderKind
+{
+    Product,
+    Asset,
+    Prize,
+
+    /// <summary>A helper's work, paid from the buyer's helper budget.</summary>
+    Work,
+}
+
+internal enum OrderState
+{
+    Held,
+    Released,
+    Refunded,
+}
+
+/// <summary>A purchase. <c>DueMs</c> is above 0 until the game knows its state; the note explains a refund.</summary>
+internal sealed record Order(
+    string Id,
+    OrderKind Kind,
+    PeerId Buyer,
+    PeerId Seller,
+    string Item,
+    string Title,
+    long Amount,
+    OrderState State = OrderState.Held,
+    long AtMs = 0,
+    long ReleaseMs = 0,
+    long DueMs = 0,
+    long Stars = 0,
+    string Note = ""
+);
+
+internal enum ListingState
+{
+    ForSale,
+    Withdrawn,
+    TakenDown,
+}
+
+/// <summary>An asset's offer. <c>Stars</c> is the sum of its ratings.</summary>
+internal sealed record Listing(
+    string Asset,
+    string ShortId,
+    PeerId Seller,
+    string Words,
+    long Price,
+    ListingState State,
+    long Version,
+    long DueMs,
+    long Sales,
+    long Ratings,
+    long Stars
+);

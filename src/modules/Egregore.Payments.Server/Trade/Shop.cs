@@ -1,0 +1,134 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Storage;
+using static Egregore.Payments.Server.Accounting.AccountKind;
+
+namespace Egregore.Payments.Server.Trade;
+
+/// <summary>
+/// Purchases, refunds and grants. Each method may be repeated, and throws <see cref="PaymentRefusal"/>.
+/// </summary>
+internal sealed class Shop(
+    PaymentDatabase database,
+    PaymentOptions options,
+    IReadOnlyList<Product> products,
+    Market market,
+    Deliveries deliveries
+)
+{
+    /// <summary>With the operator's prices.</summary>
+    public IReadOnlyList<Product> Products { get; } =
+    [.. products.Select(one => one with { Price = options.Products.GetValueOrDefault(one.Id)?.Price ?? one.Price })];
+
+    /// <summary>Buys a product or an asset at the price that the player has seen.</summary>
+    public async Task<Order> BuyAsync(PeerId buyer, string? requestId, string? item, long price)
+    {
+        var id = Input.IdOf("order", buyer, requestId);
+        var amount = Input.Number(price, "price", 0, Product.PriceMax) * Ledger.Credit;
+        var order = new Order(id, OrderKind.Product, buyer, default, Input.Text(item, "item"), "", amount);
+        var offer = market.FindOffer(order.Item);
+        await database.WriteAsync(sql =>
+        {
+            if (sql.FindOrder(id) is not { } earlier)
+                Buy(sql, order, offer);
+            else if ((earlier.Item, earlier.Amount) != (item, amount))
+                throw PaymentRefusal.IdReused();
+        });
+        return await deliveries.TryNowAsync(id);
+    }
+
+    /// <summary>Why its buyer cannot return an order; null: it can.</summary>
+    public string? ReturnRefusal(Sql sql, Order order) =>
+        order.Kind != OrderKind.Asset || order.Amount == 0 ? "Only paid creations can be returned. Ask the operator."
+        : order.State != OrderState.Held || sql.NowMs >= order.AtMs + (options.RefundHours * Times.HourMs)
+            ? "The time for returning this is over."
+        : sql.Exists(
+            $"SELECT 1 FROM payment_order WHERE buyer = {order.Buyer} AND item = {order.Item} AND id <> {order.Id}"
+        )
+            ? "You have returned this once before."
+        : null;
+
+    /// <param name="id">The order.</param>
+    /// <param name="buyer">The player who returns it; null for the operator, who can refund any purchase.</param>
+    public async Task<Order> RefundAsync(string? id, PeerId? buyer)
+    {
+        id = Input.Text(id, "order");
+        await database.WriteAsync(sql =>
+        {
+            if (sql.FindOrder(id) is not { Kind: not OrderKind.Work } order || order.Buyer != (buyer ?? order.Buyer))
+                throw PaymentRefusal.Unknown("order");
+            if (buyer is not null && order.State != OrderState.Refunded && ReturnRefusal(sql, order) is { } refusal)
+                throw PaymentRefusal.Conflict("final", refusal);
+            Orders.Refund(sql, order, buyer is null ? "Refunded by the operator." : "Returned by the buyer.");
+        });
+        return await deliveries.TryNowAsync(id);
+    }
+
+    public Task GrantAsync(PeerId player, string? requestId, long credits)
+    {
+        var amount = Input.Number(credits, "credits", 1, Product.PriceMax) * Ledger.Credit;
+        var grant = new Transfer(
+            Input.IdOf("grant", player, requestId),
+            Grants,
+            new(Granted, player),
+            amount,
+            Reason.Grant
+        );
+        return database.WriteAsync(sql => sql.Post(grant));
+    }
+
+    /// <summary>The free credits that a player can still claim on this day (UTC).</summary>
+    public long Claimable(Sql sql, PeerId player) =>
+        Chain.Read(sql, DailyId(sql, player)) is [] ? options.GrantPerDay : 0;
+
+    public Task ClaimAsync(PeerId player) =>
+        database.WriteAsync(sql =>
+        {
+            var amount = Claimable(sql, player) * Ledger.Credit;
+            new Chain(sql, DailyId(sql, player)).Move(Grants, new(Granted, player), amount, Reason.Grant);
+        });
+
+    private static string DailyId(Sql sql, PeerId player) => Input.IdOf("daily", player, $"{sql.NowMs / Times.DayMs}");
+
+    private void Buy(Sql sql, Order order, AssetOffer? offer)
+    {
+        var (buyer, sinceMs) = (order.Buyer, sql.NowMs - Times.DayMs);
+        sql.RequireActive(
+            buyer,
+            options.PurchasesPerDayMax,
+            $"SELECT COUNT(*) FROM payment_order WHERE buyer = {buyer} AND kind <> 'Work' AND at_ms > {sinceMs}"
+        );
+        if (Products.FirstOrDefault(one => one.Id == order.Item) is { } product)
+        {
+            Require(product.Price, isOwned: !product.IsConsumable && sql.Owns(buyer, product.Id));
+            Orders.Place(
+                sql,
+                order with
+                {
+                    Title = product.Title,
+                },
+                options.HoldDays,
+                new Share(new(HelperBudget, buyer), 100 * options.HelperPercent, Reason.HelperShare),
+                new Share(HelperBudget, 100 * options.WorldHelperPercent, Reason.HelperShare)
+            );
+        }
+        else if (offer is not null && Market.FindListing(sql, order.Item) is { State: ListingState.ForSale } listing)
+        {
+            Require(listing.Price, isOwned: listing.Seller == buyer || sql.Owns(buyer, listing.Asset));
+            var sale = order with { Kind = OrderKind.Asset, Seller = listing.Seller, Title = offer.Title };
+            Orders.Place(sql, sale, options.HoldDays, offer.Shares);
+        }
+        else
+        {
+            throw PaymentRefusal.Unknown("offer");
+        }
+
+        void Require(long price, bool isOwned)
+        {
+            if (isOwned)
+                throw PaymentRefusal.Conflict("owned", "You own this already.");
+            if (price * Ledger.Credit != order.Amount)
+                throw PaymentRefusal.Conflict("price", $"The price is now {price} credits. Nothing was charged.");
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using System.Data.Common;
+using System.Diagnostics.Metrics;
+using Egregore.Authority.Telemetry;
+using Egregore.Payments.Server.Views;
+using Egregore.Server.Hosting;
+using Egregore.Server.Rooms;
+
+namespace Egregore.Payments.Server;
+
+/// <summary>Opens the ledger, and runs the background work. Every node does all of it.</summary>
+internal sealed partial class Upkeep(
+    PaymentSystem payments,
+    MainWorld main,
+    GameRooms rooms,
+    TimeProvider time,
+    ILogger<Upkeep> log
+) : BackgroundService
+{
+    /// <summary>The rows that one step handles at once.</summary>
+    public const int BatchSize = 200;
+
+    private readonly Meter _meter = new(ServerMeter.Name);
+    private List<string> _alerts = [];
+    private bool _isRepaired;
+
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await payments.OpenAsync();
+        }
+        catch (Exception e)
+            when (e is DbException or IOException or InvalidDataException or UnauthorizedAccessException)
+        {
+            throw new EgregoreEnvironmentException($"payments cannot start: {e.Message}", e);
+        }
+        _meter.CreateObservableGauge(
+            "egregore.payments.alerts",
+            () => _alerts.Count,
+            "{alert}",
+            "Open alerts of payments"
+        );
+        await base.StartAsync(cancellationToken);
+    }
+
+    public override void Dispose()
+    {
+        _meter.Dispose();
+        base.Dispose();
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        Task.WhenAll(
+            RepeatAsync(payments.Options.UpkeepMs, ServeGameAsync, stoppingToken),
+            RepeatAsync(payments.Options.UpkeepMs, payments.ServeProviderAsync, stoppingToken),
+            RepeatAsync(Times.MinuteMs, () => payments.Failures.TryAsync("monitoring", MonitorAsync), stoppingToken)
+        );
+
+    private async Task RepeatAsync(long periodMs, Func<Task> run, CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(periodMs), time);
+        using var stopping = stop.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None))
+            await run();
+    }
+
+    private async Task ServeGameAsync()
+    {
+        if (!_isRepaired)
+            _isRepaired = await payments.Failures.TryAsync("comparing with the game", payments.Deliveries.RepairAsync);
+        await payments.ServeGameAsync();
+    }
+
+    private async Task MonitorAsync()
+    {
+        var players = rooms.Worlds().Append(main.World).Sum(world => world?.Sessions.Peers.Length ?? 0);
+        await payments.Database.WriteAsync(sql => Economics.CountPlayers(sql, players * Times.MinuteMs));
+        var alerts = await payments.Database.ReadAsync(sql => Overview.Read(sql, payments).Alerts);
+        foreach (var alert in alerts.Except(_alerts))
+            LogAlert(log, alert);
+        _alerts = alerts;
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "payments: {Alert}")]
+    private static partial void LogAlert(ILogger log, string alert);
+}

@@ -1,0 +1,116 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Providers;
+using Egregore.Payments.Server.Storage;
+
+namespace Egregore.Payments.Server.Views;
+
+internal sealed record Mismatch(string Id, string What, long AtMs);
+
+internal sealed record Debtor(PeerId Player, decimal Credits);
+
+/// <summary>What the operator sees, in credits. Each list has at most 100 entries.</summary>
+internal sealed class Overview
+{
+    private const int ListedMax = 100;
+
+    public required Terms Terms { get; init; }
+
+    /// <summary>The sum of each kind of account.</summary>
+    public required Dictionary<AccountKind, decimal> Balances { get; init; }
+
+    /// <summary>Money that belongs to players, or may still return to them.</summary>
+    public decimal Liabilities =>
+        Balances[AccountKind.Bought] + Balances[AccountKind.Earned] + Balances[AccountKind.Escrow];
+
+    public required Economics Economics { get; init; }
+
+    public required List<Deposit> Disputes { get; init; }
+
+    /// <summary>Manual deposits that wait to be recorded.</summary>
+    public required List<Deposit> Deposits { get; init; }
+
+    /// <summary>Pending ones.</summary>
+    public required List<Payout> Payouts { get; init; }
+
+    public required List<Debtor> Debtors { get; init; }
+
+    public required List<PeerId> Frozen { get; init; }
+
+    public required List<Mismatch> Mismatches { get; init; }
+
+    public required long ReconciledMs { get; init; }
+
+    public List<string> Alerts { get; } = [];
+
+    public static Overview Read(Sql sql, PaymentSystem payments)
+    {
+        var balances = Enum.GetValues<AccountKind>().ToDictionary(kind => kind, _ => 0m);
+        List<Debtor> debtors = [];
+        foreach (
+            var (account, balance) in sql.Stream<(Account, long)>($"SELECT * FROM ledger_account WHERE balance <> 0")
+        )
+        {
+            balances[account.Kind] += Ledger.InCredits(balance);
+            if (account.Kind == AccountKind.Debt)
+                debtors.Add(new(account.Player, -Ledger.InCredits(balance)));
+        }
+
+        var overview = new Overview
+        {
+            Terms = new(payments),
+            Balances = balances,
+            Economics = Economics.Read(sql, payments),
+            Disputes = sql.Rows<Deposit>(
+                $"""
+                SELECT * FROM payment_deposit WHERE state IN ('Disputed', 'ChargedBack')
+                ORDER BY state DESC, at_ms DESC LIMIT {ListedMax}
+                """
+            ),
+            Deposits = sql.Rows<Deposit>(
+                $"""
+                SELECT * FROM payment_deposit WHERE state = 'Open' AND provider = 'Manual'
+                ORDER BY at_ms DESC LIMIT {ListedMax}
+                """
+            ),
+            Payouts = sql.Rows<Payout>(
+                $"SELECT * FROM payment_payout WHERE due_ms > 0 ORDER BY at_ms LIMIT {ListedMax}"
+            ),
+            Debtors = [.. debtors.OrderByDescending(one => one.Credits).Take(ListedMax)],
+            Frozen = sql.Rows<PeerId>($"SELECT DISTINCT player FROM payment_freeze LIMIT {ListedMax}"),
+            Mismatches = sql.Rows<Mismatch>($"SELECT * FROM payment_mismatch WHERE is_open = 1 LIMIT {ListedMax}"),
+            ReconciledMs = sql.TimeOf(Reconciliation.ReconciledAt),
+        };
+        overview.Alerts.AddRange(overview.FindAlerts(sql).Concat(payments.Failures.Recent));
+        return overview;
+    }
+
+    private IEnumerable<string> FindAlerts(Sql sql)
+    {
+        var (nowMs, yesterdayMs) = (sql.NowMs, sql.NowMs - Times.DayMs);
+        if (Mismatches.Count > 0)
+            yield return "The books differ from the provider's statement.";
+        if (Disputes.Exists(one => one.State == DepositState.Disputed))
+            yield return "A dispute is open. Answer it at the provider before its deadline.";
+        if (Payouts.Exists(one => one.AtMs < yesterdayMs))
+            yield return "A payout has been pending for more than a day.";
+        if (
+            sql.Exists(
+                $"SELECT 1 FROM payment_payout WHERE reference = {PayoutResult.NoFunds} AND at_ms > {yesterdayMs}"
+            )
+        )
+        {
+            yield return "A payout has failed, because your balance at the provider is too low.";
+        }
+        if (sql.Exists($"SELECT 1 FROM payment_order WHERE due_ms > 0 AND due_ms > {nowMs} LIMIT 1"))
+            yield return "A purchase or a refund has not reached the game. The log says why.";
+        if (ReconciledMs < nowMs - (2 * Times.DayMs))
+            yield return "The books have not been reconciled for two days.";
+        if (Terms.Provider == PaymentProvider.PlayMoney)
+            yield break;
+        if (Economics.Helpers > Math.Max(0, Economics.Income))
+            yield return "Helpers are paid more than players bring in. Lower Payments:HelperCoreHourPay.";
+        if (Economics.Helpers > Economics.Cloud)
+            yield return "Helpers are paid more than cloud cores would cost. Lower Payments:HelperCoreHourPay.";
+    }
+}

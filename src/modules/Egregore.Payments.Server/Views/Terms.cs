@@ -1,0 +1,39 @@
+namespace Egregore.Payments.Server.Views;
+
+/// <summary>The options that everybody may know.</summary>
+internal sealed class Terms(PaymentSystem payments)
+{
+    private readonly PaymentOptions _options = payments.Options;
+
+    public PaymentProvider Provider => _options.Provider;
+
+    public bool HasManualPayouts => payments.Payouts.IsManual;
+
+    public bool HasMarket => payments.Assets is not null;
+
+    public string Currency => _options.Currency;
+
+    /// <summary>Credits in one unit of the currency, as Stripe counts (https://docs.stripe.com/currencies).</summary>
+    public int CreditsPerUnit =>
+        "bif clp djf gnf jpy kmf krw mga pyg rwf vnd vuv xaf xof xpf".Contains(Currency, StringComparison.Ordinal) ? 1
+        : "bhd jod kwd omr tnd".Contains(Currency, StringComparison.Ordinal) ? 1_000
+        : 100;
+
+    public string Instructions => _options.Instructions;
+
+    public int DepositMin => _options.DepositMin;
+
+    public int DepositMax => _options.DepositMax;
+
+    public int PayoutMin => _options.PayoutMin;
+
+    public int HoldDays => _options.HoldDays;
+
+    public int RefundHours => Math.Min(_options.RefundHours, 24 * HoldDays);
+
+    public int CreatorPercent => _options.CreatorPercent;
+
+    public int RemixPercent => _options.RemixPercent;
+
+    public int ListingPriceMax => _options.ListingPriceMax;
+}

@@ -1,0 +1,183 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
+using static Egregore.Payments.Server.Accounting.Ledger;
+
+namespace Egregore.Payments.Server.Views;
+
+/// <summary>
+/// A player's credits. <c>Held</c> is money, and <c>HeldGranted</c> free credit, in the holding period.
+/// </summary>
+internal sealed record Balances(
+    decimal Bought,
+    decimal Granted,
+    decimal Earned,
+    decimal Held,
+    decimal HeldGranted,
+    decimal Debt
+)
+{
+    public decimal Spendable => Bought + Granted + Earned;
+
+    public static Balances Read(Sql sql, PeerId player)
+    {
+        var (granted, earned) = (Of(AccountKind.Granted), Of(AccountKind.Earned));
+        return new(
+            InCredits(Of(AccountKind.Bought).Available),
+            InCredits(granted.Available),
+            InCredits(earned.Available),
+            InCredits(earned.Held),
+            InCredits(granted.Held),
+            InCredits(-Of(AccountKind.Debt).Posted)
+        );
+
+        Balance Of(AccountKind kind) => sql.BalanceOf(new(kind, player));
+    }
+}
+
+/// <summary>An order as its buyer or its seller sees it. It does not name the other one.</summary>
+internal sealed class OrderView(Order order, bool isReturnable = false)
+{
+    public string Id => order.Id;
+
+    public OrderKind Kind => order.Kind;
+
+    public string Item => order.Item;
+
+    public string Title => order.Title;
+
+    public decimal Credits => InCredits(order.Amount);
+
+    public OrderState State => order.State;
+
+    public long AtMs => order.AtMs;
+
+    public long ReleaseMs => order.ReleaseMs;
+
+    public long Stars => order.Stars;
+
+    public string Note => order.Note;
+
+    public bool IsDelivered => order.DueMs == 0;
+
+    public bool IsReturnable => isReturnable;
+}
+
+/// <summary>An entry of the ledger. Its credits are negative if they leave the player's account.</summary>
+internal sealed record HistoryLine(
+    long Number,
+    long AtMs,
+    Reason Reason,
+    Phase Phase,
+    AccountKind Account,
+    decimal Credits
+);
+
+internal sealed record DayTotal(long AtMs, decimal Earned, decimal Spent);
+
+/// <summary>What <c>/account</c> shows. The lists have the newest entries.</summary>
+internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
+{
+    private const int PageSize = 50;
+    private const int DaysShown = 30;
+
+    public PeerId Player => player;
+
+    public Terms Terms { get; } = new(payments);
+
+    public Balances Balances { get; } = Balances.Read(sql, player);
+
+    public bool IsFrozen { get; } = sql.IsFrozen(player);
+
+    public string? Payee { get; } = payments.Payouts.PayeeOf(sql, player);
+
+    public long Claimable { get; } = payments.Shop.Claimable(sql, player);
+
+    public List<OrderView> Purchases { get; } =
+        sql.Rows<Order>(
+                $"""
+                SELECT * FROM payment_order WHERE buyer = {player} AND kind <> 'Work'
+                ORDER BY at_ms DESC LIMIT {PageSize}
+                """
+            )
+            .ConvertAll(order => new OrderView(order, payments.Shop.ReturnRefusal(sql, order) is null));
+
+    public List<OrderView> Sales { get; } =
+        sql.Rows<Order>($"SELECT * FROM payment_order WHERE seller = {player} ORDER BY at_ms DESC LIMIT {PageSize}")
+            .ConvertAll(order => new OrderView(order));
+
+    public List<Deposit> Deposits { get; } =
+        sql.Rows<Deposit>(
+            $"""
+            SELECT * FROM payment_deposit WHERE player = {player} AND checkout <> ''
+            ORDER BY at_ms DESC LIMIT {PageSize}
+            """
+        );
+
+    public List<Payout> Payouts { get; } =
+        sql.Rows<Payout>($"SELECT * FROM payment_payout WHERE player = {player} ORDER BY at_ms DESC LIMIT {PageSize}");
+
+    public List<HistoryLine> History { get; } = ReadHistory(sql, player, long.MaxValue);
+
+    public List<DayTotal> Days { get; } = ReadDays(sql, player);
+
+    /// <summary>One page of the entries below a number, the newest first.</summary>
+    public static List<HistoryLine> ReadHistory(Sql sql, PeerId player, long before)
+    {
+        AccountKind[] kinds = [AccountKind.Bought, AccountKind.Granted, AccountKind.Earned, AccountKind.Debt];
+        var entries = kinds.SelectMany(kind => Lines(new(kind, player))).GroupBy(line => line.Number);
+        return [.. entries.OrderByDescending(entry => entry.Key).Take(PageSize).SelectMany(entry => entry)];
+
+        IEnumerable<HistoryLine> Lines(Account account) =>
+            sql.Rows<Transfer>(
+                    $"""
+                    SELECT * FROM ledger_transfer WHERE debit = {account} AND number < {before}
+                    UNION ALL SELECT * FROM ledger_transfer WHERE credit = {account} AND number < {before}
+                    ORDER BY number DESC LIMIT {PageSize}
+                    """
+                )
+                .Select(one => new HistoryLine(
+                    one.Number,
+                    one.AtMs,
+                    one.Reason,
+                    one.Phase,
+                    account.Kind,
+                    InCredits(one.Debit == account ? -one.Amount : one.Amount)
+                ));
+    }
+
+    private static List<DayTotal> ReadDays(Sql sql, PeerId player)
+    {
+        var sinceMs = ((sql.NowMs / Times.DayMs) - DaysShown + 1) * Times.DayMs;
+        var earned = ByDay(
+            $"""
+            SELECT (at_ms - {sinceMs}) / {Times.DayMs}, SUM(amount) FROM ledger_transfer t
+            WHERE credit IN ({new Account(AccountKind.Earned, player)}, {new Account(AccountKind.Granted, player)})
+              AND at_ms >= {sinceMs} AND reason IN ('Sale', 'Royalty', 'Work', 'Prize')
+              AND phase IN ('Immediate', 'Pending') AND NOT EXISTS (
+                SELECT 1 FROM ledger_transfer e WHERE e.id = t.id || {Transfer.EndSuffix} AND e.phase = 'Voided')
+            GROUP BY 1
+            """
+        );
+        var spent = ByDay(
+            $"""
+            SELECT (at_ms - {sinceMs}) / {Times.DayMs}, SUM(amount) FROM payment_order
+            WHERE buyer = {player} AND at_ms >= {sinceMs} AND kind <> 'Work' AND state <> 'Refunded' GROUP BY 1
+            """
+        );
+        return
+        [
+            .. Enumerable
+                .Range(0, DaysShown)
+                .Select(day => new DayTotal(
+                    sinceMs + (day * Times.DayMs),
+                    earned.GetValueOrDefault(day),
+                    spent.GetValueOrDefault(day)
+                )),
+        ];
+
+        Dictionary<long, decimal> ByDay(FormattableString query) =>
+            sql.Stream<(long Day, long Sum)>(query).ToDictionary(row => row.Day, row => InCredits(row.Sum));
+    }
+}

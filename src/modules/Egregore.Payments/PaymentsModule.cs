@@ -1,0 +1,146 @@
+using Egregore.Accounts;
+using Egregore.Modules;
+
+namespace Egregore.Payments;
+
+/// <summary>
+/// Credits, a shop, a marketplace for players' assets, and payouts; see docs/guides/payments.md. Without a payment
+/// provider, it uses play money. It adds <see cref="AccountsModule"/> unless the game lists it.
+/// </summary>
+[ServerModule("Egregore.Accounts.Server.AccountsServer, Egregore.Accounts.Server")]
+[ServerModule("Egregore.Payments.Server.PaymentsServer, Egregore.Payments.Server")]
+public sealed partial class PaymentsModule : Module
+{
+    /// <summary>The item that the winner of a contest receives. Its entitlement counts the wins.</summary>
+    public const string ContestBadge = "badge:contest";
+
+    internal const int MinuteMs = 60_000;
+    internal const string NoPlayTime = "Your play time is used up. Get more in the shop, at /market.";
+
+    /// <summary>What a player owns, and how often. A page receives its own player's rows.</summary>
+    [Table(Scope = Scope.Game)]
+    public sealed partial record Entitlement([Key] string Id, [Owner, Index] PeerId Player, string Item, int Count);
+
+    /// <summary>A player's remaining minutes, and the end of the minute that is paid for.</summary>
+    [Table(Scope = Scope.Game)]
+    public sealed partial record PlayTime([Key, Owner] PeerId Player, long Minutes, long PaidUntilMs);
+
+    /// <summary>Makes deliveries idempotent. A revoked order keeps its row, so a late delivery does nothing.</summary>
+    [Table(Scope = Scope.Game, Private = true)]
+    internal sealed partial record DeliveredOrder([Key] string Order, bool IsActive, int PlayMinutes);
+
+    [Table(Scope = Scope.Game, Private = true)]
+    internal sealed partial record ListedAsset([Key] string Asset, PeerId Seller, bool HasPrice, long Version);
+
+    /// <summary>What the game sells. Default: nothing.</summary>
+    public IReadOnlyList<Product> Products { get; init; } = [];
+
+    /// <summary>The play time that each player starts with, if a product sells some. Default 0.</summary>
+    public int FreePlayMinutes { get; init; }
+
+    /// <summary>
+    /// Runs exactly once for each purchase, as a reducer of the main world, so write account-scoped rows. If it
+    /// rejects, the buyer is refunded. If it throws, it is retried, and the operator gets an alert.
+    /// </summary>
+    public Action<ReducerContext, Purchase>? OnPurchase { get; init; }
+
+    /// <summary>
+    /// Runs exactly once when a delivered purchase is refunded or charged back. Rejecting does not stop the refund.
+    /// </summary>
+    public Action<ReducerContext, Purchase>? OnRefund { get; init; }
+
+    private bool SellsPlayTime => Products.Any(product => product.PlayMinutes > 0);
+
+    /// <inheritdoc/>
+    public override WorldModule? CreateWorld(IWorldHost world) => SellsPlayTime ? new PlayMeter(world) : null;
+
+    internal override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(FreePlayMinutes);
+        var ids = new HashSet<string>();
+        foreach (var product in Products)
+        {
+            if ((product.Problem ?? (ids.Add(product.Id) ? null : "its id is used twice")) is { } problem)
+                throw new ArgumentException($"The product '{product.Id}' of PaymentsModule is invalid: {problem}.");
+        }
+        return modules.Any(module => module is AccountsModule) ? modules : [.. modules, new AccountsModule()];
+    }
+
+    /// <inheritdoc/>
+    protected override void OnJoin(ReducerContext ctx)
+    {
+        if (!SellsPlayTime || ctx.Db.Definition.Modules.OfType<Module>().Any(one => one.Controls(ctx, ctx.Sender)))
+            return;
+        if (PayMinute(ctx, ctx.Sender) == 0)
+            throw ctx.Reject(NoPlayTime);
+    }
+
+    /// <summary>Gives a player an item, once for each order. Tests can call it in place of a purchase.</summary>
+    [Reducer(Internal = true)]
+    private void DeliverPurchase(ReducerContext ctx, string order, PeerId player, string item)
+    {
+        if (DeliveredOrders.Contains(order))
+            return;
+        var minutes = Products.FirstOrDefault(product => product.Id == item)?.PlayMinutes ?? 0;
+        DeliveredOrders.Insert(new(order, IsActive: true, minutes));
+        Add(player, item, 1, minutes);
+        OnPurchase?.Invoke(ctx, new(order, player, item));
+    }
+
+    /// <summary>Takes an order's item back, once.</summary>
+    [Reducer(Internal = true)]
+    private void RevokePurchase(ReducerContext ctx, string order, PeerId player, string item, bool runsOnRefund)
+    {
+        var delivered = DeliveredOrders.Find(order);
+        DeliveredOrders.Put(new(order, IsActive: false, PlayMinutes: 0));
+        if (delivered is not { IsActive: true })
+            return;
+        Add(player, item, -1, -delivered.PlayMinutes);
+        if (runsOnRefund)
+            OnRefund?.Invoke(ctx, new(order, player, item));
+    }
+
+    /// <summary>Records whether an asset has a price. An older version is ignored.</summary>
+    [Reducer(Internal = true)]
+    private void SetAssetListing(ReducerContext ctx, string asset, PeerId seller, bool hasPrice, long version)
+    {
+        if (version >= (ListedAssets.Find(asset)?.Version ?? 0))
+            ListedAssets.Put(new(asset, seller, hasPrice, version));
+    }
+
+    /// <summary>Returns until when a player has paid, or removes it and returns 0.</summary>
+    [Reducer(Internal = true)]
+    private long UsePlayTime(ReducerContext ctx, PeerId player)
+    {
+        var paidUntilMs = PayMinute(ctx, player);
+        if (paidUntilMs == 0)
+            ctx.Kick(player, NoPlayTime);
+        return paidUntilMs;
+    }
+
+    // Each minute is paid in advance, so leaving early saves nothing, and a second room costs nothing.
+    private long PayMinute(ReducerContext ctx, PeerId player)
+    {
+        var time = PlayTimeOf(player);
+        if (time.PaidUntilMs > ctx.WorldTimeMs)
+            return time.PaidUntilMs;
+        if (time.Minutes <= 0)
+            return 0;
+        PlayTimes.Put(new(player, time.Minutes - 1, ctx.WorldTimeMs + MinuteMs));
+        return ctx.WorldTimeMs + MinuteMs;
+    }
+
+    private PlayTime PlayTimeOf(PeerId player) => PlayTimes.Find(player) ?? new(player, FreePlayMinutes, 0);
+
+    private void Add(PeerId player, string item, int count, int minutes)
+    {
+        var id = PaymentRules.KeyOf(player, item);
+        count += Entitlements.Find(id)?.Count ?? 0;
+        if (count > 0)
+            Entitlements.Put(new(id, player, item, count));
+        else
+            Entitlements.Delete(id);
+        if (minutes != 0 && PlayTimeOf(player) is var time)
+            PlayTimes.Put(time with { Minutes = time.Minutes + minutes });
+    }
+}

@@ -1,0 +1,31 @@
+using Egregore.Modules;
+using Egregore.Wire;
+
+namespace Egregore.Payments;
+
+/// <summary>Charges a world's connected players for each minute as it begins.</summary>
+internal sealed class PlayMeter(IWorldHost world) : WorldModule
+{
+    private const int CheckEveryMs = 1_000;
+
+    private readonly Dictionary<PeerId, long> _paidUntilMs = [];
+    private long _checkAtMs;
+
+    public override void Poll(long nowMs)
+    {
+        if (nowMs < _checkAtMs)
+            return;
+        _checkAtMs = nowMs + CheckEveryMs;
+        foreach (var player in world.Players.ToArray())
+        {
+            if (nowMs < _paidUntilMs.GetValueOrDefault(player))
+                continue;
+            // While the rows cannot be stored, the player plays for free.
+            var call = PaymentsModule.Calls.UsePlayTime(player);
+            if (world.Call(call) is { Code: RefusalCode.None } outcome)
+                _paidUntilMs[player] = call.Read(outcome.Value);
+        }
+    }
+
+    public override void PlayerLeft(PeerId player) => _paidUntilMs.Remove(player);
+}

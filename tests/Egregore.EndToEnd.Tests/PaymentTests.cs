@@ -1,0 +1,206 @@
+using System.Text.RegularExpressions;
+using Egregore.Payments.Tests.Support;
+using Microsoft.Data.Sqlite;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Egregore.EndToEnd.Tests;
+
+/// <summary>The sample Labyrinth on a server of its own process, against the fake Stripe.</summary>
+[Trait("Suite", "Full")]
+public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
+{
+    private static readonly string[] Labyrinth = [ServerProcess.Game("Labyrinth")];
+
+    [Fact]
+    public async Task A_maze_is_bought_and_played_its_creator_and_a_helper_are_paid_and_a_chargeback_is_a_debt()
+    {
+        // The first start only finds a port. Passkeys need a host name.
+        using var server = await ServerProcess.StartAsync(Labyrinth);
+        await server.KillAsync();
+        var site = server.Address.Replace("127.0.0.1", "localhost", StringComparison.Ordinal);
+        await using var stripe = new StripeSite(TimeProvider.System);
+        // One short path has to earn a whole cent.
+        var options = With([
+            .. await stripe.StartAsync(site),
+            "Payments:PayoutMin=1",
+            "Payments:HelperCoreHourPay=1e9",
+            "Helpers:Coordinator:SendFuel=0",
+        ]);
+        await server.RestartAsync(options);
+        await using var creator = await SignUpAsync(site);
+        await using var buyer = await SignUpAsync(site);
+        await using var helper = await SignUpAsync(site);
+
+        var (name, link) = await ListMazeAsync(creator, site);
+        await buyer.Page.GotoAsync($"{site}/{link}");
+        await Expect(buyer.Page.Locator("#news")).ToContainTextAsync("Buy this maze");
+        await BuyAndPlayAsync(buyer, site, name);
+        await ComputeHintAsync(buyer, helper, site);
+        foreach (var (player, held) in new[] { (creator, 340), (helper, 10) })
+        {
+            await player.Page.GotoAsync($"{site}/account");
+            await Expect(player.Page.Locator("#wallet dl")).ToContainTextAsync($"Earned0Held{held}");
+            await PressAsync(player, "Set up payouts", "Agree");
+            await Expect(player.Page.GetByText("Review your payout details")).ToBeVisibleAsync();
+            await Expect(player.Page.GetByText("Pay out ")).ToHaveCountAsync(0);
+        }
+
+        await server.KillAsync();
+        Query(server, "UPDATE payment_order SET release_ms = release_ms - 30 * 86400000");
+        await server.RestartAsync(options);
+        await UntilAsync(server, "SELECT COUNT(*) = 0 FROM payment_order WHERE state = 'Held'");
+        foreach (var player in (Player[])[creator, helper])
+        {
+            await player.Page.ReloadAsync();
+            await PressAsync(player, "Pay out");
+            await Expect(player.Page.Locator("#wallet")).ToContainTextAsync(new Regex("Paid.*tr_"));
+        }
+        await creator.Page.GetByText("History").ClickAsync();
+        await creator.PictureAsync("wallet-creator", "main");
+        await stripe.UseAsync(fake =>
+        {
+            Assert.Equal([340, 10], fake.Transfers.Select(one => one.Amount));
+            fake.OpenDispute(fake.Payments[0], 500);
+        });
+
+        await UntilAsync(server, "SELECT state = 'Disputed' FROM payment_deposit");
+        await buyer.Page.GotoAsync($"{site}/account");
+        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("You owe 350 credits ($3.50)");
+        await buyer.Page.GetByText("Purchases").ClickAsync();
+        await buyer.PictureAsync("wallet-buyer", "main");
+        await CheckBooksAsync(server);
+        Assert.Empty(creator.Errors.Concat(helper.Errors));
+    }
+
+    [Fact]
+    public async Task Purchases_that_are_repeated_after_kill_9_are_charged_and_delivered_once()
+    {
+        using var server = await ServerProcess.StartAsync(Labyrinth);
+        using var ada = new Customer(new(server.Address));
+        await ada.AskAsync("claim");
+        for (var round = 1; round <= 3; round++)
+        {
+            var orders = Buy(6 * round)[^6..];
+            await await Task.WhenAny(orders);
+            await server.KillAsync();
+            await Task.WhenAny(Task.WhenAll(orders));
+            var acknowledged = (6 * (round - 1)) + orders.Count(order => order.IsCompletedSuccessfully);
+            await server.RestartAsync(Labyrinth);
+            Assert.InRange(1_000 - await ada.BalanceAsync(), 50 * acknowledged, 300 * round);
+            await Task.WhenAll(Buy(6 * round));
+        }
+        Assert.Equal(100, await ada.BalanceAsync());
+        Assert.Contains("\"hints\":90", (await ada.AskAsync("../account/export")).ToJsonString());
+
+        Task[] Buy(int count) =>
+            [
+                .. Enumerable
+                    .Range(0, count)
+                    .Select(i =>
+                        ada.AskAsync(
+                            "buy",
+                            new
+                            {
+                                id = $"{i}",
+                                item = "hints",
+                                credits = 50,
+                            }
+                        )
+                    ),
+            ];
+    }
+
+    private static string[] With(string[] settings) =>
+        [.. Labyrinth, .. settings.SelectMany(one => new[] { "--set", one })];
+
+    private static async Task PressAsync(Player player, params string[] buttons)
+    {
+        foreach (var name in buttons)
+            await player.Page.GetByRole(AriaRole.Button, new() { Name = name }).ClickAsync();
+    }
+
+    private static object? Query(ServerProcess server, string statement)
+    {
+        using var database = new SqliteConnection($"Data Source={server.DataPath}/payments.db;Pooling=false");
+        database.Open();
+        using var command = new SqliteCommand(statement, database);
+        return command.ExecuteScalar();
+    }
+
+    private static async Task UntilAsync(ServerProcess server, string condition)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (Query(server, condition) is not 1L)
+            await Task.Delay(100, limit.Token);
+    }
+
+    private static async Task<(string Name, string Link)> ListMazeAsync(Player creator, string site)
+    {
+        var page = creator.Page;
+        await page.GotoAsync($"{site}/studio");
+        await StudioTests.ShareAsync(creator, "Maze", creator);
+        await page.GotoAsync($"{site}/market#sell");
+        await page.GetByLabel("Price in credits").FillAsync("400");
+        await PressAsync(creator, "List");
+        await Expect(page.Locator("#message")).ToContainTextAsync("is listed");
+        await creator.PictureAsync("market-sell", "body");
+        return (await page.InnerTextAsync("#assets h3"), (await page.GetAttributeAsync("#assets a", "href"))!);
+    }
+
+    private static async Task BuyAndPlayAsync(Player buyer, string site, string name)
+    {
+        var page = buyer.Page;
+        await page.GotoAsync($"{site}/account");
+        await PressAsync(buyer, "Buy credits", "Pay");
+        await Expect(page.Locator("#balance")).ToHaveTextAsync("500");
+        await page.GetByText("Go to the marketplace").ClickAsync();
+        await PressAsync(buyer, "Buy for 50 credits", "Buy now");
+        await Expect(page.Locator("#wallet")).ToContainTextAsync("450 credits");
+        await PressAsync(buyer, "Buy for 400 credits");
+        await buyer.PictureAsync("market-confirm");
+        await PressAsync(buyer, "Buy now", "Rate 4 of 5");
+        await Expect(page.Locator("#assets")).ToContainTextAsync("1 sold · ★ 4.0 (1)");
+        await buyer.PictureAsync("market-bought", "body");
+        await page.ClickAsync("#assets a");
+        await Expect(page.GetByText($"{name} · escapes: 0")).ToBeVisibleAsync();
+    }
+
+    private async Task ComputeHintAsync(Player buyer, Player helper, string site)
+    {
+        await using var machine = await browser.LendAsync(site);
+        await machine.Page.FillAsync("#pay-to", await helper.Page.InnerTextAsync("#id"));
+        await Expect(machine.Page.Locator("#state-word")).ToHaveTextAsync("Ready");
+        for (var hints = 5; hints > 0; hints--)
+            await PressAsync(buyer, $"Show the way ({hints} hints)");
+        await Expect(machine.Page.Locator("#hours")).ToContainTextAsync("up to $");
+        await machine.PictureAsync("lend-pay", "#work");
+        await buyer.PictureAsync("labyrinth");
+    }
+
+    private async Task CheckBooksAsync(ServerProcess server)
+    {
+        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        await admin.Page.SetViewportSizeAsync(1_200, 800);
+        await PressAsync(admin, "Reconcile now");
+        var panel = admin.Page.Locator("[data-module=payments]");
+        await Expect(panel).ToContainTextAsync(new Regex(@"A dispute is open.*Players’ debts\$3.50.*Fees\$1.94"));
+        await Expect(panel).Not.ToContainTextAsync("Mismatches");
+        await admin.PictureAsync("dashboard-payments", "[data-module=payments]");
+        using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", server.Key) } };
+        Assert.Contains("\"problems\":[]", await http.GetStringAsync($"{server.Address}/api/payments/verify"));
+        Assert.Contains(
+            ",Provider,usd-test,500,500\r\n",
+            await http.GetStringAsync($"{server.Address}/api/payments/ledger.csv")
+        );
+    }
+
+    private async Task<Player> SignUpAsync(string site)
+    {
+        var player = await browser.VisitAsync($"{site}/account", isPhone: true);
+        await VirtualAuthenticator.AddAsync(player.Page);
+        await PressAsync(player, "Add a passkey");
+        await Expect(player.Page.Locator("#state")).ToHaveTextAsync("You are signed in.");
+        return player;
+    }
+}

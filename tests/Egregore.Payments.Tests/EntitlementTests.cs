@@ -1,0 +1,94 @@
+using Egregore.Npcs;
+using Egregore.Testing;
+using static Egregore.Payments.PaymentsModule;
+
+namespace Egregore.Payments.Tests;
+
+public sealed partial class Arcade : Game
+{
+    [Table]
+    public partial record Seat([Key] PeerId Player);
+
+    public override IReadOnlyList<Module> Modules =>
+        [new NpcsModule(new Usher()), new PaymentsModule { Products = [new("time", "Time", 1) { PlayMinutes = 2 }] }];
+
+    protected override IMotion Motion => new TopDown();
+
+    protected override void OnJoin(ReducerContext ctx) => Seats.Put(new(ctx.Sender));
+
+    [Reducer]
+    private void Hire(ReducerContext ctx) => ctx.Spawn<Usher>($"Usher {Seats.Count}");
+
+    private sealed class Usher : NpcKind
+    {
+        public Usher() => Goal("wait", npc => npc.Wait(9));
+    }
+}
+
+public sealed partial class Reading : Game
+{
+    public override IReadOnlyList<Module> Modules =>
+        [new PaymentsModule { Products = [new("time", "Time", 1) { PlayMinutes = 2 }], FreePlayMinutes = 1 }];
+}
+
+public sealed class EntitlementTests
+{
+    [Fact]
+    public void Play_time_is_paid_in_advance_once_for_all_rooms_and_ends_the_session()
+    {
+        var world = new TestWorld<Reading>();
+        var ada = world.Join("Ada", room: "red");
+        Assert.Equal(0, Assert.Single(world.Rows<PlayTime>()).Minutes);
+        world.Call(Calls.DeliverPurchase("a", ada.Id, "time"));
+        ada.JoinAlso(room: "blue");
+        world.Advance(175);
+        Assert.Equal([true, true], world.Players.Select(player => player.IsConnected));
+        world.Advance(15);
+        Assert.DoesNotContain(world.Players, player => player.IsConnected);
+        Assert.Contains(NoPlayTime, Assert.ThrowsAny<Exception>(() => ada.JoinAlso(room: "green")).Message);
+    }
+
+    [Fact]
+    public void An_NPC_needs_no_play_time()
+    {
+        var world = new TestWorld<Arcade>();
+        world.Call(Arcade.Calls.Hire());
+        world.Advance(3);
+        Assert.Single(world.Rows<Arcade.Seat>());
+    }
+
+    [Fact]
+    public void A_delivery_after_its_revocation_does_nothing_and_players_cannot_deliver()
+    {
+        var world = new TestWorld<Labyrinth>();
+        var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
+        world.Call(Calls.RevokePurchase("a", ada.Id, "hints", runsOnRefund: true));
+        world.Call(Calls.DeliverPurchase("a", ada.Id, "hints"));
+        Assert.ThrowsAny<Exception>(() => ada.Call(Calls.DeliverPurchase("b", ada.Id, "hints")));
+        Assert.Empty(world.Rows<Labyrinth.Pouch>());
+
+        world.Call(Calls.DeliverPurchase("c", ada.Id, "lantern"));
+        world.Advance(2);
+        Assert.NotNull(ada.Sees<Entitlement>($"{ada.Id}:lantern"));
+        Assert.Null(bob.Sees<Entitlement>($"{ada.Id}:lantern"));
+    }
+
+    [Fact]
+    public void A_priced_asset_needs_a_purchase_in_any_spelling_of_its_id()
+    {
+        var world = new TestWorld<Labyrinth>();
+        var id = world.Call(
+            Content.ContentModule.Calls.AddAsset(Labyrinth.Mazes.Encode(Labyrinth.Mazes.Generate!(new(1))))
+        );
+        var ada = world.Join("Ada", room: "free", options: new Labyrinth.Pick(id));
+        world.Call(Calls.SetAssetListing(id, ada.Id, hasPrice: true, version: 2));
+        world.Call(Calls.SetAssetListing(id, ada.Id, hasPrice: false, version: 1));
+        foreach (var spelling in (string[])[id, id.ToUpperInvariant(), id + " ", id[..16]])
+        {
+            var refusal = Assert.ThrowsAny<Exception>(() =>
+                world.Join("Eve", room: "paid", options: new Labyrinth.Pick(spelling))
+            );
+            Assert.Matches(spelling == id ? "Buy this maze" : "Buy this maze|no such maze", refusal.Message);
+        }
+    }
+}

@@ -1,0 +1,194 @@
+using Egregore.Payments.Server;
+using Egregore.Payments.Server.Money;
+using Egregore.Payments.Tests.Support;
+using Egregore.Simulation.Money;
+using Microsoft.AspNetCore.Http;
+
+namespace Egregore.Payments.Tests;
+
+public class ProviderTests : PaymentTest
+{
+    [Fact]
+    public async Task Forged_changed_and_old_webhooks_are_refused_and_a_repeated_one_does_nothing()
+    {
+        await Node.Deposits.BeginAsync(Ada, "a", 500);
+        Stripe.Pay(Stripe.Payments[0]);
+        var (body, now) = (Stripe.Webhooks[0], Rig.Clock.NowMs / 1_000);
+        string[] forged =
+        [
+            "",
+            "t",
+            "t=x,v1=",
+            StripeJudge.Sign(body, now, "other"),
+            StripeJudge.Sign(body + " ", now),
+            StripeJudge.Sign(body, now - 301),
+        ];
+        foreach (var signature in forged)
+        {
+            await RefusedAsync("bad-arguments", () =>
+                Node.Deposits.ReceiveWebhookAsync(body, new HeaderDictionary { ["Stripe-Signature"] = signature })
+            );
+        }
+        await Node.ServeProviderAsync();
+        await AssertHasAsync(Ada);
+
+        await PassAsync();
+        Stripe.Requests.Clear();
+        Stripe.Webhooks.Add(body);
+        await PassAsync();
+        Assert.Empty(Stripe.Requests);
+        await AssertHasAsync(Ada, bought: 500);
+    }
+
+    [Fact]
+    public async Task Even_a_stolen_webhook_secret_buys_no_credits()
+    {
+        await Node.Deposits.BeginAsync(Ada, "a", 500);
+        Stripe.Pay(Stripe.Payments[0] with { });
+        Assert.Contains("\"paid\"", Assert.Single(Stripe.Webhooks));
+        await PassAsync();
+        await AssertHasAsync(Ada);
+    }
+
+    [Fact]
+    public async Task An_answer_that_another_node_has_overtaken_is_discarded()
+    {
+        var payment = await DepositAsync(Ada);
+        Stripe.Refund(payment, 100);
+        var answers = 0;
+        Rig.Meanwhile = async () =>
+        {
+            // The charge, with the first refund only, is on its way.
+            if (++answers != 2)
+                return;
+            Stripe.Refund(payment, 200);
+            await PassAsync();
+        };
+        await PassAsync();
+        await AssertHasAsync(Ada, bought: 700);
+    }
+
+    [Fact]
+    public async Task The_operator_refunds_a_deposit_once()
+    {
+        var (payment, _) = await SellAsync();
+        for (var i = 0; i < 2; i++)
+        {
+            await Node.Deposits.RefundAsync(payment.Deposit);
+            await PassAsync(days: 2);
+        }
+        Assert.Equal(1_000, payment.Refunded);
+        await AssertHasAsync(Ada);
+        await AssertHasAsync(Bob);
+        Assert.Empty((await OverviewAsync()).Alerts);
+    }
+
+    [Theory]
+    [InlineData(nameof(ProviderFault.TimesOut))]
+    [InlineData(nameof(ProviderFault.FailsInside))]
+    [InlineData(nameof(ProviderFault.RateLimited))]
+    public async Task A_payout_without_an_answer_is_sent_once_also_after_its_key_has_expired(string fault)
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        await RequestPayoutAsync(Bob, 400);
+        var requests = 0;
+        Rig.NextFault = () => ++requests == 2 ? Enum.Parse<ProviderFault>(fault) : ProviderFault.None;
+        await Assert.ThrowsAnyAsync<IOException>(Node.Payouts.SendAsync);
+        await AssertHasAsync(Bob, earned: 450);
+        await PassAsync(days: 2);
+        Assert.Equal(Assert.Single(Stripe.Transfers).Id, (await WalletAsync(Bob)).Payouts[0].Reference);
+    }
+
+    [Fact]
+    public async Task A_refused_payout_returns_to_the_wallet_and_alerts_the_operator()
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        Stripe.Book("payout", "po_1", -900);
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        await AssertHasAsync(Bob, earned: 850);
+        Assert.Contains("too low", Assert.Single((await OverviewAsync()).Alerts));
+    }
+
+    [Fact]
+    public async Task The_daily_reconciliation_reports_what_only_one_side_has()
+    {
+        await Node.Deposits.BeginAsync(Ada, "a", 500);
+        Stripe.Payments[0].PaidMs = 1;
+        Stripe.Book("transfer", "tr_stolen", -70);
+        await PassAsync(days: 1);
+        Assert.Equal(
+            [Stripe.Payments[0].Deposit, "tr_stolen"],
+            (await OverviewAsync()).Mismatches.Select(one => one.Id).Order()
+        );
+        await Node.Database.WriteAsync(sql => Reconciliation.Dismiss(sql, "tr_stolen"));
+        await PassAsync(days: 1);
+        Assert.Single((await OverviewAsync()).Mismatches);
+    }
+
+    [Fact]
+    public async Task The_operator_records_manual_deposits_and_payouts()
+    {
+        await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
+        var deposit = await Node.Deposits.BeginAsync(Ada, "a", 1_000);
+        await PassAsync(days: 3);
+        await Node.Deposits.RecordAsync(Assert.Single((await OverviewAsync()).Deposits).Id, 1_000, "bank 1");
+        await Node.Deposits.RecordAsync(deposit.Id, 1_000, "bank 1");
+        await BuyAsync(Ada, await ListAsync(Bob));
+        await PassAsync(days: 30);
+        foreach (var isPaid in (bool[])[false, true])
+        {
+            await RequestPayoutAsync(Bob, 850);
+            await PassAsync(days: 1);
+            var payout = Assert.Single((await OverviewAsync()).Payouts);
+            Assert.Equal("DE00 1234", payout.Payee);
+            await Node.Payouts.RecordAsync(payout.Id, isPaid, "0xabc");
+            await RefusedAsync("final", () => Node.Payouts.RecordAsync(payout.Id, !isPaid, "0xabc"));
+        }
+        await AssertHasAsync(Ada);
+        await AssertHasAsync(Bob);
+        Assert.Empty(Stripe.Requests);
+    }
+
+    [Fact]
+    public async Task Play_money_is_claimed_once_a_day_and_cannot_be_bought()
+    {
+        await Node.Shop.ClaimAsync(Ada);
+        await AssertHasAsync(Ada);
+        await RestartAsync(new());
+        foreach (var days in (int[])[0, 0, 1])
+        {
+            await PassAsync(days);
+            await Node.Shop.ClaimAsync(Ada);
+        }
+        await AssertHasAsync(Ada, granted: 2_000);
+        await RefusedAsync("play-money", () => DepositAsync(Ada));
+    }
+
+    [Fact]
+    public async Task Stored_money_keeps_its_currency_its_provider_and_its_test_mode()
+    {
+        await DepositAsync(Ada);
+        var old = Rig.Options;
+        PaymentOptions[] changed =
+        [
+            new(),
+            old with
+            {
+                Currency = "jpy",
+            },
+            old with
+            {
+                Provider = PaymentProvider.Manual,
+            },
+            old with
+            {
+                Stripe = new() { SecretKey = "live" },
+            },
+        ];
+        foreach (var options in changed)
+            await Assert.ThrowsAsync<InvalidDataException>(() => RestartAsync(options));
+    }
+}

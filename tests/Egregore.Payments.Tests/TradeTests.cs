@@ -1,0 +1,284 @@
+using Egregore.Payments.Server;
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Trade;
+using Egregore.Payments.Server.Views;
+using Egregore.Payments.Tests.Support;
+using Egregore.Simulation.Money;
+using static Egregore.Payments.PaymentsModule;
+
+namespace Egregore.Payments.Tests;
+
+public class TradeTests : PaymentTest
+{
+    [Fact]
+    public async Task A_creator_is_paid_85_percent_after_30_days()
+    {
+        var (_, order) = await SellAsync();
+        Assert.Equal(order.Item, Assert.Single(Rig.Rows<Entitlement>()).Item);
+        await PassAsync(days: 29.9);
+        await AssertHasAsync(Bob, held: 850);
+        Assert.Equal(1_000, (await OverviewAsync()).Liabilities);
+        await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 1));
+        await PassAsync(days: 0.2);
+        await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 851));
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync(days: 1);
+        Assert.Equal(850, Assert.Single(Stripe.Transfers).Amount);
+        var books = await OverviewAsync();
+        Assert.Equal(
+            (0, 150, -59),
+            (books.Liabilities, books.Balances[AccountKind.Revenue], books.Balances[AccountKind.Fees])
+        );
+        Assert.Empty(books.Alerts);
+    }
+
+    [Theory]
+    [InlineData(85, 20, 680, 170)]
+    [InlineData(100, 100, 0, 1_000)]
+    [InlineData(0, 0, 0, 0)]
+    public async Task A_remix_pays_the_original_also_through_its_authors_own_remix(
+        int creator,
+        int remix,
+        int own,
+        int royalty
+    )
+    {
+        await RestartAsync(Rig.Options with { CreatorPercent = creator, RemixPercent = remix, HoldDays = 0 });
+        await DepositAsync(Ada);
+        await BuyAsync(Ada, await ListAsync(Eve, original: Rig.Assets.Add(Eve, Rig.Assets.Add(Bob))));
+        await PassAsync();
+        await AssertHasAsync(Eve, earned: own);
+        await AssertHasAsync(Bob, earned: royalty);
+    }
+
+    [Fact]
+    public async Task Granted_credit_stays_granted_through_a_sale()
+    {
+        await Node.Shop.GrantAsync(Ada, "gift", 600);
+        await SellAsync();
+        await PassAsync(days: 31);
+        await AssertHasAsync(Ada, bought: 600);
+        await AssertHasAsync(Bob, granted: 510, earned: 340);
+        await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 341));
+        await RefusedAsync("balance", () => Node.Payouts.RequestAsync(Ada, "a", 1));
+    }
+
+    [Fact]
+    public async Task Concurrent_purchases_on_two_nodes_spend_one_balance_once()
+    {
+        await DepositAsync(Ada);
+        PaymentSystem[] nodes = [Node, await Rig.StartNodeAsync()];
+        var orders = Enumerable
+            .Range(0, 20)
+            .Select(i => nodes[i % 2].Shop.BuyAsync(Ada, $"{i / 2}", "gems", 300))
+            .ToArray();
+        await RefusedAsync("balance", () => Task.WhenAll(orders));
+        Assert.Equal(6, orders.Count(order => order.IsCompletedSuccessfully));
+        Assert.Equal([1, 1, 1], Rig.Rows<Stall.Arrival>().Select(one => one.Purchases));
+        await AssertHasAsync(Ada, bought: 100);
+    }
+
+    [Fact]
+    public async Task A_purchase_that_the_game_rejects_is_refunded()
+    {
+        await DepositAsync(Ada);
+        Assert.Equal("Sold out.", (await BuyAsync(Ada, "sold-out", 100)).Note);
+        await PassAsync();
+        await AssertHasAsync(Ada, bought: 1_000);
+        Assert.Empty(Rig.Rows<Stall.Arrival>());
+    }
+
+    [Fact]
+    public async Task An_asset_can_be_returned_once_and_for_two_days()
+    {
+        var (_, order) = await SellAsync();
+        await Node.Shop.RefundAsync(order.Id, Ada);
+        await Node.Shop.RefundAsync(order.Id, Ada);
+        await AssertHasAsync(Ada, bought: 1_000);
+        await AssertHasAsync(Bob);
+        Assert.Empty(Rig.Rows<Entitlement>());
+        var again = await BuyAsync(Ada, order.Item);
+        await RefusedAsync("final", () => Node.Shop.RefundAsync(again.Id, Ada));
+        Assert.Equal(850, (await WalletAsync(Bob)).Days[^1].Earned);
+        Assert.Equal(1_000, (await WalletAsync(Ada)).Days[^1].Spent);
+
+        (_, order) = await SellAsync();
+        await PassAsync(days: 2);
+        await RefusedAsync("final", () => Node.Shop.RefundAsync(order.Id, Ada));
+    }
+
+    [Fact]
+    public async Task Nobody_lists_returns_or_rates_for_another_player()
+    {
+        var (_, order) = await SellAsync();
+        await RefusedAsync("not-found", () => Node.Market.ListAsync(Eve, order.Item, 0, isForSale: true));
+        await RefusedAsync("not-found", () => Node.Shop.RefundAsync(order.Id, Eve));
+        await RefusedAsync("not-found", () => Node.Market.RateAsync(Bob, order.Id, 5));
+        await RefusedAsync("original", () => ListAsync(Eve, original: order.Item));
+        await RefusedAsync("owned", () => BuyAsync(Bob, order.Item));
+        await RefusedAsync("owned", () => BuyAsync(Ada, order.Item));
+    }
+
+    [Fact]
+    public async Task A_search_sorts_and_filters_and_a_withdrawn_asset_stays_with_its_buyer()
+    {
+        var cheap = await ListAsync(Eve, 5);
+        var (_, order) = await SellAsync();
+        await Node.Market.RateAsync(Ada, order.Id, 5);
+        Assert.Equal([order.Item, cheap], await FindAsync("rated"));
+        Assert.Equal([order.Item, cheap], await FindAsync("popular"));
+        Assert.Equal([cheap, order.Item], await FindAsync("cheap"));
+        Assert.Equal([order.Item], await FindAsync("new", "MAP 1"));
+        Assert.Empty(await FindAsync("new", "%'"));
+        await Node.Market.ListAsync(Bob, order.Item, 1_000, isForSale: false);
+        Assert.Equal([cheap], await FindAsync("new"));
+        Assert.Equal([order.Item], await FindAsync("owned"));
+        await RefusedAsync("not-found", () => BuyAsync(Eve, order.Item));
+
+        Task<List<string>> FindAsync(string view, string text = "") =>
+            Node.Database.ReadAsync(sql =>
+                Storefront.Read(sql, Node, Ada, text, view, 0).Assets.ConvertAll(one => one.Asset.Id)
+            );
+    }
+
+    [Theory]
+    [InlineData(29)]
+    [InlineData(0)]
+    public async Task A_chargeback_in_the_holding_period_undoes_the_sale_even_without_its_webhook(int afterDays)
+    {
+        var (payment, _) = await SellAsync();
+        await PassAsync(afterDays);
+        Stripe.OpenDispute(payment, 1_000);
+        Stripe.Webhooks.Clear();
+        Rig.Clock.NowMs += (31 - afterDays) * Times.DayMs;
+        await Node.Reconciliation.CatchUpAndReleaseAsync();
+        await AssertHasAsync(Bob, held: 850);
+        await PassAsync();
+        await AssertHasAsync(Bob);
+        await AssertHasAsync(Ada);
+        Assert.Empty(Rig.Rows<Entitlement>());
+        await RefusedAsync("frozen", () => DepositAsync(Ada));
+    }
+
+    [Fact]
+    public async Task A_chargeback_after_the_payout_is_a_debt_and_winning_it_returns_only_the_rest()
+    {
+        var (payment, _) = await SellAndPayOutAsync();
+        Stripe.OpenDispute(payment, 1_000);
+        await PassAsync();
+        await AssertHasAsync(Ada, debt: 850);
+        await AssertHasAsync(Bob);
+        Assert.Equal(new(Ada, 850), Assert.Single((await OverviewAsync()).Debtors));
+        Stripe.CloseDispute(payment, isWon: true);
+        await PassAsync();
+        await AssertHasAsync(Ada, bought: 150);
+        Assert.False((await WalletAsync(Ada)).IsFrozen);
+    }
+
+    [Fact]
+    public async Task A_takedown_refunds_all_buyers_but_never_with_money_that_was_paid_out()
+    {
+        var (_, order) = await SellAndPayOutAsync();
+        await DepositAsync(Eve);
+        await BuyAsync(Eve, order.Item);
+        Rig.Assets.Removed.Add(order.Item);
+        await PassAsync();
+        await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Ada, bought: 150, granted: 850);
+        await AssertHasAsync(Bob, debt: 850);
+        await DepositAsync(Bob);
+        await AssertHasAsync(Bob, bought: 150);
+    }
+
+    [Fact]
+    public async Task A_helper_earns_money_only_from_the_player_who_asked_and_only_while_that_money_stays()
+    {
+        var payment = await DepositAsync(Ada);
+        await BuyAsync(Ada, "gems", 300);
+        await WorkAsync(Eve, payer: Bob, 100);
+        await WorkAsync(Eve, payer: default, 100);
+        await AssertHasAsync(Eve, granted: 200);
+        await WorkAsync(Bob, payer: Ada, 100);
+        await AssertHasAsync(Bob, granted: 40, held: 60);
+        Stripe.OpenDispute(payment, 1_000);
+        await PassAsync();
+        await AssertHasAsync(Bob, granted: 100);
+        await AssertHasAsync(Ada);
+    }
+
+    [Fact]
+    public async Task The_operator_can_fund_the_worlds_own_work()
+    {
+        await RestartAsync(Rig.Options with { HelperPercent = 0, WorldHelperPercent = 100 });
+        await DepositAsync(Ada);
+        await BuyAsync(Ada, "gems", 300);
+        await PassAsync(days: 30);
+        await WorkAsync(Bob, payer: default, 400);
+        await PassAsync(days: 30);
+        await AssertHasAsync(Bob, granted: 100, earned: 300);
+    }
+
+    [Fact]
+    public async Task Earnings_need_a_signed_receipt_and_wait_for_a_payee()
+    {
+        var receipt = ReceiptFor(Eve, default, 7);
+        Assert.False(await Node.Payroll.TryRecordAsync([receipt with { Work = 2 * receipt.Work }]));
+        Assert.True(await Node.Payroll.TryRecordAsync([receipt, receipt]));
+        await PassAsync(days: 0.5);
+        await Node.Payroll.LinkAsync(Eve, Bob);
+        await PassAsync();
+        await AssertHasAsync(Bob, granted: 7);
+        Assert.Equal(
+            [new(receipt.HourMs, 7, 7, 0)],
+            (await Node.Database.ReadAsync(sql => HelperEarnings.Read(sql, Node, Eve))).Hours
+        );
+    }
+
+    [Fact]
+    public async Task The_operator_is_warned_when_helpers_cost_too_much()
+    {
+        await DepositAsync(Ada);
+        await WorkAsync(Bob, Ada, 400);
+        await Node.Database.WriteAsync(sql => Economics.CountPlayers(sql, 2 * Times.HourMs));
+        Assert.Equal(new(2, 1_000, 0, 400, 0, 0, 2_100), (await OverviewAsync()).Economics);
+        Assert.Empty((await OverviewAsync()).Alerts);
+        await RestartAsync(Rig.Options with { HelperCoreHourPay = 15 });
+        await WorkAsync(Bob, Ada, 400);
+        Assert.Matches("than players bring in.*than cloud cores", string.Concat((await OverviewAsync()).Alerts));
+    }
+
+    [Fact]
+    public async Task A_contest_awards_one_badge_and_granted_credit()
+    {
+        await RestartAsync(Rig.Options with { ContestPrize = 50 });
+        Rig.Assets.Contests.AddRange(new(1, "Caves", Entries: 3, Ada), new(2, "Alone", Entries: 1, Eve));
+        await PassAsync(days: 1);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, granted: 50);
+        Assert.Equal(
+            [(Ada, ContestBadge, 1)],
+            Rig.Rows<Entitlement>().Select(one => (one.Player, one.Item, one.Count))
+        );
+    }
+
+    [Fact]
+    public async Task A_game_that_was_restored_to_an_earlier_time_gets_its_purchases_and_prices_again()
+    {
+        await SellAsync();
+        await PassAsync();
+        Rig.World = new();
+        await Node.Deliveries.RepairAsync();
+        await PassAsync();
+        Assert.Single(Rig.Rows<Entitlement>());
+        Assert.True(Assert.Single(Rig.Rows<ListedAsset>()).HasPrice);
+    }
+
+    private async Task<(FakePayment, Order)> SellAndPayOutAsync()
+    {
+        var sale = await SellAsync();
+        await PassAsync(days: 30);
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        return sale;
+    }
+}

@@ -1,0 +1,196 @@
+using Egregore.Payments.Server;
+using Egregore.Payments.Server.Providers;
+using Egregore.Payments.Server.Views;
+using Egregore.Server.Seams;
+
+namespace Egregore.Simulation.Money;
+
+/// <summary>
+/// One scenario on two nodes: three honest players and a ring of three trade for two months. The ring buys from
+/// itself with free credit and with money, invents work, and charges back. No honest player pays the ring.
+/// </summary>
+internal sealed class MoneyRun(MoneyRig rig, ulong seed)
+{
+    private const int Price = 400;
+    private const int ActionsPerMonth = 9;
+
+    private readonly MoneyCheck _check = new(rig);
+    private readonly Dictionary<PeerId, string> _assets = [];
+    private SimulationRandom _random = new(seed);
+    private PaymentSystem[] _nodes = [];
+    private bool _isInterleaved;
+    private int _requests;
+
+    private FakeStripe Stripe => rig.Stripe;
+
+    public async Task<MoneyReport> RunAsync()
+    {
+        foreach (var seller in MoneyCheck.Honest[1..].Concat(MoneyCheck.Ring[1..]))
+        {
+            var asset = _assets[seller] = rig.Assets.Add(seller);
+            await AskAsync(node => node.Market.ListAsync(seller, asset, Price, isForSale: true));
+        }
+        await AskAsync(node => node.Shop.GrantAsync(MoneyCheck.Ring[0], "gift", Price / 2));
+        await DepositAsync(MoneyCheck.Honest[0]);
+        await DepositAsync(MoneyCheck.Ring[0]);
+        await PassAsync(Times.MinuteMs);
+
+        rig.NextFault = () => _random.Chance(0.15) ? (ProviderFault)(1 + _random.Next(4)) : ProviderFault.None;
+        rig.Meanwhile = InterleaveAsync;
+        for (var month = 0; month < 2; month++)
+        {
+            for (var i = 0; i < ActionsPerMonth; i++)
+                await ActAsync(_random.Chance(0.6) ? MoneyCheck.Ring : MoneyCheck.Honest);
+            await PassAsync(16 * Times.DayMs);
+            await PassAsync(16 * Times.DayMs);
+            foreach (var player in _assets.Keys)
+                await CashOutAsync(player);
+            await PassAsync(0);
+        }
+
+        // The outages end, and everything that is open has to settle.
+        (rig.NextFault, _isInterleaved) = (() => ProviderFault.None, true);
+        for (var i = 0; i < 3; i++)
+            await PassAsync(Times.DayMs);
+        return await _nodes[0].Database.ReadAsync(_check.Judge);
+    }
+
+    private Task ActAsync(PeerId[] group) =>
+        _random.Next(16) switch
+        {
+            < 4 => BuyAsync(group[_random.Chance(0.8) ? 0 : 1], _assets[Pick(group[1..])], Price),
+            4 or 5 => BuyAsync(group[0], "gems", 300),
+            6 => BuyAsync(group[0], "sold-out", 100),
+            7 => DepositAsync(Pick(group)),
+            8 or 9 => WorkAsync(Pick(group[1..]), Pick([group[0], group[0], group[2], default])),
+            10 when _check.Orders.Count > 0 => RefundAsync(Pick([.. _check.Orders]), Pick<PeerId?>([group[0], null])),
+            11 => Task.FromResult(rig.Assets.Removed.Add(_assets[group[1]])),
+            12 or 13 => ReverseAsync(),
+            _ => PassAsync(Times.HourMs),
+        };
+
+    private async Task DepositAsync(PeerId player)
+    {
+        var (id, url) = ($"{++_requests}", "");
+        if (!await AskAsync(async node => url = (await node.Deposits.BeginAsync(player, id, 1_000)).Url))
+            return;
+        var payment = Stripe.Payments.Single(one => url.EndsWith($"/{one.Number}", StringComparison.Ordinal));
+        _check.Payments.Add((player, payment));
+        Stripe.Pay(payment);
+    }
+
+    private async Task BuyAsync(PeerId buyer, string item, long price)
+    {
+        var (id, order) = ($"{++_requests}", "");
+        if (await AskAsync(async node => order = (await node.Shop.BuyAsync(buyer, id, item, price)).Id))
+            _check.Orders.Add(order);
+    }
+
+    private async Task RefundAsync(string order, PeerId? buyer)
+    {
+        if (await AskAsync(node => node.Shop.RefundAsync(order, buyer)))
+            _check.Refunded.Add(order);
+    }
+
+    /// <summary>Work for 100 credits, whose two running totals arrive in either order.</summary>
+    private async Task WorkAsync(PeerId helper, PeerId payer)
+    {
+        var total = new EarningsReceipt($"{++_requests}", helper, payer, rig.Clock.NowMs, 5_400_000_000_000, 0);
+        var half = total with { Work = total.Work / 2 };
+        foreach (var receipt in _random.Chance(0.5) ? [half, total] : new[] { total, half })
+        {
+            await AskAsync(node => node.Payroll.TryRecordAsync([receipt.SignedWith(rig.Key)]));
+            await AskAsync(node => node.Payroll.CollectAsync(helper, helper));
+        }
+        _check.WorkCredits += 100;
+    }
+
+    private async Task ReverseAsync()
+    {
+        var (player, payment) = Pick([.. _check.Payments]);
+        var amount = Pick([payment.Net, payment.Net, payment.Net / 10]);
+        if (payment.DisputeStatus == "needs_response")
+            Stripe.CloseDispute(payment, isWon: _random.Chance(0.5));
+        else if (payment.DisputeStatus is null && amount > 0 && _random.Chance(0.7))
+            _check.ChargeBack(payment, amount);
+        else if (payment.DisputeStatus is null && MoneyCheck.Honest.Contains(player))
+            await AskAsync(node => node.Deposits.RefundAsync(payment.Deposit));
+    }
+
+    private async Task CashOutAsync(PeerId player)
+    {
+        var (id, balances) = ($"{++_requests}", await _nodes[0].Database.ReadAsync(sql => Balances.Read(sql, player)));
+        if (balances.Spendable < 1)
+            return;
+        await AskAsync(async node =>
+            Stripe.Onboarded.Add((await node.Payouts.OnboardAsync(player, null)).Split('/')[^1])
+        );
+        // It asks for everything first, including free and held credit.
+        foreach (var credits in new[] { balances.Spendable + balances.Held, balances.Earned }.Distinct())
+        {
+            if (await AskAsync(node => node.Payouts.RequestAsync(player, $"{id}-{(long)credits}", (long)credits)))
+                _check.Payouts.Add($"{id}-{(long)credits}");
+        }
+    }
+
+    private async Task PassAsync(long ms)
+    {
+        rig.Clock.NowMs += ms;
+        await AskAsync(ServeAsync);
+    }
+
+    /// <summary>Sends webhooks in any order. Some are dropped, and some stay to be sent again.</summary>
+    private async Task ServeAsync(PaymentSystem node)
+    {
+        for (var count = Stripe.Webhooks.Count; count > 0; count--)
+        {
+            var body = Pick([.. Stripe.Webhooks]);
+            if (_random.Chance(0.7))
+                Stripe.Webhooks.Remove(body);
+            if (_random.Chance(0.7))
+                await rig.SendWebhookAsync(node, body);
+        }
+        await node.ServeProviderAsync();
+        await node.ServeGameAsync();
+    }
+
+    /// <summary>Lets another node overtake one that waits for an answer.</summary>
+    private async Task InterleaveAsync()
+    {
+        if (_isInterleaved || rig.IsDead || !_random.Chance(0.08))
+            return;
+        _isInterleaved = true;
+        await Task.WhenAny(ServeAsync(Pick(_nodes)));
+        _isInterleaved = false;
+    }
+
+    /// <summary>
+    /// Repeats a request until a living server answers, and at times once more. False: it was refused.
+    /// </summary>
+    private async Task<bool> AskAsync(Func<PaymentSystem, Task> request)
+    {
+        while (true)
+        {
+            try
+            {
+                if (_nodes is [])
+                    _nodes = [await rig.StartNodeAsync(), await rig.StartNodeAsync()];
+                await request(Pick(_nodes));
+                if (!rig.IsDead && _random.Chance(0.9))
+                    return true;
+            }
+            catch (Exception e) when (rig.IsDead || e is PaymentRefusal or ProviderException)
+            {
+                if (!rig.IsDead)
+                    return false;
+            }
+            if (rig.IsDead)
+            {
+                rig.Revive();
+                _nodes = [];
+            }
+        }
+    }
+
+    private T Pick<T>(T[] choices) => choices[_random.Next(choices.Length)];
+}

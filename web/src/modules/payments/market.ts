@@ -1,0 +1,158 @@
+import { button, h } from '../../dashboard/dom';
+import { text } from '../../dashboard/table';
+import { fromBase64 } from '../../edge/bytes';
+import { cryptoStart } from '../../edge/crypto';
+import { device } from '../../edge/device';
+import { messageOf } from '../../edge/errors';
+import { DETOUR, tabValue } from '../../edge/store';
+import { connect } from './client';
+import './market.css';
+import type { AssetView, Order, Storefront } from './types';
+import { between, field, note, number, price, type Cell } from './widgets';
+
+const LICENCE = 'You buy the right to use a creation on this server. Its data is public, and others can see it too.';
+
+const { ask, askOnce } = connect(device);
+const byId = <T extends HTMLElement>(id: string) => document.getElementById(id) as T;
+const [search, view] = [byId<HTMLInputElement>('text'), byId<HTMLSelectElement>('view')];
+const [controls, dialog] = [document.querySelector('fieldset')!, document.querySelector('dialog')!];
+let shop: Storefront;
+let page = 0;
+
+tabValue(DETOUR, 'account');
+for (const id of ['wallet', 'back']) byId<HTMLAnchorElement>(id).search = location.search;
+if (location.hash === '#sell') view.value = 'mine';
+else search.value = location.hash.slice(1);
+search.form!.onsubmit = view.onchange = (event) => (event.preventDefault(), turnTo(0));
+byId('previous').onclick = () => turnTo(page - 1);
+byId('next').onclick = () => turnTo(page + 1);
+void run(() => cryptoStart(location.search, true));
+
+function turnTo(next: number): void {
+  void run(async () => (page = next));
+}
+
+/** Runs an action, and then draws the page anew, since a refusal can mean that a price has changed. */
+async function run(action: () => Promise<unknown>, success = ''): Promise<void> {
+  const focused = document.activeElement as HTMLElement;
+  const card = focused.closest('article')?.id;
+  let problem = '';
+  const fail = (error: unknown) => (problem ||= messageOf(error));
+  controls.disabled = true;
+  await action().catch(fail);
+  await ask<Storefront>('search', { text: search.value, view: view.value, page }).then(draw, fail);
+  controls.disabled = false;
+  text('message', problem || success);
+  byId('message').classList.toggle('warning', problem !== '');
+  (card ? byId(card) : focused)?.focus();
+}
+
+function draw(answer: Storefront): void {
+  const { terms, balances, products, assets, hasMore } = (shop = answer);
+  const isSelling = view.value === 'mine';
+  text('wallet', `Your wallet: ${number(balances.spendable)} credits`);
+  document.title = document.querySelector('h1')!.textContent = terms.hasMarket ? 'Marketplace' : 'Shop';
+  byId('products').replaceChildren(
+    ...products.map(({ product: { id, title, description, price: credits }, isOwned }) =>
+      offer(
+        id,
+        h('h3', {}, title),
+        note(description),
+        isOwned
+          ? h('p', {}, 'You own this.')
+          : buyButton(id, title, credits, 'You get it at once, and cannot return it.'),
+      ),
+    ),
+  );
+  const shares =
+    `You get ${terms.creatorPercent} % of each sale, after ${terms.holdDays} days. A remix passes ` +
+    `${terms.remixPercent} % of that to its original. What a buyer pays in free credit reaches you as free credit.`;
+  text('terms', isSelling ? shares : LICENCE);
+  const empty = h(
+    'p',
+    {},
+    'Nothing here. ',
+    h('a', { href: `studio${location.search}` }, 'Make something in the studio.'),
+  );
+  byId('assets').replaceChildren(...(assets.length > 0 ? assets.map(creation) : [empty]));
+  byId('creations').hidden = !terms.hasMarket;
+  byId('previous').hidden = page === 0;
+  byId('next').hidden = !hasMore;
+}
+
+function offer(id: string, ...parts: Cell[]): HTMLElement {
+  return h('article', { id: `offer-${id}`, tabIndex: -1 }, ...parts);
+}
+
+function creation(shown: AssetView): HTMLElement {
+  const { asset, listing, order } = shown;
+  const isMine = asset.author === shop.player;
+  const facts = [
+    asset.kind,
+    asset.original && 'remix',
+    isMine ? 'by you' : `by ${asset.author.slice(0, 8)}`,
+    listing && `${listing.sales} sold`,
+    listing?.ratings && `★ ${(listing.stars / listing.ratings).toFixed(1)} (${listing.ratings})`,
+  ];
+  const { refundHours } = shop.terms;
+  const licence = `${LICENCE} ${refundHours ? `You can return it once, within ${refundHours} hours.` : 'It is final.'}`;
+  return offer(
+    asset.id,
+    preview(asset),
+    h('h3', {}, asset.name),
+    note(facts.filter(Boolean).join(' · ')),
+    (isMine || !!order) && asset.playUrl !== '' && h('a', { href: asset.playUrl }, 'Play'),
+    ...(isMine ? selling(shown) : order ? owning(order) : [buyButton(asset.id, asset.name, listing!.price, licence)]),
+  );
+}
+
+function preview(asset: AssetView['asset']): Cell {
+  // In an image, SVG can neither run scripts nor load anything.
+  const svg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 64 64">${asset.preview}</svg>`;
+  if (asset.preview) return h('img', { alt: '', src: `data:image/svg+xml,${encodeURIComponent(svg)}` });
+  if (!asset.bytes) return false;
+  const canvas = h('canvas', { ariaHidden: 'true' });
+  void import(/* @vite-ignore */ device.address('/content.js')).then((content: typeof import('../content/content')) =>
+    content.drawThing(canvas, fromBase64(asset.bytes)),
+  );
+  return canvas;
+}
+
+function buyButton(item: string, title: string, credits: number, conditions: string): HTMLElement {
+  const buy = async () => {
+    const order = await askOnce<Order>('buy', { item, credits });
+    if (order.state === 'Refunded') throw new Error(`${order.note} You have your credits back.`);
+  };
+  const confirm = () => {
+    text('question', `Buy “${title}” for ${price(credits, shop.terms)}?`);
+    text('consequence', conditions);
+    dialog.returnValue = '';
+    dialog.onclose = () => dialog.returnValue === 'yes' && run(buy, `“${title}” is yours.`);
+    dialog.showModal();
+  };
+  if (credits > shop.balances.spendable)
+    return h('p', {}, `${price(credits, shop.terms)}. `, h('a', { href: `account${location.search}` }, 'Get credits'));
+  return button(credits ? `Buy for ${price(credits, shop.terms)}` : 'Get it free', confirm, { className: 'primary' });
+}
+
+function owning({ id: order, stars: given, isReturnable }: Order): Cell[] {
+  const star = (stars: number) =>
+    button(stars <= given ? '★' : '☆', () => run(() => ask('rate', { order, stars }), 'Thank you for rating.'), {
+      ariaLabel: `Rate ${stars} of 5`,
+      ariaPressed: `${stars === given}`,
+    });
+  return [
+    h('div', { className: 'stars' }, ...[1, 2, 3, 4, 5].map(star)),
+    isReturnable && button('Return', () => run(() => ask('return', { order }), 'You have your credits back.')),
+  ];
+}
+
+function selling({ asset: { id: item, name }, listing }: AssetView): Cell[] {
+  const [isListed, credits] = [listing?.state === 'ForSale', listing?.price ?? 0];
+  return [
+    field('Price in credits', between(0, shop.terms.listingPriceMax, credits), isListed ? 'Change' : 'List', (value) =>
+      run(() => ask('list', { item, credits: Number(value) }), `“${name}” is listed.`),
+    ),
+    isListed && button('Withdraw', () => run(() => ask('withdraw', { item, credits }), 'Its buyers keep it.')),
+  ];
+}

@@ -1,0 +1,103 @@
+/** The answers of `/api/payments`; see src/modules/Egregore.Payments.Server/Views. Numbers are credits. */
+import type { Currency } from '../../dashboard/money';
+
+export interface Terms extends Currency {
+  provider: 'PlayMoney' | 'Stripe' | 'Manual';
+  hasManualPayouts: boolean;
+  hasMarket: boolean;
+  instructions: string;
+  depositMin: number;
+  depositMax: number;
+  payoutMin: number;
+  holdDays: number;
+  refundHours: number;
+  creatorPercent: number;
+  remixPercent: number;
+  listingPriceMax: number;
+}
+
+export type Balances = Record<'bought' | 'granted' | 'earned' | 'held' | 'heldGranted' | 'debt' | 'spendable', number>;
+
+interface Entry {
+  id: string;
+  atMs: number;
+  credits: number;
+}
+
+export interface Order extends Entry {
+  kind: 'Product' | 'Asset' | 'Prize' | 'Work';
+  item: string;
+  title: string;
+  state: 'Held' | 'Released' | 'Refunded';
+  releaseMs: number;
+  stars: number;
+  note: string;
+  isDelivered: boolean;
+  isReturnable: boolean;
+}
+
+export interface Deposit extends Entry {
+  player: string;
+  state: 'Open' | 'Expired' | 'Paid' | 'Refunded' | 'Disputed' | 'ChargedBack';
+  url: string;
+  charge: string;
+}
+
+export interface Payout extends Entry {
+  player: string;
+  provider: Terms['provider'];
+  payee: string;
+  state: 'Pending' | 'Paid' | 'Failed';
+  reference: string;
+}
+
+export interface HistoryLine extends Omit<Entry, 'id'> {
+  number: number;
+  reason: string;
+  phase: 'Immediate' | 'Pending' | 'Posted' | 'Voided';
+  account: string;
+}
+
+export interface Wallet {
+  terms: Terms;
+  balances: Balances;
+  isFrozen: boolean;
+  payee: string | null;
+  claimable: number;
+  purchases: Order[];
+  sales: Order[];
+  deposits: Deposit[];
+  payouts: Payout[];
+  history: HistoryLine[];
+  days: { atMs: number; earned: number; spent: number }[];
+}
+
+export interface AssetView {
+  asset: Record<'id' | 'author' | 'kind' | 'name' | 'original' | 'playUrl' | 'preview' | 'bytes', string>;
+  listing: { price: number; state: string; sales: number; ratings: number; stars: number } | null;
+  order: Order | null;
+}
+
+export interface Storefront {
+  player: string;
+  terms: Terms;
+  balances: Balances;
+  products: { product: { id: string; title: string; description: string; price: number }; isOwned: boolean }[];
+  assets: AssetView[];
+  hasMore: boolean;
+}
+
+export interface Overview {
+  terms: Terms;
+  balances: Record<'Provider' | 'Escrow' | 'Earned' | 'Revenue' | 'Fees' | 'Debt' | 'Grants' | 'HelperBudget', number>;
+  liabilities: number;
+  economics: Record<'playerHours' | 'income' | 'creators' | 'helpers' | 'fees' | 'hosting' | 'cloud', number>;
+  disputes: Deposit[];
+  deposits: Deposit[];
+  payouts: Payout[];
+  debtors: { player: string; credits: number }[];
+  frozen: string[];
+  mismatches: { id: string; what: string }[];
+  reconciledMs: number;
+  alerts: string[];
+}

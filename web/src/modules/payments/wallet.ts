@@ -1,0 +1,178 @@
+import { button, h } from '../../dashboard/dom';
+import type { Device } from '../../edge/device';
+import type { AccountSection } from '../accounts/section';
+import { chart } from './chart';
+import { connect } from './client';
+import type { Deposit, HistoryLine, Order, Wallet } from './types';
+import { between, day, entry, field, figures, note, number, price, warning, type Cell } from './widgets';
+
+const POLL_MS = 2_000;
+const POLLS_MAX = 60;
+const PAGE_SIZE = 50;
+const PHASES = { Immediate: '', Pending: ', pending', Posted: ', completed', Voided: ', cancelled' };
+
+/** The wallet on `/account`. `run` disables the page during an action, and shows its error. */
+export function createSection(device: Device, run: (action: () => Promise<unknown>) => unknown): AccountSection {
+  const { ask, askOnce } = connect(device);
+  const element = h('div', { id: 'wallet', className: 'payments' });
+  const opened = new Set<string>();
+  let wallet: Wallet | undefined;
+  let timer: ReturnType<typeof setTimeout>;
+
+  async function refresh(polls = POLLS_MAX): Promise<void> {
+    const next = await ask<Wallet>('wallet');
+    // Drawing anew would take the focus and the text of a field.
+    if (JSON.stringify(next, withoutSchedule) !== JSON.stringify(wallet, withoutSchedule)) draw((wallet = next));
+    clearTimeout(timer);
+    if (polls > 0 && [...next.deposits, ...next.payouts].some(({ state }) => state === 'Open' || state === 'Pending'))
+      timer = setTimeout(() => refresh(polls - 1).catch(() => {}), POLL_MS);
+  }
+
+  /** Runs a request, and goes to the provider's page if the answer names one. */
+  function act(request: () => Promise<{ url?: string }>): void {
+    run(async () => {
+      const { url } = await request();
+      if (url) location.assign(url);
+      else await refresh();
+    });
+  }
+
+  function draw(shown: Wallet): void {
+    const { balances, days, terms } = shown;
+    const cards = [
+      card('Credits', ...summary(shown), ...funding(shown)),
+      terms.provider !== 'PlayMoney' &&
+        (balances.earned + balances.held > 0 || shown.payouts.length > 0) &&
+        card('Payouts', ...payouts(shown)),
+      card(
+        'Activity',
+        chart(days, 'earned', 'Earned'),
+        chart(days, 'spent', 'Spent'),
+        list('Purchases', shown.purchases.map(purchase)),
+        list('Sales and work', shown.sales.map(sale)),
+        list('Deposits', shown.deposits.map(deposit)),
+        list('History', history(shown.history)),
+      ),
+    ];
+    element.replaceChildren(...cards.filter((one) => one !== false));
+  }
+
+  function funding({ terms, claimable, deposits }: Wallet): Cell[] {
+    const open = deposits.find(({ state }) => state === 'Open');
+    return [
+      claimable > 0 && button(`Claim ${number(claimable)} free credits`, () => act(() => ask('claim'))),
+      terms.provider === 'PlayMoney'
+        ? note('This is play money. It has no value, and cannot be bought or paid out.')
+        : field(
+            `Credits to buy, from ${price(terms.depositMin, terms)}`,
+            between(terms.depositMin, terms.depositMax, terms.depositMin),
+            'Buy credits',
+            (value) => act(() => askOnce('deposit', { credits: Number(value) })),
+          ),
+      !!open &&
+        h(
+          'p',
+          { role: 'status' },
+          `Waiting for your payment of ${price(open.credits, terms)}. `,
+          open.url ? h('a', { href: open.url }, 'Open the checkout') : `${terms.instructions} Reference: ${open.id}`,
+        ),
+      h('a', { href: `market${location.search}` }, terms.hasMarket ? 'Go to the marketplace' : 'Go to the shop'),
+    ];
+  }
+
+  function payouts({ terms, balances, payee, payouts: past }: Wallet): Cell[] {
+    const payable = Math.floor(balances.earned);
+    const onboard = (text = '') => act(() => ask('onboard', { text }));
+    return [
+      note(`Earnings can be paid out after ${terms.holdDays} days, from ${price(terms.payoutMin, terms)}.`),
+      terms.hasManualPayouts
+        ? field('Bank account or wallet address', { value: payee ?? '', maxLength: 200 }, 'Save', onboard)
+        : button(payee ? 'Review your payout details' : 'Set up payouts', onboard),
+      payee !== null &&
+        payable >= terms.payoutMin &&
+        button(`Pay out ${price(payable, terms)}`, () => act(() => askOnce('payout', { credits: payable })), {
+          className: 'primary',
+        }),
+      h('ul', {}, ...past.map((one) => entry(one.state, `${day(one.atMs)} ${one.reference}`, number(one.credits)))),
+    ];
+  }
+
+  function purchase(order: Order): HTMLElement {
+    const state = order.state === 'Refunded' ? `Refunded: ${order.note}` : order.isDelivered ? '' : 'On its way.';
+    return entry(
+      order.kind === 'Prize' ? `🏆 ${order.title}` : order.title,
+      [day(order.atMs), order.id, state].filter(Boolean).join(' · '),
+      order.isReturnable && button('Return', () => act(() => ask('return', { order: order.id }))),
+      number(order.credits),
+    );
+  }
+
+  function history(lines: HistoryLine[]): HTMLElement[] {
+    const showOlder = async () => more.replaceWith(...history(await ask('history', { before: lines.at(-1)!.number })));
+    const more: HTMLElement = h(
+      'li',
+      {},
+      button('Show older entries', () => run(showOlder)),
+    );
+    const rows = lines.map(({ reason, phase, atMs, account, credits }) => {
+      const amount = (credits > 0 ? '+' : '') + number(credits);
+      const isMoved = phase === 'Immediate' || phase === 'Posted';
+      return entry(reason + PHASES[phase], `${day(atMs)} · ${account}`, isMoved ? amount : `(${amount})`);
+    });
+    return lines.length < PAGE_SIZE ? rows : [...rows, more];
+  }
+
+  function list(title: string, rows: HTMLElement[]): Cell {
+    const details = h('details', { open: opened.has(title) }, h('summary', {}, title), h('ul', {}, ...rows));
+    details.ontoggle = () => (details.open ? opened.add(title) : opened.delete(title));
+    return rows.length > 0 && details;
+  }
+
+  return {
+    element,
+    refresh,
+    async export() {
+      const all = await ask<Wallet>('wallet');
+      for (let page = all.history; page.length >= PAGE_SIZE; all.history.push(...page))
+        page = await ask('history', { before: page.at(-1)!.number });
+      return { wallet: all };
+    },
+    deletionWarning: () =>
+      'You lose access to your purchases and ' +
+      `${number(wallet ? wallet.balances.spendable + wallet.balances.held : 0)} ` +
+      'credits. The records of your payments are kept.',
+  };
+}
+
+const withoutSchedule = (key: string, value: unknown) => (key === 'dueMs' || key === 'version' ? 0 : value);
+
+function card(title: string, ...parts: Cell[]): HTMLElement | false {
+  return parts.some(Boolean) && h('section', { className: 'card' }, h('h2', {}, title), ...parts);
+}
+
+function summary({ balances, terms, isFrozen }: Wallet): Cell[] {
+  const held = number(balances.held + balances.heldGranted);
+  return [
+    h('p', { id: 'balance', className: 'value' }, number(balances.spendable)),
+    balances.debt > 0 &&
+      warning(`You owe ${price(balances.debt, terms)} after a reversal. Deposits and earnings pay that off first.`),
+    isFrozen && warning('Your wallet is frozen. Contact the operator of this game.'),
+    terms.provider === 'PlayMoney'
+      ? balances.heldGranted > 0 && note(`${held} more from sales are held.`)
+      : figures([
+          ['Bought', number(balances.bought)],
+          ['Granted', number(balances.granted)],
+          ['Earned', number(balances.earned)],
+          ['Held', held],
+        ]),
+  ];
+}
+
+function sale({ title, atMs, state, releaseMs, note: why, credits }: Order): HTMLElement {
+  const states = { Held: `Your share is held until ${day(releaseMs)}`, Released: 'Released', Refunded: why };
+  return entry(title, `${day(atMs)} · ${states[state]}`, number(credits));
+}
+
+function deposit({ state, atMs, id, credits }: Deposit): HTMLElement {
+  return entry(state === 'ChargedBack' ? 'Charged back' : state, `${day(atMs)} · ${id}`, number(credits));
+}
