@@ -24,6 +24,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         var options = With([
             .. await stripe.StartAsync(site),
             "Payments:PayoutMin=1",
+            "Payments:HelperPercent=2",
             "Payments:HelperCoreHourPay=1e9",
             "Helpers:Coordinator:SendFuel=0",
         ]);
@@ -37,7 +38,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(buyer.Page.Locator("#news")).ToContainTextAsync("Buy this maze");
         await BuyAndPlayAsync(buyer, site, name);
         await ComputeHintAsync(buyer, helper, site);
-        foreach (var (player, held) in new[] { (creator, 340), (helper, 10) })
+        foreach (var (player, held) in new[] { (creator, 340), (helper, 1) })
         {
             await player.Page.GotoAsync($"{site}/account");
             await Expect(player.Page.Locator("#wallet dl")).ToContainTextAsync($"Earned0Held{held}");
@@ -60,13 +61,13 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await creator.PictureAsync("wallet-creator", "main");
         await stripe.UseAsync(fake =>
         {
-            Assert.Equal([340, 10], fake.Transfers.Select(one => one.Amount));
+            Assert.Equal([340, 1], fake.Transfers.Select(one => one.Amount));
             fake.OpenDispute(fake.Payments[0], 500);
         });
 
         await UntilAsync(server, "SELECT state = 'Disputed' FROM payment_deposit");
         await buyer.Page.GotoAsync($"{site}/account");
-        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("You owe 350 credits ($3.50)");
+        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("You owe 341 credits ($3.41)");
         await buyer.Page.GetByText("Purchases").ClickAsync();
         await buyer.PictureAsync("wallet-buyer", "main");
         await CheckBooksAsync(server);
@@ -184,7 +185,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await admin.Page.SetViewportSizeAsync(1_200, 800);
         await PressAsync(admin, "Reconcile now");
         var panel = admin.Page.Locator("[data-module=payments]");
-        await Expect(panel).ToContainTextAsync(new Regex(@"A dispute is open.*Players’ debts\$3.50.*Fees\$1.94"));
+        await Expect(panel).ToContainTextAsync(new Regex(@"A dispute is open.*Players’ debts\$3.41.*Fees\$1.94"));
         await Expect(panel).Not.ToContainTextAsync("Mismatches");
         await admin.PictureAsync("dashboard-payments", "[data-module=payments]");
         using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", server.Key) } };

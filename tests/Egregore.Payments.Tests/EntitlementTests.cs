@@ -83,6 +83,8 @@ public sealed class EntitlementTests
         var ada = world.Join("Ada", room: "free", options: new Labyrinth.Pick(id));
         world.Call(Calls.SetAssetListing(id, ada.Id, hasPrice: true, version: 2));
         world.Call(Calls.SetAssetListing(id, ada.Id, hasPrice: false, version: 1));
+        Assert.True(ada.Call(Calls.MayUseAsset(id)));
+        Assert.False(world.Join("Bob").Call(Calls.MayUseAsset(id)));
         foreach (var spelling in (string[])[id, id.ToUpperInvariant(), id + " ", id[..16]])
         {
             var refusal = Assert.ThrowsAny<Exception>(() =>

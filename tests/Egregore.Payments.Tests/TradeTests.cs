@@ -190,16 +190,20 @@ public class TradeTests : PaymentTest
         await AssertHasAsync(Bob, bought: 150);
     }
 
-    [Fact]
-    public async Task A_helper_earns_money_only_from_the_player_who_asked_and_only_while_that_money_stays()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_helper_earns_only_the_asking_players_money_and_only_while_that_stays(bool isRefundedFirst)
     {
         var payment = await DepositAsync(Ada);
-        await BuyAsync(Ada, "gems", 300);
+        var order = await BuyAsync(Ada, "gems", 300);
         await WorkAsync(Eve, payer: Bob, 100);
         await WorkAsync(Eve, payer: default, 100);
         await AssertHasAsync(Eve, granted: 200);
         await WorkAsync(Bob, payer: Ada, 100);
         await AssertHasAsync(Bob, granted: 40, held: 60);
+        if (isRefundedFirst)
+            await Node.Shop.RefundAsync(order.Id, buyer: null);
         Stripe.OpenDispute(payment, 1_000);
         await PassAsync();
         await AssertHasAsync(Bob, granted: 100);

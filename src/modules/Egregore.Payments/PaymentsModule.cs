@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Egregore.Accounts;
 using Egregore.Modules;
 
@@ -74,6 +75,11 @@ public sealed partial class PaymentsModule : Module
         if (PayMinute(ctx, ctx.Sender) == 0)
             throw ctx.Reject(NoPlayTime);
     }
+
+    /// <summary>Tells a page what <see cref="PaymentRules.MayUse"/> says of its player.</summary>
+    [Reducer]
+    [SuppressMessage("Performance", "CA1822", Justification = "A reducer cannot be static.")]
+    private bool MayUseAsset(ReducerContext ctx, string asset) => ctx.MayUse(ctx.Sender, asset);
 
     /// <summary>Gives a player an item, once for each order. Tests can call it in place of a purchase.</summary>
     [Reducer(Internal = true)]

@@ -1,4 +1,5 @@
 using Egregore.Payments.Server;
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Views;
 using Egregore.Server.Seams;
@@ -48,10 +49,15 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed)
             await PassAsync(0);
         }
 
-        // The outages end, and everything that is open has to settle.
+        // The outages end, the operator lets frozen payouts go, and everything that is open has to settle.
         (rig.NextFault, _isInterleaved) = (() => ProviderFault.None, true);
         for (var i = 0; i < 3; i++)
+        {
+            await AskAsync(node =>
+                node.Database.WriteAsync(sql => _assets.Keys.ToList().ForEach(one => sql.Unfreeze(one)))
+            );
             await PassAsync(Times.DayMs);
+        }
         return await _nodes[0].Database.ReadAsync(_check.Judge);
     }
 

@@ -9,6 +9,8 @@ export function takeKeyFromLink(): boolean {
   return true;
 }
 
+export const hasKey = (): boolean => sessionStorage.getItem(KEY) !== null;
+
 /** Whether the server wants a key, or another one. */
 export function needsKey(answer: Response | null): boolean {
   return answer?.status === 401 || answer?.status === 403;

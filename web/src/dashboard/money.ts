@@ -4,8 +4,8 @@ export interface Currency {
   creditsPerUnit: number;
 }
 
-/** Formats credits as money. Less than one credit keeps two significant digits. */
+/** Formats credits as money. Less than one credit keeps up to six decimals. */
 export function formatMoney(credits: number, { currency, creditsPerUnit }: Currency): string {
-  const precision = credits !== 0 && Math.abs(credits) < 1 && { maximumSignificantDigits: 2 };
+  const precision = Math.abs(credits) < 1 && { maximumFractionDigits: 6 };
   return (credits / creditsPerUnit || 0).toLocaleString('en', { style: 'currency', currency, ...precision });
 }

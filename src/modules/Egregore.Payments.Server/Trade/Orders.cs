@@ -134,9 +134,7 @@ internal static class Orders
             return;
         var legs = Chain.Read(sql, order.Id).ToLookup(leg => leg.Reason == Reason.Purchase);
         var (payments, shares) = (legs[true], legs[false]);
-        if (
-            isReversal && shares.FirstOrDefault(one => one.Credit == new Account(HelperBudget, order.Buyer)) is { } part
-        )
+        if (shares.FirstOrDefault(one => one.Credit == new Account(HelperBudget, order.Buyer)) is { } part)
         {
             RefillBudget(sql, part.Credit, part.Amount, note);
         }

@@ -31,7 +31,9 @@ export async function beginMods(changed: () => void): Promise<void> {
 export async function install(thing: Thing): Promise<void> {
   const mod = modOf(thing);
   if (!mod) throw new Error('This is not a valid mod.');
-  await apply(own.add(await withDependencies(mod, fetchMod)));
+  const mods = await withDependencies(mod, fetchMod);
+  for (const one of mods) await requirePurchase(one);
+  await apply(own.add(mods));
   element<HTMLDetailsElement>('own').open = true;
 }
 
@@ -51,6 +53,13 @@ export function showHiddenCount(): void {
   const count = element('library').querySelectorAll(':scope > [hidden]').length;
   element('hidden').hidden = count === 0;
   element('hidden').textContent = `Your own rules hide ${count === 1 ? 'one thing' : `${count} things`}.`;
+}
+
+/** Only a game with payments has the reducer. */
+async function requirePurchase({ name, manifest }: Mod): Promise<void> {
+  const answer = await Promise.race([world.reducers['mayUseAsset']?.(manifest.id) ?? true, sleep(FETCH_MS_MAX)]);
+  if (answer === false) throw new Error(`Buy “${name}” in the marketplace first.`);
+  if (answer !== true) throw new Error('The server has not said whether this mod is free. Try again later.');
 }
 
 async function fetchMod(id: string): Promise<Mod | null> {

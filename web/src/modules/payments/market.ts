@@ -127,7 +127,7 @@ function buyButton(item: string, title: string, credits: number, conditions: str
     text('question', `Buy “${title}” for ${price(credits, shop.terms)}?`);
     text('consequence', conditions);
     dialog.returnValue = '';
-    dialog.onclose = () => dialog.returnValue === 'yes' && run(buy, `“${title}” is yours.`);
+    dialog.onclose = () => dialog.returnValue === 'yes' && run(buy, `You have bought “${title}”.`);
     dialog.showModal();
   };
   if (credits > shop.balances.spendable)

@@ -1,5 +1,5 @@
 import { button, h } from '../../dashboard/dom';
-import { askAsOperator, keepKey, needsKey } from '../../dashboard/key';
+import { askAsOperator, hasKey, keepKey, needsKey } from '../../dashboard/key';
 import { formatMoney } from '../../dashboard/money';
 import type { Overview } from './types';
 import { day, entry, field, figures, note, number, warning, type Cell } from './widgets';
@@ -17,7 +17,7 @@ let refreshAtMs = 0;
 /** The dashboard's panel. Its figures are not in the public report, but need an API key. */
 export function render(element: HTMLElement): void {
   if (!element.firstChild) element.append(h('div', { className: 'payments' }, h('div', {}, login), status, books));
-  if (Date.now() >= refreshAtMs && !books.contains(document.activeElement)) void refresh();
+  if (hasKey() && Date.now() >= refreshAtMs && !books.contains(document.activeElement)) void refresh();
 }
 
 /** Returns null after it has shown why the request failed. */
@@ -26,7 +26,7 @@ async function ask(path: string, posted?: object): Promise<Response | null> {
   login.parentElement!.hidden = !needsKey(answer);
   if (needsKey(answer)) refreshAtMs = Infinity;
   const problem = answer?.ok ? { detail: '' } : ((await answer?.json().catch(() => null)) as { detail: string } | null);
-  status.textContent = answer?.status === 401 ? 'Only operators see the books.' : (problem?.detail ?? 'No answer.');
+  status.textContent = answer?.status === 401 ? 'That key is not valid.' : (problem?.detail ?? 'No answer.');
   return answer?.ok ? answer : null;
 }
 

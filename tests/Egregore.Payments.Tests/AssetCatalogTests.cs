@@ -1,0 +1,92 @@
+using Egregore.Content;
+using Egregore.Content.Server;
+using Egregore.Content.Sharing;
+using Egregore.Server;
+using Egregore.Wire;
+using Microsoft.Extensions.DependencyInjection;
+using static Egregore.Content.ContentModule;
+
+namespace Egregore.Payments.Tests;
+
+/// <summary>What the marketplace reads of the real content module.</summary>
+public sealed class AssetCatalogTests : IAsyncLifetime
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("egregore-catalog-");
+    private EgregoreServer _server = null!;
+
+    private EgregoreWorlds Worlds => _server.Services.GetRequiredService<EgregoreWorlds>();
+
+    public async Task InitializeAsync() =>
+        _server = await EgregoreServer.StartAsync(
+            new Labyrinth(),
+            new()
+            {
+                Url = "http://127.0.0.1:0",
+                DataFolder = _folder.FullName,
+                Log = false,
+            }
+        );
+
+    public async Task DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task An_asset_has_one_spelling_names_its_original_and_ends_with_its_takedown()
+    {
+        var catalog = AssetCatalog.Create(_server.Services)!;
+        var original = await Worlds.CallAsync(Calls.AddAsset(Maze(1)));
+        var remix = ContentRules.Read<Creation>(Maze(2)) with { Original = Convert.FromHexString(original) };
+        var id = await Worlds.CallAsync(Calls.AddAsset(remix.ToArray()));
+        Assert.Equal(original, catalog.Find(id)!.Original);
+        Assert.Contains("<path fill='#3b82f6' d='M1 1h1v1h-1z'/>", catalog.Find(id)!.Preview);
+        Assert.Null(catalog.Find(id.ToUpperInvariant()));
+        Assert.Null(catalog.Find(id[..16].PadRight(64, '0')));
+
+        await Worlds.CallAsync(Calls.TakeDownAsset(id));
+        Assert.Null(catalog.Find(id));
+        Assert.Equal([id[..16]], catalog.TakenDown());
+    }
+
+    [Fact]
+    public async Task A_contest_has_a_winner_after_a_vote_and_its_deadline()
+    {
+        var catalog = AssetCatalog.Create(_server.Services)!;
+        var rules = new Announcement
+        {
+            Theme = "Caves",
+            Kind = "maze",
+            EntriesUntil = 10_000,
+            VotesUntil = 20_000,
+        };
+        var (contest, _) = await FileAsync(0, 1, ContestPart.Announcement(rules));
+        var loser = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(1) }));
+        var winner = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(2) }));
+        Assert.Empty(catalog.ContestsEndedBy(20_000));
+        await FileAsync(contest, 15_000, ContestPart.VoteSheet(new() { Votes = [new(winner.Key, loser.Key)] }));
+        Assert.Empty(catalog.ContestsEndedBy(19_999));
+        Assert.Equal([new(contest, "Caves", 2, winner.Author)], catalog.ContestsEndedBy(20_000));
+    }
+
+    private static byte[] Maze(ulong seed) => Labyrinth.Mazes.Encode(Labyrinth.Mazes.Generate!(new(seed)));
+
+    /// <summary>Stores a record of a newly established player.</summary>
+    private async Task<(ulong Key, PeerId Author)> FileAsync(ulong contest, long timeMs, ContestPart part)
+    {
+        using var author = EcdsaP256.Create();
+        var record = new ContestRecord
+        {
+            Contest = contest,
+            Time = timeMs,
+            Part = part,
+            PublicKey = author.PublicKey,
+        };
+        var key = ContentId.Of(Signed.Bytes(record)).A;
+        record = record with { Signature = author.Sign(Signed.Bytes(record)) };
+        await Worlds.CallAsync(Calls.SetVoterWeight(author.Peer, 1));
+        await Worlds.CallAsync(Calls.AddContestRecord(key, contest == 0, record.ToArray(), []));
+        return (key, author.Peer);
+    }
+}
