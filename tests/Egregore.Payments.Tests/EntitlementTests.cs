@@ -49,6 +49,26 @@ public sealed class EntitlementTests
     }
 
     [Fact]
+    public void Resuming_a_session_between_two_checks_costs_a_minute()
+    {
+        var world = new TestWorld<Reading>(
+            options: new()
+            {
+                Network = new() { LatencyMs = 1, JitterMs = 0 },
+            }
+        );
+        var eve = world.Join("Eve");
+        world.Call(Calls.DeliverPurchase("a", eve.Id, "time"));
+        world.Advance(58);
+        eve.Drop();
+        world.Advance(4.4);
+        Assert.Equal(2, world.Rows<PlayTime>()[0].Minutes);
+        eve.Reload().Drop();
+        world.Advance(3);
+        Assert.Equal(1, world.Rows<PlayTime>()[0].Minutes);
+    }
+
+    [Fact]
     public void An_NPC_needs_no_play_time()
     {
         var world = new TestWorld<Arcade>();

@@ -23,6 +23,7 @@ public sealed partial class DashboardFilesTests
             },
         };
         Assert.NotNull(ServerMeter.Meter);
+        Assert.NotNull(Payments.Server.Upkeep.OpenAlerts);
         listener.Start();
 
         var asked = Figure().Matches(File.ReadAllText(Path.Combine(Guide.Root(), "deploy", file)));

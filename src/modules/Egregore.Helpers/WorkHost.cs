@@ -231,7 +231,8 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
         lock (_gate)
         {
             result = _coordinator.Submit(task, NowUs);
-            _demand.Count(task.Origin, _lastNowUs / 1_000);
+            if (result.Taken)
+                _demand.Count(task.Origin, _lastNowUs / 1_000);
             waits = _coordinator.UnansweredCount > PromptTasksMax;
             WakeBy(waits ? _lastNowUs + 1_000 : _coordinator.NextTickUs);
         }

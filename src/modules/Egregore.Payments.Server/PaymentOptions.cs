@@ -132,7 +132,7 @@ public sealed record PaymentOptions : IValidatableObject
         ];
         return rules
             .Where(one => one.IsBroken)
-            .Select(one => new ValidationResult($"{one.Option} must be {one.Rule}", [one.Option]));
+            .Select(one => new ValidationResult($"{one.Option} must be {one.Rule}, but is not", [one.Option]));
 
         static bool IsKey(string key, params string[] prefixes) =>
             key.Length >= 16 && !key.Any(char.IsWhiteSpace) && prefixes.Any(key.StartsWith);

@@ -19,7 +19,12 @@ internal sealed partial class Upkeep(
     /// <summary>The rows that one step handles at once.</summary>
     public const int BatchSize = 200;
 
-    private readonly Meter _meter = new(ServerMeter.Name);
+    public static readonly Gauge<int> OpenAlerts = ServerMeter.Meter.CreateGauge<int>(
+        "egregore.payments.alerts",
+        "{alert}",
+        "Open alerts of payments"
+    );
+
     private List<string> _alerts = [];
     private bool _isRepaired;
 
@@ -34,19 +39,7 @@ internal sealed partial class Upkeep(
         {
             throw new EgregoreEnvironmentException($"payments cannot start: {e.Message}", e);
         }
-        _meter.CreateObservableGauge(
-            "egregore.payments.alerts",
-            () => _alerts.Count,
-            "{alert}",
-            "Open alerts of payments"
-        );
         await base.StartAsync(cancellationToken);
-    }
-
-    public override void Dispose()
-    {
-        _meter.Dispose();
-        base.Dispose();
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
@@ -79,6 +72,7 @@ internal sealed partial class Upkeep(
         foreach (var alert in alerts.Except(_alerts))
             LogAlert(log, alert);
         _alerts = alerts;
+        OpenAlerts.Record(alerts.Count);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "payments: {Alert}")]

@@ -24,7 +24,7 @@ public sealed partial class PaymentsModule : Module
 
     /// <summary>A player's remaining minutes, and the end of the minute that is paid for.</summary>
     [Table(Scope = Scope.Game)]
-    public sealed partial record PlayTime([Key, Owner] PeerId Player, long Minutes, long PaidUntilMs);
+    public sealed partial record PlayTime([Key, Owner] PeerId Player, int Minutes, long PaidUntilMs);
 
     /// <summary>Makes deliveries idempotent. A revoked order keeps its row, so a late delivery does nothing.</summary>
     [Table(Scope = Scope.Game, Private = true)]
@@ -147,6 +147,6 @@ public sealed partial class PaymentsModule : Module
         else
             Entitlements.Delete(id);
         if (minutes != 0 && PlayTimeOf(player) is var time)
-            PlayTimes.Put(time with { Minutes = time.Minutes + minutes });
+            PlayTimes.Put(time with { Minutes = int.CreateSaturating((long)time.Minutes + minutes) });
     }
 }

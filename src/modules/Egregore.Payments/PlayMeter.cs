@@ -9,6 +9,7 @@ internal sealed class PlayMeter(IWorldHost world) : WorldModule
     private const int CheckEveryMs = 1_000;
 
     private readonly Dictionary<PeerId, long> _paidUntilMs = [];
+    private readonly HashSet<PeerId> _leftUnpaid = [];
     private long _checkAtMs;
 
     public override void Poll(long nowMs)
@@ -16,6 +17,9 @@ internal sealed class PlayMeter(IWorldHost world) : WorldModule
         if (nowMs < _checkAtMs)
             return;
         _checkAtMs = nowMs + CheckEveryMs;
+        foreach (var player in _leftUnpaid.Order())
+            world.Call(PaymentsModule.Calls.UsePlayTime(player));
+        _leftUnpaid.Clear();
         foreach (var player in world.Players.ToArray())
         {
             if (nowMs < _paidUntilMs.GetValueOrDefault(player))
@@ -27,5 +31,10 @@ internal sealed class PlayMeter(IWorldHost world) : WorldModule
         }
     }
 
-    public override void PlayerLeft(PeerId player) => _paidUntilMs.Remove(player);
+    // Resuming a session runs no OnJoin, so a client could otherwise play for free between two checks.
+    public override void PlayerLeft(PeerId player)
+    {
+        if (!_paidUntilMs.Remove(player))
+            _leftUnpaid.Add(player);
+    }
 }

@@ -173,6 +173,11 @@ public sealed partial class SharingRun
     {
         _result.Things = _things.Count;
         _result.ValidBlocked = _things.Values.Count(thing => !HasArrived(thing));
+        foreach (var (id, thing) in _things.Where(one => !HasArrived(one.Value)))
+        {
+            var holders = _honest.Count(player => player.Content.Has(id));
+            _result.Failures.Add($"an asset has reached only {thing.TimesMs.Count} players; {holders} have kept it");
+        }
         _result.ConsensusMs.AddRange(_things.Values.SelectMany(thing => thing.TimesMs));
         foreach (var write in _writes.Values)
         {

@@ -41,7 +41,7 @@ internal sealed record LendSnapshot(
 {
     public override string ToString() =>
         $"{State}{(Why.Length == 0 ? "" : $" ({Why})")}: {TasksPerSecond:0.0} tasks/s, {Done} done, {Accepted} "
-        + $"accepted, {Rejected + Failed} not, {EarnedMillionths / 1e6:0.######} credits, {Slots.Busy} of "
+        + $"accepted, {Rejected + Failed} not, {EarnedMillionths / 1e6:0.######} work credits, {Slots.Busy} of "
         + $"{Slots.All} busy{(Hourly is null ? "" : $"; {Hourly}")}";
 }
 

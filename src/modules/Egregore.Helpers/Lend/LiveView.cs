@@ -48,7 +48,7 @@ internal sealed class LiveView(IAnsiConsole console, string title) : ILendView
         };
         var head = new Markup($"[bold {colour}]{snapshot.State}[/]  {Markup.Escape(snapshot.Why)}");
         var figures = new Grid().AddColumns(6);
-        figures.AddRow(Heads("tasks/s", "done", "accepted", "not accepted", "credits", "round trip"));
+        figures.AddRow(Heads("tasks/s", "done", "accepted", "not accepted", "work credits", "round trip"));
         figures.AddRow(
             Value(snapshot.TasksPerSecond, "0.0"),
             Value(snapshot.Done, "N0"),

@@ -145,14 +145,7 @@ internal sealed class Deposits(
         else if (status.State != deposit.State)
             sql.Freeze(player, deposit.Id);
 
-        // A notice that named the payment before its id was known has marked nothing.
-        var dueMs =
-            status.Payment != deposit.Payment
-            && sql.Exists($"SELECT 1 FROM payment_notice WHERE subject = {status.Payment}")
-                ? 1
-            : status.State is DepositState.Open or DepositState.Disputed
-                ? Times.RetryAt(sql.NowMs, deposit.AtMs, PollMsMin)
-            : 0;
+        var dueMs = NextCheckMs(sql, deposit, status);
         sql.Run(
             $"""
             UPDATE payment_deposit SET state = {status.State}, credited = {credits}, payment = {status.Payment},
@@ -160,6 +153,18 @@ internal sealed class Deposits(
             WHERE id = {deposit.Id}
             """
         );
+    }
+
+    private static long NextCheckMs(Sql sql, Deposit deposit, PaymentStatus status)
+    {
+        // A notice that named the payment before its id was known has marked nothing.
+        var isNew = status.Payment != deposit.Payment;
+        if (isNew && sql.Exists($"SELECT 1 FROM payment_notice WHERE subject = {status.Payment}"))
+            return 1;
+        // Anybody can open checkouts, so one costs only seven requests until it expires. Notices do the rest.
+        return status.State is DepositState.Open or DepositState.Disputed
+            ? sql.NowMs + Math.Clamp(4 * (sql.NowMs - deposit.AtMs), PollMsMin, Times.DayMs)
+            : 0;
     }
 
     private Deposit Insert(Sql sql, string id, PeerId player, long credits)
