@@ -63,9 +63,10 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         {
             Assert.Equal([340, 1], fake.Transfers.Select(one => one.Amount));
             fake.OpenDispute(fake.Payments[0], 500);
+            fake.CloseDispute(fake.Payments[0], isWon: false);
         });
 
-        await UntilAsync(server, "SELECT state = 'Disputed' FROM payment_deposit");
+        await UntilAsync(server, "SELECT state = 'ChargedBack' FROM payment_deposit");
         await buyer.Page.GotoAsync($"{site}/account");
         await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("You owe 341 credits ($3.41)");
         await buyer.Page.GetByText("Purchases").ClickAsync();
@@ -185,7 +186,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await admin.Page.SetViewportSizeAsync(1_200, 800);
         await PressAsync(admin, "Reconcile now");
         var panel = admin.Page.Locator("[data-module=payments]");
-        await Expect(panel).ToContainTextAsync(new Regex(@"A dispute is open.*Players’ debts\$3.41.*Fees\$1.94"));
+        await Expect(panel).ToContainTextAsync(new Regex(@"Players’ debts\$3.41.*Fees\$1.94.*DisputesLost"));
         await Expect(panel).Not.ToContainTextAsync("Mismatches");
         await admin.PictureAsync("dashboard-payments", "[data-module=payments]");
         using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", server.Key) } };

@@ -41,6 +41,32 @@ public class ProviderTests : PaymentTest
     }
 
     [Fact]
+    public async Task Unpaid_checkouts_and_repeated_setups_cause_few_requests()
+    {
+        await SellAsync();
+        for (var i = 0; i < 10; i++)
+        {
+            await Node.Deposits.BeginAsync(Eve, NewId(), 500);
+            await Node.Payouts.OnboardAsync(Bob, null);
+        }
+        await RefusedAsync("daily-limit", () => Node.Payouts.OnboardAsync(Bob, null));
+        Rig.Clock.NowMs += Times.MinuteMs;
+        var before = Stripe.Requests.Count;
+        await Node.Deposits.SynchronizeAsync();
+        Assert.Equal(4, Stripe.Requests.Count - before);
+    }
+
+    [Fact]
+    public void A_price_out_of_range_is_invalid()
+    {
+        var options = new PaymentOptions
+        {
+            Products = new Dictionary<string, ProductOptions> { ["gems"] = new() { Price = -1 } },
+        };
+        Assert.StartsWith("Products:gems:Price must be", Assert.Single(options.Validate(new(options))).ErrorMessage);
+    }
+
+    [Fact]
     public async Task Even_a_stolen_webhook_secret_buys_no_credits()
     {
         await Node.Deposits.BeginAsync(Ada, "a", 500);

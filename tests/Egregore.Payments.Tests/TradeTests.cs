@@ -36,7 +36,7 @@ public class TradeTests : PaymentTest
     [InlineData(85, 20, 680, 170)]
     [InlineData(100, 100, 0, 1_000)]
     [InlineData(0, 0, 0, 0)]
-    public async Task A_remix_pays_the_original_also_through_its_authors_own_remix(
+    public async Task A_remix_pays_the_original_also_through_an_accomplices_remix(
         int creator,
         int remix,
         int own,
@@ -45,7 +45,7 @@ public class TradeTests : PaymentTest
     {
         await RestartAsync(Rig.Options with { CreatorPercent = creator, RemixPercent = remix, HoldDays = 0 });
         await DepositAsync(Ada);
-        await BuyAsync(Ada, await ListAsync(Eve, original: Rig.Assets.Add(Eve, Rig.Assets.Add(Bob))));
+        await BuyAsync(Ada, await ListAsync(Eve, original: Rig.Assets.Add(Ada, Rig.Assets.Add(Bob))));
         await PassAsync();
         await AssertHasAsync(Eve, earned: own);
         await AssertHasAsync(Bob, earned: royalty);
@@ -152,7 +152,9 @@ public class TradeTests : PaymentTest
         Stripe.Webhooks.Clear();
         Rig.Clock.NowMs += (31 - afterDays) * Times.DayMs;
         await Node.Reconciliation.CatchUpAndReleaseAsync();
+        await PassAsync();
         await AssertHasAsync(Bob, held: 850);
+        Stripe.CloseDispute(payment, isWon: false);
         await PassAsync();
         await AssertHasAsync(Bob);
         await AssertHasAsync(Ada);
@@ -161,18 +163,74 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_chargeback_after_the_payout_is_a_debt_and_winning_it_returns_only_the_rest()
+    public async Task A_chargeback_after_the_payout_is_a_debt_that_counts_once()
     {
         var (payment, _) = await SellAndPayOutAsync();
-        Stripe.OpenDispute(payment, 1_000);
-        await PassAsync();
+        await RefusedAsync("spent", () => Node.Deposits.RefundAsync(payment.Deposit));
+        await ChargeBackAsync(payment, 1_000);
         await AssertHasAsync(Ada, debt: 850);
-        await AssertHasAsync(Bob);
-        Assert.Equal(new(Ada, 850), Assert.Single((await OverviewAsync()).Debtors));
-        Stripe.CloseDispute(payment, isWon: true);
+        await AssertHasAsync(Bob, debt: 850);
+        Assert.Equal(850, (await OverviewAsync()).Debts);
+        Assert.Empty((await OverviewAsync()).Claimants);
+    }
+
+    [Theory]
+    [InlineData(1_000, true, 0)]
+    [InlineData(50, false, 50)]
+    public async Task A_won_or_a_small_dispute_delays_a_payout_but_undoes_no_sale(int credits, bool isWon, int debt)
+    {
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 30);
+        Stripe.OpenDispute(payment, credits);
         await PassAsync();
-        await AssertHasAsync(Ada, bought: 150);
-        Assert.False((await WalletAsync(Ada)).IsFrozen);
+        await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 801));
+        Stripe.CloseDispute(payment, isWon);
+        await PassAsync();
+        await AssertHasAsync(Ada, debt: debt);
+        Assert.Equal(!isWon, (await WalletAsync(Ada)).IsFrozen);
+        Assert.Single(Rig.Rows<Entitlement>());
+        await RequestPayoutAsync(Bob, 850);
+    }
+
+    [Fact]
+    public async Task A_seller_gains_nothing_by_parking_its_share_in_a_purchase()
+    {
+        await Node.Shop.GrantAsync(Ada, "gift", 600);
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 30);
+        var parked = await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
+        await ChargeBackAsync(payment, 1_000);
+        await Node.Shop.RefundAsync(parked.Id, Bob);
+        await AssertHasAsync(Bob, granted: 510);
+        await AssertHasAsync(Ada, granted: 90, debt: 340);
+    }
+
+    [Fact]
+    public async Task The_other_orders_of_a_frozen_buyer_stay_held()
+    {
+        await SellAsync();
+        await ChargeBackAsync((await SellAsync()).Payment, 1_000);
+        await PassAsync(days: 31);
+        await AssertHasAsync(Bob, held: 850);
+    }
+
+    [Fact]
+    public async Task A_remix_stops_selling_when_its_original_is_returned()
+    {
+        var (_, order) = await SellAsync();
+        var remix = await ListAsync(Ada, 0, order.Item);
+        await RefusedAsync("original", () => ListAsync(Eve, 0, remix));
+        await Node.Shop.RefundAsync(order.Id, Ada);
+        await RefusedAsync("original", () => BuyAsync(Eve, remix, 0));
+    }
+
+    [Fact]
+    public async Task Sales_and_ratings_of_a_free_asset_do_not_count_for_a_price()
+    {
+        var asset = await ListAsync(Bob, 0);
+        await Node.Market.RateAsync(Eve, (await BuyAsync(Eve, asset, 0)).Id, 5);
+        await Node.Market.ListAsync(Bob, asset, 9, isForSale: true);
+        Assert.True(await Node.Database.ReadAsync(sql => Market.FindListing(sql, asset) is { Sales: 0, Ratings: 0 }));
     }
 
     [Fact]
@@ -184,6 +242,10 @@ public class TradeTests : PaymentTest
         Rig.Assets.Removed.Add(order.Item);
         await PassAsync();
         await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Ada, bought: 150);
+        Assert.Equal(new(Ada, 850), Assert.Single((await OverviewAsync()).Claimants));
+        await Node.Database.WriteAsync(sql => Orders.CoverClaim(sql, Ada));
+        await Node.Database.WriteAsync(sql => Orders.CoverClaim(sql, Ada));
         await AssertHasAsync(Ada, bought: 150, granted: 850);
         await AssertHasAsync(Bob, debt: 850);
         await DepositAsync(Bob);
@@ -204,8 +266,7 @@ public class TradeTests : PaymentTest
         await AssertHasAsync(Bob, granted: 40, held: 60);
         if (isRefundedFirst)
             await Node.Shop.RefundAsync(order.Id, buyer: null);
-        Stripe.OpenDispute(payment, 1_000);
-        await PassAsync();
+        await ChargeBackAsync(payment, 1_000);
         await AssertHasAsync(Bob, granted: 100);
         await AssertHasAsync(Ada);
     }
@@ -275,6 +336,13 @@ public class TradeTests : PaymentTest
         await PassAsync();
         Assert.Single(Rig.Rows<Entitlement>());
         Assert.True(Assert.Single(Rig.Rows<ListedAsset>()).HasPrice);
+    }
+
+    private Task ChargeBackAsync(FakePayment payment, long credits)
+    {
+        Stripe.OpenDispute(payment, credits);
+        Stripe.CloseDispute(payment, isWon: false);
+        return PassAsync();
     }
 
     private async Task<(FakePayment, Order)> SellAndPayOutAsync()

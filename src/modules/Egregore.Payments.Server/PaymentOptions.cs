@@ -38,7 +38,7 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(1, Product.PriceMax)]
     public int DepositMax { get; init; } = 10_000;
 
-    /// <summary>How many deposits, and how many payouts, one player can begin in 24 hours.</summary>
+    /// <summary>How many deposits, payouts and payout setups, each, one player can begin in a day.</summary>
     [Range(1, 1_000)]
     public int RequestsPerDayMax { get; init; } = 10;
 
@@ -118,6 +118,9 @@ public sealed record PaymentOptions : IValidatableObject
         (bool IsBroken, string Option, string Rule)[] rules =
         [
             (Currency.Length != 3 || !Currency.All(char.IsAsciiLetterLower), nameof(Currency), "a code such as usd"),
+            .. Products.Select(one =>
+                (one.Value.Price is < 0 or > Product.PriceMax, $"Products:{one.Key}:Price", $"0 to {Product.PriceMax}")
+            ),
             (DepositMax < DepositMin, nameof(DepositMax), "at least DepositMin"),
             (HelperPercent + WorldHelperPercent > 100, nameof(WorldHelperPercent), "at most 100 with HelperPercent"),
             (Provider == PaymentProvider.Manual && Instructions is "", nameof(Instructions), "set for manual payments"),

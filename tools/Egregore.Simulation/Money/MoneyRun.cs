@@ -51,6 +51,8 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed)
 
         // The outages end, the operator lets frozen payouts go, and everything that is open has to settle.
         (rig.NextFault, _isInterleaved) = (() => ProviderFault.None, true);
+        foreach (var payment in Stripe.Payments.Where(one => one.DisputeStatus == "needs_response"))
+            Stripe.CloseDispute(payment, isWon: _random.Chance(0.3));
         for (var i = 0; i < 3; i++)
         {
             await AskAsync(node =>

@@ -27,7 +27,7 @@ internal enum AccountKind
     /// <summary>The providers' fees, as a negative balance.</summary>
     Fees,
 
-    /// <summary>The counterpart of sellers' debts from refunds.</summary>
+    /// <summary>What sellers could not return to a player or, once that is covered, to the operator.</summary>
     Claims,
 
     /// <summary>A player's free credit.</summary>

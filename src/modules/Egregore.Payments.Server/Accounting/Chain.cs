@@ -31,13 +31,13 @@ internal sealed class Chain(Sql sql, string id)
         return amount;
     }
 
-    /// <summary>Pays off a player's debt from its money, and returns the rest. Call it whenever either grows.</summary>
-    public long RepayDebt(PeerId player)
+    /// <summary>Pays off a player's debt from its money. Call it whenever either grows.</summary>
+    public void RepayDebt(PeerId player)
     {
         var debt = -sql.BalanceOf(new(Debt, player)).Posted;
         if (debt == 0)
-            return 0;
+            return;
         debt -= MoveUpTo(new(Bought, player), new(Debt, player), debt, Reason.Repayment);
-        return debt - MoveUpTo(new(Earned, player), new(Debt, player), debt, Reason.Repayment);
+        MoveUpTo(new(Earned, player), new(Debt, player), debt, Reason.Repayment);
     }
 }

@@ -1,5 +1,6 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Server.Access;
 
@@ -8,7 +9,8 @@ namespace Egregore.Payments.Server.Api;
 /// <summary>The body of the operator's changes. Each route reads the fields that it needs.</summary>
 /// <param name="Credits">Of a grant, or received in all for a manual deposit.</param>
 /// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
-internal sealed record BooksRequest(long Credits = -1, string? Reference = null);
+/// <param name="Force">Refunds a deposit even if its credits cannot be recovered.</param>
+internal sealed record BooksRequest(long Credits = -1, string? Reference = null, bool Force = false);
 
 /// <summary>The routes for holders of an API key. The audit log records each change with its target.</summary>
 internal static class BooksApi
@@ -37,11 +39,14 @@ internal static class BooksApi
         Change("/players/{id}/unfreeze", "Unfreezes a wallet", (id, _) =>
             database.WriteAsync(sql => sql.Unfreeze(Input.Player(id)))
         );
+        Change("/players/{id}/cover", "Pays a claim in free credit", (id, _) =>
+            database.WriteAsync(sql => Orders.CoverClaim(sql, Input.Player(id)))
+        );
         Change("/orders/{id}/refund", "Refunds a purchase in credits", (id, _) =>
             payments.Shop.RefundAsync(id, buyer: null)
         );
-        Change("/deposits/{id}/refund", "Refunds a deposit through Stripe", (id, _) =>
-            payments.Deposits.RefundAsync(id)
+        Change("/deposits/{id}/refund", "Refunds a deposit through Stripe", (id, body) =>
+            payments.Deposits.RefundAsync(id, body.Force)
         );
         Change("/deposits/{id}/record", "Records a manual deposit", (id, body) =>
             payments.Deposits.RecordAsync(id, body.Credits, body.Reference)

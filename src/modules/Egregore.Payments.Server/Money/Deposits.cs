@@ -35,6 +35,10 @@ internal sealed class Deposits(
 )
 {
     private const int PollMsMin = 10_000;
+    private const int PollsAtOnce = 4;
+
+    /// <summary>A failed bank debit leaves its checkout unpaid for good.</summary>
+    private const long OpenMsMax = 30 * Times.DayMs;
 
     public static void Note(Sql sql, Notice notice)
     {
@@ -93,11 +97,18 @@ internal sealed class Deposits(
         });
 
     /// <summary>Has the upkeep return a deposit to the player's card.</summary>
-    public Task RefundAsync(string id) =>
+    public Task RefundAsync(string id, bool isForced = false) =>
         database.WriteAsync(sql =>
         {
-            if (Find(sql, id) is not { Payment: not "" })
+            if (Find(sql, id) is not { Payment: not "" } deposit)
                 throw PaymentRefusal.Unknown("paid deposit at Stripe. For a manual one, record 0 credits");
+            if (!isForced && Orders.Recoverable(sql, deposit.Player) < deposit.Credited * Ledger.Credit)
+            {
+                throw PaymentRefusal.Conflict(
+                    "spent",
+                    "These credits may have been paid out. Set force to risk the loss."
+                );
+            }
             sql.Run($"UPDATE payment_deposit SET wants_refund = 1, due_ms = 1, version = version + 1 WHERE id = {id}");
         });
 
@@ -107,11 +118,13 @@ internal sealed class Deposits(
             sql.Rows<Deposit>(
                 $"""
                 SELECT * FROM payment_deposit WHERE due_ms > 0 AND due_ms <= {sql.NowMs} AND provider = {provider.Name}
-                ORDER BY due_ms LIMIT {Upkeep.BatchSize}
+                ORDER BY state = 'Open' AND due_ms > 1, due_ms LIMIT {Upkeep.BatchSize}
                 """
             )
         );
-        foreach (var deposit in due)
+        // Unpaid checkouts cost their creator nothing, and must not delay paid ones.
+        var polls = due.FindAll(one => one is { State: DepositState.Open, DueMs: > 1 });
+        foreach (var deposit in due.Except(polls).Concat(polls.Take(PollsAtOnce)))
         {
             if (await failures.TryAsync("checking a deposit", () => SynchronizeAsync(deposit)))
                 continue;
@@ -136,8 +149,7 @@ internal sealed class Deposits(
             chain.Move(AccountKind.Provider, new(AccountKind.Bought, player), change, Reason.Deposit);
         else
             chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
-        if (chain.RepayDebt(player) is > 0 and var debt && change < 0)
-            Orders.Unwind(sql, player, debt);
+        chain.RepayDebt(player);
         Reconciliation.NoteBooked(sql, status.Charge);
 
         if (status.State is not (DepositState.Disputed or DepositState.ChargedBack))
@@ -153,6 +165,11 @@ internal sealed class Deposits(
             WHERE id = {deposit.Id}
             """
         );
+
+        // An open dispute can still be won, so it undoes no order yet.
+        var isFinal = status.State != DepositState.Disputed && credits < deposit.Credits;
+        if (isFinal && (change < 0 || deposit.State == DepositState.Disputed))
+            Orders.Unwind(sql, player);
     }
 
     private static long NextCheckMs(Sql sql, Deposit deposit, PaymentStatus status)
@@ -162,7 +179,9 @@ internal sealed class Deposits(
         if (isNew && sql.Exists($"SELECT 1 FROM payment_notice WHERE subject = {status.Payment}"))
             return 1;
         // Anybody can open checkouts, so one costs only seven requests until it expires. Notices do the rest.
-        return status.State is DepositState.Open or DepositState.Disputed
+        return
+            status.State == DepositState.Disputed
+            || (status.State == DepositState.Open && sql.NowMs - deposit.AtMs < OpenMsMax)
             ? sql.NowMs + Math.Clamp(4 * (sql.NowMs - deposit.AtMs), PollMsMin, Times.DayMs)
             : 0;
     }
@@ -185,7 +204,7 @@ internal sealed class Deposits(
 
     private async Task SynchronizeAsync(Deposit deposit)
     {
-        var refusal = deposit.WantsRefund ? await provider.RefundAsync(deposit.Id, deposit.Payment) : null;
+        var refusal = deposit.WantsRefund ? await provider.RefundAsync(deposit.Payment) : null;
         var disputes = await database.ReadAsync(sql =>
             sql.Rows<string>(
                 $"SELECT DISTINCT dispute FROM payment_notice WHERE subject = {deposit.Payment} AND dispute <> ''"

@@ -1,6 +1,7 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
 
 namespace Egregore.Payments.Server.Money;
 
@@ -32,7 +33,15 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
     /// <summary>Longer than an attempt can take, so that only one node at a time sends a payout.</summary>
     private const long LeaseMs = 5 * Times.MinuteMs;
 
+    private readonly Dictionary<PeerId, int> _setupsToday = [];
+    private long _today;
+
     public bool IsManual => provider.Name == PaymentProvider.Manual;
+
+    /// <summary>In whole credits.</summary>
+    public static long Payable(Sql sql, PeerId player) =>
+        Math.Max(0, sql.BalanceOf(new(AccountKind.Earned, player)).Available - Orders.InDispute(sql, player))
+        / Ledger.Credit;
 
     public string? PayeeOf(Sql sql, PeerId player) =>
         sql.Find<string>($"SELECT payee FROM payment_payee WHERE player = {player} AND provider = {provider.Name}");
@@ -46,6 +55,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         // Strangers must not be able to fill the provider with accounts.
         if (payee is null && earned == default)
             throw PaymentRefusal.Conflict("balance", "You can set up payouts when you have earnings.");
+        CountSetup(player);
         var link = await provider.OnboardAsync(player, payee, details);
         await database.WriteAsync(sql =>
             sql.Run(
@@ -109,6 +119,19 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         );
     }
 
+    /// <summary>Keeps one player from using up the provider's rate limit. Each node counts for itself.</summary>
+    private void CountSetup(PeerId player)
+    {
+        lock (_setupsToday)
+        {
+            if (_today != database.NowMs / Times.DayMs)
+                _setupsToday.Clear();
+            _today = database.NowMs / Times.DayMs;
+            if ((_setupsToday[player] = _setupsToday.GetValueOrDefault(player) + 1) > options.RequestsPerDayMax)
+                throw PaymentRefusal.Conflict("daily-limit", "You have done that too often today. Try again tomorrow.");
+        }
+    }
+
     private Payout Reserve(Sql sql, string id, PeerId player, long credits)
     {
         sql.RequireActive(
@@ -117,7 +140,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
             $"SELECT COUNT(*) FROM payment_payout WHERE player = {player} AND at_ms > {sql.NowMs - Times.DayMs}"
         );
         var earned = new Account(AccountKind.Earned, player);
-        if (sql.BalanceOf(earned).Available / Ledger.Credit is var payable && payable < credits)
+        if (Payable(sql, player) is var payable && payable < credits)
             throw PaymentRefusal.Conflict("balance", $"Only {payable} of your credits can be paid out now.");
         var payee = PayeeOf(sql, player) ?? throw PaymentRefusal.Conflict("no-payee", "Set up payouts first.");
         sql.Post(new(id, earned, AccountKind.Provider, credits * Ledger.Credit, Reason.Payout, Phase.Pending));

@@ -16,7 +16,7 @@ internal interface IPaymentProvider
     Task<PaymentStatus?> GetPaymentAsync(string checkout, IReadOnlyList<string> disputes);
 
     /// <summary>Returns all that is left of a payment. The result is null, or why that is refused.</summary>
-    Task<string?> RefundAsync(string deposit, string payment);
+    Task<string?> RefundAsync(string payment);
 
     /// <summary>Returns where a player's payouts go, and the page on which it completes the setup.</summary>
     /// <param name="player">The player.</param>

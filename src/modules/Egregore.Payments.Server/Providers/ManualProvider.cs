@@ -11,7 +11,7 @@ internal sealed class ManualProvider : IPaymentProvider
     public Task<PaymentStatus?> GetPaymentAsync(string checkout, IReadOnlyList<string> disputes) =>
         Task.FromResult<PaymentStatus?>(null);
 
-    public Task<string?> RefundAsync(string deposit, string payment) =>
+    public Task<string?> RefundAsync(string payment) =>
         Task.FromResult<string?>("Send the money back yourself, and record the deposit with 0 credits.");
 
     public Task<ProviderLink> OnboardAsync(PeerId player, string? payee, string? details) =>

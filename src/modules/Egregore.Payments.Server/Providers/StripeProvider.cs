@@ -86,11 +86,12 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         return new(state, credits, session.PaymentIntentId, charge.Id);
     }
 
-    public async Task<string?> RefundAsync(string deposit, string payment)
+    public async Task<string?> RefundAsync(string payment)
     {
         try
         {
-            await Ask(_api.Refunds.CreateAsync(new() { PaymentIntent = payment }, Once($"{deposit}-refund")));
+            // A full refund can happen only once, and a fixed key would repeat a refusal for a day.
+            await Ask(_api.Refunds.CreateAsync(new() { PaymentIntent = payment }));
             return null;
         }
         catch (ProviderException e) when (FinalError(e) is { } error)

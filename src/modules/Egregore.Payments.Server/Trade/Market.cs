@@ -5,7 +5,7 @@ using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Trade;
 
-internal sealed record AssetOffer(string Title, Share[] Shares);
+internal sealed record AssetOffer(string Title, List<CatalogAsset> Originals, Share[] Shares);
 
 /// <summary>Listings of players' assets, with ratings, takedowns and contest prizes.</summary>
 internal sealed class Market(PaymentDatabase database, PaymentOptions options, IAssetCatalog? assets)
@@ -21,16 +21,23 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     public static Listing? FindListing(Sql sql, string asset) =>
         sql.Find<Listing>($"SELECT * FROM payment_listing WHERE asset = {asset}");
 
+    /// <summary>An original that has a price, and that the author of a remix does not own.</summary>
+    public static CatalogAsset? FindUnpaid(Sql sql, PeerId seller, List<CatalogAsset> originals) =>
+        originals.Find(one => FindListing(sql, one.Id) is { Price: > 0 } && !sql.Owns(seller, one.Id));
+
     /// <summary>Who would get an asset's price; null if there is no such asset.</summary>
     public AssetOffer? FindOffer(string id)
     {
         if (assets?.Find(id) is not { } asset)
             return null;
-        var original = OriginalOf(asset);
+        // The oldest gets the royalty, so that an accomplice's remix in between diverts nothing.
+        var originals = OriginalsOf(asset);
+        var original = originals.LastOrDefault();
         var royalty = original is null ? 0 : options.CreatorPercent * options.RemixPercent;
         var sale = new Share(new(Earned, asset.Author), (100 * options.CreatorPercent) - royalty, Reason.Sale);
         return new(
             asset.Name,
+            originals,
             original is null ? [sale] : [sale, new(new(Earned, original.Author), royalty, Reason.Royalty)]
         );
     }
@@ -41,17 +48,13 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         Input.Number(price, "price", 0, isForSale ? options.ListingPriceMax : Product.PriceMax);
         if (assets?.Find(id ?? "") is not { } asset || asset.Author != seller)
             throw PaymentRefusal.Unknown("creation of yours. Share it in the studio first");
-        var (original, state) = (OriginalOf(asset), isForSale ? ListingState.ForSale : ListingState.Withdrawn);
+        var (originals, state) = (OriginalsOf(asset), isForSale ? ListingState.ForSale : ListingState.Withdrawn);
         var (shortId, words) = (asset.Id[..IAssetCatalog.ShortIdLength], $"{asset.Name} {asset.Kind} {asset.Tags}");
         return database.WriteAsync(sql =>
         {
-            if (
-                isForSale
-                && FindListing(sql, original?.Id ?? "") is { Price: > 0 } paid
-                && !sql.Owns(seller, paid.Asset)
-            )
+            if (isForSale && FindUnpaid(sql, seller, originals) is { } original)
             {
-                throw PaymentRefusal.Conflict("original", $"Buy “{original!.Name}” before you list a remix of it.");
+                throw PaymentRefusal.Conflict("original", $"Buy “{original.Name}” before you list a remix of it.");
             }
             sql.Run(
                 $"""
@@ -62,6 +65,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
                 WHERE old.state IN ('ForSale', 'Withdrawn')
                 """
             );
+            Orders.Recount(sql, asset.Id);
         });
     }
 
@@ -72,7 +76,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             if (order is not { Kind: OrderKind.Asset, State: not OrderState.Refunded } || order.Buyer != buyer)
                 throw PaymentRefusal.Unknown("order");
             sql.Run($"UPDATE payment_order SET stars = {Input.Number(stars, "stars", 1, 5)} WHERE id = {order.Id}");
-            Orders.Recount(sql, order);
+            Orders.Recount(sql, order.Item);
         });
 
     /// <summary>Ends the listings of assets that were taken down, and refunds their buyers.</summary>
@@ -129,12 +133,12 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         );
     }
 
-    /// <summary>The nearest ancestor by another player, so that remixing one's own remix avoids no royalty.</summary>
-    private CatalogAsset? OriginalOf(CatalogAsset remix)
+    /// <summary>Its ancestors by other players, the oldest last.</summary>
+    private List<CatalogAsset> OriginalsOf(CatalogAsset remix)
     {
-        var asset = remix;
-        for (var depth = 0; depth < RemixDepthMax && asset?.Author == remix.Author; depth++)
-            asset = assets!.Find(asset.Original);
-        return asset is { Author.IsNone: false } && asset.Author != remix.Author ? asset : null;
+        List<CatalogAsset> line = [remix];
+        while (line.Count <= RemixDepthMax && assets!.Find(line[^1].Original) is { } original)
+            line.Add(original);
+        return line.FindAll(asset => !asset.Author.IsNone && asset.Author != remix.Author);
     }
 }

@@ -58,7 +58,7 @@ internal static class Orders
               {sql.NowMs}, {releaseMs}, {DueMs(sql, order)}, 0, '')
             """
         );
-        Recount(sql, order);
+        Recount(sql, order.Item);
     }
 
     /// <summary>Orders whose holding period is over, unless their buyer's money is in doubt.</summary>
@@ -68,6 +68,7 @@ internal static class Orders
             SELECT * FROM payment_order o WHERE state = 'Held' AND release_ms <= {byMs} AND due_ms = 0 AND NOT EXISTS (
               SELECT 1 FROM payment_deposit d
               WHERE d.player = o.buyer AND (d.state = 'Disputed' OR (d.due_ms > 0 AND d.state <> 'Open')))
+              AND buyer NOT IN (SELECT player FROM payment_freeze)
             LIMIT {Upkeep.BatchSize}
             """
         );
@@ -85,35 +86,74 @@ internal static class Orders
 
     /// <summary>
     /// Gives the price back. Money returns only as far as it is recovered, or a buyer and a seller could have the same
-    /// deposit paid out twice. The buyer gets the rest as free credit, and the seller owes it.
+    /// deposit paid out twice. The seller owes the rest, and the buyer has a claim, which the operator can cover.
     /// </summary>
     public static void Refund(Sql sql, Order order, string note) => Undo(sql, order, note, isReversal: false);
 
-    /// <summary>Undoes a player's orders, the held and the newest first, until they cover its debt.</summary>
-    public static void Unwind(Sql sql, PeerId buyer, long debt)
+    /// <summary>
+    /// After a final reversal: undoes a player's orders, the held and the newest first, until they cover its debt. A
+    /// released order stays if it is larger than the debt, so that a small dispute cannot cost a seller a large sale.
+    /// </summary>
+    public static void Unwind(Sql sql, PeerId buyer)
     {
+        var undecided =
+            Ledger.Credit
+            * sql.Find<long>(
+                $"SELECT SUM(credits - credited) FROM payment_deposit WHERE player = {buyer} AND state = 'Disputed'"
+            );
         foreach (var order in Standing(sql, buyer).Where(order => order.Kind != OrderKind.Work))
         {
+            var debt = -NetClaim(sql, buyer) - undecided;
             if (debt <= 0)
                 return;
-            var money = Chain.Read(sql, order.Id).Where(one => one.Credit.Kind == Escrow).Sum(one => one.Amount);
-            if (money == 0)
-                continue;
-            Undo(sql, order, "The payment for these credits was reversed.", isReversal: true);
-            debt = order.State == OrderState.Held ? -sql.BalanceOf(new(Debt, buyer)).Posted : debt - money;
+            if (MoneyOf(sql, order) is > 0 and var money && (order.State == OrderState.Held || money <= debt))
+                Undo(sql, order, "The payment for these credits was reversed.", isReversal: true);
         }
     }
 
-    /// <summary>Updates the sales and ratings of an order's listing.</summary>
-    public static void Recount(Sql sql, Order order) =>
+    /// <summary>What refunds could not return to a player, less its debt.</summary>
+    public static long NetClaim(Sql sql, PeerId player) =>
+        sql.BalanceOf(new(Claims, player)).Posted + sql.BalanceOf(new(Debt, player)).Posted;
+
+    /// <summary>The operator takes a player's claim over, for free credit.</summary>
+    public static void CoverClaim(Sql sql, PeerId player)
+    {
+        var (amount, chain) = (Math.Max(0, NetClaim(sql, player)), new Chain(sql, $"cover-{player}-{sql.NowMs}"));
+        chain.Move(new(Claims, player), Claims, amount, Reason.Refund);
+        chain.Move(Grants, new(Granted, player), amount, Reason.Refund);
+    }
+
+    /// <summary>A player's bought credit, with the money of its orders that are still held.</summary>
+    public static long Recoverable(Sql sql, PeerId buyer) =>
+        sql.BalanceOf(new(Bought, buyer)).Available
+        + Standing(sql, buyer)
+            .Where(one => one is { State: OrderState.Held, Kind: not OrderKind.Work })
+            .Sum(one => MoneyOf(sql, one));
+
+    /// <summary>The most that its buyers' open disputes can take from a seller's released earnings.</summary>
+    public static long InDispute(Sql sql, PeerId seller) =>
+        sql.Rows<(PeerId Buyer, long Amount)>(
+                $"""
+                SELECT buyer, SUM(amount) FROM payment_order o WHERE seller = {seller} AND state = 'Released'
+                  AND EXISTS (SELECT 1 FROM payment_deposit d WHERE d.player = o.buyer AND d.state = 'Disputed')
+                GROUP BY buyer
+                """
+            )
+            .Sum(sold => Math.Clamp(-NetClaim(sql, sold.Buyer), 0, sold.Amount));
+
+    /// <summary>Updates a listing's sales and ratings. Only buyers who paid at least half its price count.</summary>
+    public static void Recount(Sql sql, string asset) =>
         sql.Run(
             $"""
             UPDATE payment_listing SET (sales, ratings, stars) = (
               SELECT COUNT(*), COUNT(NULLIF(o.stars, 0)), COALESCE(SUM(o.stars), 0) FROM payment_order o
-              WHERE o.item = {order.Item} AND o.state <> 'Refunded')
-            WHERE asset = {order.Item}
+              WHERE o.item = {asset} AND o.state <> 'Refunded' AND 2 * o.amount >= price * {Ledger.Credit})
+            WHERE asset = {asset}
             """
         );
+
+    private static long MoneyOf(Sql sql, Order order) =>
+        Chain.Read(sql, order.Id).Where(one => one.Credit.Kind == Escrow).Sum(one => one.Amount);
 
     // Between orders, all credit in escrow is reserved, so what is available belongs to the current one.
     private static void Distribute(Sql sql, Chain chain, Account escrow, IEnumerable<Share> shares, Account rest)
@@ -144,14 +184,11 @@ internal static class Orders
         {
             if (share.Phase == Phase.Pending && order.State == OrderState.Held)
                 sql.EndPending(share.Id, posts: false);
-            else if (Reverse(share) is > 0 and var missing && share.Credit.Kind == Earned && !isReversal)
-                chain.Move(new(Debt, share.Credit.Player), Claims, missing, Reason.Refund);
+            else if (Reverse(share) is > 0 and var missing)
+                Compensate(share.Credit, missing);
         }
         foreach (var payment in payments)
-        {
-            if (Reverse(payment) is > 0 and var missing && !(isReversal && payment.Debit.IsMoney))
-                chain.Move(Grants, new(Granted, order.Buyer), missing, Reason.Refund);
-        }
+            Reverse(payment);
         foreach (var player in shares.Select(share => share.Credit.Player).Append(order.Buyer))
             chain.RepayDebt(player);
         sql.Run(
@@ -160,7 +197,22 @@ internal static class Orders
             WHERE id = {order.Id}
             """
         );
-        Recount(sql, order);
+        Recount(sql, order.Item);
+
+        // What a seller has kept is never issued anew, except as play money. The operator's own shares are.
+        void Compensate(Account holder, long missing)
+        {
+            var isIssued = holder.Kind switch
+            {
+                Earned => false,
+                Granted => !sql.Exists($"SELECT 1 FROM payment_deposit LIMIT 1"),
+                _ => !(isReversal && holder.IsMoney),
+            };
+            if (isIssued)
+                chain.Move(Grants, new(Granted, order.Buyer), missing, Reason.Refund);
+            else if (holder.Kind == Earned)
+                chain.Move(new(Debt, holder.Player), new(Claims, order.Buyer), missing, Reason.Refund);
+        }
 
         long Reverse(Transfer leg) => leg.Amount - chain.MoveUpTo(leg.Credit, leg.Debit, leg.Amount, Reason.Refund);
     }

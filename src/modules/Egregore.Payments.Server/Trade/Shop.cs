@@ -115,6 +115,13 @@ internal sealed class Shop(
         else if (offer is not null && Market.FindListing(sql, order.Item) is { State: ListingState.ForSale } listing)
         {
             Require(listing.Price, isOwned: listing.Seller == buyer || sql.Owns(buyer, listing.Asset));
+            if (Market.FindUnpaid(sql, listing.Seller, offer.Originals) is not null)
+            {
+                throw PaymentRefusal.Conflict(
+                    "original",
+                    "This remix is not for sale until its author owns the original."
+                );
+            }
             var sale = order with { Kind = OrderKind.Asset, Seller = listing.Seller, Title = offer.Title };
             Orders.Place(sql, sale, options.HoldDays, offer.Shares);
         }

@@ -7,7 +7,7 @@ namespace Egregore.Payments.Server.Views;
 
 internal sealed record Mismatch(string Id, string What, long AtMs);
 
-internal sealed record Debtor(PeerId Player, decimal Credits);
+internal sealed record PlayerSum(PeerId Player, decimal Credits);
 
 /// <summary>What the operator sees, in credits. Each list has at most 100 entries.</summary>
 internal sealed class Overview
@@ -23,6 +23,8 @@ internal sealed class Overview
     public decimal Liabilities =>
         Balances[AccountKind.Bought] + Balances[AccountKind.Earned] + Balances[AccountKind.Escrow];
 
+    public required decimal Debts { get; init; }
+
     public required Economics Economics { get; init; }
 
     public required List<Deposit> Disputes { get; init; }
@@ -33,7 +35,10 @@ internal sealed class Overview
     /// <summary>Pending ones.</summary>
     public required List<Payout> Payouts { get; init; }
 
-    public required List<Debtor> Debtors { get; init; }
+    public required List<PlayerSum> Debtors { get; init; }
+
+    /// <summary>Buyers whose refunds their sellers could not pay.</summary>
+    public required List<PlayerSum> Claimants { get; init; }
 
     public required List<PeerId> Frozen { get; init; }
 
@@ -46,14 +51,15 @@ internal sealed class Overview
     public static Overview Read(Sql sql, PaymentSystem payments)
     {
         var balances = Enum.GetValues<AccountKind>().ToDictionary(kind => kind, _ => 0m);
-        List<Debtor> debtors = [];
+        // A claim offsets a debt, so a loss that both a buyer and a seller owe counts once.
+        Dictionary<PeerId, decimal> net = [];
         foreach (
             var (account, balance) in sql.Stream<(Account, long)>($"SELECT * FROM ledger_account WHERE balance <> 0")
         )
         {
             balances[account.Kind] += Ledger.InCredits(balance);
-            if (account.Kind == AccountKind.Debt)
-                debtors.Add(new(account.Player, -Ledger.InCredits(balance)));
+            if (account is { Kind: AccountKind.Debt or AccountKind.Claims, Player.IsNone: false })
+                net[account.Player] = net.GetValueOrDefault(account.Player) + Ledger.InCredits(balance);
         }
 
         var overview = new Overview
@@ -76,18 +82,32 @@ internal sealed class Overview
             Payouts = sql.Rows<Payout>(
                 $"SELECT * FROM payment_payout WHERE due_ms > 0 ORDER BY at_ms LIMIT {ListedMax}"
             ),
-            Debtors = [.. debtors.OrderByDescending(one => one.Credits).Take(ListedMax)],
+            Debts = -net.Values.Sum(one => Math.Min(0, one)),
+            Debtors = Largest(-1),
+            Claimants = Largest(1),
             Frozen = sql.Rows<PeerId>($"SELECT DISTINCT player FROM payment_freeze LIMIT {ListedMax}"),
             Mismatches = sql.Rows<Mismatch>($"SELECT * FROM payment_mismatch WHERE is_open = 1 LIMIT {ListedMax}"),
             ReconciledMs = sql.TimeOf(Reconciliation.ReconciledAt),
         };
         overview.Alerts.AddRange(overview.FindAlerts(sql).Concat(payments.Failures.Recent));
         return overview;
+
+        List<PlayerSum> Largest(int sign) =>
+            [
+                .. net.Select(one => new PlayerSum(one.Key, sign * one.Value))
+                    .Where(one => one.Credits > 0)
+                    .OrderByDescending(one => one.Credits)
+                    .Take(ListedMax),
+            ];
     }
 
     private IEnumerable<string> FindAlerts(Sql sql)
     {
         var (nowMs, yesterdayMs) = (sql.NowMs, sql.NowMs - Times.DayMs);
+        if (Claimants.Count > 0)
+            yield return "A refund waits for your decision, because its seller no longer had the money.";
+        if (Payouts.Exists(one => sql.BalanceOf(new(AccountKind.Debt, one.Player)).Posted < 0))
+            yield return "The receiver of a pending payout is in debt. Decline it.";
         if (Mismatches.Count > 0)
             yield return "The books differ from the provider's statement.";
         if (Disputes.Exists(one => one.State == DepositState.Disputed))

@@ -88,6 +88,11 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
 
     public Balances Balances { get; } = Balances.Read(sql, player);
 
+    public long Payable { get; } = Money.Payouts.Payable(sql, player);
+
+    /// <summary>Of refunds that wait for the operator.</summary>
+    public decimal Claim { get; } = InCredits(Math.Max(0, Orders.NetClaim(sql, player)));
+
     public bool IsFrozen { get; } = sql.IsFrozen(player);
 
     public string? Payee { get; } = payments.Payouts.PayeeOf(sql, player);

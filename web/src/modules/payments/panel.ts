@@ -36,7 +36,7 @@ async function refresh(): Promise<void> {
   if (overview) books.replaceChildren(...[...totals(overview), ...queues(overview)].filter((part) => part !== false));
 }
 
-function totals({ terms, alerts, balances, liabilities, economics, reconciledMs }: Overview): Cell[] {
+function totals({ terms, alerts, balances, debts, liabilities, economics, reconciledMs }: Overview): Cell[] {
   const money = (credits: number) => formatMoney(credits, terms);
   const { playerHours, income, creators, helpers, fees, hosting, cloud } = economics;
   const hourly = (credits: number) => (playerHours > 0 ? money(credits / playerHours) : '–');
@@ -50,7 +50,7 @@ function totals({ terms, alerts, balances, liabilities, economics, reconciledMs 
       ['of which payable', money(balances.Earned)],
       ['Helpers’ budgets', money(balances.HelperBudget)],
       ['Revenue after fees', money(balances.Revenue + balances.Fees)],
-      ['Players’ debts', money(-balances.Debt)],
+      ['Players’ debts', money(debts)],
       ['Free credits', number(-balances.Grants)],
     ]),
     h('h3', {}, `The last 30 days: ${number(playerHours)} player-hours`),
@@ -68,7 +68,7 @@ function totals({ terms, alerts, balances, liabilities, economics, reconciledMs 
   ];
 }
 
-function queues({ terms, mismatches, disputes, debtors, frozen, deposits, payouts }: Overview): Cell[] {
+function queues({ terms, mismatches, disputes, debtors, claimants, frozen, deposits, payouts }: Overview): Cell[] {
   const money = (credits: number) => formatMoney(credits, terms);
   return [
     list('Mismatches', mismatches, ({ id, what }) => entry(what, id, action('Dismiss', `mismatches/${id}/dismiss`))),
@@ -76,7 +76,11 @@ function queues({ terms, mismatches, disputes, debtors, frozen, deposits, payout
       entry(state === 'Disputed' ? 'Open' : 'Lost', `${charge} of ${player}`, money(credits)),
     ),
     list('Debts', debtors, ({ player, credits }) => entry(player, '', money(credits))),
+    list('Refunds that sellers owe', claimants, ({ player, credits }) =>
+      entry(player, money(credits), action('Cover with free credit', `players/${player}/cover`)),
+    ),
     list('Frozen wallets', frozen, (player) => entry(player, '', action('Unfreeze', `players/${player}/unfreeze`))),
+    terms.provider === 'Manual' && field('The reference of a deposit that is not listed', {}, 'Record', record),
     list('Expected deposits', deposits, ({ id, atMs, credits }) =>
       entry(
         `${money(credits)}, reference ${id}`,
@@ -94,6 +98,13 @@ function queues({ terms, mismatches, disputes, debtors, frozen, deposits, payout
       ),
     ),
   ];
+}
+
+async function record(deposit: string): Promise<void> {
+  const credits = Number(prompt('The credits that you have received:'));
+  const reference = credits > 0 && prompt('The reference of the payment:');
+  const path = `deposits/${encodeURIComponent(deposit.trim())}/record`;
+  if (reference && (await ask(path, { credits, reference }))) await refresh();
 }
 
 function list<T>(title: string, items: T[], row: (item: T) => HTMLElement): Cell {

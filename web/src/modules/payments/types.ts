@@ -64,6 +64,8 @@ export interface Wallet {
   isFrozen: boolean;
   payee: string | null;
   claimable: number;
+  payable: number;
+  claim: number;
   purchases: Order[];
   sales: Order[];
   deposits: Deposit[];
@@ -89,13 +91,15 @@ export interface Storefront {
 
 export interface Overview {
   terms: Terms;
-  balances: Record<'Provider' | 'Escrow' | 'Earned' | 'Revenue' | 'Fees' | 'Debt' | 'Grants' | 'HelperBudget', number>;
+  balances: Record<'Provider' | 'Escrow' | 'Earned' | 'Revenue' | 'Fees' | 'Grants' | 'HelperBudget', number>;
   liabilities: number;
   economics: Record<'playerHours' | 'income' | 'creators' | 'helpers' | 'fees' | 'hosting' | 'cloud', number>;
   disputes: Deposit[];
   deposits: Deposit[];
   payouts: Payout[];
   debtors: { player: string; credits: number }[];
+  debts: number;
+  claimants: Overview['debtors'];
   frozen: string[];
   mismatches: { id: string; what: string }[];
   reconciledMs: number;

@@ -80,11 +80,11 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
     ];
   }
 
-  function payouts({ terms, balances, payee, payouts: past }: Wallet): Cell[] {
-    const payable = Math.floor(balances.earned);
+  function payouts({ terms, balances, payee, payable, payouts: past }: Wallet): Cell[] {
     const onboard = (text = '') => act(() => ask('onboard', { text }));
     return [
       note(`Earnings can be paid out after ${terms.holdDays} days, from ${price(terms.payoutMin, terms)}.`),
+      payable < Math.floor(balances.earned) && note('Some earnings wait until a buyer’s dispute is decided.'),
       terms.hasManualPayouts
         ? field('Bank account or wallet address', { value: payee ?? '', maxLength: 200 }, 'Save', onboard)
         : button(payee ? 'Review your payout details' : 'Set up payouts', onboard),
@@ -150,12 +150,13 @@ function card(title: string, ...parts: Cell[]): HTMLElement | false {
   return parts.some(Boolean) && h('section', { className: 'card' }, h('h2', {}, title), ...parts);
 }
 
-function summary({ balances, terms, isFrozen }: Wallet): Cell[] {
+function summary({ balances, terms, isFrozen, claim }: Wallet): Cell[] {
   const held = number(balances.held + balances.heldGranted);
   return [
     h('p', { id: 'balance', className: 'value' }, number(balances.spendable)),
     balances.debt > 0 &&
       warning(`You owe ${price(balances.debt, terms)} after a reversal. Deposits and earnings pay that off first.`),
+    claim > 0 && note(`A refund of ${number(claim)} credits waits for the operator.`),
     isFrozen && warning('Your wallet is frozen. Contact the operator of this game.'),
     terms.provider === 'PlayMoney'
       ? balances.heldGranted > 0 && note(`${held} more from sales are held.`)
