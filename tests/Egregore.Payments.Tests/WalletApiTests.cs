@@ -132,10 +132,9 @@ public sealed class WalletApiTests : IDisposable
                 }
             );
         }
-        Assert.Contains(
-            "You need 60 more",
-            (await Assert.ThrowsAsync<HttpRequestException>(() => Task.WhenAll(orders))).Message
-        );
+        await Assert.ThrowsAsync<HttpRequestException>(() => Task.WhenAll(orders));
+        foreach (var refusal in orders.Select(order => order.Exception?.Message).OfType<string>())
+            Assert.True(refusal.Contains("You need 60 more"), refusal);
         Assert.Equal(7, orders.Count(order => order.IsCompletedSuccessfully));
         Assert.Equal(10, await ada.BalanceAsync());
         var rows = await nodes[^1].Services.GetRequiredService<EgregoreWorlds>().ExportAccountAsync(ada.Id);
