@@ -44,7 +44,7 @@ internal static class WorkApi
             .Produces<WorkReport>()
             .WithSummary("Helpers and their work")
             .WithMetadata(new OfMainWorld());
-        work.MapGet("/work/wanted", (WorkHost host, Egregore.Server.Rooms.GameRooms rooms) =>
+        work.MapGet("/help-wanted", (WorkHost host, Egregore.Server.Rooms.GameRooms rooms) =>
                 host.Wanted(rooms.Listed().Select(room => room.Room).ToHashSet())
             )
             .WithSummary("The worlds of this node that want help");

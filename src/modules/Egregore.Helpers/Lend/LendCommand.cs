@@ -214,7 +214,7 @@ internal sealed class LendCommand : Command
     {
         try
         {
-            var worlds = await http.GetFromJsonAsync<WantedHelp[]>("api/work/wanted", cancel) ?? [];
+            var worlds = await http.GetFromJsonAsync<WantedHelp[]>("api/help-wanted", cancel) ?? [];
             var lines = worlds.Select(one => $"{LendLedger.Clean(one.Name)}: {one.TasksPerMinute} tasks a minute");
             Console.WriteLine(
                 json

@@ -20,7 +20,7 @@ const DOLLARS: Currency = { currency: 'usd', creditsPerUnit: 100 };
 
 /** Lists the worlds that have asked for tasks in the last minutes. */
 export async function showWanted(): Promise<void> {
-  const worlds = await request<{ name: string; tasksPerMinute: number }[]>('/api/work/wanted', {});
+  const worlds = await request<{ name: string; tasksPerMinute: number }[]>('/api/help-wanted', {});
   const list = worlds.map(({ name, tasksPerMinute }) => `${name} (${tasksPerMinute} tasks a minute)`).join(', ');
   text('wanted', list ? `These worlds want help: ${list}.` : 'No world of this server has tasks at the moment.');
 }
