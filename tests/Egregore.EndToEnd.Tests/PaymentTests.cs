@@ -188,6 +188,11 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         var panel = admin.Page.Locator("[data-module=payments]");
         await Expect(panel).ToContainTextAsync(new Regex(@"Players’ debts\$3.41.*Fees\$1.94.*DisputesLost"));
         await Expect(panel).Not.ToContainTextAsync("Mismatches");
+        await panel.Locator("button.link").First.ClickAsync();
+        await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Debt341");
+        admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("7");
+        await PressAsync(admin, "Grant credits");
+        await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Granted7");
         await admin.PictureAsync("dashboard-payments", "[data-module=payments]");
         using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", server.Key) } };
         Assert.Contains("\"problems\":[]", await http.GetStringAsync($"{server.Address}/api/payments/verify"));

@@ -29,6 +29,11 @@ public sealed partial class Reading : Game
 {
     public override IReadOnlyList<Module> Modules =>
         [new PaymentsModule { Products = [new("time", "Time", 1) { PlayMinutes = 2 }], FreePlayMinutes = 1 }];
+
+    public override int SaveSlots => 1;
+
+    [Reducer]
+    private void Save(ReducerContext ctx) => ctx.Save(SaveSlots - 1, "Bookmark");
 }
 
 public sealed class EntitlementTests
@@ -66,6 +71,20 @@ public sealed class EntitlementTests
         eve.Reload().Drop();
         world.Advance(3);
         Assert.Equal(1, world.Rows<PlayTime>()[0].Minutes);
+    }
+
+    [Fact]
+    public void A_room_that_was_loaded_from_a_save_costs_play_time_too()
+    {
+        var world = new TestWorld<Reading>();
+        var eve = world.Join("Eve", room: "red");
+        world.Call(Calls.DeliverPurchase("a", eve.Id, "time"));
+        eve.Call(Reading.Calls.Save());
+        eve = eve.Load(0);
+        world.Advance(70);
+        Assert.Equal(1, world.Rows<PlayTime>()[0].Minutes);
+        world.Advance(120);
+        Assert.False(eve.IsConnected);
     }
 
     [Fact]

@@ -126,6 +126,78 @@ public class ProviderTests : PaymentTest
         Assert.Equal(Assert.Single(Stripe.Transfers).Id, (await WalletAsync(Bob)).Payouts[0].Reference);
     }
 
+    [Theory]
+    [InlineData(nameof(ProviderFault.RateLimited), 850)]
+    [InlineData(nameof(ProviderFault.TimesOut), 0)]
+    public async Task A_declined_payout_returns_only_if_no_attempt_has_sent_it(string fault, int left)
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        await RequestPayoutAsync(Bob, 850);
+        var requests = 0;
+        Rig.NextFault = () => ++requests == 2 ? Enum.Parse<ProviderFault>(fault) : ProviderFault.None;
+        await Assert.ThrowsAnyAsync<IOException>(Node.Payouts.SendAsync);
+        await Node.Database.WriteAsync(sql => sql.Freeze(Bob, "operator"));
+        await Node.Payouts.DeclineAsync((await WalletAsync(Bob)).Payouts[0].Id, "Under review.");
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob, earned: left);
+        Assert.Equal(850 - left, Stripe.Transfers.Sum(one => one.Amount));
+        Assert.Empty((await OverviewAsync()).Payouts);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_fraud_warning_holds_the_sale_until_the_operator_decides(bool refunds)
+    {
+        var (payment, _) = await SellAsync();
+        Stripe.WarnOfFraud(payment);
+        Stripe.Webhooks.Clear();
+        await PassAsync(days: 20);
+        await PassAsync(days: 20);
+        await AssertHasAsync(Bob, held: 850);
+        Assert.Equal(payment.Deposit, Assert.Single((await OverviewAsync()).FraudWarnings).Id);
+        await (
+            refunds ? Node.Deposits.RefundAsync(payment.Deposit) : Node.Database.WriteAsync(sql => sql.Unfreeze(Ada))
+        );
+        await PassAsync(days: 31);
+        await AssertHasAsync(Bob, earned: refunds ? 0 : 850);
+        Assert.Equal(refunds, (await WalletAsync(Ada)).IsFrozen);
+        Assert.Empty((await OverviewAsync()).Alerts);
+    }
+
+    [Fact]
+    public async Task Two_refunds_cannot_count_on_the_same_credits()
+    {
+        var (first, _) = await SellAsync();
+        await PassAsync(days: 30);
+        await Node.Deposits.RefundAsync((await DepositAsync(Ada)).Deposit);
+        await RefusedAsync("spent", () => Node.Deposits.RefundAsync(first.Deposit));
+    }
+
+    [Theory]
+    [InlineData("xyz")]
+    [InlineData("USD")]
+    [InlineData("d u")]
+    [InlineData("")]
+    public void An_unknown_currency_is_invalid(string code)
+    {
+        var options = new PaymentOptions { Currency = code };
+        Assert.StartsWith("Currency must be", Assert.Single(options.Validate(new(options))).ErrorMessage);
+    }
+
+    [Fact]
+    public async Task A_checkout_that_failed_does_not_fix_the_currency()
+    {
+        await RestartAsync(Rig.Options with { Currency = "kpw" });
+        Rig.NextFault = () => ProviderFault.Unreachable;
+        await Assert.ThrowsAnyAsync<IOException>(() => DepositAsync(Ada));
+        Rig.NextFault = () => ProviderFault.None;
+        await RestartAsync(MoneyRig.Defaults);
+        await DepositAsync(Ada);
+        await AssertHasAsync(Ada, bought: 1_000);
+    }
+
     [Fact]
     public async Task A_refused_payout_returns_to_the_wallet_and_alerts_the_operator()
     {
@@ -164,14 +236,15 @@ public class ProviderTests : PaymentTest
         await Node.Deposits.RecordAsync(deposit.Id, 1_000, "bank 1");
         await BuyAsync(Ada, await ListAsync(Bob));
         await PassAsync(days: 30);
-        foreach (var isPaid in (bool[])[false, true])
+        Func<string, string, Task>[] ends = [Node.Payouts.DeclineAsync, Node.Payouts.RecordAsync];
+        for (var i = 0; i < ends.Length; i++)
         {
             await RequestPayoutAsync(Bob, 850);
             await PassAsync(days: 1);
             var payout = Assert.Single((await OverviewAsync()).Payouts);
             Assert.Equal("DE00 1234", payout.Payee);
-            await Node.Payouts.RecordAsync(payout.Id, isPaid, "0xabc");
-            await RefusedAsync("final", () => Node.Payouts.RecordAsync(payout.Id, !isPaid, "0xabc"));
+            await ends[i](payout.Id, "0xabc");
+            await RefusedAsync("final", () => ends[1 - i](payout.Id, "0xabc"));
         }
         await AssertHasAsync(Ada);
         await AssertHasAsync(Bob);

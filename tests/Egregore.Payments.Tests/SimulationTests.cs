@@ -6,13 +6,14 @@ namespace Egregore.Payments.Tests;
 public sealed class SimulationTests
 {
     [Fact]
-    public Task A_few_kills_lose_double_and_mint_nothing() => PassesAsync(runs: 12, killsMax: 1);
+    public Task A_few_kills_lose_double_and_mint_nothing() => PassesAsync(runs: 12, killsMax: 1, months: 2);
 
     [Theory]
     [Trait("Suite", "Full")]
-    [InlineData(1)]
-    [InlineData(int.MaxValue)]
-    public Task Neither_do_many_scenarios_nor_a_kill_at_every_step(int killsMax) => PassesAsync(runs: 600, killsMax);
+    [InlineData(300, 1, 6)]
+    [InlineData(600, int.MaxValue, 2)]
+    public Task Neither_do_many_long_scenarios_nor_a_kill_at_every_step(int runs, int killsMax, int months) =>
+        PassesAsync(runs, killsMax, months);
 
     [SchemaFact]
     public async Task Its_requests_pass_the_schema_of_Stripe_which_refuses_wrong_ones()
@@ -25,9 +26,9 @@ public sealed class SimulationTests
             Assert.NotEmpty(StripeJudge.ProblemOf(checkout with { Form = checkout.Form + wrong }));
     }
 
-    private static async Task PassesAsync(int runs, int killsMax)
+    private static async Task PassesAsync(int runs, int killsMax, int months)
     {
-        var report = await MoneyReport.SimulateAsync(seed: 1, runs, killsMax, CancellationToken.None);
+        var report = await MoneyReport.SimulateAsync(seed: 1, runs, killsMax, months, CancellationToken.None);
         Assert.True(report is { Failure: null, Purchases: > 0, Payouts: > 0, Chargebacks: > 0 }, report.ToString());
     }
 

@@ -3,6 +3,7 @@ using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Payments.Tests.Support;
+using Egregore.Server.Seams;
 using Egregore.Simulation.Money;
 using static Egregore.Payments.PaymentsModule;
 
@@ -206,12 +207,86 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
-    public async Task The_other_orders_of_a_frozen_buyer_stay_held()
+    public async Task The_other_orders_of_a_frozen_buyer_stay_held_until_the_operator_releases_them()
     {
-        await SellAsync();
+        var (_, order) = await SellAsync();
+        await PassAsync(days: 1);
         await ChargeBackAsync((await SellAsync()).Payment, 1_000);
+        await RefusedAsync("final", () => Node.Shop.ReleaseAsync(order.Id));
         await PassAsync(days: 31);
         await AssertHasAsync(Bob, held: 850);
+        Assert.Equal(order.Id, Assert.Single((await OverviewAsync()).Overdue).Order.Id);
+        await Node.Shop.ReleaseAsync(order.Id);
+        await Node.Shop.ReleaseAsync(order.Id);
+        await AssertHasAsync(Bob, earned: 850);
+        Assert.Empty((await OverviewAsync()).Alerts);
+    }
+
+    [Fact]
+    public async Task An_old_claim_saves_no_held_order_from_a_reversal()
+    {
+        Rig.Assets.Removed.Add((await SellAndPayOutAsync()).Order.Item);
+        var payment = await DepositAsync(Ada);
+        for (var i = 0; i < 5; i++)
+            await BuyAsync(Ada, await ListAsync(Eve, 230), 230);
+        await Node.Deposits.RefundAsync(payment.Deposit);
+        await PassAsync(days: 31);
+        await AssertHasAsync(Ada, bought: 150);
+        await AssertHasAsync(Eve);
+    }
+
+    [Fact]
+    public async Task Disputed_sales_and_royalties_cannot_be_spent_or_paid_out()
+    {
+        var payment = await DepositAsync(Ada);
+        await BuyAsync(Ada, await ListAsync(Eve, original: Rig.Assets.Add(Bob)));
+        await PassAsync(days: 30);
+        Stripe.OpenDispute(payment, 1_000);
+        await PassAsync();
+        await AssertHasAsync(Bob, earned: 170, disputed: 170);
+        await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 1));
+        await RefusedAsync("balance", () => BuyAsync(Eve, "gems", 300));
+        Stripe.CloseDispute(payment, isWon: true);
+        await PassAsync();
+        await BuyAsync(Eve, "gems", 300);
+    }
+
+    [Fact]
+    public async Task A_seller_in_debt_passes_nothing_on_through_its_held_purchases()
+    {
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 30);
+        var parked = await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
+        await ChargeBackAsync(payment, 1_000);
+        await PassAsync(days: 31);
+        await AssertHasAsync(Eve, held: 722.5m);
+        Assert.Equal(Bob, Assert.Single((await OverviewAsync()).Overdue).Buyer);
+        await Node.Shop.RefundAsync(parked.Id, buyer: null);
+        await AssertHasAsync(Bob);
+        await AssertHasAsync(Eve);
+    }
+
+    [Fact]
+    public async Task A_payout_that_has_not_left_pays_its_receivers_debt()
+    {
+        var (_, order) = await SellAsync();
+        await PassAsync(days: 30);
+        await RequestPayoutAsync(Bob, 850);
+        await Node.Shop.RefundAsync(order.Id, buyer: null);
+        await PassAsync();
+        Assert.Empty(Stripe.Transfers);
+        await AssertHasAsync(Bob);
+    }
+
+    [Fact]
+    public async Task The_author_of_a_free_original_cannot_hold_a_remix_to_ransom()
+    {
+        var original = await ListAsync(Eve, 0);
+        var remix = await ListAsync(Bob, original: original);
+        await Node.Market.ListAsync(Eve, original, 10_000, isForSale: true);
+        await DepositAsync(Ada);
+        await BuyAsync(Ada, remix);
+        await AssertHasAsync(Bob, held: 680);
     }
 
     [Fact]
@@ -327,6 +402,19 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
+    public async Task A_ring_that_invents_contests_wins_only_the_daily_limit()
+    {
+        await RestartAsync(Rig.Options with { ContestPrize = 50, ContestAwardsPerDayMax = 2 });
+        PeerId[] winners = [Ada, Ada, Ada, Bob, Eve];
+        Rig.Assets.Contests.AddRange(winners.Select((winner, i) => new ContestResult((ulong)i, "Fake", 3, winner)));
+        await PassAsync();
+        await PassAsync(days: 0.9);
+        await AssertHasAsync(Ada, granted: 50);
+        await AssertHasAsync(Bob, granted: 50);
+        await AssertHasAsync(Eve);
+    }
+
+    [Fact]
     public async Task A_game_that_was_restored_to_an_earlier_time_gets_its_purchases_and_prices_again()
     {
         await SellAsync();
@@ -345,7 +433,7 @@ public class TradeTests : PaymentTest
         return PassAsync();
     }
 
-    private async Task<(FakePayment, Order)> SellAndPayOutAsync()
+    private async Task<(FakePayment Payment, Order Order)> SellAndPayOutAsync()
     {
         var sale = await SellAsync();
         await PassAsync(days: 30);

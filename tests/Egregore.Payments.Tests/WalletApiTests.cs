@@ -79,8 +79,13 @@ public sealed class WalletApiTests : IDisposable
         await RefusedAsync(401, eve, $"players/{eve.Id}/grant", new { credits = 5, reference = "a" });
         await RefusedAsync(404, eve, "helper", new { payTo = new string('a', 32) });
 
+        using var thief = new Customer(server.Address);
+        await FundAsync(thief);
         await RefusedAsync(409, eve, "onboard", new { text = "IBAN" });
+        await eve.AskAsync("helper", new { payTo = $"{thief.Id}" });
         time.Advance(TimeSpan.FromMinutes(11));
+        await RefusedAsync(403, eve, "helper", new { payTo = $"{thief.Id}" });
+        await eve.AskAsync("helper", new { payTo = $"{eve.Id}" });
         await RefusedAsync(403, eve, "onboard", new { text = "IBAN" });
         await server.Services.GetRequiredService<EgregoreAccounts>().BanAsync(eve.Id, TimeSpan.FromDays(1), "Fraud.");
         await RefusedAsync(403, eve, "payout", new { id = "c", credits = 1_000 });

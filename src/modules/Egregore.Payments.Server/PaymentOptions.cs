@@ -78,6 +78,10 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(1, 32)]
     public int ContestEntriesMin { get; init; } = 3;
 
+    /// <summary>How many contests get a badge and a prize in 24 hours. One player wins at most one of them.</summary>
+    [Range(0, 10_000)]
+    public int ContestAwardsPerDayMax { get; init; } = 5;
+
     /// <summary>The share of a product's price that is set aside to pay helpers for its buyer's tasks.</summary>
     [Range(0, 100)]
     public int HelperPercent { get; init; } = 20;
@@ -117,7 +121,7 @@ public sealed record PaymentOptions : IValidatableObject
         var isStripe = Provider == PaymentProvider.Stripe;
         (bool IsBroken, string Option, string Rule)[] rules =
         [
-            (Currency.Length != 3 || !Currency.All(char.IsAsciiLetterLower), nameof(Currency), "a code such as usd"),
+            (!Currencies.IsKnown(Currency), nameof(Currency), "an ISO 4217 code in lower case, such as usd"),
             .. Products.Select(one =>
                 (one.Value.Price is < 0 or > Product.PriceMax, $"Products:{one.Key}:Price", $"0 to {Product.PriceMax}")
             ),

@@ -100,7 +100,8 @@ internal sealed class PaymentSystem : IDisposable
     {
         var isStripe = Options.Provider == PaymentProvider.Stripe;
         var currency = Options.Currency + (isStripe && Options.Stripe.IsTestMode ? "-test" : "");
-        if (!sql.Exists($"SELECT 1 FROM payment_deposit LIMIT 1"))
+        // A checkout that the provider has refused, perhaps for its currency, settles nothing.
+        if (!sql.Exists($"SELECT 1 FROM payment_deposit WHERE checkout <> '' LIMIT 1"))
         {
             sql.Set(CurrencySetting, currency);
             sql.Set(Reconciliation.CaughtUpAt, $"{sql.NowMs}");

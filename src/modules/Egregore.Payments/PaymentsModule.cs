@@ -132,6 +132,7 @@ public sealed partial class PaymentsModule : Module
             return time.PaidUntilMs;
         if (time.Minutes <= 0)
             return 0;
+        ctx.Db.Shared?.AllowInCopy(typeof(PlayTime));
         PlayTimes.Put(new(player, time.Minutes - 1, ctx.WorldTimeMs + MinuteMs));
         return ctx.WorldTimeMs + MinuteMs;
     }

@@ -119,6 +119,7 @@ public abstract class PaymentTest : IAsyncLifetime
         decimal granted = 0,
         decimal earned = 0,
         decimal held = 0,
-        decimal debt = 0
-    ) => Assert.Equal(new(bought, granted, earned, held, 0, debt), (await WalletAsync(player)).Balances);
+        decimal debt = 0,
+        decimal disputed = 0
+    ) => Assert.Equal(new(bought, granted, earned, held, 0, debt, disputed), (await WalletAsync(player)).Balances);
 }

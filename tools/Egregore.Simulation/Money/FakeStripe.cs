@@ -123,6 +123,17 @@ internal sealed class FakeStripe(TimeProvider time)
         Emit("charge.dispute.closed", Dispute(payment));
     }
 
+    public void WarnOfFraud(FakePayment payment) =>
+        Emit(
+            "radar.early_fraud_warning.created",
+            new
+            {
+                id = $"issfr_{payment.Number}",
+                @object = "radar.early_fraud_warning",
+                payment_intent = $"pi_{payment.Number}",
+            }
+        );
+
     /// <summary>Adds a balance transaction. Its source is an id, or an expanded object.</summary>
     public void Book(string type, object source, long amount, long fee = 0)
     {

@@ -5,6 +5,9 @@ namespace Egregore.Simulation.Money;
 /// <summary>The sums of <c>simulate money</c>.</summary>
 public sealed record MoneyReport
 {
+    /// <summary>The shortest scenario in which earnings are paid out and then charged back.</summary>
+    public const int MonthsByDefault = 2;
+
     private static readonly JsonSerializerOptions Json = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
@@ -47,16 +50,23 @@ public sealed record MoneyReport
     /// <param name="seed">Of the first scenario.</param>
     /// <param name="runs">In all.</param>
     /// <param name="killsMax">Of one scenario. Fewer than its steps are spread evenly.</param>
+    /// <param name="months">The length of a scenario.</param>
     /// <param name="cancel">Ends it.</param>
-    public static async Task<MoneyReport> SimulateAsync(ulong seed, int runs, int killsMax, CancellationToken cancel)
+    public static async Task<MoneyReport> SimulateAsync(
+        ulong seed,
+        int runs,
+        int killsMax,
+        int months,
+        CancellationToken cancel
+    )
     {
         var sum = new MoneyReport();
         for (; sum.Runs < runs; seed++, sum.Scenarios++)
         {
-            var steps = await sum.RunAsync(seed, killAt: 0);
+            var steps = await sum.RunAsync(seed, months, killAt: 0);
             var kills = Math.Min(Math.Min(steps, killsMax), runs - sum.Runs);
             await Parallel.ForAsync(0, kills, cancel, async (i, _) =>
-                await sum.RunAsync(seed, 1 + (((2 * i) + 1) * steps / (2 * kills)))
+                await sum.RunAsync(seed, months, 1 + (((2 * i) + 1) * steps / (2 * kills)))
             );
         }
         return sum;
@@ -72,10 +82,10 @@ public sealed record MoneyReport
         + $"the ring's debt from chargebacks after the holding period: {LateChargebackDebt}\n{Failure ?? "passed"}";
 
     /// <summary>Adds one run, and returns its steps.</summary>
-    private async Task<int> RunAsync(ulong seed, int killAt)
+    private async Task<int> RunAsync(ulong seed, int months, int killAt)
     {
         using var rig = new MoneyRig { KillAt = killAt };
-        var run = await new MoneyRun(rig, seed).RunAsync();
+        var run = await new MoneyRun(rig, seed, months).RunAsync();
         lock (Json)
         {
             Runs += run.Runs;

@@ -1,16 +1,18 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Providers;
+using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Server.Seams;
 
 namespace Egregore.Simulation.Money;
 
 /// <summary>
-/// One scenario on two nodes: three honest players and a ring of three trade for two months. The ring buys from
-/// itself with free credit and with money, invents work, and charges back. No honest player pays the ring.
+/// One scenario on two nodes: three honest players and a ring of three trade for some months. The ring buys from
+/// itself with free credit and with money, remixes, invents work, charges back, and gets from the operator every refund
+/// that the server calls safe. No honest player pays the ring.
 /// </summary>
-internal sealed class MoneyRun(MoneyRig rig, ulong seed)
+internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyReport.MonthsByDefault)
 {
     private const int Price = 400;
     private const int ActionsPerMonth = 9;
@@ -27,10 +29,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed)
     public async Task<MoneyReport> RunAsync()
     {
         foreach (var seller in MoneyCheck.Honest[1..].Concat(MoneyCheck.Ring[1..]))
-        {
-            var asset = _assets[seller] = rig.Assets.Add(seller);
-            await AskAsync(node => node.Market.ListAsync(seller, asset, Price, isForSale: true));
-        }
+            await ListAsync(seller);
         await AskAsync(node => node.Shop.GrantAsync(MoneyCheck.Ring[0], "gift", Price / 2));
         await DepositAsync(MoneyCheck.Honest[0]);
         await DepositAsync(MoneyCheck.Ring[0]);
@@ -38,7 +37,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed)
 
         rig.NextFault = () => _random.Chance(0.15) ? (ProviderFault)(1 + _random.Next(4)) : ProviderFault.None;
         rig.Meanwhile = InterleaveAsync;
-        for (var month = 0; month < 2; month++)
+        for (var month = 0; month < months; month++)
         {
             for (var i = 0; i < ActionsPerMonth; i++)
                 await ActAsync(_random.Chance(0.6) ? MoneyCheck.Ring : MoneyCheck.Honest);
@@ -46,6 +45,8 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed)
             await PassAsync(16 * Times.DayMs);
             foreach (var player in _assets.Keys)
                 await CashOutAsync(player);
+            if (_random.Chance(0.3))
+                await ActAsync(MoneyCheck.Ring);
             await PassAsync(0);
         }
 
@@ -64,18 +65,52 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed)
     }
 
     private Task ActAsync(PeerId[] group) =>
-        _random.Next(16) switch
+        _random.Next(22) switch
         {
-            < 4 => BuyAsync(group[_random.Chance(0.8) ? 0 : 1], _assets[Pick(group[1..])], Price),
+            < 4 or 14 or 15 => BuyAsync(group[_random.Chance(0.7) ? 0 : 1], _assets[Pick(group[1..])], Price),
             4 or 5 => BuyAsync(group[0], "gems", 300),
             6 => BuyAsync(group[0], "sold-out", 100),
-            7 => DepositAsync(Pick(group)),
+            7 or 16 => DepositAsync(Pick([group[0], .. group])),
             8 or 9 => WorkAsync(Pick(group[1..]), Pick([group[0], group[0], group[2], default])),
             10 when _check.Orders.Count > 0 => RefundAsync(Pick([.. _check.Orders]), Pick<PeerId?>([group[0], null])),
-            11 => Task.FromResult(rig.Assets.Removed.Add(_assets[group[1]])),
-            12 or 13 => ReverseAsync(),
+            11 => TakeDownAsync(group[1]),
+            12 or 13 or 17 => ReverseAsync(),
+            18 => ListAsync(group[1], original: _random.Chance(0.5) ? _assets[group[2]] : ""),
+            19 => SupportAsync(Pick(group)),
             _ => PassAsync(Times.HourMs),
         };
+
+    /// <summary>Replaces a seller's offer. The author of a remix buys its original first.</summary>
+    private async Task ListAsync(PeerId seller, string original = "")
+    {
+        if (original is not "")
+            await BuyAsync(seller, original, Price);
+        var asset = rig.Assets.Add(seller, original);
+        if (await AskAsync(node => node.Market.ListAsync(seller, asset, Price, isForSale: true)))
+            _assets[seller] = asset;
+    }
+
+    private Task TakeDownAsync(PeerId seller)
+    {
+        rig.Assets.Removed.Add(_assets[seller]);
+        return ListAsync(seller);
+    }
+
+    /// <summary>A trusting operator covers a player's claim, unfreezes it, and declines its pending payouts.</summary>
+    private Task<bool> SupportAsync(PeerId player) =>
+        AskAsync(async node =>
+        {
+            await node.Database.WriteAsync(sql =>
+            {
+                Orders.CoverClaim(sql, player);
+                sql.Unfreeze(player);
+            });
+            foreach (var payout in (await node.Database.ReadAsync(sql => new Wallet(sql, node, player))).Payouts)
+            {
+                if (payout.State == PayoutState.Pending)
+                    await node.Payouts.DeclineAsync(payout.Id, "Declined.");
+            }
+        });
 
     private async Task DepositAsync(PeerId player)
     {
@@ -115,13 +150,15 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed)
 
     private async Task ReverseAsync()
     {
-        var (player, payment) = Pick([.. _check.Payments]);
+        var (_, payment) = Pick([.. _check.Payments, _check.Payments[^1]]);
         var amount = Pick([payment.Net, payment.Net, payment.Net / 10]);
         if (payment.DisputeStatus == "needs_response")
             Stripe.CloseDispute(payment, isWon: _random.Chance(0.5));
-        else if (payment.DisputeStatus is null && amount > 0 && _random.Chance(0.7))
+        else if (payment.DisputeStatus is null && amount > 0 && _random.Chance(0.5))
             _check.ChargeBack(payment, amount);
-        else if (payment.DisputeStatus is null && MoneyCheck.Honest.Contains(player))
+        else if (_random.Chance(0.2))
+            Stripe.WarnOfFraud(payment);
+        else if (payment.DisputeStatus is null)
             await AskAsync(node => node.Deposits.RefundAsync(payment.Deposit));
     }
 

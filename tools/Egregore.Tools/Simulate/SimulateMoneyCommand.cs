@@ -16,8 +16,13 @@ internal sealed class SimulateMoneyCommand : Command
         {
             Description = "Runs with a kill for each scenario [default: one for each step]",
         };
+        var months = new Option<byte>("--months")
+        {
+            Description = "The length of each scenario",
+            DefaultValueFactory = _ => MoneyReport.MonthsByDefault,
+        };
         var json = new Option<bool>("--json") { Description = "One JSON line with the figures of all runs" };
-        foreach (var option in (Option[])[seed, runs, kills, json])
+        foreach (var option in (Option[])[seed, runs, kills, months, json])
             Add(option);
         SetAction(
             async (result, cancel) =>
@@ -27,6 +32,7 @@ internal sealed class SimulateMoneyCommand : Command
                     result.GetValue(seed),
                     count,
                     result.GetValue(kills) ?? int.MaxValue,
+                    result.GetValue(months),
                     cancel
                 );
                 Console.WriteLine(result.GetValue(json) ? report.ToJsonLine() : report.ToString());

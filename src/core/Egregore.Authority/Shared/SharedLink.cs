@@ -19,6 +19,7 @@ internal sealed class SharedLink : ISharedTables
     private readonly IJournalStore _store;
     private readonly SharedOptions _options;
     private readonly PartWriter _scratch = new();
+    private readonly HashSet<Type> _allowedInCopy = [];
 
     // The pending records of each commit, with the last transaction in them.
     private readonly Queue<(PendingRecords[] Rows, ulong Transaction)> _pending = new();
@@ -67,6 +68,8 @@ internal sealed class SharedLink : ISharedTables
         _shared.Db.Reads = _truth.Db.Reads;
         return _shared.Db;
     }
+
+    public void AllowInCopy(Type row) => _allowedInCopy.Add(row);
 
     public bool Prepare()
     {
@@ -202,10 +205,12 @@ internal sealed class SharedLink : ISharedTables
     }
 
     /// <summary>A room that has started from a save can still be saved.</summary>
-    private static void CheckCopy(List<RowChange> changes)
+    private void CheckCopy(List<RowChange> changes)
     {
         foreach (var change in changes)
         {
+            if (change.After is { } row && _allowedInCopy.Contains(row.GetType()))
+                continue;
             if (change.Table.Definition is { IsSystem: false, Name: not Saves.TableName and var name })
             {
                 throw new ReducerRejectedException(

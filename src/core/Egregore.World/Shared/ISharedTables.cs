@@ -15,6 +15,9 @@ internal interface ISharedTables
     /// <summary>The shared rows. They stay locked, in an open transaction, until <see cref="End"/>.</summary>
     Database Open();
 
+    /// <summary>Lets a room that was loaded from a save change a module's table, which pays nothing out.</summary>
+    void AllowInCopy(Type row);
+
     /// <summary>Checks what the reducer has written, and returns whether it has written anything.</summary>
     /// <exception cref="ReducerRejectedException">A bound is exceeded.</exception>
     bool Prepare();

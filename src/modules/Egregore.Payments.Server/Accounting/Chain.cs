@@ -34,7 +34,7 @@ internal sealed class Chain(Sql sql, string id)
     /// <summary>Pays off a player's debt from its money. Call it whenever either grows.</summary>
     public void RepayDebt(PeerId player)
     {
-        var debt = -sql.BalanceOf(new(Debt, player)).Posted;
+        var debt = sql.DebtOf(player);
         if (debt == 0)
             return;
         debt -= MoveUpTo(new(Bought, player), new(Debt, player), debt, Reason.Repayment);

@@ -23,6 +23,9 @@ internal static class Ledger
     public static Balance BalanceOf(this Sql sql, Account account) =>
         sql.Find<Balance>($"SELECT balance, reserved, held FROM ledger_account WHERE name = {account}");
 
+    /// <summary>What a player owes, as a positive amount.</summary>
+    public static long DebtOf(this Sql sql, PeerId player) => -sql.BalanceOf(new(AccountKind.Debt, player)).Posted;
+
     public static Transfer? FindTransfer(this Sql sql, string id) =>
         sql.Find<Transfer>($"SELECT * FROM ledger_transfer WHERE id = {id}");
 

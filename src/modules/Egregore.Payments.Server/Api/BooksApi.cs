@@ -23,8 +23,8 @@ internal static class BooksApi
         );
         Get("/verify", "Checks every invariant of the ledger", () => database.ReadAsync(Audit.Verify));
         Get("/ledger.csv", "All entries of the ledger", () => ExportAsync(payments));
-        Get("/players/{id}", "A player's wallet", (string id) =>
-            database.ReadAsync(sql => new Wallet(sql, payments, Input.Player(id)))
+        Get("/players/{id}", "The wallet of a player, or of a deposit's owner", (string id) =>
+            database.ReadAsync(sql => new Wallet(sql, payments, Deposits.OwnerOf(sql, id) ?? Input.Player(id)))
         );
         api.MapPost("/reconcile", () => payments.Reconciliation.CompareAsync(isForced: true))
             .WithSummary("Compares the books with the provider's statement now")
@@ -45,6 +45,7 @@ internal static class BooksApi
         Change("/orders/{id}/refund", "Refunds a purchase in credits", (id, _) =>
             payments.Shop.RefundAsync(id, buyer: null)
         );
+        Change("/orders/{id}/release", "Pays an overdue order's sellers", (id, _) => payments.Shop.ReleaseAsync(id));
         Change("/deposits/{id}/refund", "Refunds a deposit through Stripe", (id, body) =>
             payments.Deposits.RefundAsync(id, body.Force)
         );
@@ -52,10 +53,10 @@ internal static class BooksApi
             payments.Deposits.RecordAsync(id, body.Credits, body.Reference)
         );
         Change("/payouts/{id}/record", "Records a manual payout", (id, body) =>
-            payments.Payouts.RecordAsync(id, isPaid: true, body.Reference)
+            payments.Payouts.RecordAsync(id, body.Reference)
         );
-        Change("/payouts/{id}/decline", "Declines a manual payout", (id, body) =>
-            payments.Payouts.RecordAsync(id, isPaid: false, body.Reference)
+        Change("/payouts/{id}/decline", "Declines a payout that was not sent", (id, body) =>
+            payments.Payouts.DeclineAsync(id, body.Reference)
         );
         Change("/mismatches/{id}/dismiss", "Dismisses a mismatch", (id, _) =>
             database.WriteAsync(sql => Reconciliation.Dismiss(sql, id))

@@ -1,5 +1,6 @@
 using Egregore.Accounts.Server;
 using Egregore.Accounts.Server.Storage;
+using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
 using Egregore.Server.Identity;
 
@@ -137,6 +138,10 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
             var player = Input.Player(request.PayTo);
             if (payments.Options.Provider != PaymentProvider.PlayMoney && (await accounts.FindAsync(player)).IsGuest)
                 throw PaymentRefusal.Unknown("signed-in player. Sign in at /account, and copy the id from there");
+            // A stolen device must not redirect its account's earnings.
+            var payee = await payments.Database.ReadAsync(sql => Payroll.PayeeOf(sql, caller.Device));
+            if (player != caller.Player && player != payee)
+                await accounts.RequireFreshAsync(caller.Device);
             await payments.Payroll.LinkAsync(caller.Device, player);
         }
         return await payments.Database.ReadAsync(sql => HelperEarnings.Read(sql, payments, caller.Device));

@@ -53,6 +53,12 @@ internal sealed class Deposits(
         );
     }
 
+    /// <summary>The player who has begun a deposit; null if the text is no deposit's id.</summary>
+    public static PeerId? OwnerOf(Sql sql, string id) =>
+        id.StartsWith("deposit-", StringComparison.Ordinal)
+            ? (Find(sql, Input.Text(id, "reference")) ?? throw PaymentRefusal.Unknown("deposit")).Player
+            : null;
+
     /// <summary>The player gets the checkout's address only when that is stored, so no payment is unknown.</summary>
     public async Task<Deposit> BeginAsync(PeerId player, string? requestId, long credits)
     {
@@ -102,7 +108,13 @@ internal sealed class Deposits(
         {
             if (Find(sql, id) is not { Payment: not "" } deposit)
                 throw PaymentRefusal.Unknown("paid deposit at Stripe. For a manual one, record 0 credits");
-            if (!isForced && Orders.Recoverable(sql, deposit.Player) < deposit.Credited * Ledger.Credit)
+            var refunded = sql.Find<long>(
+                $"""
+                SELECT SUM(credited) FROM payment_deposit
+                WHERE player = {deposit.Player} AND (wants_refund = 1 OR id = {id})
+                """
+            );
+            if (!isForced && Orders.Recoverable(sql, deposit.Player) < refunded * Ledger.Credit)
             {
                 throw PaymentRefusal.Conflict(
                     "spent",
@@ -156,6 +168,12 @@ internal sealed class Deposits(
             sql.Unfreeze(player, deposit.Id);
         else if (status.State != deposit.State)
             sql.Freeze(player, deposit.Id);
+        // A warning counts once, so that the operator can lift its freeze.
+        var warnings = sql.Run(
+            $"UPDATE payment_notice SET dispute = '' WHERE subject = {status.Payment} AND dispute = {Notice.Fraud}"
+        );
+        if (warnings > 0)
+            sql.Freeze(player, Notice.Fraud + deposit.Id);
 
         var dueMs = NextCheckMs(sql, deposit, status);
         sql.Run(
@@ -207,7 +225,10 @@ internal sealed class Deposits(
         var refusal = deposit.WantsRefund ? await provider.RefundAsync(deposit.Payment) : null;
         var disputes = await database.ReadAsync(sql =>
             sql.Rows<string>(
-                $"SELECT DISTINCT dispute FROM payment_notice WHERE subject = {deposit.Payment} AND dispute <> ''"
+                $"""
+                SELECT DISTINCT dispute FROM payment_notice
+                WHERE subject = {deposit.Payment} AND dispute NOT IN ('', {Notice.Fraud})
+                """
             )
         );
         var status = await provider.GetPaymentAsync(deposit.Checkout, disputes);

@@ -3,7 +3,7 @@ using Egregore.Payments.Server.Storage;
 namespace Egregore.Payments.Server.Money;
 
 /// <summary>
-/// A frozen player cannot deposit, buy or be paid out. The cause is a disputed deposit, or the operator.
+/// A frozen player cannot deposit, buy or be paid out. The cause is a dispute, a fraud warning, or the operator.
 /// </summary>
 internal static class Freezes
 {

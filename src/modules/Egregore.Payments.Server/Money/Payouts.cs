@@ -12,7 +12,7 @@ internal enum PayoutState
     Failed,
 }
 
-/// <summary>Its reference is the provider's id of the transfer, or why it has failed.</summary>
+/// <summary>Its reference is the provider's id of the transfer, or why it has failed or is to be declined.</summary>
 internal sealed record Payout(
     string Id,
     PeerId Player,
@@ -37,11 +37,6 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
     private long _today;
 
     public bool IsManual => provider.Name == PaymentProvider.Manual;
-
-    /// <summary>In whole credits.</summary>
-    public static long Payable(Sql sql, PeerId player) =>
-        Math.Max(0, sql.BalanceOf(new(AccountKind.Earned, player)).Available - Orders.InDispute(sql, player))
-        / Ledger.Credit;
 
     public string? PayeeOf(Sql sql, PeerId player) =>
         sql.Find<string>($"SELECT payee FROM payment_payee WHERE player = {player} AND provider = {provider.Name}");
@@ -76,28 +71,35 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         return payout.Credits == credits ? payout : throw PaymentRefusal.IdReused();
     }
 
-    /// <summary>
-    /// Ends a manual payout, with the reference of the operator's transfer or the reason for declining.
-    /// </summary>
-    public Task RecordAsync(string id, bool isPaid, string? reference) =>
+    /// <summary>Ends a manual payout with the reference of the operator's transfer.</summary>
+    public Task RecordAsync(string id, string? reference) =>
         database.WriteAsync(sql =>
         {
             if (Find(sql, id) is not { Provider: PaymentProvider.Manual })
                 throw PaymentRefusal.Unknown("manual payout");
-            End(sql, id, new(isPaid, Input.Text(reference, "reference")));
+            End(sql, id, new(IsPaid: true, Input.Text(reference, "reference")));
+        });
+
+    /// <summary>
+    /// Returns a payout to its wallet. One through the provider ends at its next attempt, and only if no earlier
+    /// attempt has sent it.
+    /// </summary>
+    public Task DeclineAsync(string id, string? reason) =>
+        database.WriteAsync(sql =>
+        {
+            var (payout, why) = (Find(sql, id) ?? throw PaymentRefusal.Unknown("payout"), Input.Text(reason, "reason"));
+            if (payout is { Provider: PaymentProvider.Stripe, State: PayoutState.Pending })
+                sql.Run($"UPDATE payment_payout SET reference = {why} WHERE id = {id}");
+            else
+                End(sql, id, new(IsPaid: false, why));
         });
 
     public async Task SendAsync()
     {
         for (var i = 0; i < Upkeep.BatchSize && await database.ReadAsync(FindDue) is not null; i++)
         {
-            if (
-                await database.WriteAsync(Lease) is { } payout
-                && await provider.PayAsync(payout.Id, payout.Payee, payout.Credits) is { } result
-            )
-            {
+            if (await database.WriteAsync(Lease) is { } payout && await AttemptAsync(payout) is { } result)
                 await database.WriteAsync(sql => End(sql, payout.Id, result));
-            }
         }
     }
 
@@ -118,6 +120,11 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
             $"UPDATE payment_payout SET state = {state}, reference = {result.Reference}, due_ms = 0 WHERE id = {id}"
         );
     }
+
+    private async Task<PayoutResult?> AttemptAsync(Payout payout) =>
+        await provider.FindTransferAsync(payout.Id) is { } transfer ? new(IsPaid: true, transfer)
+        : payout.Reference is not "" ? new(IsPaid: false, payout.Reference)
+        : await provider.PayAsync(payout.Id, payout.Payee, payout.Credits);
 
     /// <summary>Keeps one player from using up the provider's rate limit. Each node counts for itself.</summary>
     private void CountSetup(PeerId player)
@@ -140,7 +147,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
             $"SELECT COUNT(*) FROM payment_payout WHERE player = {player} AND at_ms > {sql.NowMs - Times.DayMs}"
         );
         var earned = new Account(AccountKind.Earned, player);
-        if (Payable(sql, player) is var payable && payable < credits)
+        if (Orders.UndisputedEarnings(sql, player) / Ledger.Credit is var payable && payable < credits)
             throw PaymentRefusal.Conflict("balance", $"Only {payable} of your credits can be paid out now.");
         var payee = PayeeOf(sql, player) ?? throw PaymentRefusal.Conflict("no-payee", "Set up payouts first.");
         sql.Post(new(id, earned, AccountKind.Provider, credits * Ledger.Credit, Reason.Payout, Phase.Pending));
@@ -157,7 +164,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         sql.Find<Payout>(
             $"""
             SELECT * FROM payment_payout WHERE due_ms > 0 AND due_ms <= {sql.NowMs} AND provider = {provider.Name}
-              AND player NOT IN (SELECT player FROM payment_freeze)
+              AND (reference <> '' OR player NOT IN (SELECT player FROM payment_freeze))
             ORDER BY due_ms LIMIT 1
             """
         );
@@ -168,6 +175,12 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
             return null;
         var dueMs = Times.RetryAt(sql.NowMs, payout.AtMs, LeaseMs);
         sql.Run($"UPDATE payment_payout SET due_ms = {dueMs} WHERE id = {payout.Id}");
-        return payout;
+        // Only the operator knows whether a manual payout has left already.
+        return !IsManual && sql.DebtOf(payout.Player) > 0
+            ? payout with
+            {
+                Reference = "These earnings were needed to pay your debt.",
+            }
+            : payout;
     }
 }

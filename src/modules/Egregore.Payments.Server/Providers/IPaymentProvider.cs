@@ -24,7 +24,10 @@ internal interface IPaymentProvider
     /// <param name="details">What the player has entered, if the provider has no page.</param>
     Task<ProviderLink> OnboardAsync(PeerId player, string? payee, string? details);
 
-    /// <summary>Sends a payout at most once, however late it is repeated. Null: the operator sends it.</summary>
+    /// <summary>The id of a payout's transfer, however old it is; null if there is none.</summary>
+    Task<string?> FindTransferAsync(string payout);
+
+    /// <summary>Sends a payout. Repeating that within a day sends nothing. Null: the operator sends it.</summary>
     Task<PayoutResult?> PayAsync(string payout, string payee, long credits);
 
     /// <summary>Verifies a webhook. Null: it is about something else.</summary>
@@ -66,7 +69,11 @@ internal sealed record PayoutResult(bool IsPaid, string Reference)
 /// <summary>
 /// Says that a checkout or a payment has changed, but not how, so the order of notices is irrelevant.
 /// </summary>
-internal sealed record Notice(string Id, string Subject, string Dispute);
+internal sealed record Notice(string Id, string Subject, string Dispute)
+{
+    /// <summary>In place of a dispute's id: the card's issuer reports the payment as fraud.</summary>
+    public const string Fraud = "fraud-";
+}
 
 internal enum MovementKind
 {

@@ -17,6 +17,8 @@ internal sealed class ManualProvider : IPaymentProvider
     public Task<ProviderLink> OnboardAsync(PeerId player, string? payee, string? details) =>
         Task.FromResult(new ProviderLink(Input.Text(details?.Trim(), "bank account or wallet address"), ""));
 
+    public Task<string?> FindTransferAsync(string payout) => Task.FromResult<string?>(null);
+
     public Task<PayoutResult?> PayAsync(string payout, string payee, long credits) =>
         Task.FromResult<PayoutResult?>(null);
 

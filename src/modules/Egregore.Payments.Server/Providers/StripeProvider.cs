@@ -1,6 +1,7 @@
 using System.Net;
 using Stripe;
 using Stripe.Checkout;
+using Stripe.Radar;
 
 namespace Egregore.Payments.Server.Providers;
 
@@ -23,6 +24,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         "charge.dispute.created",
         "charge.dispute.updated",
         "charge.dispute.closed",
+        "radar.early_fraud_warning.created",
     ];
 
     // The upkeep retries, also after a restart.
@@ -119,11 +121,12 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         return new(payee, (await Ask(_api.AccountLinks.CreateAsync(link))).Url);
     }
 
+    // Stripe forgets an idempotency key after a day, but not the group.
+    public async Task<string?> FindTransferAsync(string payout) =>
+        (await Ask(_api.Transfers.ListAsync(new() { TransferGroup = payout }))).FirstOrDefault()?.Id;
+
     public async Task<PayoutResult?> PayAsync(string payout, string payee, long credits)
     {
-        // Stripe forgets an idempotency key after a day, but not the group.
-        if ((await Ask(_api.Transfers.ListAsync(new() { TransferGroup = payout }))).Data is [var earlier, ..])
-            return new(IsPaid: true, earlier.Id);
         var transfer = new TransferCreateOptions
         {
             Amount = credits,
@@ -224,6 +227,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
             Charge { PaymentIntentId: { } payment } => new(happened.Id, payment, ""),
             Refund { PaymentIntentId: { } payment } => new(happened.Id, payment, ""),
             Dispute { PaymentIntentId: { } payment } dispute => new(happened.Id, payment, dispute.Id),
+            EarlyFraudWarning { PaymentIntentId: { } payment } => new(happened.Id, payment, Notice.Fraud),
             _ => null,
         };
 

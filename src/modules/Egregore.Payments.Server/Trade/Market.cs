@@ -119,6 +119,15 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         var (id, winner) = ($"prize-{contest.Contest:x16}", contest.Winner);
         if (sql.FindOrder(id) is not null)
             return;
+        // Players announce and date contests themselves, so only the server's clock can bound the awards.
+        var winners = sql.Rows<PeerId>(
+            $"""
+            SELECT buyer FROM payment_order
+            WHERE item = {PaymentsModule.ContestBadge} AND at_ms > {sql.NowMs - Times.DayMs}
+            """
+        );
+        if (winners.Count >= options.ContestAwardsPerDayMax || winners.Contains(winner))
+            return;
         var title = $"Winner of the contest “{contest.Theme}”";
         Orders.Place(
             sql,

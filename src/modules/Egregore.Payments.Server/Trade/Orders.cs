@@ -25,6 +25,9 @@ internal static class Orders
             $"SELECT * FROM payment_order WHERE buyer = {player} AND item = {item} AND state <> 'Refunded'"
         );
 
+    public static bool WasRefunded(this Sql sql, PeerId player, string item) =>
+        sql.Exists($"SELECT 1 FROM payment_order WHERE buyer = {player} AND item = {item} AND state = 'Refunded'");
+
     /// <exception cref="PaymentRefusal">The buyer has too little credit.</exception>
     public static void Place(Sql sql, Order order, int holdDays, params Share[] shares)
     {
@@ -35,7 +38,7 @@ internal static class Orders
             left -= chain.MoveUpTo(
                 new(source, buyer),
                 source == Granted ? GrantedEscrow : Escrow,
-                left,
+                source == Earned && left > 0 ? Math.Min(left, UndisputedEarnings(sql, buyer)) : left,
                 Reason.Purchase
             );
         }
@@ -61,14 +64,21 @@ internal static class Orders
         Recount(sql, order.Item);
     }
 
-    /// <summary>Orders whose holding period is over, unless their buyer's money is in doubt.</summary>
-    public static List<Order> FindMature(Sql sql, long byMs) =>
+    /// <summary>Delivered orders whose holding period is over, and whose buyer has no deposit in doubt.</summary>
+    /// <param name="sql">The transaction.</param>
+    /// <param name="byMs">The time by which the period has ended.</param>
+    /// <param name="areBlocked">
+    /// Selects the orders of buyers who are frozen or in debt, in place of the others. Only the operator releases them.
+    /// </param>
+    public static List<Order> FindMature(Sql sql, long byMs, bool areBlocked = false) =>
         sql.Rows<Order>(
             $"""
             SELECT * FROM payment_order o WHERE state = 'Held' AND release_ms <= {byMs} AND due_ms = 0 AND NOT EXISTS (
               SELECT 1 FROM payment_deposit d
               WHERE d.player = o.buyer AND (d.state = 'Disputed' OR (d.due_ms > 0 AND d.state <> 'Open')))
-              AND buyer NOT IN (SELECT player FROM payment_freeze)
+              AND {areBlocked} = CASE WHEN buyer IN (SELECT player FROM payment_freeze)
+                OR EXISTS (SELECT 1 FROM ledger_account WHERE name = 'Debt:' || o.buyer AND balance < 0)
+                THEN 1 ELSE 0 END
             LIMIT {Upkeep.BatchSize}
             """
         );
@@ -92,7 +102,8 @@ internal static class Orders
 
     /// <summary>
     /// After a final reversal: undoes a player's orders, the held and the newest first, until they cover its debt. A
-    /// released order stays if it is larger than the debt, so that a small dispute cannot cost a seller a large sale.
+    /// released order stays if it is larger than the part of the debt that no seller owes yet, so that a small dispute
+    /// cannot cost a seller a large sale.
     /// </summary>
     public static void Unwind(Sql sql, PeerId buyer)
     {
@@ -103,17 +114,18 @@ internal static class Orders
             );
         foreach (var order in Standing(sql, buyer).Where(order => order.Kind != OrderKind.Work))
         {
-            var debt = -NetClaim(sql, buyer) - undecided;
+            var isHeld = order.State == OrderState.Held;
+            var debt = (isHeld ? sql.DebtOf(buyer) : -NetClaim(sql, buyer)) - undecided;
             if (debt <= 0)
                 return;
-            if (MoneyOf(sql, order) is > 0 and var money && (order.State == OrderState.Held || money <= debt))
+            if (MoneyOf(sql, order) is > 0 and var money && (isHeld || money <= debt))
                 Undo(sql, order, "The payment for these credits was reversed.", isReversal: true);
         }
     }
 
     /// <summary>What refunds could not return to a player, less its debt.</summary>
     public static long NetClaim(Sql sql, PeerId player) =>
-        sql.BalanceOf(new(Claims, player)).Posted + sql.BalanceOf(new(Debt, player)).Posted;
+        sql.BalanceOf(new(Claims, player)).Posted - sql.DebtOf(player);
 
     /// <summary>The operator takes a player's claim over, for free credit.</summary>
     public static void CoverClaim(Sql sql, PeerId player)
@@ -123,23 +135,34 @@ internal static class Orders
         chain.Move(Grants, new(Granted, player), amount, Reason.Refund);
     }
 
-    /// <summary>A player's bought credit, with the money of its orders that are still held.</summary>
+    /// <summary>A player's bought credit, with the money of its orders that are still held, less its debt.</summary>
     public static long Recoverable(Sql sql, PeerId buyer) =>
         sql.BalanceOf(new(Bought, buyer)).Available
+        - sql.DebtOf(buyer)
         + Standing(sql, buyer)
             .Where(one => one is { State: OrderState.Held, Kind: not OrderKind.Work })
             .Sum(one => MoneyOf(sql, one));
 
-    /// <summary>The most that its buyers' open disputes can take from a seller's released earnings.</summary>
-    public static long InDispute(Sql sql, PeerId seller) =>
-        sql.Rows<(PeerId Buyer, long Amount)>(
+    /// <summary>
+    /// The earnings that a player can spend or cash out: all, less the sales and royalties that buyers' open disputes
+    /// can still take back.
+    /// </summary>
+    public static long UndisputedEarnings(Sql sql, PeerId player)
+    {
+        var earned = new Account(Earned, player);
+        // A share's id is that of its order, a slash and a number.
+        var inDispute = sql.Rows<(PeerId Buyer, long Amount)>(
                 $"""
-                SELECT buyer, SUM(amount) FROM payment_order o WHERE seller = {seller} AND state = 'Released'
-                  AND EXISTS (SELECT 1 FROM payment_deposit d WHERE d.player = o.buyer AND d.state = 'Disputed')
-                GROUP BY buyer
+                SELECT o.buyer, SUM(t.amount) FROM ledger_transfer t
+                JOIN payment_order o ON o.id = RTRIM(RTRIM(t.id, '0123456789'), '/')
+                WHERE t.credit = {earned} AND t.phase = 'Pending' AND o.kind = 'Asset' AND o.state = 'Released'
+                  AND o.buyer IN (SELECT player FROM payment_deposit WHERE due_ms > 0 AND state = 'Disputed')
+                GROUP BY o.buyer
                 """
             )
             .Sum(sold => Math.Clamp(-NetClaim(sql, sold.Buyer), 0, sold.Amount));
+        return Math.Max(0, sql.BalanceOf(earned).Available - inDispute);
+    }
 
     /// <summary>Updates a listing's sales and ratings. Only buyers who paid at least half its price count.</summary>
     public static void Recount(Sql sql, string asset) =>

@@ -21,6 +21,10 @@ internal sealed class Payroll(
 
     public const double FuelPerCoreHour = 6_000 * 3_600e6;
 
+    /// <summary>The player who gets a helper's earnings; none if the helper has named nobody.</summary>
+    public static PeerId PayeeOf(Sql sql, PeerId helper) =>
+        sql.Find<PeerId>($"SELECT player FROM payment_helper WHERE helper = {helper}");
+
     /// <summary>Millionths of a credit for millionths of a work credit.</summary>
     public long PayFor(long work) =>
         (long)Math.Min(Ledger.AmountMax, work * (decimal)options.HelperCoreHourPay / WorkCreditsPerCoreHour);

@@ -42,10 +42,7 @@ internal sealed class Shop(
         order.Kind != OrderKind.Asset || order.Amount == 0 ? "Only paid creations can be returned. Ask the operator."
         : order.State != OrderState.Held || sql.NowMs >= order.AtMs + (options.RefundHours * Times.HourMs)
             ? "The time for returning this is over."
-        : sql.Exists(
-            $"SELECT 1 FROM payment_order WHERE buyer = {order.Buyer} AND item = {order.Item} AND id <> {order.Id}"
-        )
-            ? "You have returned this once before."
+        : sql.WasRefunded(order.Buyer, order.Item) ? "You have returned this once before."
         : null;
 
     /// <param name="id">The order.</param>
@@ -63,6 +60,17 @@ internal sealed class Shop(
         });
         return await deliveries.TryNowAsync(id);
     }
+
+    /// <summary>The operator releases an order that is overdue, because its buyer is frozen or in debt.</summary>
+    public Task ReleaseAsync(string id) =>
+        database.WriteAsync(sql =>
+        {
+            var order = sql.FindOrder(id) ?? throw PaymentRefusal.Unknown("order");
+            if (order.State == OrderState.Refunded || order.ReleaseMs > sql.NowMs || order.DueMs > 0)
+                throw PaymentRefusal.Conflict("final", "This order is refunded, undelivered or in its holding period.");
+            if (order.State == OrderState.Held)
+                Orders.Release(sql, order);
+        });
 
     public Task GrantAsync(PeerId player, string? requestId, long credits)
     {
@@ -115,7 +123,9 @@ internal sealed class Shop(
         else if (offer is not null && Market.FindListing(sql, order.Item) is { State: ListingState.ForSale } listing)
         {
             Require(listing.Price, isOwned: listing.Seller == buyer || sql.Owns(buyer, listing.Asset));
-            if (Market.FindUnpaid(sql, listing.Seller, offer.Originals) is not null)
+            // Only refunded originals count here. Otherwise their author could raise a price as a ransom.
+            var returned = offer.Originals.FindAll(original => sql.WasRefunded(listing.Seller, original.Id));
+            if (Market.FindUnpaid(sql, listing.Seller, returned) is not null)
             {
                 throw PaymentRefusal.Conflict(
                     "original",

@@ -14,7 +14,7 @@ internal sealed record HelperEarnings(Terms Terms, double CreditsPerWorkCredit, 
         new(
             new(payments),
             payments.Options.HelperCoreHourPay / Payroll.WorkCreditsPerCoreHour,
-            sql.Find<string>($"SELECT player FROM payment_helper WHERE helper = {helper}"),
+            Payroll.PayeeOf(sql, helper) is { IsNone: false } payee ? $"{payee}" : null,
             sql.Rows<(long AtMs, long Owed, long Paid, long Backed)>(
                     $"""
                     SELECT hour_ms, SUM(work - settled), SUM(paid), SUM(backed) FROM payment_receipt

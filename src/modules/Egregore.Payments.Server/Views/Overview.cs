@@ -2,12 +2,15 @@ using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
 
 namespace Egregore.Payments.Server.Views;
 
 internal sealed record Mismatch(string Id, string What, long AtMs);
 
 internal sealed record PlayerSum(PeerId Player, decimal Credits);
+
+internal sealed record OverdueOrder(PeerId Buyer, OrderView Order);
 
 /// <summary>What the operator sees, in credits. Each list has at most 100 entries.</summary>
 internal sealed class Overview
@@ -28,6 +31,12 @@ internal sealed class Overview
     public required Economics Economics { get; init; }
 
     public required List<Deposit> Disputes { get; init; }
+
+    /// <summary>Deposits that a card's issuer has reported, while they are not refunded or disputed.</summary>
+    public required List<Deposit> FraudWarnings { get; init; }
+
+    /// <summary>Orders that are held for longer than their period, because the buyer is frozen or in debt.</summary>
+    public required List<OverdueOrder> Overdue { get; init; }
 
     /// <summary>Manual deposits that wait to be recorded.</summary>
     public required List<Deposit> Deposits { get; init; }
@@ -73,6 +82,19 @@ internal sealed class Overview
                 ORDER BY state DESC, at_ms DESC LIMIT {ListedMax}
                 """
             ),
+            FraudWarnings = sql.Rows<Deposit>(
+                $"""
+                SELECT d.* FROM payment_freeze f JOIN payment_deposit d ON d.player = f.player
+                WHERE f.cause = {Notice.Fraud} || d.id AND d.state = 'Paid' ORDER BY at_ms LIMIT {ListedMax}
+                """
+            ),
+            Overdue =
+            [
+                .. Orders
+                    .FindMature(sql, sql.NowMs, areBlocked: true)
+                    .Take(ListedMax)
+                    .Select(order => new OverdueOrder(order.Buyer, new(order))),
+            ],
             Deposits = sql.Rows<Deposit>(
                 $"""
                 SELECT * FROM payment_deposit WHERE state = 'Open' AND provider = 'Manual'
@@ -106,7 +128,11 @@ internal sealed class Overview
         var (nowMs, yesterdayMs) = (sql.NowMs, sql.NowMs - Times.DayMs);
         if (Claimants.Count > 0)
             yield return "A refund waits for your decision, because its seller no longer had the money.";
-        if (Payouts.Exists(one => sql.BalanceOf(new(AccountKind.Debt, one.Player)).Posted < 0))
+        if (FraudWarnings.Count > 0)
+            yield return "A card's issuer has reported a deposit as fraud. Refund it, or unfreeze its wallet.";
+        if (Overdue.Count > 0)
+            yield return "Sellers wait for an order whose buyer is frozen or in debt. Refund or release it.";
+        if (Payouts.Exists(one => sql.DebtOf(one.Player) > 0))
             yield return "The receiver of a pending payout is in debt. Decline it.";
         if (Mismatches.Count > 0)
             yield return "The books differ from the provider's statement.";

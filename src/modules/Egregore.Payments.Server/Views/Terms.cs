@@ -13,11 +13,7 @@ internal sealed class Terms(PaymentSystem payments)
 
     public string Currency => _options.Currency;
 
-    /// <summary>Credits in one unit of the currency, as Stripe counts (https://docs.stripe.com/currencies).</summary>
-    public int CreditsPerUnit =>
-        "bif clp djf gnf jpy kmf krw mga pyg rwf vnd vuv xaf xof xpf".Contains(Currency, StringComparison.Ordinal) ? 1
-        : "bhd jod kwd omr tnd".Contains(Currency, StringComparison.Ordinal) ? 1_000
-        : 100;
+    public int CreditsPerUnit => Currencies.CreditsPerUnit(Currency);
 
     public string Instructions => _options.Instructions;
 

@@ -8,6 +8,7 @@ namespace Egregore.Payments.Server.Views;
 
 /// <summary>
 /// A player's credits. <c>Held</c> is money, and <c>HeldGranted</c> free credit, in the holding period.
+/// <c>Disputed</c> is the part of <c>Earned</c> that waits for the outcome of a buyer's dispute.
 /// </summary>
 internal sealed record Balances(
     decimal Bought,
@@ -15,10 +16,11 @@ internal sealed record Balances(
     decimal Earned,
     decimal Held,
     decimal HeldGranted,
-    decimal Debt
+    decimal Debt,
+    decimal Disputed
 )
 {
-    public decimal Spendable => Bought + Granted + Earned;
+    public decimal Spendable => Bought + Granted + Earned - Disputed;
 
     public static Balances Read(Sql sql, PeerId player)
     {
@@ -29,7 +31,8 @@ internal sealed record Balances(
             InCredits(earned.Available),
             InCredits(earned.Held),
             InCredits(granted.Held),
-            InCredits(-Of(AccountKind.Debt).Posted)
+            InCredits(sql.DebtOf(player)),
+            InCredits(earned.Available - Orders.UndisputedEarnings(sql, player))
         );
 
         Balance Of(AccountKind kind) => sql.BalanceOf(new(kind, player));
@@ -88,7 +91,7 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
 
     public Balances Balances { get; } = Balances.Read(sql, player);
 
-    public long Payable { get; } = Money.Payouts.Payable(sql, player);
+    public long Payable => (long)(Balances.Earned - Balances.Disputed);
 
     /// <summary>Of refunds that wait for the operator.</summary>
     public decimal Claim { get; } = InCredits(Math.Max(0, Orders.NetClaim(sql, player)));

@@ -1,7 +1,7 @@
 import { button, h } from '../../dashboard/dom';
 import { askAsOperator, hasKey, keepKey, needsKey } from '../../dashboard/key';
 import { formatMoney } from '../../dashboard/money';
-import type { Overview } from './types';
+import type { Deposit, Order, Overview, Terms, Wallet } from './types';
 import { day, entry, field, figures, note, number, warning, type Cell } from './widgets';
 
 const REFRESH_MS = 30_000;
@@ -12,11 +12,14 @@ const login = field('API key', { type: 'password', autocomplete: 'off' }, 'Show 
   keepKey(key);
   void refresh();
 });
+const lookup = field('A player’s id, or the reference of a deposit', {}, 'Look up', (text) => lookUp(text.trim()));
+const found = h('div', { className: 'payments', id: 'payments-player' });
+let shownId = '';
 let refreshAtMs = 0;
 
 /** The dashboard's panel. Its figures are not in the public report, but need an API key. */
 export function render(element: HTMLElement): void {
-  if (!element.firstChild) element.append(h('div', { className: 'payments' }, h('div', {}, login), status, books));
+  if (!element.firstChild) element.append(h('div', { className: 'payments' }, h('div', {}, login), books, status));
   if (hasKey() && Date.now() >= refreshAtMs && !books.contains(document.activeElement)) void refresh();
 }
 
@@ -33,7 +36,20 @@ async function ask(path: string, posted?: object): Promise<Response | null> {
 async function refresh(): Promise<void> {
   refreshAtMs = Date.now() + REFRESH_MS;
   const overview = (await (await ask('overview'))?.json()) as Overview | undefined;
-  if (overview) books.replaceChildren(...[...totals(overview), ...queues(overview)].filter((part) => part !== false));
+  if (!overview) return;
+  draw(books, [...totals(overview), ...queues(overview)]);
+  if (!lookup.isConnected) status.after(lookup, found);
+  if (shownId) await lookUp(shownId);
+}
+
+async function lookUp(id: string): Promise<void> {
+  const wallet = (await (await ask(`players/${encodeURIComponent(id)}`))?.json()) as Wallet | undefined;
+  shownId = wallet ? id : '';
+  draw(found, wallet ? walletOf(wallet) : []);
+}
+
+function draw(target: HTMLElement, parts: Cell[]): void {
+  target.replaceChildren(...parts.filter((part) => part !== false));
 }
 
 function totals({ terms, alerts, balances, debts, liabilities, economics, reconciledMs }: Overview): Cell[] {
@@ -68,52 +84,118 @@ function totals({ terms, alerts, balances, debts, liabilities, economics, reconc
   ];
 }
 
-function queues({ terms, mismatches, disputes, debtors, claimants, frozen, deposits, payouts }: Overview): Cell[] {
+function queues(overview: Overview): Cell[] {
+  const { terms, mismatches, disputes, fraudWarnings, overdue, debtors, claimants, frozen } = overview;
   const money = (credits: number) => formatMoney(credits, terms);
   return [
     list('Mismatches', mismatches, ({ id, what }) => entry(what, id, action('Dismiss', `mismatches/${id}/dismiss`))),
     list('Disputes', disputes, ({ state, charge, player, credits }) =>
       entry(state === 'Disputed' ? 'Open' : 'Lost', `${charge} of ${player}`, money(credits)),
     ),
-    list('Debts', debtors, ({ player, credits }) => entry(player, '', money(credits))),
-    list('Refunds that sellers owe', claimants, ({ player, credits }) =>
-      entry(player, money(credits), action('Cover with free credit', `players/${player}/cover`)),
-    ),
-    list('Frozen wallets', frozen, (player) => entry(player, '', action('Unfreeze', `players/${player}/unfreeze`))),
-    terms.provider === 'Manual' && field('The reference of a deposit that is not listed', {}, 'Record', record),
-    list('Expected deposits', deposits, ({ id, atMs, credits }) =>
+    list('Fraud warnings', fraudWarnings, (one) => deposit(one, terms)),
+    list('Overdue orders', overdue, ({ buyer, order: { id, kind, title, credits, releaseMs } }) =>
       entry(
-        `${money(credits)}, reference ${id}`,
-        day(atMs),
-        action('Received', `deposits/${id}/record`, 'The reference of the payment:', credits),
-        action('Cancel', `deposits/${id}/record`, 'The reason:'),
+        `${title}, ${number(credits)} credits`,
+        h('span', {}, `Due on ${day(releaseMs)} · `, link(buyer)),
+        kind !== 'Work' && action('Refund', `orders/${id}/refund`, confirmed(`Refund “${title}”?`)),
+        action('Release', `orders/${id}/release`, confirmed('Pay its sellers, at your own risk?')),
       ),
     ),
-    list('Pending payouts', payouts, ({ id, atMs, credits, payee, player, provider }) =>
+    list('Debts', debtors, ({ player, credits }) => entry(link(player), '', money(credits))),
+    list('Refunds that sellers owe', claimants, ({ player, credits }) =>
+      entry(link(player), money(credits), action('Cover with free credit', `players/${player}/cover`)),
+    ),
+    list('Frozen wallets', frozen, (player) =>
+      entry(link(player), '', action('Unfreeze', `players/${player}/unfreeze`)),
+    ),
+    list('Expected deposits', overview.deposits, (one) => deposit(one, terms)),
+    list('Pending payouts', overview.payouts, ({ id, atMs, credits, payee, player, provider, reference }) =>
       entry(
         `${money(credits)} to ${payee}`,
-        `${day(atMs)} · ${id} · ${player}${frozen.includes(player) ? ' (frozen)' : ''}`,
-        provider === 'Manual' && action('Sent', `payouts/${id}/record`, 'The reference of your transfer:'),
-        provider === 'Manual' && action('Decline', `payouts/${id}/decline`, 'The reason, which the player reads:'),
+        h('span', {}, `${day(atMs)} · ${id} · `, link(player), frozen.includes(player) && ' (frozen)'),
+        provider === 'Manual' && action('Sent', `payouts/${id}/record`, asked('The reference of your transfer:')),
+        reference
+          ? 'Being declined'
+          : action('Decline', `payouts/${id}/decline`, asked('The reason, which the player reads:')),
       ),
     ),
   ];
 }
 
-async function record(deposit: string): Promise<void> {
-  const credits = Number(prompt('The credits that you have received:'));
-  const reference = credits > 0 && prompt('The reference of the payment:');
-  const path = `deposits/${encodeURIComponent(deposit.trim())}/record`;
-  if (reference && (await ask(path, { credits, reference }))) await refresh();
+function walletOf({ player, terms, balances, isFrozen, purchases, deposits }: Wallet): Cell[] {
+  return [
+    h('h3', {}, `Player ${player}`),
+    figures([
+      ['Bought', number(balances.bought)],
+      ['Granted', number(balances.granted)],
+      ['Earned', number(balances.earned)],
+      ['Held', number(balances.held)],
+      ['Debt', number(balances.debt)],
+    ]),
+    h(
+      'p',
+      {},
+      action(isFrozen ? 'Unfreeze' : 'Freeze', `players/${player}/${isFrozen ? 'unfreeze' : 'freeze'}`),
+      ' ',
+      action('Grant credits', `players/${player}/grant`, () =>
+        withCredits('The free credits to grant:', 100, 'The reason. Each reason grants only once:'),
+      ),
+    ),
+    list('Deposits', deposits, (one) => deposit(one, terms)),
+    list('Purchases', purchases, purchase),
+  ];
+}
+
+function deposit({ id, atMs, credits, credited, state, provider, player }: Deposit, terms: Terms): HTMLElement {
+  const [money, isManual] = [formatMoney(credits, terms), provider === 'Manual'];
+  return entry(
+    `${money}, reference ${id}`,
+    h('span', {}, `${state === 'ChargedBack' ? 'Charged back' : state} · ${day(atMs)} · `, link(player)),
+    isManual &&
+      action(state === 'Open' ? 'Received' : 'Correct', `deposits/${id}/record`, () =>
+        withCredits('The credits that you have received in all:', credited || credits, 'The payment’s reference:'),
+      ),
+    isManual && state === 'Open' && action('Cancel', `deposits/${id}/record`, asked('The reason:', 0)),
+    !isManual && state === 'Paid' && action('Refund', `deposits/${id}/refund`, confirmed(`Refund ${money}?`)),
+  );
+}
+
+function purchase({ id, title, atMs, state, credits }: Order): HTMLElement {
+  return entry(
+    `${title}, ${number(credits)} credits`,
+    `${state} · ${day(atMs)} · ${id}`,
+    state !== 'Refunded' && action('Refund', `orders/${id}/refund`, confirmed(`Refund “${title}”?`)),
+  );
+}
+
+function link(player: string): HTMLElement {
+  const show = () => lookUp(player).then(() => found.scrollIntoView({ block: 'nearest' }));
+  return button(player, show, { className: 'link' });
 }
 
 function list<T>(title: string, items: T[], row: (item: T) => HTMLElement): Cell {
   return items.length > 0 && h('div', {}, h('h3', {}, title), h('ul', {}, ...items.map(row)));
 }
 
-function action(label: string, path: string, question?: string, credits = 0): HTMLElement {
+/** A button that posts the body that `form` returns, unless the operator has cancelled. */
+function action(label: string, path: string, form: () => object | null = () => ({})): HTMLElement {
   return button(label, async () => {
-    const reference = question && prompt(question);
-    if (reference !== null && (await ask(path, { reference, credits }))) await refresh();
+    const body = form();
+    if (!body) return;
+    if (await ask(path, body)) await refresh();
+    else status.scrollIntoView({ block: 'nearest' });
   });
+}
+
+const confirmed = (question: string) => () => (confirm(question) ? {} : null);
+
+const asked = (question: string, credits?: number) => () => {
+  const reference = prompt(question);
+  return reference === null ? null : { reference, credits };
+};
+
+function withCredits(question: string, suggested: number, then: string): object | null {
+  const credits = prompt(question, `${suggested}`);
+  // The server explains what it accepts in place of -1.
+  return credits === null ? null : asked(then, /^\s*\d{1,9}\s*$/.test(credits) ? Number(credits) : -1)();
 }

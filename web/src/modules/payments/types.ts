@@ -16,7 +16,10 @@ export interface Terms extends Currency {
   listingPriceMax: number;
 }
 
-export type Balances = Record<'bought' | 'granted' | 'earned' | 'held' | 'heldGranted' | 'debt' | 'spendable', number>;
+export type Balances = Record<
+  'bought' | 'granted' | 'earned' | 'held' | 'heldGranted' | 'debt' | 'disputed' | 'spendable',
+  number
+>;
 
 interface Entry {
   id: string;
@@ -38,6 +41,8 @@ export interface Order extends Entry {
 
 export interface Deposit extends Entry {
   player: string;
+  provider: Terms['provider'];
+  credited: number;
   state: 'Open' | 'Expired' | 'Paid' | 'Refunded' | 'Disputed' | 'ChargedBack';
   url: string;
   charge: string;
@@ -59,6 +64,7 @@ export interface HistoryLine extends Omit<Entry, 'id'> {
 }
 
 export interface Wallet {
+  player: string;
   terms: Terms;
   balances: Balances;
   isFrozen: boolean;
@@ -95,6 +101,8 @@ export interface Overview {
   liabilities: number;
   economics: Record<'playerHours' | 'income' | 'creators' | 'helpers' | 'fees' | 'hosting' | 'cloud', number>;
   disputes: Deposit[];
+  fraudWarnings: Deposit[];
+  overdue: { buyer: string; order: Order }[];
   deposits: Deposit[];
   payouts: Payout[];
   debtors: { player: string; credits: number }[];

@@ -80,11 +80,10 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
     ];
   }
 
-  function payouts({ terms, balances, payee, payable, payouts: past }: Wallet): Cell[] {
+  function payouts({ terms, payee, payable, payouts: past }: Wallet): Cell[] {
     const onboard = (text = '') => act(() => ask('onboard', { text }));
     return [
       note(`Earnings can be paid out after ${terms.holdDays} days, from ${price(terms.payoutMin, terms)}.`),
-      payable < Math.floor(balances.earned) && note('Some earnings wait until a buyer’s dispute is decided.'),
       terms.hasManualPayouts
         ? field('Bank account or wallet address', { value: payee ?? '', maxLength: 200 }, 'Save', onboard)
         : button(payee ? 'Review your payout details' : 'Set up payouts', onboard),
@@ -156,6 +155,7 @@ function summary({ balances, terms, isFrozen, claim }: Wallet): Cell[] {
     h('p', { id: 'balance', className: 'value' }, number(balances.spendable)),
     balances.debt > 0 &&
       warning(`You owe ${price(balances.debt, terms)} after a reversal. Deposits and earnings pay that off first.`),
+    balances.disputed > 0 && note(`${number(balances.disputed)} earned credits wait for a buyer’s dispute to end.`),
     claim > 0 && note(`A refund of ${number(claim)} credits waits for the operator.`),
     isFrozen && warning('Your wallet is frozen. Contact the operator of this game.'),
     terms.provider === 'PlayMoney'

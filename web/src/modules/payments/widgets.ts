@@ -32,7 +32,7 @@ export function figures(values: [label: string, value: string][]): HTMLElement {
 }
 
 /** A row of a list: what it is, the details below it, and an amount or actions on the right. */
-export function entry(title: Cell, details: string, ...end: Cell[]): HTMLElement {
+export function entry(title: Cell, details: Cell, ...end: Cell[]): HTMLElement {
   return h('li', {}, h('div', {}, title, note(details)), h('span', {}, ...end));
 }
 
