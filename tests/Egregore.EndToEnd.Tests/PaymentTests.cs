@@ -188,8 +188,9 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         var panel = admin.Page.Locator("[data-module=payments]");
         await Expect(panel).ToContainTextAsync(new Regex(@"Players’ debts\$3.41.*Fees\$1.94.*DisputesLost"));
         await Expect(panel).Not.ToContainTextAsync("Mismatches");
+        // The seller owes most of the loss, and is the first debtor.
         await panel.Locator("button.link").First.ClickAsync();
-        await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Debt341");
+        await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Debt340");
         admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("7");
         await PressAsync(admin, "Grant credits");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Granted7");
