@@ -156,6 +156,7 @@ public sealed class GameClientTests
     }
 
     [Fact]
+    [Trait("Suite", "Full")]
     public async Task A_program_plays_through_nginx()
     {
         await using var server = await GameServer.StartAsync();
