@@ -12,10 +12,11 @@ internal sealed class Bench : IWorkSink
         WorkOptions? options = null,
         ulong seed = 1,
         IInvariant? invariant = null,
-        VerificationClass kind = VerificationClass.Simulated
+        VerificationClass kind = VerificationClass.Simulated,
+        bool auditsPay = false
     )
     {
-        Coordinator = new WorkCoordinator(options ?? new WorkOptions(), this, seed);
+        Coordinator = new WorkCoordinator(options ?? new WorkOptions(), this, seed) { AuditsPay = auditsPay };
         Kernel = KernelHash.Of("kernel"u8);
         Assert.True(
             Coordinator.AddKernel(

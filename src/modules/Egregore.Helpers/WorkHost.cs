@@ -94,7 +94,10 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
             () => NowMs,
             _earnings
         );
-        _coordinator = new WorkCoordinator(_options.Coordinator, _decisions, seed: 0, random.NextUInt64);
+        _coordinator = new WorkCoordinator(_options.Coordinator, _decisions, seed: 0, random.NextUInt64)
+        {
+            AuditsPay = payroll is not null,
+        };
         _coordinator.AddWorld(World, new WorldTerms());
         // Where answers are sampled is nobody's business.
         foreach (var manifest in StandardKernels.Salted(random.NextUInt64()))

@@ -31,7 +31,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
 
     /// <summary>Fuel of a ray, before this world's were measured: about what a land of blocks takes.</summary>
     private const double RayFuel = 12_000,
-        FuelWeight = 0.05;
+        FuelWeight = 0.2;
 
     private readonly PhotoOptions _options;
     private readonly IPhotoSource _source;
@@ -156,7 +156,7 @@ internal sealed class PhotoHost : WorldModule, ISettlements
                 settlement.Tag & WorkHost.KeyMask,
                 settlement.Outcome,
                 settlement.Output.ToArray(),
-                settlement.Fuel
+                settlement.By == VerifiedBy.Truth ? settlement.Fuel : null
             )
         );
         _world.Wake();
@@ -256,9 +256,11 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         )
         {
             photo.Answered(tile, PhotoPixels.Pack(pixels, view.Tile.Width, view.Tile.Height), nowMs);
-            _rayFuel +=
-                ((answer.Fuel / (double)(view.Tile.Width * view.Tile.Height * view.Samples)) - _rayFuel) * FuelWeight;
         }
+
+        // Players are charged by this estimate, so no helper's claim may raise it.
+        if (answer.MeasuredFuel is { } fuel)
+            _rayFuel += ((fuel / (double)(view.Tile.Width * view.Tile.Height * view.Samples)) - _rayFuel) * FuelWeight;
 
         if (answer.Outcome != TaskOutcome.Provisional)
             photo.Settled(tile);
@@ -385,5 +387,5 @@ internal sealed class PhotoHost : WorldModule, ISettlements
         _world.Send(player, [StateMessage, .. state.ToArray()]);
     }
 
-    private readonly record struct Answer(ulong Key, TaskOutcome Outcome, byte[] Output, ulong Fuel);
+    private readonly record struct Answer(ulong Key, TaskOutcome Outcome, byte[] Output, ulong? MeasuredFuel);
 }

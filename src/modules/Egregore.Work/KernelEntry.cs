@@ -13,7 +13,7 @@ internal sealed class KernelEntry(KernelManifest manifest, int index, int ringer
     private const double Telling = 4;
 
     private double _largest;
-    private long _localRuns;
+    private long _fuelSamples;
 
     public KernelManifest Manifest { get; } = manifest;
 
@@ -49,18 +49,17 @@ internal sealed class KernelEntry(KernelManifest manifest, int index, int ringer
     /// <summary>A task was taken.</summary>
     public void Expect(double fuelExpected) => _largest = Math.Max(fuelExpected, _largest * LargestDecay);
 
-    /// <summary>The server has run a task that came without an estimate.</summary>
-    public void MeasureFuel(ulong fuel) => FuelMean += (fuel - FuelMean) * Math.Max(Weight, 1.0 / ++_localRuns);
+    /// <summary>Adds a run to the estimate for tasks that come without one.</summary>
+    public void MeasureFuel(ulong fuel) => FuelMean += (fuel - FuelMean) * Math.Max(Weight, 1.0 / ++_fuelSamples);
 
-    public void Measure(ulong fuel, double fuelPerUs, double weight)
+    public void MeasureSpeed(double fuelPerUs, double weight)
     {
         if (!IsMeasured)
         {
-            (IsMeasured, FuelMean, SpeedMean) = (true, fuel, fuelPerUs);
+            (IsMeasured, SpeedMean) = (true, fuelPerUs);
             return;
         }
 
-        FuelMean += (fuel - FuelMean) * Weight;
         SpeedMean += (fuelPerUs - SpeedMean) * Weight * weight;
     }
 }

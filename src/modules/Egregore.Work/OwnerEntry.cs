@@ -1,5 +1,6 @@
 using Egregore.Wire;
 using Egregore.Work.Scheduling;
+using Egregore.Work.Verification;
 
 namespace Egregore.Work;
 
@@ -48,6 +49,9 @@ internal sealed class OwnerEntry(PeerId id, int account)
 
     /// <summary>Its simulated results that may still be audited.</summary>
     public TaskEntry? OpenFirst;
+
+    /// <summary>Its results whose pay waits for an audit.</summary>
+    public LinkedListNode<PayBatch>? Unpaid;
 
     public bool IsBanned(long nowUs) => BannedUntilUs > nowUs;
 

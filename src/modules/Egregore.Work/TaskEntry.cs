@@ -55,7 +55,7 @@ internal sealed class TaskEntry(int slot) : Timed
     /// <summary>The server runs it without asking a helper.</summary>
     public bool IsLocal;
 
-    /// <summary>Its submitter has no estimate of its fuel, and lets the server run it if that is cheaper.</summary>
+    /// <summary>Its submitter has no estimate of its fuel.</summary>
     public bool IsUnsized;
     public ulong Tag;
     public int Quorum;

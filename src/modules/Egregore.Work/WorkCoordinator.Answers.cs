@@ -150,17 +150,9 @@ public sealed partial class WorkCoordinator
             Measure(helper, lease, elapsed, fuel, task.FuelExpected, runUs);
             if (right)
             {
-                Accept(
-                    helper.Owner,
-                    helper,
-                    helper.Generation,
-                    kernel,
-                    null,
-                    lease.Token,
-                    fuel,
-                    isChecked: true,
-                    nowUs
-                );
+                CountAccepted(helper.Owner, kernel, isChecked: true, nowUs);
+                // An answer without pay would give a ringer away.
+                Pay(helper.Owner, new(helper, helper.Generation, kernel, lease.Token, fuel), nowUs);
             }
             else
             {
@@ -286,7 +278,10 @@ public sealed partial class WorkCoordinator
             SpeedGuess(lease.Kernel)
         );
         var speed = Math.Min(record.Capability.FuelPerUs, SpeedMax(lease.Kernel));
-        lease.Kernel.Measure(fuel, speed, weight);
+        lease.Kernel.MeasureSpeed(speed, weight);
+        // Players are charged by this mean, so claims count only where the server measures nothing.
+        if (_options.LocalRunsMax == 0)
+            lease.Kernel.MeasureFuel(fuel);
         lease.Kernel.Slowness.Add(elapsedUs / Math.Max(1, lease.PredictedUs));
         // Its load is what the task really cost it; what was booked was what was expected.
         helper.BusyUs = Math.Max(

@@ -24,6 +24,7 @@ public sealed partial class WorkCoordinator
     private struct LocalSlot
     {
         public TaskEntry? Task;
+        public PayBatch? Batch;
         public ulong Token;
         public bool Busy;
         public bool Urgent;
@@ -41,10 +42,12 @@ public sealed partial class WorkCoordinator
     public bool CompleteLocal(ulong token, ReadOnlySpan<byte> output, ulong fuel, long runUs, long nowUs)
     {
         Guard();
-        if (!TakeLocal(token, out var task))
+        if (!TakeLocal(token, out var slot))
             return false;
         Enter();
-        if (task is not null)
+        if (slot.Batch is { Sample: var sample } batch)
+            EndPayAudit(batch, sample.Earning.Fuel == fuel && sample.Output == KernelHash.Of(output), nowUs);
+        if (slot.Task is { } task)
         {
             if (runUs > 0 && fuel > 0)
             {
@@ -82,12 +85,15 @@ public sealed partial class WorkCoordinator
     public bool FailLocal(ulong token, WorkFault fault, long nowUs)
     {
         Guard();
-        if (!TakeLocal(token, out var task))
+        if (!TakeLocal(token, out var slot))
             return false;
         Enter();
-        if (task is not null)
+        var hasTrapped = fault is WorkFault.Trapped or WorkFault.OutOfFuel or WorkFault.TooLarge;
+        if (slot.Batch is { } batch)
+            EndPayAudit(batch, hasPassed: !hasTrapped, nowUs);
+        if (slot.Task is { } task)
         {
-            if (fault is WorkFault.Trapped or WorkFault.OutOfFuel or WorkFault.TooLarge)
+            if (hasTrapped)
             {
                 task.Local = LocalState.Done;
                 Conclude(
@@ -111,13 +117,13 @@ public sealed partial class WorkCoordinator
         return true;
     }
 
-    private bool TakeLocal(ulong token, out TaskEntry? task)
+    private bool TakeLocal(ulong token, out LocalSlot slot)
     {
-        task = null;
+        slot = default;
         var at = (int)(token & LocalIndexMask);
         if (at >= _localRuns.Length || !_localRuns[at].Busy || _localRuns[at].Token != token)
             return false;
-        task = _localRuns[at].Task;
+        slot = _localRuns[at];
         _localBusy--;
         if (!_localRuns[at].Urgent)
             _localAuditsBusy--;
@@ -156,43 +162,51 @@ public sealed partial class WorkCoordinator
         {
             // One place is kept for what somebody waits for, where there is more than one.
             var audits = _localAuditsBusy < Math.Max(1, _localRuns.Length - 1);
+            if (audits && _localUrgent.Count == 0 && TakeDueBatch(nowUs) is { Sample: var sample } batch)
+            {
+                RunLocal(new() { Batch = batch }, sample.Earning.Kernel, sample.Shared, sample.Input);
+                continue;
+            }
+
             if (!_localUrgent.TryDequeue(out var next) && !(audits && _localAudits.TryDequeue(out next)))
                 return;
             var task = next.Task;
             if (!task.Live || task.Generation != next.Generation || task.Local != LocalState.Waiting)
                 continue;
-            var at = 0;
-            while (_localRuns[at].Busy)
-                at++;
             task.Local = LocalState.Running;
-            task.LocalToken = (++_localCount << 10) | (uint)at;
-            _localRuns[at] = new LocalSlot
-            {
-                Task = task,
-                Token = task.LocalToken,
-                Busy = true,
-                Urgent = task.LocalUrgent,
-            };
-            _localBusy++;
-            if (task.LocalUrgent)
-                Counters.LocalAnswers++;
-            else
-                Counters.LocalAudits++;
-            if (!task.LocalUrgent)
-                _localAuditsBusy++;
-            _sink.RunHere(
-                new LocalRun
-                {
-                    Token = task.LocalToken,
-                    Kernel = task.Kernel.Hash,
-                    Shared = task.SharedBytes,
-                    Input = task.InputBytes,
-                    Fuel = task.Kernel.Manifest.FuelMax,
-                    OutputMax = task.Kernel.Manifest.OutputBytesMax,
-                    Urgent = task.LocalUrgent,
-                }
-            );
+            RunLocal(new() { Task = task, Urgent = task.LocalUrgent }, task.Kernel, task.SharedBytes, task.InputBytes);
         }
+    }
+
+    private void RunLocal(LocalSlot slot, KernelEntry kernel, ReadOnlySpan<byte> shared, ReadOnlySpan<byte> input)
+    {
+        var at = Array.FindIndex(_localRuns, run => !run.Busy);
+        var token = (++_localCount << 10) | (uint)at;
+        _localRuns[at] = slot with { Token = token, Busy = true };
+        slot.Task?.LocalToken = token;
+        _localBusy++;
+        if (slot.Urgent)
+        {
+            Counters.LocalAnswers++;
+        }
+        else
+        {
+            Counters.LocalAudits++;
+            _localAuditsBusy++;
+        }
+
+        _sink.RunHere(
+            new LocalRun
+            {
+                Token = token,
+                Kernel = kernel.Hash,
+                Shared = shared,
+                Input = input,
+                Fuel = kernel.Manifest.FuelMax,
+                OutputMax = kernel.Manifest.OutputBytesMax,
+                Urgent = slot.Urgent,
+            }
+        );
     }
 
     private void KeepRinger(TaskEntry task, in Answer right)

@@ -96,18 +96,8 @@ public sealed partial class WorkCoordinator
     private static bool Reachable(HelperEntry helper, uint generation) =>
         helper.Connected && helper.Generation == generation;
 
-    /// <summary>Pays for an answer; one that was checked counts for its helper too.</summary>
-    private void Accept(
-        OwnerEntry owner,
-        HelperEntry helper,
-        uint generation,
-        KernelEntry kernel,
-        TaskEntry? task,
-        ulong lease,
-        ulong fuel,
-        bool isChecked,
-        long nowUs
-    )
+    /// <summary>Only a result that was checked raises its helper's reputation.</summary>
+    private void CountAccepted(OwnerEntry owner, KernelEntry kernel, bool isChecked, long nowUs)
     {
         StandingVersion++;
         var record = owner.Record(kernel);
@@ -117,41 +107,6 @@ public sealed partial class WorkCoordinator
             record.Trust.Add(1, 0, nowUs, _options.TrustHalfLifeUs);
             record.ChecksInRow++;
         }
-
-        var world = task?.World;
-        // Ringers are the operator's to pay, at the kernel's own price: an answer without pay would give them away.
-        var price =
-            (Int128)fuel * kernel.Manifest.PricePerMegafuel * (world?.Terms.PricePermille ?? 1_000) / 1_000_000_000;
-        var amount = (long)Int128.Min(price, long.MaxValue);
-        if (
-            amount > 0
-            && Ledger.TryPost(
-                world?.Account ?? Ledger.OperatorAccount,
-                owner.Account,
-                amount,
-                nowUs,
-                kernel.Hash,
-                fuel,
-                out var line
-            )
-        )
-        {
-            if (world is not null)
-            {
-                world.Paid += amount;
-                world.Budget.Used += fuel;
-            }
-
-            _sink.Posted(line with { Payer = task?.Payer ?? default });
-        }
-        else
-        {
-            amount = 0;
-        }
-
-        Counters.FuelPaid += fuel;
-        if (Reachable(helper, generation))
-            _sink.Receipt(helper.Id, new Receipt(lease, kernel.Hash, WorkVerdict.Accepted, fuel, amount, null));
     }
 
     private void Late(OwnerEntry owner, HelperEntry helper, KernelRecord record, long nowUs)

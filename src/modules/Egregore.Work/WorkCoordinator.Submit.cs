@@ -63,7 +63,7 @@ public sealed partial class WorkCoordinator
         task.CopiesWanted = Math.Max(1, task.Quorum);
         task.FuelExpected = fuel;
         task.Payer = work.Payer;
-        task.IsUnsized = work.IsLocalIfCheaper && work.FuelExpected == 0;
+        task.IsUnsized = work.FuelExpected == 0;
         task.IsLocal = mayRunHere && (isOverBudget || (work.IsLocalIfCheaper && IsCheaperHere(task)));
         kernel.Expect(task.FuelExpected);
         SetBudgets(task, nowUs, deadline);
@@ -133,7 +133,7 @@ public sealed partial class WorkCoordinator
     private bool IsFull(int quarters, int bytes) =>
         TaskCount >= (long)_options.TasksMax * quarters / 4
         || WaitingCount + _fresh.Count >= Math.Max(1, (long)_options.WaitingMax * quarters / 4)
-        || _bytes + bytes > _options.BytesMax / 4 * quarters;
+        || _bytes + _unpaidBytes + bytes > _options.BytesMax / 4 * quarters;
 
     private void SetBudgets(TaskEntry task, long nowUs, long deadlineUs)
     {

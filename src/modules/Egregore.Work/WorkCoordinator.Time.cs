@@ -36,6 +36,8 @@ public sealed partial class WorkCoordinator
             }
         }
 
+        if (_unpaid.Count > 0)
+            StartLocal(nowUs);
         Exit(nowUs);
     }
 

@@ -4,7 +4,7 @@ namespace Egregore.Work;
 
 public sealed partial class WorkCoordinator
 {
-    /// <summary>Answers that claim this many times the expected fuel are checked, whichever helper sent them.</summary>
+    /// <summary>The server itself checks an answer that claims more than this many times the expected fuel.</summary>
     private const double OddFuel = 4;
 
     /// <summary>Adds an answer that holds its invariants to its task.</summary>
@@ -56,12 +56,13 @@ public sealed partial class WorkCoordinator
         StopWaiting(task);
         var record = answer.Owner.Record(task.Kernel);
         record.Trust.Age(nowUs, _options.TrustHalfLifeUs);
+        var isOdd = answer.Fuel > task.FuelExpected * OddFuel;
         task.Audited =
             task.Class == VerificationClass.Critical
             || task.Quorum > 1
             || task.Disputed
             || !IsKnown(record)
-            || answer.Fuel > task.FuelExpected * OddFuel
+            || isOdd
             || _random.Chance(SampleShare(record));
         var final = !task.Audited && (task.Class == VerificationClass.Cosmetic || _options.WindowUs == 0);
         if (final)
@@ -100,7 +101,7 @@ public sealed partial class WorkCoordinator
             || (
                 _options.LocalRunsMax > 0
                 && _localAudits.Count < _options.LocalWaitingMax / 2
-                && _random.Permille(_options.TruthAuditPermille)
+                && (isOdd || _random.Permille(_options.TruthAuditPermille))
             );
         task.CopiesWanted = Math.Max(2, task.Quorum);
         CancelLeases(task, task.TruthWanted ? 0 : task.CopiesWanted - task.AnswerCount, nowUs);
@@ -251,7 +252,8 @@ public sealed partial class WorkCoordinator
         CancelLeases(task, 0, nowUs);
         CloseWindow(task);
         // A run that has trapped reports no fuel, and may have used all of it.
-        CorrectCharge(task, truth.Trapped ? task.Kernel.Manifest.FuelMax : truth.Fuel);
+        var fuel = truth.Trapped ? task.Kernel.Manifest.FuelMax : truth.Fuel;
+        CorrectCharge(task, by == VerifiedBy.Truth ? fuel : Math.Min(fuel, (ulong)(task.FuelExpected * OddFuel)));
         if (truth.Trapped)
         {
             Settle(task, TaskOutcome.Failed, by, TaskFailure.KernelRefused, truth.Level, default, 0, nowUs);
@@ -290,17 +292,7 @@ public sealed partial class WorkCoordinator
             ref var answer = ref task.Answers[i];
             if (by == VerifiedBy.Trust || answer.Same(truth))
             {
-                Accept(
-                    answer.Owner,
-                    answer.Helper,
-                    answer.HelperGeneration,
-                    task.Kernel,
-                    task,
-                    answer.Lease,
-                    answer.Fuel,
-                    by != VerifiedBy.Trust,
-                    nowUs
-                );
+                Reward(task, answer, by, nowUs);
             }
             else
             {

@@ -223,6 +223,17 @@ public sealed record WorkOptions : IValidatableObject
     /// </summary>
     public int CriticalQuorum { get; init; }
 
+    /// <summary>
+    /// With payments: for how long a helper's results are collected before the server recomputes one and pays for all,
+    /// in microseconds.
+    /// </summary>
+    [Range(0, 3_600_000_000d)]
+    public long PayBatchUs { get; init; } = 10_000_000;
+
+    /// <summary>With payments: the number of results at which that audit starts early.</summary>
+    [Range(1, 65_536)]
+    public int PayBatchSize { get; init; } = 128;
+
     /// <summary>The share of leases that are ringers (tasks whose result the server knows), in thousandths.</summary>
     [Range(0, 1_000)]
     public int RingerPermille { get; init; } = 5;

@@ -1,0 +1,102 @@
+using Egregore.Wire;
+using Egregore.Work.Verification;
+
+namespace Egregore.Work;
+
+// What helpers are paid, and the audits that come before it.
+public sealed partial class WorkCoordinator
+{
+    /// <summary>Full batches first, and then the oldest. A batch grows until its audit starts.</summary>
+    private readonly LinkedList<PayBatch> _unpaid = [];
+    private long _unpaidBytes;
+
+    /// <summary>
+    /// Whether pay waits until the server has recomputed a sample of each helper's results. Set it if credits have
+    /// value: bans alone deter nobody, since keys are free. It needs <see cref="WorkOptions.LocalRunsMax"/> above 0.
+    /// </summary>
+    public bool AuditsPay { get; init; }
+
+    private void Reward(TaskEntry task, in Answer answer, VerifiedBy by, long nowUs)
+    {
+        var (owner, kernel) = (answer.Owner, task.Kernel);
+        var earning = new Earning(
+            answer.Helper,
+            answer.HelperGeneration,
+            kernel,
+            answer.Lease,
+            answer.Fuel,
+            task.World,
+            task.Payer
+        );
+        CountAccepted(owner, kernel, isChecked: by != VerifiedBy.Trust, nowUs);
+        if (!AuditsPay || _options.LocalRunsMax == 0 || by == VerifiedBy.Truth || earning.Amount == 0)
+        {
+            Pay(owner, earning, nowUs);
+            return;
+        }
+
+        var node = owner.Unpaid ??= _unpaid.AddLast(new PayBatch(owner, nowUs + _options.PayBatchUs));
+        var batch = node.Value;
+        _unpaidBytes -= batch.Bytes;
+        batch.Add(earning, task, answer.Hash, ref _random);
+        _unpaidBytes += batch.Bytes;
+        if (batch.Earnings.Count == _options.PayBatchSize)
+        {
+            batch.DueUs = nowUs;
+            _unpaid.Remove(node);
+            _unpaid.AddFirst(node);
+        }
+    }
+
+    /// <summary>Audits of results have a deadline, so they go first unless the batches take too much memory.</summary>
+    private PayBatch? TakeDueBatch(long nowUs)
+    {
+        if (_unpaid.First?.Value is not { } batch)
+            return null;
+        if (_unpaidBytes < _options.BytesMax / 4 && (nowUs < batch.DueUs || _localAudits.Count > 0))
+            return null;
+        _unpaid.RemoveFirst();
+        _unpaidBytes -= batch.Bytes;
+        batch.Owner.Unpaid = null;
+        return batch;
+    }
+
+    private void EndPayAudit(PayBatch batch, bool hasPassed, long nowUs)
+    {
+        foreach (var earning in batch.Earnings)
+        {
+            var (helper, generation, kernel, lease, _, _, _) = earning;
+            if (hasPassed)
+                Pay(batch.Owner, earning, nowUs);
+            else if (lease == batch.Sample.Earning.Lease)
+                Wrong(batch.Owner, helper, generation, kernel, lease, "the audit found another result or fuel", nowUs);
+            else if (Reachable(helper, generation))
+                _sink.Receipt(helper.Id, new(lease, kernel.Hash, WorkVerdict.Failed, 0, 0, "its batch was wrong"));
+        }
+    }
+
+    private void Pay(OwnerEntry owner, in Earning earning, long nowUs)
+    {
+        StandingVersion++;
+        var (helper, generation, kernel, lease, fuel, world, payer) = earning;
+        var (account, amount) = (world?.Account ?? Ledger.OperatorAccount, earning.Amount);
+        if (amount > 0 && Ledger.TryPost(account, owner.Account, amount, nowUs, kernel.Hash, fuel, out var line))
+        {
+            if (world is not null)
+            {
+                world.Paid += amount;
+                world.Budget.Used += fuel;
+            }
+
+            _sink.Posted(line with { Payer = payer });
+        }
+        else
+        {
+            amount = 0;
+        }
+
+        Counters.FuelPaid += fuel;
+        if (Reachable(helper, generation))
+            _sink.Receipt(helper.Id, new Receipt(lease, kernel.Hash, WorkVerdict.Accepted, fuel, amount, null));
+    }
+}

@@ -1,0 +1,133 @@
+using Egregore.Wire;
+
+namespace Egregore.Work.Tests;
+
+/// <summary>Two helpers that confirm whatever the other one says.</summary>
+public sealed class PayAuditTests
+{
+    private const ulong Fuel = 100_500;
+    private const long Price = 100;
+
+    private static readonly WorkOptions NoOtherAudits = new()
+    {
+        TruthAuditPermille = 0,
+        AgreementCheckPermille = 0,
+        RingerPermille = 0,
+    };
+
+    [Fact]
+    public void True_results_are_paid_in_full_for_one_run_of_the_server_each_also_after_the_helper_has_left()
+    {
+        var bench = Pair(NoOtherAudits);
+        for (var i = 0; i < 5; i++)
+            Run(bench);
+        bench.Coordinator.Leave(bench.Assigned[0].Helper, bench.Now);
+        Wait(bench, seconds: 9);
+        Assert.Empty(bench.Receipts);
+        Wait(bench, seconds: 1);
+        Assert.Equal((10 * Price, 2), (Paid(bench), bench.Coordinator.Counters.LocalAudits));
+        Assert.All(bench.Lines, line => Assert.Equal(Bench.Peer(9), line.Payer));
+        Assert.Equal(5 * Price, bench.Receipts.Sum(one => one.Receipt.Credits));
+    }
+
+    [Theory]
+    [InlineData(8, 4, false)]
+    [InlineData(4, 4, false)]
+    [InlineData(1, 4, false)]
+    [InlineData(4, 1, true)]
+    [InlineData(8, 1, true)]
+    public void New_keys_that_lie_earn_on_average_only_their_true_results(int lies, ulong factor, bool isInvented)
+    {
+        var results = Enumerable
+            .Range(1, 400)
+            .Average(seed =>
+            {
+                var bench = Pair(NoOtherAudits, (ulong)seed);
+                for (var i = 0; i < 8; i++)
+                    Run(bench, i < lies ? factor * Fuel : Fuel, i < lies && isInvented ? [1] : null);
+                Wait(bench, seconds: 10);
+                Assert.Equal(16, bench.Receipts.Count);
+                return Paid(bench) / (2.0 * Price);
+            });
+        Assert.InRange(results, 0.85 * (8 - lies), 1.1 * (8 - lies));
+    }
+
+    [Theory]
+    [InlineData(WorkFault.Trapped, 0)]
+    [InlineData(WorkFault.Missing, Price)]
+    public void A_sample_that_traps_is_wrong_but_the_servers_own_failure_costs_no_pay(WorkFault fault, long paid)
+    {
+        var bench = Pair(NoOtherAudits with { PayBatchSize = 1 });
+        Run(bench);
+        bench.Advance(1_000);
+        bench.Coordinator.FailLocal(Assert.Single(bench.Locals).Token, fault, bench.Now);
+        Assert.Equal(paid, Paid(bench));
+    }
+
+    [Fact]
+    public void Unpaid_results_that_fill_the_memory_stop_new_tasks_until_they_are_audited()
+    {
+        var bench = Pair(
+            NoOtherAudits with
+            {
+                BytesMax = 1 << 20,
+                PayBatchSize = 65_536,
+                WindowUs = 0,
+                PlayerFuelMax = long.MaxValue,
+            }
+        );
+        var taken = Enumerable.Range(0, 10_000).TakeWhile(_ => Run(bench).Taken).Count();
+        Assert.InRange(taken, 4_000, 8_192);
+        Wait(bench, seconds: 1);
+        Assert.True(Run(bench).Taken);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void Overstated_fuel_does_not_use_up_the_asking_players_allowance(int localRuns)
+    {
+        var bench = Pair(NoOtherAudits with { LocalRunsMax = localRuns, PlayerFuelMax = 5 * (long)Fuel, SendFuel = 0 });
+        Run(bench, fuel: 10_000_000);
+        Assert.Equal(Math.Min(1, localRuns), bench.Coordinator.Counters.Wrong);
+        Assert.True(Run(bench).Taken);
+    }
+
+    [Fact]
+    public void Claims_do_not_raise_the_estimate_of_later_tasks()
+    {
+        var bench = Pair(NoOtherAudits);
+        Run(bench, fuel: 4_000_000, expected: 0);
+        Assert.Equal(0, bench.Coordinator.Counters.Wrong);
+        Run(bench, fuel: 4_000_001, expected: 0);
+        Assert.Equal(1, bench.Coordinator.Counters.Wrong);
+    }
+
+    private static Bench Pair(WorkOptions options, ulong seed = 1)
+    {
+        var bench = new Bench(options, seed, auditsPay: true);
+        bench.Join(1);
+        bench.Join(2);
+        return bench;
+    }
+
+    private static long Paid(Bench bench) => bench.Lines.Sum(line => line.Amount);
+
+    private static SubmitResult Run(Bench bench, ulong fuel = Fuel, byte[]? output = null, ulong expected = Fuel)
+    {
+        bench.Assigned.Clear();
+        var submitted = bench.Submit(fuelExpected: expected, payer: Bench.Peer(9));
+        for (var i = 0; i < bench.Assigned.Count; i++)
+            bench.Answer(bench.Assigned[i], output, fuel);
+        Wait(bench, seconds: 0);
+        return submitted;
+    }
+
+    private static void Wait(Bench bench, int seconds)
+    {
+        bench.Advance(seconds * 1_000_000L, stepUs: 1_000_000);
+        for (var i = 0; i < bench.Locals.Count; i++)
+            bench.AnswerLocal(bench.Locals[i]);
+        bench.Locals.Clear();
+    }
+}
