@@ -13,9 +13,13 @@ public sealed partial class Labyrinth : Game
     /// <summary>A room's options: the id of a maze, or empty for a random one.</summary>
     public partial record Pick(string Maze = "");
 
-    /// <summary>The room's maze, in the row 0.</summary>
-    [Table]
+    /// <summary>The room's maze, in the row 0. If pages had it, a changed page would need no lantern.</summary>
+    [Table(Private = true)]
     public partial record Board([Key] int Id, string Name, string Tiles);
+
+    /// <summary>The maze as a player sees it, with spaces for the tiles in the dark.</summary>
+    [Table]
+    public partial record View([Key, Owner] PeerId Player, string Name, string Tiles);
 
     /// <summary>A player's tile, how far it sees, and how often it has found the exit.</summary>
     [Table]
@@ -25,8 +29,11 @@ public sealed partial class Labyrinth : Game
     [Table]
     public partial record Trail([Key, Owner] PeerId Player, ImmutableArray<Position> Steps);
 
-    /// <summary>The hints that a player has left; negative after a refund of used ones.</summary>
-    [Table(Scope = Scope.Account)]
+    /// <summary>
+    /// The hints that a player has left; negative after a refund of used ones. With the scope of an account, deleting
+    /// the account would erase that debt.
+    /// </summary>
+    [Table(Scope = Scope.Game)]
     public partial record Pouch([Key, Owner] PeerId Player, int Hints);
 
     /// <inheritdoc/>
@@ -54,6 +61,7 @@ public sealed partial class Labyrinth : Game
     protected override void OnLeave(ReducerContext ctx)
     {
         Walkers.Delete(ctx.Sender);
+        Views.Delete(ctx.Sender);
         Trails.Delete(ctx.Sender);
     }
 
@@ -74,7 +82,7 @@ public sealed partial class Labyrinth : Game
         if (tile == 'x')
             Start(ctx, walker.Escapes + 1);
         else if (tile is '.' or '@')
-            Walkers.Put(walker with { X = walker.X + dx, Y = walker.Y + dy, Sight = SightOf(ctx) });
+            MoveTo(ctx, walker.X + dx, walker.Y + dy, walker.Escapes);
     }
 
     [Reducer]
@@ -107,9 +115,19 @@ public sealed partial class Labyrinth : Game
     private void Start(ReducerContext ctx, int escapes)
     {
         var start = Map.Find('@')[0];
-        Walkers.Put(new(ctx.Sender, (int)start.X, (int)start.Y, SightOf(ctx), escapes));
+        MoveTo(ctx, (int)start.X, (int)start.Y, escapes);
         Trails.Delete(ctx.Sender);
     }
 
-    private static int SightOf(ReducerContext ctx) => ctx.Owns(ctx.Sender, "lantern") ? 8 : 4;
+    private void MoveTo(ReducerContext ctx, int x, int y, int escapes)
+    {
+        var (board, sight) = (Boards.Find(0)!, ctx.Owns(ctx.Sender, "lantern") ? 8 : 4);
+        var rows = board
+            .Tiles.Split('\n')
+            .Select((row, j) => string.Concat(row.Select((tile, i) => Lit(tile, i - x, j - y))));
+        Walkers.Put(new(ctx.Sender, x, y, sight, escapes));
+        Views.Put(new(ctx.Sender, board.Name, string.Join('\n', rows)));
+
+        char Lit(char tile, int dx, int dy) => tile == 'x' || (dx * dx) + (dy * dy) < sight * sight ? tile : ' ';
+    }
 }

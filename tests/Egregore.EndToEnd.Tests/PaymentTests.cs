@@ -93,7 +93,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await Task.WhenAll(Buy(6 * round));
         }
         Assert.Equal(100, await ada.BalanceAsync());
-        Assert.Contains("\"hints\":90", (await ada.AskAsync("../account/export")).ToJsonString());
+        Assert.Contains("\"hints\":90", await ReadAsync(server, "inspect/pouches"));
 
         Task[] Buy(int count) =>
             [
@@ -111,6 +111,44 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
                         )
                     ),
             ];
+    }
+
+    [Fact]
+    public async Task An_operator_records_a_bank_transfer_refunds_a_purchase_and_freezes_a_wallet()
+    {
+        using var server = await ServerProcess.StartAsync(
+            With(["Payments:Provider=Manual", "Payments:Instructions=By bank."])
+        );
+        var site = server.Address.Replace("127.0.0.1", "localhost", StringComparison.Ordinal);
+        await using var buyer = await SignUpAsync(site);
+        await PressAsync(buyer, "Buy credits");
+        var reference = (await buyer.Page.GetByText("By bank. Reference: ").InnerTextAsync()).Split(' ')[^1];
+
+        await using var admin = await browser.VisitAsync(
+            $"{server.Address}/dashboard{server.KeyFragment}",
+            isPhone: true
+        );
+        admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("500");
+        await PressAsync(admin, "Received");
+        await Expect(buyer.Page.Locator("#balance")).ToHaveTextAsync("500");
+        await buyer.Page.GetByText("Go to the marketplace").ClickAsync();
+        await PressAsync(buyer, "Buy for 200 credits", "Buy now");
+        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("300 credits");
+
+        await admin.Page.GetByLabel("the reference of a deposit").FillAsync(reference);
+        await PressAsync(admin, "Look up", "Refund");
+        await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Bought500");
+        await PressAsync(admin, "Freeze");
+        await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Unfreeze");
+        await admin.PictureAsync("dashboard-manual", "[data-module=payments]");
+        await PressAsync(buyer, "Buy for 50 credits", "Buy now");
+        await Expect(buyer.Page.Locator("#message")).ToContainTextAsync("Your wallet is frozen");
+    }
+
+    private static async Task<string> ReadAsync(ServerProcess server, string route)
+    {
+        using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", server.Key) } };
+        return await http.GetStringAsync($"{server.Address}/api/{route}");
     }
 
     private static string[] With(string[] settings) =>
@@ -195,12 +233,8 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await PressAsync(admin, "Grant credits");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Granted7");
         await admin.PictureAsync("dashboard-payments", "[data-module=payments]");
-        using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", server.Key) } };
-        Assert.Contains("\"problems\":[]", await http.GetStringAsync($"{server.Address}/api/payments/verify"));
-        Assert.Contains(
-            ",Provider,usd-test,500,500\r\n",
-            await http.GetStringAsync($"{server.Address}/api/payments/ledger.csv")
-        );
+        Assert.Contains("\"problems\":[]", await ReadAsync(server, "payments/verify"));
+        Assert.Contains(",Provider,usd-test,500,500\r\n", await ReadAsync(server, "payments/ledger.csv"));
     }
 
     private async Task<Player> SignUpAsync(string site)

@@ -39,7 +39,7 @@ public sealed partial class Reading : Game
 public sealed class EntitlementTests
 {
     [Fact]
-    public void Play_time_is_paid_in_advance_once_for_all_rooms_and_ends_the_session()
+    public void Play_time_is_paid_in_advance_once_for_two_rooms_and_ends_the_session()
     {
         var world = new TestWorld<Reading>();
         var ada = world.Join("Ada", room: "red");
@@ -51,6 +51,32 @@ public sealed class EntitlementTests
         world.Advance(15);
         Assert.DoesNotContain(world.Players, player => player.IsConnected);
         Assert.Contains(NoPlayTime, Assert.ThrowsAny<Exception>(() => ada.JoinAlso(room: "green")).Message);
+    }
+
+    [Fact]
+    public void Six_people_in_six_rooms_pay_three_minutes_a_minute_for_one_account()
+    {
+        var world = new TestWorld<Reading>();
+        var eve = world.Join("Eve");
+        for (var i = 0; i < 5; i++)
+        {
+            world.Call(Calls.DeliverPurchase($"{i}", eve.Id, "time"));
+            eve.JoinAlso(room: $"room-{i}");
+        }
+        world.Advance(150);
+        Assert.Equal(11 - 9, world.Rows<PlayTime>()[0].Minutes);
+    }
+
+    [Fact]
+    public void A_page_gets_more_of_the_maze_only_with_the_lantern()
+    {
+        var world = new TestWorld<Labyrinth>();
+        var eve = world.Join("Eve");
+        world.Call(Calls.DeliverPurchase("a", eve.Id, "lantern"));
+        var lit = eve.JoinAlso(room: "red");
+        Assert.Null(eve.Sees<Labyrinth.Board>(0));
+        Assert.StartsWith("##### ", eve.Sees<Labyrinth.View>(eve.Id)!.Tiles);
+        Assert.StartsWith("######### ", lit.Sees<Labyrinth.View>(eve.Id)!.Tiles);
     }
 
     [Fact]

@@ -347,6 +347,18 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
+    public async Task A_helper_that_names_its_payee_late_reaches_no_later_purchase()
+    {
+        await DepositAsync(Ada);
+        await BuyAsync(Ada, "gems", 300);
+        await Node.Payroll.TryRecordAsync([ReceiptFor(Eve, Ada, 100)]);
+        await PassAsync(days: 1);
+        await BuyAsync(Ada, "gems", 300);
+        await Node.Payroll.CollectAsync(Eve, Eve);
+        await AssertHasAsync(Eve, granted: 40, held: 60);
+    }
+
+    [Fact]
     public async Task The_operator_can_fund_the_worlds_own_work()
     {
         await RestartAsync(Rig.Options with { HelperPercent = 0, WorldHelperPercent = 100 });
@@ -388,9 +400,9 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_contest_awards_one_badge_and_granted_credit()
+    public async Task With_play_money_a_contest_awards_one_badge_and_granted_credit()
     {
-        await RestartAsync(Rig.Options with { ContestPrize = 50 });
+        await RestartAsync(new() { ContestPrize = 50 });
         Rig.Assets.Contests.AddRange(new(1, "Caves", Entries: 3, Ada), new(2, "Alone", Entries: 1, Eve));
         await PassAsync(days: 1);
         await PassAsync(days: 1);
@@ -402,16 +414,26 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_ring_that_invents_contests_wins_only_the_daily_limit()
+    public async Task A_ring_that_invents_contests_gets_no_credit_and_displaces_no_winner()
     {
-        await RestartAsync(Rig.Options with { ContestPrize = 50, ContestAwardsPerDayMax = 2 });
-        PeerId[] winners = [Ada, Ada, Ada, Bob, Eve];
-        Rig.Assets.Contests.AddRange(winners.Select((winner, i) => new ContestResult((ulong)i, "Fake", 3, winner)));
+        await RestartAsync(Rig.Options with { ContestPrize = 300 });
+        PeerId[] winners = [Eve, Eve, Eve, Ada];
+        Rig.Assets.Contests.AddRange(winners.Select((winner, i) => new ContestResult((ulong)i, "Caves", 3, winner)));
         await PassAsync();
         await PassAsync(days: 0.9);
-        await AssertHasAsync(Ada, granted: 50);
-        await AssertHasAsync(Bob, granted: 50);
+        await RefusedAsync("balance", () => BuyAsync(Eve, "gems", 300));
+        var prizes = (await OverviewAsync()).Prizes;
+        Assert.Equal([(Eve, 300L), (Ada, 300)], prizes.Select(one => (one.Winner, one.Credits)));
+        await Node.Shop.RefundAsync(prizes[0].Id, buyer: null);
+        await Node.Shop.ReleaseAsync(prizes[1].Id);
         await AssertHasAsync(Eve);
+        await AssertHasAsync(Ada, granted: 300);
+        Assert.Equal(Ada, Assert.Single(Rig.Rows<Entitlement>()).Player);
+        Assert.Empty((await OverviewAsync()).Alerts);
+
+        await BuyAsync(Ada, "gems", 300);
+        await Node.Shop.RefundAsync(prizes[1].Id, buyer: null);
+        await AssertHasAsync(Ada);
     }
 
     [Fact]

@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text;
+using Egregore.Accounts;
 using Egregore.Accounts.Server;
 using Egregore.Bench.Nodes;
 using Egregore.Cluster;
 using Egregore.Payments.Tests.Support;
 using Egregore.Server;
+using Egregore.Server.Hosting;
 using Egregore.Server.Tests.Support;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -13,6 +15,12 @@ using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 
 namespace Egregore.Payments.Tests;
+
+public sealed partial class Club : Game
+{
+    public override IReadOnlyList<Module> Modules =>
+        [new AccountsModule { RequiredProvider = "token", AgeMin = TimeSpan.FromDays(1) }, new PaymentsModule()];
+}
 
 /// <summary>The routes of a real server, with the manual provider.</summary>
 public sealed class WalletApiTests : IDisposable
@@ -93,6 +101,24 @@ public sealed class WalletApiTests : IDisposable
     }
 
     [Fact]
+    public async Task Only_an_account_that_may_play_claims_rates_or_trades()
+    {
+        var time = new ManualTime();
+        var options = Options("one", "Payments:Provider=PlayMoney");
+        await using var server = await EgregoreServer.StartAsync(new Club(), options, services =>
+            services.AddSingleton<TimeProvider>(time)
+        );
+        using var eve = new Customer(server.Address);
+        await RefusedAsync(403, eve, "claim", new { });
+        await SignInAsync(eve);
+        foreach (var route in (string[])["claim", "rate", "buy", "list", "deposit"])
+            await RefusedAsync(403, eve, route, new { });
+        time.Advance(TimeSpan.FromDays(1));
+        await eve.AskAsync("claim");
+        Assert.Equal(1_000, await eve.BalanceAsync());
+    }
+
+    [Fact]
     public async Task Concurrent_purchases_spend_one_balance_once()
     {
         await using var server = await EgregoreServer.StartAsync(new Labyrinth(), Options("one"));
@@ -142,8 +168,9 @@ public sealed class WalletApiTests : IDisposable
             Assert.True(refusal.Contains("You need 60 more"), refusal);
         Assert.Equal(7, orders.Count(order => order.IsCompletedSuccessfully));
         Assert.Equal(10, await ada.BalanceAsync());
-        var rows = await nodes[^1].Services.GetRequiredService<EgregoreWorlds>().ExportAccountAsync(ada.Id);
-        Assert.Contains(new Labyrinth.Pouch(ada.Id, 35), rows.Values.SelectMany(table => table));
+        await ada.AskAsync("../account/delete");
+        var shared = nodes[^1].Services.GetRequiredService<SharedHost>();
+        Assert.Equal([new(ada.Id, 35)], shared.Read(db => db.Rows<Labyrinth.Pouch>()));
     }
 
     private static async Task RefusedAsync(int status, Customer customer, string route, object body) =>
@@ -152,8 +179,7 @@ public sealed class WalletApiTests : IDisposable
             (await Assert.ThrowsAsync<HttpRequestException>(() => customer.AskAsync(route, body))).StatusCode
         );
 
-    /// <summary>Signs in, and deposits 500 credits.</summary>
-    private static async Task FundAsync(Customer customer)
+    private static async Task SignInAsync(Customer customer)
     {
         var token = new JsonWebTokenHandler().CreateToken(
             new SecurityTokenDescriptor
@@ -165,6 +191,12 @@ public sealed class WalletApiTests : IDisposable
             }
         );
         await customer.AskAsync("../account/login", new { token });
+    }
+
+    /// <summary>Signs in, and deposits 500 credits.</summary>
+    private static async Task FundAsync(Customer customer)
+    {
+        await SignInAsync(customer);
         var deposit = await customer.AskAsync("deposit", new { id = "a", credits = 500 });
         using var http = new HttpClient { BaseAddress = customer.Server };
         http.DefaultRequestHeaders.Authorization = new("Bearer", Key);
@@ -174,9 +206,10 @@ public sealed class WalletApiTests : IDisposable
                 new { credits = 500, reference = "bank" }
             )
         ).EnsureSuccessStatusCode();
+        Assert.Contains($"{customer.Id}", await http.GetStringAsync($"api/payments/players/{deposit["id"]}"));
     }
 
-    private ServerOptions Options(string node)
+    private ServerOptions Options(string node, string setting = "Payments:Products:hints:Price=70")
     {
         string[] settings =
         [
@@ -184,7 +217,7 @@ public sealed class WalletApiTests : IDisposable
             "Accounts:Token:Audience=game",
             "Payments:Provider=Manual",
             "Payments:Instructions=By bank.",
-            "Payments:Products:hints:Price=70",
+            setting,
             $"DataFolder={_folder}/{node}",
             "Url=http://127.0.0.1:0",
         ];

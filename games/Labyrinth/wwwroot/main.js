@@ -30,13 +30,14 @@ function play(world) {
 }
 
 function draw(world) {
-  const [board, me] = [world.boards.get(0), world.walkers.get(world.self)];
+  const [board, me] = [world.views.get(world.self), world.walkers.get(world.self)];
   if (!board || !me) return;
   title.textContent = `${board.name} · escapes: ${me.escapes}`;
   hint.textContent = `Show the way (${world.pouches.get(world.self)?.hints ?? 0} hints)`;
   pen.clearRect(0, 0, SIDE, SIDE);
   for (const [y, row] of board.tiles.split('\n').entries()) {
     for (const [x, tile] of [...row].entries()) {
+      if (tile === ' ') continue;
       pen.globalAlpha = tile === 'x' ? 1 : Math.max(0, 1 - (Math.hypot(x - me.x, y - me.y) / me.sight) ** 2);
       pen.fillStyle = COLOURS[tile];
       pen.fillRect(x, y, 1, 1);

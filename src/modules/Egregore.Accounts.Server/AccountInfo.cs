@@ -1,3 +1,5 @@
+using Egregore.Authority.Identity;
+
 namespace Egregore.Accounts.Server;
 
 /// <summary>A player's account. Times are milliseconds since the Unix epoch.</summary>
@@ -20,6 +22,9 @@ public sealed record AccountInfo(
     public bool IsGuest => Logins.Count == 0;
 
     internal PeerId Player => PeerId.TryParse(Id, out var player) ? player : default;
+
+    /// <summary>What the rules see of it.</summary>
+    internal PlayerAccount ToPlayerAccount() => Login.AccountOf(CreatedMs, Logins.Select(one => one.Provider), Roles);
 }
 
 /// <summary>One way to sign in to an account.</summary>

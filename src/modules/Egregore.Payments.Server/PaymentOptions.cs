@@ -70,17 +70,13 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(0, 100)]
     public int RemixPercent { get; init; } = 20;
 
-    /// <summary>Free credits for the winner of a contest, beside the badge.</summary>
+    /// <summary>Free credits for a contest's winner, beside the badge. With real money, you approve each.</summary>
     [Range(0, Product.PriceMax)]
     public int ContestPrize { get; init; }
 
     /// <summary>The entries that a contest needs for a badge and a prize.</summary>
     [Range(1, 32)]
     public int ContestEntriesMin { get; init; } = 3;
-
-    /// <summary>How many contests get a badge and a prize in 24 hours. One player wins at most one of them.</summary>
-    [Range(0, 10_000)]
-    public int ContestAwardsPerDayMax { get; init; } = 5;
 
     /// <summary>The share of a product's price that is set aside to pay helpers for its buyer's tasks.</summary>
     [Range(0, 100)]

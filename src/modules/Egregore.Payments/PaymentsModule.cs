@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Egregore.Accounts;
 using Egregore.Modules;
@@ -22,9 +23,14 @@ public sealed partial class PaymentsModule : Module
     [Table(Scope = Scope.Game)]
     public sealed partial record Entitlement([Key] string Id, [Owner, Index] PeerId Player, string Item, int Count);
 
-    /// <summary>A player's remaining minutes, and the end of the minute that is paid for.</summary>
+    /// <summary>A player's remaining minutes, and the end and the rooms of the minute that is paid for.</summary>
     [Table(Scope = Scope.Game)]
-    public sealed partial record PlayTime([Key, Owner] PeerId Player, int Minutes, long PaidUntilMs);
+    public sealed partial record PlayTime(
+        [Key, Owner] PeerId Player,
+        int Minutes,
+        long PaidUntilMs,
+        ImmutableArray<string> Rooms
+    );
 
     /// <summary>Makes deliveries idempotent. A revoked order keeps its row, so a late delivery does nothing.</summary>
     [Table(Scope = Scope.Game, Private = true)]
@@ -40,7 +46,13 @@ public sealed partial class PaymentsModule : Module
     public int FreePlayMinutes { get; init; }
 
     /// <summary>
-    /// Runs exactly once for each purchase, as a reducer of the main world, so write account-scoped rows. If it
+    /// How many rooms one minute of play time covers, 1 to 32. Further rooms cost further minutes, so a crowd cannot
+    /// share one account's time. The main world counts as one room. Default 2: a lobby and a match.
+    /// </summary>
+    public int RoomsPerPlayMinute { get; init; } = 2;
+
+    /// <summary>
+    /// Runs exactly once for each purchase, as a reducer of the main world, so write shared tables. If it
     /// rejects, the buyer is refunded. If it throws, it is retried, and the operator gets an alert.
     /// </summary>
     public Action<ReducerContext, Purchase>? OnPurchase { get; init; }
@@ -58,6 +70,8 @@ public sealed partial class PaymentsModule : Module
     internal override IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(FreePlayMinutes);
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(RoomsPerPlayMinute);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(RoomsPerPlayMinute, 32);
         var ids = new HashSet<string>();
         foreach (var product in Products)
         {
@@ -124,20 +138,23 @@ public sealed partial class PaymentsModule : Module
         return paidUntilMs;
     }
 
-    // Each minute is paid in advance, so leaving early saves nothing, and a second room costs nothing.
+    // Each minute is paid in advance, so leaving early saves nothing.
     private long PayMinute(ReducerContext ctx, PeerId player)
     {
-        var time = PlayTimeOf(player);
-        if (time.PaidUntilMs > ctx.WorldTimeMs)
+        var (time, room) = (PlayTimeOf(player), ctx.Db.Definition.Options.Room);
+        if (time.PaidUntilMs <= ctx.WorldTimeMs)
+            time = time with { PaidUntilMs = ctx.WorldTimeMs + MinuteMs, Rooms = [] };
+        if (time.Rooms.Contains(room))
             return time.PaidUntilMs;
-        if (time.Minutes <= 0)
+        var price = time.Rooms.Length % RoomsPerPlayMinute == 0 ? 1 : 0;
+        if (time.Minutes < price)
             return 0;
         ctx.Db.Shared?.AllowInCopy(typeof(PlayTime));
-        PlayTimes.Put(new(player, time.Minutes - 1, ctx.WorldTimeMs + MinuteMs));
-        return ctx.WorldTimeMs + MinuteMs;
+        PlayTimes.Put(time with { Minutes = time.Minutes - price, Rooms = time.Rooms.Add(room) });
+        return time.PaidUntilMs;
     }
 
-    private PlayTime PlayTimeOf(PeerId player) => PlayTimes.Find(player) ?? new(player, FreePlayMinutes, 0);
+    private PlayTime PlayTimeOf(PeerId player) => PlayTimes.Find(player) ?? new(player, FreePlayMinutes, 0, []);
 
     private void Add(PeerId player, string item, int count, int minutes)
     {

@@ -125,8 +125,7 @@ internal sealed partial class AccountStore(
     {
         if (account is null)
             return Login.OfGuest(device) with { Refusal = (RefusalCode.SignedOut, Login.Revoked) };
-        var providers = account.Logins.Select(login => login.Provider);
-        return new Login(device, account.Player, Login.AccountOf(account.CreatedMs, providers, account.Roles))
+        return new Login(device, account.Player, account.ToPlayerAccount())
         {
             Refusal = account.Ban is { } ban ? (RefusalCode.Removed, TextOf(ban)) : null,
         };

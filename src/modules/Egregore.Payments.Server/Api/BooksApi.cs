@@ -45,7 +45,7 @@ internal static class BooksApi
         Change("/orders/{id}/refund", "Refunds a purchase in credits", (id, _) =>
             payments.Shop.RefundAsync(id, buyer: null)
         );
-        Change("/orders/{id}/release", "Pays an overdue order's sellers", (id, _) => payments.Shop.ReleaseAsync(id));
+        Change("/orders/{id}/release", "Pays a prize or an overdue order", (id, _) => payments.Shop.ReleaseAsync(id));
         Change("/deposits/{id}/refund", "Refunds a deposit through Stripe", (id, body) =>
             payments.Deposits.RefundAsync(id, body.Force)
         );

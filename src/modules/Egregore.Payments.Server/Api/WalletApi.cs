@@ -33,19 +33,25 @@ internal sealed record WalletRequest(
 );
 
 /// <summary>Players' routes. They take no cookies, so other sites cannot make a browser use them.</summary>
-internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, AccountStore accounts)
+internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, AccountStore accounts, Game game)
 {
     private const int PagesMax = 10_000;
 
     private delegate Task<object?> Handler(Caller caller, WalletRequest request);
 
-    /// <summary>Each level includes those before it. Play money needs no sign-in.</summary>
+    [Flags]
     private enum Needs
     {
-        Key,
-        NoBan,
-        SignIn,
-        FreshSignIn,
+        Key = 0,
+        NoBan = 1,
+
+        /// <summary>Except with play money.</summary>
+        SignIn = 2 | NoBan,
+        FreshSignIn = 4 | SignIn,
+
+        /// <summary>The game's required provider and age. Taking one's money out never depends on them.</summary>
+        Admission = 8 | NoBan,
+        Member = SignIn | Admission,
     }
 
     public void Map(RouteGroupBuilder api)
@@ -61,13 +67,13 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
         );
         Post("/search", "Products and listings", Needs.Key, SearchAsync);
         Post("/helper", "A helper's earnings; with payTo, names the player who gets them", Needs.Key, HelperAsync);
-        Post("/buy", "Buys a product or an asset", Needs.NoBan, async (caller, request) =>
+        Post("/buy", "Buys a product or an asset", Needs.Admission, async (caller, request) =>
             new OrderView(await shop.BuyAsync(caller.Player, request.Id, request.Item, request.Credits))
         );
         Post("/return", "Returns an asset", Needs.Key, async (caller, request) =>
             new OrderView(await shop.RefundAsync(request.Order, caller.Player))
         );
-        Post("/deposit", "Begins a purchase of credits", Needs.SignIn, async (caller, request) =>
+        Post("/deposit", "Begins a purchase of credits", Needs.Member, async (caller, request) =>
             await payments.Deposits.BeginAsync(caller.Player, request.Id, request.Credits)
         );
         Post("/onboard", "Sets where payouts go", Needs.FreshSignIn, async (caller, request) =>
@@ -87,7 +93,7 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
             api.MapPost(path, (WalletRequest request) => AnswerAsync(request, needs, handle)).WithSummary(summary);
 
         void Change(string path, string summary, Func<PeerId, WalletRequest, Task> change) =>
-            Post(path, summary, Needs.SignIn, async (caller, request) =>
+            Post(path, summary, Needs.Member, async (caller, request) =>
             {
                 await change(caller.Player, request);
                 return null;
@@ -99,7 +105,7 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
         var (player, device, refusal) = await logins.RedeemAsync(request.Ticket);
         if (refusal is not null)
             return refusal;
-        if (needs >= Needs.NoBan)
+        if (needs.HasFlag(Needs.NoBan))
             Require(await accounts.FindAsync(player), needs);
         if (needs == Needs.FreshSignIn)
             await accounts.RequireFreshAsync(device);
@@ -110,7 +116,14 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
     {
         if (account.Ban is { } ban && ban.EndsMs > accounts.NowMs)
             throw new PaymentRefusal(StatusCodes.Status403Forbidden, "banned", $"You are banned: {ban.Reason}");
-        if (needs >= Needs.SignIn && account.IsGuest && payments.Options.Provider != PaymentProvider.PlayMoney)
+        if (
+            needs.HasFlag(Needs.Admission)
+            && game.AccountRules?.Refusal(account.ToPlayerAccount(), accounts.NowMs) is { } refusal
+        )
+        {
+            throw new PaymentRefusal(StatusCodes.Status403Forbidden, "not-admitted", refusal);
+        }
+        if (needs.HasFlag(Needs.SignIn) && account.IsGuest && payments.Options.Provider != PaymentProvider.PlayMoney)
         {
             const string Why =
                 "Sign in or add a passkey on your account page first. A guest's money is lost with its browser's data.";

@@ -120,13 +120,10 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         if (sql.FindOrder(id) is not null)
             return;
         // Players announce and date contests themselves, so only the server's clock can bound the awards.
-        var winners = sql.Rows<PeerId>(
-            $"""
-            SELECT buyer FROM payment_order
-            WHERE item = {PaymentsModule.ContestBadge} AND at_ms > {sql.NowMs - Times.DayMs}
-            """
+        var lastWinMs = sql.Find<long>(
+            $"SELECT MAX(at_ms) FROM payment_order WHERE buyer = {winner} AND item = {PaymentsModule.ContestBadge}"
         );
-        if (winners.Count >= options.ContestAwardsPerDayMax || winners.Contains(winner))
+        if (lastWinMs > sql.NowMs - Times.DayMs)
             return;
         var title = $"Winner of the contest “{contest.Theme}”";
         Orders.Place(
@@ -134,12 +131,11 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             new(id, OrderKind.Prize, winner, default, PaymentsModule.ContestBadge, title, 0),
             holdDays: 0
         );
-        new Chain(sql, $"{id}-credit").Move(
-            Grants,
-            new(Granted, winner),
-            options.ContestPrize * Ledger.Credit,
-            Reason.Prize
-        );
+        // Accomplices can invent a contest, so a prize that can buy something of value waits for the operator.
+        var prize = options.ContestPrize * Ledger.Credit;
+        new Chain(sql, id).Move(Grants, new(Granted, winner), prize, Reason.Prize, Phase.Pending);
+        if (prize == 0 || options.Provider == PaymentProvider.PlayMoney)
+            Orders.Release(sql, sql.FindOrder(id)!);
     }
 
     /// <summary>Its ancestors by other players, the oldest last.</summary>

@@ -64,7 +64,7 @@ internal static class Orders
         Recount(sql, order.Item);
     }
 
-    /// <summary>Delivered orders whose holding period is over, and whose buyer has no deposit in doubt.</summary>
+    /// <summary>Delivered purchases whose holding period is over, and whose buyer has no deposit in doubt.</summary>
     /// <param name="sql">The transaction.</param>
     /// <param name="byMs">The time by which the period has ended.</param>
     /// <param name="areBlocked">
@@ -73,8 +73,8 @@ internal static class Orders
     public static List<Order> FindMature(Sql sql, long byMs, bool areBlocked = false) =>
         sql.Rows<Order>(
             $"""
-            SELECT * FROM payment_order o WHERE state = 'Held' AND release_ms <= {byMs} AND due_ms = 0 AND NOT EXISTS (
-              SELECT 1 FROM payment_deposit d
+            SELECT * FROM payment_order o WHERE state = 'Held' AND release_ms <= {byMs} AND due_ms = 0
+              AND kind <> 'Prize' AND NOT EXISTS (SELECT 1 FROM payment_deposit d
               WHERE d.player = o.buyer AND (d.state = 'Disputed' OR (d.due_ms > 0 AND d.state <> 'Open')))
               AND {areBlocked} = CASE WHEN buyer IN (SELECT player FROM payment_freeze)
                 OR EXISTS (SELECT 1 FROM ledger_account WHERE name = 'Debt:' || o.buyer AND balance < 0)
@@ -207,7 +207,7 @@ internal static class Orders
         {
             if (share.Phase == Phase.Pending && order.State == OrderState.Held)
                 sql.EndPending(share.Id, posts: false);
-            else if (Reverse(share) is > 0 and var missing)
+            else if (Reverse(share) is > 0 and var missing && order.Kind != OrderKind.Prize)
                 Compensate(share.Credit, missing);
         }
         foreach (var payment in payments)

@@ -91,6 +91,21 @@ internal sealed class Payroll(
             """
         );
 
+    /// <summary>
+    /// What is left of the money that a budget had received by a time. Waiting with a claim thus reaches no later
+    /// purchase, and a balance that was carried over, whose hour is 0, reaches none.
+    /// </summary>
+    private static long BudgetBy(Sql sql, Account budget, long timeMs)
+    {
+        var left = sql.BalanceOf(budget).Available;
+        var inflows = sql.Stream<Transfer>(
+            $"SELECT * FROM ledger_transfer WHERE credit = {budget} ORDER BY number DESC"
+        );
+        foreach (var later in inflows.TakeWhile(one => left > 0 && one.AtMs >= timeMs))
+            left -= later.Reason == Reason.HelperShare ? later.Moved : 0;
+        return Math.Max(0, left);
+    }
+
     private Task SettleAsync(List<string> receipts) =>
         receipts is [] ? Task.CompletedTask : database.WriteAsync(sql => receipts.ForEach(id => Settle(sql, id)));
 
@@ -103,8 +118,7 @@ internal sealed class Payroll(
             """
         );
         var (id, pay) = ($"work-{receipt}-{work}", PayFor(work) - PayFor(settled));
-        // No buyer has paid for a balance that was carried over.
-        var backed = hourMs == 0 ? 0 : Math.Min(pay, sql.BalanceOf(new(HelperBudget, payer)).Available);
+        var backed = Math.Min(pay, BudgetBy(sql, new(HelperBudget, payer), hourMs + Times.HourMs));
         if (backed > 0)
         {
             var order = new Order(id, OrderKind.Work, payer, player, Item: "", "Lending a machine", backed);

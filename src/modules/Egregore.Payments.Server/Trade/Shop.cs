@@ -61,7 +61,7 @@ internal sealed class Shop(
         return await deliveries.TryNowAsync(id);
     }
 
-    /// <summary>The operator releases an order that is overdue, because its buyer is frozen or in debt.</summary>
+    /// <summary>The operator releases a prize, or an overdue order whose buyer is frozen or in debt.</summary>
     public Task ReleaseAsync(string id) =>
         database.WriteAsync(sql =>
         {

@@ -10,6 +10,8 @@ internal sealed record Mismatch(string Id, string What, long AtMs);
 
 internal sealed record PlayerSum(PeerId Player, decimal Credits);
 
+internal sealed record PendingPrize(string Id, PeerId Winner, string Title, long Credits, long AtMs);
+
 internal sealed record OverdueOrder(PeerId Buyer, OrderView Order);
 
 /// <summary>What the operator sees, in credits. Each list has at most 100 entries.</summary>
@@ -37,6 +39,9 @@ internal sealed class Overview
 
     /// <summary>Orders that are held for longer than their period, because the buyer is frozen or in debt.</summary>
     public required List<OverdueOrder> Overdue { get; init; }
+
+    /// <summary>Prizes of contests that wait for approval.</summary>
+    public required List<PendingPrize> Prizes { get; init; }
 
     /// <summary>Manual deposits that wait to be recorded.</summary>
     public required List<Deposit> Deposits { get; init; }
@@ -95,6 +100,13 @@ internal sealed class Overview
                     .Take(ListedMax)
                     .Select(order => new OverdueOrder(order.Buyer, new(order))),
             ],
+            Prizes = sql.Rows<PendingPrize>(
+                $"""
+                SELECT o.id, buyer, title, t.amount / {Ledger.Credit}, o.at_ms
+                FROM payment_order o JOIN ledger_transfer t ON t.id = o.id || '/0'
+                WHERE item = {PaymentsModule.ContestBadge} AND state = 'Held' ORDER BY o.at_ms, o.id LIMIT {ListedMax}
+                """
+            ),
             Deposits = sql.Rows<Deposit>(
                 $"""
                 SELECT * FROM payment_deposit WHERE state = 'Open' AND provider = 'Manual'
@@ -130,6 +142,8 @@ internal sealed class Overview
             yield return "A refund waits for your decision, because its seller no longer had the money.";
         if (FraudWarnings.Count > 0)
             yield return "A card's issuer has reported a deposit as fraud. Refund it, or unfreeze its wallet.";
+        if (Prizes.Count > 0)
+            yield return "A contest's prize waits for your approval.";
         if (Overdue.Count > 0)
             yield return "Sellers wait for an order whose buyer is frozen or in debt. Refund or release it.";
         if (Payouts.Exists(one => sql.DebtOf(one.Player) > 0))

@@ -101,10 +101,19 @@ function queues(overview: Overview): Cell[] {
         action('Release', `orders/${id}/release`, confirmed('Pay its sellers, at your own risk?')),
       ),
     ),
+    list('Contest prizes', overview.prizes, ({ id, winner, title, credits, atMs }) =>
+      entry(
+        `${title}, ${number(credits)} free credits`,
+        h('span', {}, `${day(atMs)} · `, link(winner)),
+        action('Approve', `orders/${id}/release`),
+        action('Reject', `orders/${id}/refund`, confirmed('Cancel the prize, and take the badge back?')),
+      ),
+    ),
     list('Debts', debtors, ({ player, credits }) => entry(link(player), '', money(credits))),
     list('Refunds that sellers owe', claimants, ({ player, credits }) =>
       entry(link(player), money(credits), action('Cover with free credit', `players/${player}/cover`)),
     ),
+    claimants.length > 1 && button('Cover all of these', () => coverAll(claimants)),
     list('Frozen wallets', frozen, (player) =>
       entry(link(player), '', action('Unfreeze', `players/${player}/unfreeze`)),
     ),
@@ -120,6 +129,13 @@ function queues(overview: Overview): Cell[] {
       ),
     ),
   ];
+}
+
+async function coverAll(claimants: Overview['claimants']): Promise<void> {
+  const sum = claimants.reduce((total, { credits }) => total + credits, 0);
+  if (!confirm(`Give ${number(sum)} free credits to these ${claimants.length} buyers?`)) return;
+  for (const { player } of claimants) if (!(await ask(`players/${player}/cover`, {}))) return;
+  await refresh();
 }
 
 function walletOf({ player, terms, balances, isFrozen, purchases, deposits }: Wallet): Cell[] {

@@ -102,6 +102,7 @@ export interface Overview {
   economics: Record<'playerHours' | 'income' | 'creators' | 'helpers' | 'fees' | 'hosting' | 'cloud', number>;
   disputes: Deposit[];
   fraudWarnings: Deposit[];
+  prizes: (Entry & { winner: string; title: string })[];
   overdue: { buyer: string; order: Order }[];
   deposits: Deposit[];
   payouts: Payout[];

@@ -98,9 +98,12 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
 
   function purchase(order: Order): HTMLElement {
     const state = order.state === 'Refunded' ? `Refunded: ${order.note}` : order.isDelivered ? '' : 'On its way.';
+    const isPrize = order.kind === 'Prize';
     return entry(
-      order.kind === 'Prize' ? `🏆 ${order.title}` : order.title,
-      [day(order.atMs), order.id, state].filter(Boolean).join(' · '),
+      isPrize ? `🏆 ${order.title}` : order.title,
+      [day(order.atMs), order.id, isPrize && order.state === 'Held' ? 'The prize awaits approval.' : state]
+        .filter(Boolean)
+        .join(' · '),
       order.isReturnable && button('Return', () => act(() => ask('return', { order: order.id }))),
       number(order.credits),
     );
