@@ -68,7 +68,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
 
         await UntilAsync(server, "SELECT state = 'ChargedBack' FROM payment_deposit");
         await buyer.Page.GotoAsync($"{site}/account");
-        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("You owe 341 credits ($3.41)");
+        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("You owe 401 credits ($4.01)");
         await buyer.Page.GetByText("Purchases").ClickAsync();
         await buyer.PictureAsync("wallet-buyer", "main");
         await CheckBooksAsync(server);
@@ -93,7 +93,8 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await Task.WhenAll(Buy(6 * round));
         }
         Assert.Equal(100, await ada.BalanceAsync());
-        Assert.Contains("\"hints\":90", await ReadAsync(server, "inspect/pouches"));
+        await using var world = await ada.JoinAsync(new Labyrinth(), $"{server.DataPath}/ada.key");
+        Assert.Equal(90, world.Table<Labyrinth.Pouch, PeerId>().Find(ada.Id)?.Hints);
 
         Task[] Buy(int count) =>
             [
@@ -224,12 +225,15 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await admin.Page.SetViewportSizeAsync(1_200, 800);
         await PressAsync(admin, "Reconcile now");
         var panel = admin.Page.Locator("[data-module=payments]");
-        await Expect(panel).ToContainTextAsync(new Regex(@"Players’ debts\$3.41.*Fees\$1.94.*DisputesLost"));
+        await Expect(panel).ToContainTextAsync(new Regex(@"Players’ debts\$4.01.*Fees\$1.94.*DisputesLost"));
         await Expect(panel).Not.ToContainTextAsync("Mismatches");
-        // The seller owes most of the loss, and is the first debtor.
+        await admin.PictureAsync("dashboard-doubt", "[data-module=payments]");
+        admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("7");
+        await PressAsync(admin, "Refund");
+        await Expect(panel).ToContainTextAsync("Players’ debts$3.41");
+        // The seller now owes most of the loss, and is the first debtor.
         await panel.Locator("button.link").First.ClickAsync();
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Debt340");
-        admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("7");
         await PressAsync(admin, "Grant credits");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Granted7");
         await admin.PictureAsync("dashboard-payments", "[data-module=payments]");

@@ -16,6 +16,12 @@ public sealed class PostgresProviderTests(LedgerServer server) : ProviderTests, 
     internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
 }
 
+[Trait("Suite", "Full")]
+public sealed class PostgresReversalTests(LedgerServer server) : ReversalTests, IClassFixture<LedgerServer>
+{
+    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+}
+
 public sealed class LedgerServer : IDisposable
 {
     private readonly Postgres _postgres = new();

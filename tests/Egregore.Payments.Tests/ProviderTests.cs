@@ -100,7 +100,7 @@ public class ProviderTests : PaymentTest
         var (payment, _) = await SellAsync();
         for (var i = 0; i < 2; i++)
         {
-            await Node.Deposits.RefundAsync(payment.Deposit);
+            await Node.Deposits.RefundAsync(payment.Deposit, isForced: true);
             await PassAsync(days: 2);
         }
         Assert.Equal(1_000, payment.Refunded);
@@ -158,7 +158,9 @@ public class ProviderTests : PaymentTest
         await AssertHasAsync(Bob, held: 850);
         Assert.Equal(payment.Deposit, Assert.Single((await OverviewAsync()).FraudWarnings).Id);
         await (
-            refunds ? Node.Deposits.RefundAsync(payment.Deposit) : Node.Database.WriteAsync(sql => sql.Unfreeze(Ada))
+            refunds
+                ? Node.Deposits.RefundAsync(payment.Deposit, isForced: true)
+                : Node.Database.WriteAsync(sql => sql.Unfreeze(Ada))
         );
         await PassAsync(days: 31);
         await AssertHasAsync(Bob, earned: refunds ? 0 : 850);

@@ -142,142 +142,6 @@ public class TradeTests : PaymentTest
             );
     }
 
-    [Theory]
-    [InlineData(29)]
-    [InlineData(0)]
-    public async Task A_chargeback_in_the_holding_period_undoes_the_sale_even_without_its_webhook(int afterDays)
-    {
-        var (payment, _) = await SellAsync();
-        await PassAsync(afterDays);
-        Stripe.OpenDispute(payment, 1_000);
-        Stripe.Webhooks.Clear();
-        Rig.Clock.NowMs += (31 - afterDays) * Times.DayMs;
-        await Node.Reconciliation.CatchUpAndReleaseAsync();
-        await PassAsync();
-        await AssertHasAsync(Bob, held: 850);
-        Stripe.CloseDispute(payment, isWon: false);
-        await PassAsync();
-        await AssertHasAsync(Bob);
-        await AssertHasAsync(Ada);
-        Assert.Empty(Rig.Rows<Entitlement>());
-        await RefusedAsync("frozen", () => DepositAsync(Ada));
-    }
-
-    [Fact]
-    public async Task A_chargeback_after_the_payout_is_a_debt_that_counts_once()
-    {
-        var (payment, _) = await SellAndPayOutAsync();
-        await RefusedAsync("spent", () => Node.Deposits.RefundAsync(payment.Deposit));
-        await ChargeBackAsync(payment, 1_000);
-        await AssertHasAsync(Ada, debt: 850);
-        await AssertHasAsync(Bob, debt: 850);
-        Assert.Equal(850, (await OverviewAsync()).Debts);
-        Assert.Empty((await OverviewAsync()).Claimants);
-    }
-
-    [Theory]
-    [InlineData(1_000, true, 0)]
-    [InlineData(50, false, 50)]
-    public async Task A_won_or_a_small_dispute_delays_a_payout_but_undoes_no_sale(int credits, bool isWon, int debt)
-    {
-        var (payment, _) = await SellAsync();
-        await PassAsync(days: 30);
-        Stripe.OpenDispute(payment, credits);
-        await PassAsync();
-        await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 801));
-        Stripe.CloseDispute(payment, isWon);
-        await PassAsync();
-        await AssertHasAsync(Ada, debt: debt);
-        Assert.Equal(!isWon, (await WalletAsync(Ada)).IsFrozen);
-        Assert.Single(Rig.Rows<Entitlement>());
-        await RequestPayoutAsync(Bob, 850);
-    }
-
-    [Fact]
-    public async Task A_seller_gains_nothing_by_parking_its_share_in_a_purchase()
-    {
-        await Node.Shop.GrantAsync(Ada, "gift", 600);
-        var (payment, _) = await SellAsync();
-        await PassAsync(days: 30);
-        var parked = await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
-        await ChargeBackAsync(payment, 1_000);
-        await Node.Shop.RefundAsync(parked.Id, Bob);
-        await AssertHasAsync(Bob, granted: 510);
-        await AssertHasAsync(Ada, granted: 90, debt: 340);
-    }
-
-    [Fact]
-    public async Task The_other_orders_of_a_frozen_buyer_stay_held_until_the_operator_releases_them()
-    {
-        var (_, order) = await SellAsync();
-        await PassAsync(days: 1);
-        await ChargeBackAsync((await SellAsync()).Payment, 1_000);
-        await RefusedAsync("final", () => Node.Shop.ReleaseAsync(order.Id));
-        await PassAsync(days: 31);
-        await AssertHasAsync(Bob, held: 850);
-        Assert.Equal(order.Id, Assert.Single((await OverviewAsync()).Overdue).Order.Id);
-        await Node.Shop.ReleaseAsync(order.Id);
-        await Node.Shop.ReleaseAsync(order.Id);
-        await AssertHasAsync(Bob, earned: 850);
-        Assert.Empty((await OverviewAsync()).Alerts);
-    }
-
-    [Fact]
-    public async Task An_old_claim_saves_no_held_order_from_a_reversal()
-    {
-        Rig.Assets.Removed.Add((await SellAndPayOutAsync()).Order.Item);
-        var payment = await DepositAsync(Ada);
-        for (var i = 0; i < 5; i++)
-            await BuyAsync(Ada, await ListAsync(Eve, 230), 230);
-        await Node.Deposits.RefundAsync(payment.Deposit);
-        await PassAsync(days: 31);
-        await AssertHasAsync(Ada, bought: 150);
-        await AssertHasAsync(Eve);
-    }
-
-    [Fact]
-    public async Task Disputed_sales_and_royalties_cannot_be_spent_or_paid_out()
-    {
-        var payment = await DepositAsync(Ada);
-        await BuyAsync(Ada, await ListAsync(Eve, original: Rig.Assets.Add(Bob)));
-        await PassAsync(days: 30);
-        Stripe.OpenDispute(payment, 1_000);
-        await PassAsync();
-        await AssertHasAsync(Bob, earned: 170, disputed: 170);
-        await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 1));
-        await RefusedAsync("balance", () => BuyAsync(Eve, "gems", 300));
-        Stripe.CloseDispute(payment, isWon: true);
-        await PassAsync();
-        await BuyAsync(Eve, "gems", 300);
-    }
-
-    [Fact]
-    public async Task A_seller_in_debt_passes_nothing_on_through_its_held_purchases()
-    {
-        var (payment, _) = await SellAsync();
-        await PassAsync(days: 30);
-        var parked = await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
-        await ChargeBackAsync(payment, 1_000);
-        await PassAsync(days: 31);
-        await AssertHasAsync(Eve, held: 722.5m);
-        Assert.Equal(Bob, Assert.Single((await OverviewAsync()).Overdue).Buyer);
-        await Node.Shop.RefundAsync(parked.Id, buyer: null);
-        await AssertHasAsync(Bob);
-        await AssertHasAsync(Eve);
-    }
-
-    [Fact]
-    public async Task A_payout_that_has_not_left_pays_its_receivers_debt()
-    {
-        var (_, order) = await SellAsync();
-        await PassAsync(days: 30);
-        await RequestPayoutAsync(Bob, 850);
-        await Node.Shop.RefundAsync(order.Id, buyer: null);
-        await PassAsync();
-        Assert.Empty(Stripe.Transfers);
-        await AssertHasAsync(Bob);
-    }
-
     [Fact]
     public async Task The_author_of_a_free_original_cannot_hold_a_remix_to_ransom()
     {
@@ -297,6 +161,14 @@ public class TradeTests : PaymentTest
         await RefusedAsync("original", () => ListAsync(Eve, 0, remix));
         await Node.Shop.RefundAsync(order.Id, Ada);
         await RefusedAsync("original", () => BuyAsync(Eve, remix, 0));
+    }
+
+    [Fact]
+    public async Task An_original_cannot_be_returned_after_a_sale_of_its_remix()
+    {
+        var (_, order) = await SellAsync();
+        await BuyAsync(Eve, await ListAsync(Ada, 0, order.Item), 0);
+        await RefusedAsync("final", () => Node.Shop.RefundAsync(order.Id, Ada));
     }
 
     [Fact]
@@ -446,21 +318,5 @@ public class TradeTests : PaymentTest
         await PassAsync();
         Assert.Single(Rig.Rows<Entitlement>());
         Assert.True(Assert.Single(Rig.Rows<ListedAsset>()).HasPrice);
-    }
-
-    private Task ChargeBackAsync(FakePayment payment, long credits)
-    {
-        Stripe.OpenDispute(payment, credits);
-        Stripe.CloseDispute(payment, isWon: false);
-        return PassAsync();
-    }
-
-    private async Task<(FakePayment Payment, Order Order)> SellAndPayOutAsync()
-    {
-        var sale = await SellAsync();
-        await PassAsync(days: 30);
-        await RequestPayoutAsync(Bob, 850);
-        await PassAsync();
-        return sale;
     }
 }

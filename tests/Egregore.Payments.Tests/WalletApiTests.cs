@@ -203,7 +203,7 @@ public sealed class WalletApiTests : IDisposable
         (
             await http.PostAsJsonAsync(
                 $"api/payments/deposits/{deposit["id"]}/record",
-                new { credits = 500, reference = "bank" }
+                new { credits = 500, reference = $"from {customer.Id}" }
             )
         ).EnsureSuccessStatusCode();
         Assert.Contains($"{customer.Id}", await http.GetStringAsync($"api/payments/players/{deposit["id"]}"));

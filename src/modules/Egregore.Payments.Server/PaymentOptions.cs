@@ -50,7 +50,7 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(1, Product.PriceMax)]
     public int PayoutMin { get; init; } = 1_000;
 
-    /// <summary>For how many days earnings are held. A chargeback within this time costs you only the fees.</summary>
+    /// <summary>For how many days earnings are held. No money of a deposit is paid out within this time.</summary>
     [Range(0, 365)]
     public int HoldDays { get; init; } = 30;
 

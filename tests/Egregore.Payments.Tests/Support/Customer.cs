@@ -34,5 +34,12 @@ internal sealed class Customer(Uri server) : IDisposable
     public async Task<decimal> BalanceAsync(string kind = "spendable") =>
         (decimal)(await AskAsync("wallet"))["balances"]![kind]!;
 
+    /// <summary>Enters the main world as this player.</summary>
+    public async Task<GameClient> JoinAsync(Game game, string keyFile)
+    {
+        await File.WriteAllBytesAsync(keyFile, _key.ExportPrivateKey());
+        return await GameClient.JoinAsync(Server, game, new() { KeyFile = keyFile });
+    }
+
     public void Dispose() => _key.Dispose();
 }

@@ -71,6 +71,22 @@ public abstract class PaymentTest : IAsyncLifetime
     internal async Task<(FakePayment Payment, Order Order)> SellAsync() =>
         (await DepositAsync(Ada), await BuyAsync(Ada, await ListAsync(Bob)));
 
+    internal Task ChargeBackAsync(FakePayment payment, long credits)
+    {
+        Stripe.OpenDispute(payment, credits);
+        Stripe.CloseDispute(payment, isWon: false);
+        return PassAsync();
+    }
+
+    internal async Task<(FakePayment Payment, Order Order)> SellAndPayOutAsync()
+    {
+        var sale = await SellAsync();
+        await PassAsync(days: 30);
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        return sale;
+    }
+
     /// <summary>Work that is worth these credits at the default pay.</summary>
     internal EarningsReceipt ReceiptFor(PeerId helper, PeerId payer, long credits) =>
         new EarningsReceipt(
@@ -120,6 +136,6 @@ public abstract class PaymentTest : IAsyncLifetime
         decimal earned = 0,
         decimal held = 0,
         decimal debt = 0,
-        decimal disputed = 0
-    ) => Assert.Equal(new(bought, granted, earned, held, 0, debt, disputed), (await WalletAsync(player)).Balances);
+        decimal locked = 0
+    ) => Assert.Equal(new(bought, granted, earned, held, 0, debt, locked), (await WalletAsync(player)).Balances);
 }

@@ -115,6 +115,13 @@ internal sealed class FakeStripe(TimeProvider time)
         Emit("charge.dispute.created", Dispute(payment));
     }
 
+    /// <summary>A dispute that withdraws nothing.</summary>
+    public void OpenInquiry(FakePayment payment)
+    {
+        payment.DisputeStatus = "warning_needs_response";
+        Emit("charge.dispute.created", Dispute(payment));
+    }
+
     public void CloseDispute(FakePayment payment, bool isWon)
     {
         payment.DisputeStatus = isWon ? "won" : "lost";

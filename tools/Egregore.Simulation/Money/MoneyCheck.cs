@@ -27,11 +27,13 @@ internal sealed class MoneyCheck(MoneyRig rig)
 
     public long WorkCredits { get; set; }
 
+    public bool IsLate(FakePayment payment) => rig.Clock.NowMs - payment.PaidMs >= rig.Options.HoldDays * Times.DayMs;
+
     public void ChargeBack(FakePayment payment, long amount)
     {
         rig.Stripe.OpenDispute(payment, amount);
         _report.Chargebacks++;
-        if (rig.Clock.NowMs - payment.PaidMs >= rig.Options.HoldDays * Times.DayMs)
+        if (IsLate(payment))
             _disputedLate.Add(payment.Number);
     }
 

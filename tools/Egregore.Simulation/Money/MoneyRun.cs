@@ -10,7 +10,7 @@ namespace Egregore.Simulation.Money;
 /// <summary>
 /// One scenario on two nodes: three honest players and a ring of three trade for some months. The ring buys from
 /// itself with free credit and with money, remixes, invents work, charges back, and gets from the operator every refund
-/// that the server calls safe. No honest player pays the ring.
+/// that the server calls safe, and any other within the holding period. No honest player pays the ring.
 /// </summary>
 internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyReport.MonthsByDefault)
 {
@@ -158,8 +158,10 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
             _check.ChargeBack(payment, amount);
         else if (_random.Chance(0.2))
             Stripe.WarnOfFraud(payment);
+        else if (payment.DisputeStatus is null && _random.Chance(0.1))
+            Stripe.OpenInquiry(payment);
         else if (payment.DisputeStatus is null)
-            await AskAsync(node => node.Deposits.RefundAsync(payment.Deposit));
+            await AskAsync(node => node.Deposits.RefundAsync(payment.Deposit, isForced: !_check.IsLate(payment)));
     }
 
     private async Task CashOutAsync(PeerId player)

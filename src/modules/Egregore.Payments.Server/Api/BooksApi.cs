@@ -9,7 +9,7 @@ namespace Egregore.Payments.Server.Api;
 /// <summary>The body of the operator's changes. Each route reads the fields that it needs.</summary>
 /// <param name="Credits">Of a grant, or received in all for a manual deposit.</param>
 /// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
-/// <param name="Force">Refunds a deposit even if its credits cannot be recovered.</param>
+/// <param name="Force">Refunds a deposit even if its credits are spent.</param>
 internal sealed record BooksRequest(long Credits = -1, string? Reference = null, bool Force = false);
 
 /// <summary>The routes for holders of an API key. The audit log records each change with its target.</summary>
@@ -45,7 +45,9 @@ internal static class BooksApi
         Change("/orders/{id}/refund", "Refunds a purchase in credits", (id, _) =>
             payments.Shop.RefundAsync(id, buyer: null)
         );
-        Change("/orders/{id}/release", "Pays a prize or an overdue order", (id, _) => payments.Shop.ReleaseAsync(id));
+        Change("/orders/{id}/release", "Releases a prize or a blocked order", (id, _) =>
+            payments.Shop.ReleaseAsync(id)
+        );
         Change("/deposits/{id}/refund", "Refunds a deposit through Stripe", (id, body) =>
             payments.Deposits.RefundAsync(id, body.Force)
         );

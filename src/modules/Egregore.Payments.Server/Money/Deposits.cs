@@ -99,7 +99,13 @@ internal sealed class Deposits(
                 Input.Number(credits, "number of credits", 0, deposit.Credits) > 0 ? DepositState.Paid
                 : deposit.State is DepositState.Open or DepositState.Expired ? DepositState.Expired
                 : DepositState.Refunded;
-            Apply(sql, deposit, new(state, credits, Charge: Input.Text(reference, "reference")));
+            var charge = Input.Text(reference?.Trim(), "reference");
+            var twin = sql.Find<string>(
+                $"SELECT id FROM payment_deposit WHERE LOWER(charge) = LOWER({charge}) AND credited > 0 AND id <> {id}"
+            );
+            if (credits > 0 && twin is not null)
+                throw PaymentRefusal.Conflict("reference", $"That payment has been credited already, to {twin}.");
+            Apply(sql, deposit, new(state, credits, Charge: charge));
         });
 
     /// <summary>Has the upkeep return a deposit to the player's card.</summary>
@@ -108,19 +114,8 @@ internal sealed class Deposits(
         {
             if (Find(sql, id) is not { Payment: not "" } deposit)
                 throw PaymentRefusal.Unknown("paid deposit at Stripe. For a manual one, record 0 credits");
-            var refunded = sql.Find<long>(
-                $"""
-                SELECT SUM(credited) FROM payment_deposit
-                WHERE player = {deposit.Player} AND (wants_refund = 1 OR id = {id})
-                """
-            );
-            if (!isForced && Orders.Recoverable(sql, deposit.Player) < refunded * Ledger.Credit)
-            {
-                throw PaymentRefusal.Conflict(
-                    "spent",
-                    "These credits may have been paid out. Set force to risk the loss."
-                );
-            }
+            if (!isForced && Unspent(sql, deposit) < deposit.Credited * Ledger.Credit)
+                throw PaymentRefusal.Conflict("spent", "These credits are spent, so a forced refund can be your loss.");
             sql.Run($"UPDATE payment_deposit SET wants_refund = 1, due_ms = 1, version = version + 1 WHERE id = {id}");
         });
 
@@ -152,28 +147,58 @@ internal sealed class Deposits(
     private static void SetDue(Sql sql, string id, long dueMs) =>
         sql.Run($"UPDATE payment_deposit SET due_ms = {dueMs} WHERE id = {id}");
 
-    private static void Apply(Sql sql, Deposit deposit, PaymentStatus status)
+    /// <summary>
+    /// The owner's bought credit, without that of later deposits. The oldest credit is spent first, or a stolen card
+    /// could fund the refund of a spent deposit.
+    /// </summary>
+    private static long Unspent(Sql sql, Deposit deposit)
+    {
+        var bought = new Account(AccountKind.Bought, deposit.Player);
+        var byArrival = sql.Rows<Deposit>(
+            $"""
+            SELECT * FROM payment_deposit d WHERE player = {deposit.Player} AND credited > 0 ORDER BY (
+              SELECT MIN(number) FROM ledger_transfer t WHERE credit = {bought} AND t.id LIKE d.id || '-%')
+            """
+        );
+        var later = byArrival.SkipWhile(one => one.Id != deposit.Id).Skip(1);
+        return sql.BalanceOf(bought).Available - (later.Sum(one => one.Credited) * Ledger.Credit);
+    }
+
+    private static void UpdateDoubt(Sql sql, Deposit deposit, PaymentStatus status, bool isSpentCreditReversed)
+    {
+        var isDisputed = status.State is DepositState.Disputed or DepositState.ChargedBack;
+        var hasImproved = status.Credits > deposit.Credited || deposit.State == DepositState.Disputed;
+        if (isSpentCreditReversed || (isDisputed && status.State != deposit.State))
+            sql.RaiseDoubt(deposit, deposit.Id);
+        else if (!isDisputed && hasImproved && (status.Credits >= deposit.Credits || sql.DebtOf(deposit.Player) == 0))
+            sql.EndDoubt(deposit.Player, deposit.Id);
+
+        // A warning counts once, so that the operator can dismiss it.
+        var warnings = sql.Run(
+            $"UPDATE payment_notice SET dispute = '' WHERE subject = {status.Payment} AND dispute = {Notice.Fraud}"
+        );
+        if (warnings > 0)
+            sql.RaiseDoubt(deposit, Notice.Fraud + deposit.Id);
+    }
+
+    private void Apply(Sql sql, Deposit deposit, PaymentStatus status)
     {
         var (player, chain) = (deposit.Player, new Chain(sql, $"{deposit.Id}-{deposit.Version}"));
         var credits = Math.Min(status.Credits, deposit.Credits);
         var change = checked((credits - deposit.Credited) * Ledger.Credit);
+        var isNewMoney = deposit.State is not (DepositState.Disputed or DepositState.ChargedBack);
+        if (isNewMoney && Math.Min(change, sql.DebtOf(player)) is > 0 and var repaid)
+            sql.LockRepayment(deposit, repaid, sql.NowMs + (options.HoldDays * Times.DayMs));
+        var isSpentCreditReversed = change < 0 && Unspent(sql, deposit) < -change;
         if (change >= 0)
             chain.Move(AccountKind.Provider, new(AccountKind.Bought, player), change, Reason.Deposit);
         else
             chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
         chain.RepayDebt(player);
         Reconciliation.NoteBooked(sql, status.Charge);
-
-        if (status.State is not (DepositState.Disputed or DepositState.ChargedBack))
-            sql.Unfreeze(player, deposit.Id);
-        else if (status.State != deposit.State)
-            sql.Freeze(player, deposit.Id);
-        // A warning counts once, so that the operator can lift its freeze.
-        var warnings = sql.Run(
-            $"UPDATE payment_notice SET dispute = '' WHERE subject = {status.Payment} AND dispute = {Notice.Fraud}"
-        );
-        if (warnings > 0)
-            sql.Freeze(player, Notice.Fraud + deposit.Id);
+        UpdateDoubt(sql, deposit, status, isSpentCreditReversed);
+        if (credits < 0)
+            Reconciliation.Report(sql, $"{deposit.Id}-twice", $"{deposit.Id} was both refunded and disputed.");
 
         var dueMs = NextCheckMs(sql, deposit, status);
         sql.Run(
@@ -187,7 +212,7 @@ internal sealed class Deposits(
         // An open dispute can still be won, so it undoes no order yet.
         var isFinal = status.State != DepositState.Disputed && credits < deposit.Credits;
         if (isFinal && (change < 0 || deposit.State == DepositState.Disputed))
-            Orders.Unwind(sql, player);
+            Orders.Unwind(sql, player, deposit.AtMs);
     }
 
     private static long NextCheckMs(Sql sql, Deposit deposit, PaymentStatus status)

@@ -1,9 +1,10 @@
+using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Storage;
 
 namespace Egregore.Payments.Server.Money;
 
 /// <summary>
-/// A frozen player cannot deposit, buy or be paid out. The cause is a dispute, a fraud warning, or the operator.
+/// A frozen player cannot deposit, buy or be paid out. The cause is a deposit in doubt, or the operator.
 /// </summary>
 internal static class Freezes
 {
@@ -13,9 +14,25 @@ internal static class Freezes
     public static void Freeze(this Sql sql, PeerId player, string cause) =>
         sql.Run($"INSERT INTO payment_freeze VALUES ({player}, {cause}) ON CONFLICT DO NOTHING");
 
-    /// <summary>Lifts one cause, or all if it is empty.</summary>
-    public static void Unfreeze(this Sql sql, PeerId player, string cause = "") =>
-        sql.Run($"DELETE FROM payment_freeze WHERE player = {player} AND {cause} IN (cause, '')");
+    /// <summary>Stops a deposit's money, as far as it has not left: with its owner, and with the sellers.</summary>
+    public static void RaiseDoubt(this Sql sql, Deposit deposit, string cause)
+    {
+        sql.Freeze(deposit.Player, cause);
+        sql.LockSales(deposit, cause);
+    }
+
+    public static void EndDoubt(this Sql sql, PeerId player, string cause)
+    {
+        sql.Run($"DELETE FROM payment_freeze WHERE player = {player} AND cause = {cause}");
+        sql.UnlockCause(cause);
+    }
+
+    /// <summary>It also dismisses fraud warnings. Sales that a dispute or a reversal has locked stay locked.</summary>
+    public static void Unfreeze(this Sql sql, PeerId player)
+    {
+        var causes = sql.Rows<string>($"DELETE FROM payment_freeze WHERE player = {player} RETURNING cause");
+        causes.FindAll(cause => cause.StartsWith(Notice.Fraud, StringComparison.Ordinal)).ForEach(sql.UnlockCause);
+    }
 
     /// <summary>Refuses a player who is frozen, or whose count of requests has reached the daily limit.</summary>
     public static void RequireActive(this Sql sql, PeerId player, int perDayMax, FormattableString count)

@@ -1,7 +1,6 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Storage;
-using Egregore.Payments.Server.Trade;
 
 namespace Egregore.Payments.Server.Money;
 
@@ -147,7 +146,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
             $"SELECT COUNT(*) FROM payment_payout WHERE player = {player} AND at_ms > {sql.NowMs - Times.DayMs}"
         );
         var earned = new Account(AccountKind.Earned, player);
-        if (Orders.UndisputedEarnings(sql, player) / Ledger.Credit is var payable && payable < credits)
+        if (sql.UnlockedEarnings(player) / Ledger.Credit is var payable && payable < credits)
             throw PaymentRefusal.Conflict("balance", $"Only {payable} of your credits can be paid out now.");
         var payee = PayeeOf(sql, player) ?? throw PaymentRefusal.Conflict("no-payee", "Set up payouts first.");
         sql.Post(new(id, earned, AccountKind.Provider, credits * Ledger.Credit, Reason.Payout, Phase.Pending));
@@ -160,10 +159,15 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         return Find(sql, id)!;
     }
 
+    /// <summary>A payout waits until the provider's events up to its time have been read and booked.</summary>
     private Payout? FindDue(Sql sql) =>
         sql.Find<Payout>(
             $"""
-            SELECT * FROM payment_payout WHERE due_ms > 0 AND due_ms <= {sql.NowMs} AND provider = {provider.Name}
+            SELECT * FROM payment_payout p
+            WHERE due_ms > 0 AND due_ms <= {sql.TimeOf(Reconciliation.CaughtUpAt)} AND provider = {provider.Name}
+              AND NOT EXISTS (
+                SELECT 1 FROM payment_deposit d WHERE d.due_ms > 0 AND d.state = 'Paid' AND (d.due_ms = 1
+                  OR p.player = d.player OR p.player IN (SELECT seller FROM payment_order WHERE buyer = d.player)))
               AND (reference <> '' OR player NOT IN (SELECT player FROM payment_freeze))
             ORDER BY due_ms LIMIT 1
             """
@@ -176,10 +180,10 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         var dueMs = Times.RetryAt(sql.NowMs, payout.AtMs, LeaseMs);
         sql.Run($"UPDATE payment_payout SET due_ms = {dueMs} WHERE id = {payout.Id}");
         // Only the operator knows whether a manual payout has left already.
-        return !IsManual && sql.DebtOf(payout.Player) > 0
+        return !IsManual && sql.HasShortfall(payout.Player)
             ? payout with
             {
-                Reference = "These earnings were needed to pay your debt.",
+                Reference = "Some of these earnings are now locked or owed.",
             }
             : payout;
     }

@@ -34,12 +34,12 @@ internal sealed class Reconciliation(PaymentDatabase database, IPaymentProvider 
             throw PaymentRefusal.Unknown("mismatch");
     }
 
-    /// <summary>Releases earnings, but only after asking the provider about chargebacks.</summary>
+    /// <summary>Releases earnings and lets payouts go, but only after asking the provider about chargebacks.</summary>
     public async Task CatchUpAndReleaseAsync()
     {
         var nowMs = database.NowMs;
-        var (lastMs, mature) = await database.ReadAsync(sql => (sql.TimeOf(CaughtUpAt), Orders.FindMature(sql, nowMs)));
-        if (mature is [] && nowMs - lastMs < CatchUpMs)
+        var (lastMs, isNeeded) = await database.ReadAsync(sql => (sql.TimeOf(CaughtUpAt), IsAwaited(sql)));
+        if (!isNeeded && nowMs - lastMs < CatchUpMs)
             return;
         var notices = await provider.ListNoticesAsync(lastMs - CatchUpMs);
         await database.WriteAsync(sql =>
@@ -48,6 +48,7 @@ internal sealed class Reconciliation(PaymentDatabase database, IPaymentProvider 
             if (nowMs - lastMs > NoticesKeptMs)
                 sql.Run($"UPDATE payment_deposit SET due_ms = 1, version = version + 1 WHERE payment <> ''");
             sql.Set(CaughtUpAt, $"{nowMs}");
+            sql.UnlockExpired(nowMs);
             Orders.FindMature(sql, nowMs).ForEach(order => Orders.Release(sql, order));
         });
     }
@@ -70,6 +71,12 @@ internal sealed class Reconciliation(PaymentDatabase database, IPaymentProvider 
         }
         await database.WriteAsync(sql => sql.Set(ReconciledAt, $"{nowMs}"));
     }
+
+    private static bool IsAwaited(Sql sql) =>
+        Orders.FindMature(sql, sql.NowMs) is not []
+        || sql.Exists(
+            $"SELECT 1 FROM payment_payout WHERE due_ms > 0 AND due_ms > {sql.TimeOf(CaughtUpAt)} AND due_ms <= {sql.NowMs}"
+        );
 
     private static void Check(Sql sql, Movement line)
     {

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Egregore.Payments.Server.Storage;
 
-/// <summary>Creates the tables, and stores named settings beside them.</summary>
+/// <summary>Creates or upgrades the tables, and stores named settings beside them.</summary>
 internal static class Schema
 {
-    private const string Version = "1";
+    private const string Version = "2";
 
     /// <exception cref="InvalidDataException">The tables are of another version.</exception>
     public static void Prepare(Sql sql, bool isPostgres)
@@ -17,6 +17,11 @@ internal static class Schema
             var number = isPostgres ? "bigint" : "integer";
             sql.RunScript(Read("schema.sql").Replace("ROW_NUMBER", number, StringComparison.Ordinal));
             sql.RunScript(Read(isPostgres ? "postgres.sql" : "sqlite.sql"));
+            sql.Set("schema", "1");
+        }
+        if (sql.Setting("schema") == "1")
+        {
+            sql.RunScript(Read("version-2.sql"));
             sql.Set("schema", Version);
         }
         if (sql.Setting("schema") != Version)

@@ -17,7 +17,10 @@ internal enum OrderState
     Refunded,
 }
 
-/// <summary>A purchase. <c>DueMs</c> is above 0 until the game knows its state; the note explains a refund.</summary>
+/// <summary>
+/// A purchase. <c>DueMs</c> is above 0 until the game knows its state. The note says why it was refunded, or why it
+/// cannot be returned.
+/// </summary>
 internal sealed record Order(
     string Id,
     OrderKind Kind,

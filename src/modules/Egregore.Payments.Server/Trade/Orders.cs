@@ -1,4 +1,5 @@
 using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
@@ -38,7 +39,7 @@ internal static class Orders
             left -= chain.MoveUpTo(
                 new(source, buyer),
                 source == Granted ? GrantedEscrow : Escrow,
-                source == Earned && left > 0 ? Math.Min(left, UndisputedEarnings(sql, buyer)) : left,
+                source == Earned && left > 0 ? Math.Min(left, sql.UnlockedEarnings(buyer)) : left,
                 Reason.Purchase
             );
         }
@@ -64,19 +65,21 @@ internal static class Orders
         Recount(sql, order.Item);
     }
 
-    /// <summary>Delivered purchases whose holding period is over, and whose buyer has no deposit in doubt.</summary>
+    /// <summary>Delivered purchases whose holding period is over, and whose buyer's deposits are up to date.</summary>
     /// <param name="sql">The transaction.</param>
     /// <param name="byMs">The time by which the period has ended.</param>
     /// <param name="areBlocked">
-    /// Selects the orders of buyers who are frozen or in debt, in place of the others. Only the operator releases them.
+    /// Selects the orders of buyers who are frozen, in a dispute or in a shortfall, in place of the others.
     /// </param>
     public static List<Order> FindMature(Sql sql, long byMs, bool areBlocked = false) =>
         sql.Rows<Order>(
             $"""
             SELECT * FROM payment_order o WHERE state = 'Held' AND release_ms <= {byMs} AND due_ms = 0
               AND kind <> 'Prize' AND NOT EXISTS (SELECT 1 FROM payment_deposit d
-              WHERE d.player = o.buyer AND (d.state = 'Disputed' OR (d.due_ms > 0 AND d.state <> 'Open')))
+              WHERE d.player = o.buyer AND d.due_ms > 0 AND d.state NOT IN ('Open', 'Disputed'))
               AND {areBlocked} = CASE WHEN buyer IN (SELECT player FROM payment_freeze)
+                OR buyer IN (SELECT player FROM payment_shortfall)
+                OR EXISTS (SELECT 1 FROM payment_deposit d WHERE d.player = o.buyer AND d.state = 'Disputed')
                 OR EXISTS (SELECT 1 FROM ledger_account WHERE name = 'Debt:' || o.buyer AND balance < 0)
                 THEN 1 ELSE 0 END
             LIMIT {Upkeep.BatchSize}
@@ -101,11 +104,10 @@ internal static class Orders
     public static void Refund(Sql sql, Order order, string note) => Undo(sql, order, note, isReversal: false);
 
     /// <summary>
-    /// After a final reversal: undoes a player's orders, the held and the newest first, until they cover its debt. A
-    /// released order stays if it is larger than the part of the debt that no seller owes yet, so that a small dispute
-    /// cannot cost a seller a large sale.
+    /// After a final reversal: undoes a player's purchases until they cover its debt, the held and the newest first. Of
+    /// released ones, it undoes only the products since the deposit, so no seller loses earnings by another's act.
     /// </summary>
-    public static void Unwind(Sql sql, PeerId buyer)
+    public static void Unwind(Sql sql, PeerId buyer, long depositMs)
     {
         var undecided =
             Ledger.Credit
@@ -114,11 +116,10 @@ internal static class Orders
             );
         foreach (var order in Standing(sql, buyer).Where(order => order.Kind != OrderKind.Work))
         {
-            var isHeld = order.State == OrderState.Held;
-            var debt = (isHeld ? sql.DebtOf(buyer) : -NetClaim(sql, buyer)) - undecided;
-            if (debt <= 0)
+            if (sql.DebtOf(buyer) <= undecided)
                 return;
-            if (MoneyOf(sql, order) is > 0 and var money && (isHeld || money <= debt))
+            var isOpen = order.State == OrderState.Held || (order.Kind == OrderKind.Product && order.AtMs >= depositMs);
+            if (isOpen && Chain.Read(sql, order.Id).Exists(one => one.Credit.Kind == Escrow))
                 Undo(sql, order, "The payment for these credits was reversed.", isReversal: true);
         }
     }
@@ -135,35 +136,6 @@ internal static class Orders
         chain.Move(Grants, new(Granted, player), amount, Reason.Refund);
     }
 
-    /// <summary>A player's bought credit, with the money of its orders that are still held, less its debt.</summary>
-    public static long Recoverable(Sql sql, PeerId buyer) =>
-        sql.BalanceOf(new(Bought, buyer)).Available
-        - sql.DebtOf(buyer)
-        + Standing(sql, buyer)
-            .Where(one => one is { State: OrderState.Held, Kind: not OrderKind.Work })
-            .Sum(one => MoneyOf(sql, one));
-
-    /// <summary>
-    /// The earnings that a player can spend or cash out: all, less the sales and royalties that buyers' open disputes
-    /// can still take back.
-    /// </summary>
-    public static long UndisputedEarnings(Sql sql, PeerId player)
-    {
-        var earned = new Account(Earned, player);
-        // A share's id is that of its order, a slash and a number.
-        var inDispute = sql.Rows<(PeerId Buyer, long Amount)>(
-                $"""
-                SELECT o.buyer, SUM(t.amount) FROM ledger_transfer t
-                JOIN payment_order o ON o.id = RTRIM(RTRIM(t.id, '0123456789'), '/')
-                WHERE t.credit = {earned} AND t.phase = 'Pending' AND o.kind = 'Asset' AND o.state = 'Released'
-                  AND o.buyer IN (SELECT player FROM payment_deposit WHERE due_ms > 0 AND state = 'Disputed')
-                GROUP BY o.buyer
-                """
-            )
-            .Sum(sold => Math.Clamp(-NetClaim(sql, sold.Buyer), 0, sold.Amount));
-        return Math.Max(0, sql.BalanceOf(earned).Available - inDispute);
-    }
-
     /// <summary>Updates a listing's sales and ratings. Only buyers who paid at least half its price count.</summary>
     public static void Recount(Sql sql, string asset) =>
         sql.Run(
@@ -174,9 +146,6 @@ internal static class Orders
             WHERE asset = {asset}
             """
         );
-
-    private static long MoneyOf(Sql sql, Order order) =>
-        Chain.Read(sql, order.Id).Where(one => one.Credit.Kind == Escrow).Sum(one => one.Amount);
 
     // Between orders, all credit in escrow is reserved, so what is available belongs to the current one.
     private static void Distribute(Sql sql, Chain chain, Account escrow, IEnumerable<Share> shares, Account rest)
@@ -220,6 +189,7 @@ internal static class Orders
             WHERE id = {order.Id}
             """
         );
+        sql.UnlockOrder(order.Id);
         Recount(sql, order.Item);
 
         // What a seller has kept is never issued anew, except as play money. The operator's own shares are.

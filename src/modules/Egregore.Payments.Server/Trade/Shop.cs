@@ -42,6 +42,7 @@ internal sealed class Shop(
         order.Kind != OrderKind.Asset || order.Amount == 0 ? "Only paid creations can be returned. Ask the operator."
         : order.State != OrderState.Held || sql.NowMs >= order.AtMs + (options.RefundHours * Times.HourMs)
             ? "The time for returning this is over."
+        : order.Note is not "" ? order.Note
         : sql.WasRefunded(order.Buyer, order.Item) ? "You have returned this once before."
         : null;
 
@@ -61,7 +62,7 @@ internal sealed class Shop(
         return await deliveries.TryNowAsync(id);
     }
 
-    /// <summary>The operator releases a prize, or an overdue order whose buyer is frozen or in debt.</summary>
+    /// <summary>The operator releases a prize, an overdue order, or the locked earnings of a sale.</summary>
     public Task ReleaseAsync(string id) =>
         database.WriteAsync(sql =>
         {
@@ -70,6 +71,7 @@ internal sealed class Shop(
                 throw PaymentRefusal.Conflict("final", "This order is refunded, undelivered or in its holding period.");
             if (order.State == OrderState.Held)
                 Orders.Release(sql, order);
+            sql.UnlockOrder(id);
         });
 
     public Task GrantAsync(PeerId player, string? requestId, long credits)
@@ -98,6 +100,14 @@ internal sealed class Shop(
 
     private static string DailyId(Sql sql, PeerId player) => Input.IdOf("daily", player, $"{sql.NowMs / Times.DayMs}");
 
+    private static void ForbidReturn(Sql sql, PeerId remixer, string original) =>
+        sql.Run(
+            $"""
+            UPDATE payment_order SET note = 'You have sold a remix of this.'
+            WHERE buyer = {remixer} AND item = {original} AND state = 'Held'
+            """
+        );
+
     private void Buy(Sql sql, Order order, AssetOffer? offer)
     {
         var (buyer, sinceMs) = (order.Buyer, sql.NowMs - Times.DayMs);
@@ -106,6 +116,8 @@ internal sealed class Shop(
             options.PurchasesPerDayMax,
             $"SELECT COUNT(*) FROM payment_order WHERE buyer = {buyer} AND kind <> 'Work' AND at_ms > {sinceMs}"
         );
+        if (sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {buyer} AND wants_refund = 1"))
+            throw PaymentRefusal.Conflict("refunding", "A deposit of yours is being refunded. Try again in a minute.");
         if (Products.FirstOrDefault(one => one.Id == order.Item) is { } product)
         {
             Require(product.Price, isOwned: !product.IsConsumable && sql.Owns(buyer, product.Id));
@@ -134,6 +146,7 @@ internal sealed class Shop(
             }
             var sale = order with { Kind = OrderKind.Asset, Seller = listing.Seller, Title = offer.Title };
             Orders.Place(sql, sale, options.HoldDays, offer.Shares);
+            offer.Originals.ForEach(original => ForbidReturn(sql, listing.Seller, original.Id));
         }
         else
         {

@@ -12,7 +12,7 @@ internal sealed record PlayerSum(PeerId Player, decimal Credits);
 
 internal sealed record PendingPrize(string Id, PeerId Winner, string Title, long Credits, long AtMs);
 
-internal sealed record OverdueOrder(PeerId Buyer, OrderView Order);
+internal sealed record BlockedOrder(PeerId Buyer, PeerId Seller, OrderView Order);
 
 /// <summary>What the operator sees, in credits. Each list has at most 100 entries.</summary>
 internal sealed class Overview
@@ -37,8 +37,8 @@ internal sealed class Overview
     /// <summary>Deposits that a card's issuer has reported, while they are not refunded or disputed.</summary>
     public required List<Deposit> FraudWarnings { get; init; }
 
-    /// <summary>Orders that are held for longer than their period, because the buyer is frozen or in debt.</summary>
-    public required List<OverdueOrder> Overdue { get; init; }
+    /// <summary>Orders that are held beyond their period, and released ones whose earnings are locked.</summary>
+    public required List<BlockedOrder> Blocked { get; init; }
 
     /// <summary>Prizes of contests that wait for approval.</summary>
     public required List<PendingPrize> Prizes { get; init; }
@@ -48,6 +48,9 @@ internal sealed class Overview
 
     /// <summary>Pending ones.</summary>
     public required List<Payout> Payouts { get; init; }
+
+    /// <summary>The pending payouts whose receiver is frozen, or owes or may owe a part of them.</summary>
+    public required List<string> UnsafePayouts { get; init; }
 
     public required List<PlayerSum> Debtors { get; init; }
 
@@ -76,6 +79,12 @@ internal sealed class Overview
                 net[account.Player] = net.GetValueOrDefault(account.Player) + Ledger.InCredits(balance);
         }
 
+        var locked = sql.Rows<Order>(
+            $"SELECT * FROM payment_order WHERE id IN (SELECT subject FROM payment_lock) ORDER BY at_ms LIMIT {ListedMax}"
+        );
+        var payouts = sql.Rows<Payout>(
+            $"SELECT * FROM payment_payout WHERE due_ms > 0 ORDER BY at_ms LIMIT {ListedMax}"
+        );
         var overview = new Overview
         {
             Terms = new(payments),
@@ -93,12 +102,13 @@ internal sealed class Overview
                 WHERE f.cause = {Notice.Fraud} || d.id AND d.state = 'Paid' ORDER BY at_ms LIMIT {ListedMax}
                 """
             ),
-            Overdue =
+            Blocked =
             [
                 .. Orders
                     .FindMature(sql, sql.NowMs, areBlocked: true)
+                    .Concat(locked)
                     .Take(ListedMax)
-                    .Select(order => new OverdueOrder(order.Buyer, new(order))),
+                    .Select(order => new BlockedOrder(order.Buyer, order.Seller, new(order))),
             ],
             Prizes = sql.Rows<PendingPrize>(
                 $"""
@@ -113,9 +123,11 @@ internal sealed class Overview
                 ORDER BY at_ms DESC LIMIT {ListedMax}
                 """
             ),
-            Payouts = sql.Rows<Payout>(
-                $"SELECT * FROM payment_payout WHERE due_ms > 0 ORDER BY at_ms LIMIT {ListedMax}"
-            ),
+            Payouts = payouts,
+            UnsafePayouts =
+            [
+                .. from one in payouts where sql.HasShortfall(one.Player) || sql.IsFrozen(one.Player) select one.Id,
+            ],
             Debts = -net.Values.Sum(one => Math.Min(0, one)),
             Debtors = Largest(-1),
             Claimants = Largest(1),
@@ -144,10 +156,10 @@ internal sealed class Overview
             yield return "A card's issuer has reported a deposit as fraud. Refund it, or unfreeze its wallet.";
         if (Prizes.Count > 0)
             yield return "A contest's prize waits for your approval.";
-        if (Overdue.Count > 0)
-            yield return "Sellers wait for an order whose buyer is frozen or in debt. Refund or release it.";
-        if (Payouts.Exists(one => sql.DebtOf(one.Player) > 0))
-            yield return "The receiver of a pending payout is in debt. Decline it.";
+        if (Blocked.Count > 0)
+            yield return "Sellers wait for an order whose payment is in doubt. Refund or release it.";
+        if (UnsafePayouts.Count > 0)
+            yield return "A pending payout has frozen, locked or owed earnings. Do not send it.";
         if (Mismatches.Count > 0)
             yield return "The books differ from the provider's statement.";
         if (Disputes.Exists(one => one.State == DepositState.Disputed))

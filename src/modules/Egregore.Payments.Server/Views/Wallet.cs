@@ -8,7 +8,7 @@ namespace Egregore.Payments.Server.Views;
 
 /// <summary>
 /// A player's credits. <c>Held</c> is money, and <c>HeldGranted</c> free credit, in the holding period.
-/// <c>Disputed</c> is the part of <c>Earned</c> that waits for the outcome of a buyer's dispute.
+/// <c>Locked</c> is the part of <c>Earned</c> that cannot be used now; see <see cref="Locks"/>.
 /// </summary>
 internal sealed record Balances(
     decimal Bought,
@@ -17,10 +17,10 @@ internal sealed record Balances(
     decimal Held,
     decimal HeldGranted,
     decimal Debt,
-    decimal Disputed
+    decimal Locked
 )
 {
-    public decimal Spendable => Bought + Granted + Earned - Disputed;
+    public decimal Spendable => Bought + Granted + Earned - Locked;
 
     public static Balances Read(Sql sql, PeerId player)
     {
@@ -32,7 +32,7 @@ internal sealed record Balances(
             InCredits(earned.Held),
             InCredits(granted.Held),
             InCredits(sql.DebtOf(player)),
-            InCredits(earned.Available - Orders.UndisputedEarnings(sql, player))
+            InCredits(earned.Available - sql.UnlockedEarnings(player))
         );
 
         Balance Of(AccountKind kind) => sql.BalanceOf(new(kind, player));
@@ -91,7 +91,7 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
 
     public Balances Balances { get; } = Balances.Read(sql, player);
 
-    public long Payable => (long)(Balances.Earned - Balances.Disputed);
+    public long Payable => (long)(Balances.Earned - Balances.Locked);
 
     /// <summary>Of refunds that wait for the operator.</summary>
     public decimal Claim { get; } = InCredits(Math.Max(0, Orders.NetClaim(sql, player)));

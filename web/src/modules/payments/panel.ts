@@ -4,6 +4,11 @@ import { formatMoney } from '../../dashboard/money';
 import type { Deposit, Order, Overview, Terms, Wallet } from './types';
 import { day, entry, field, figures, note, number, warning, type Cell } from './widgets';
 
+interface Problem {
+  detail: string;
+  code?: string;
+}
+
 const REFRESH_MS = 30_000;
 
 const books = h('div', { className: 'payments' });
@@ -28,7 +33,8 @@ async function ask(path: string, posted?: object): Promise<Response | null> {
   const answer = await askAsOperator(`/api/payments/${path}`, posted).catch(() => null);
   login.parentElement!.hidden = !needsKey(answer);
   if (needsKey(answer)) refreshAtMs = Infinity;
-  const problem = answer?.ok ? { detail: '' } : ((await answer?.json().catch(() => null)) as { detail: string } | null);
+  const problem = (answer?.ok ? { detail: '' } : await answer?.json().catch(() => null)) as Problem | null;
+  if (problem?.code === 'spent' && confirm(`${problem.detail} Force it?`)) return ask(path, { force: true });
   status.textContent = answer?.status === 401 ? 'That key is not valid.' : (problem?.detail ?? 'No answer.');
   return answer?.ok ? answer : null;
 }
@@ -85,7 +91,7 @@ function totals({ terms, alerts, balances, debts, liabilities, economics, reconc
 }
 
 function queues(overview: Overview): Cell[] {
-  const { terms, mismatches, disputes, fraudWarnings, overdue, debtors, claimants, frozen } = overview;
+  const { terms, mismatches, disputes, fraudWarnings, blocked, debtors, claimants, frozen } = overview;
   const money = (credits: number) => formatMoney(credits, terms);
   return [
     list('Mismatches', mismatches, ({ id, what }) => entry(what, id, action('Dismiss', `mismatches/${id}/dismiss`))),
@@ -93,11 +99,18 @@ function queues(overview: Overview): Cell[] {
       entry(state === 'Disputed' ? 'Open' : 'Lost', `${charge} of ${player}`, money(credits)),
     ),
     list('Fraud warnings', fraudWarnings, (one) => deposit(one, terms)),
-    list('Overdue orders', overdue, ({ buyer, order: { id, kind, title, credits, releaseMs } }) =>
+    list('Orders in doubt', blocked, ({ buyer, seller, order: { id, kind, state, title, credits, releaseMs } }) =>
       entry(
         `${title}, ${number(credits)} credits`,
-        h('span', {}, `Due on ${day(releaseMs)} · `, link(buyer)),
-        kind !== 'Work' && action('Refund', `orders/${id}/refund`, confirmed(`Refund “${title}”?`)),
+        h(
+          'span',
+          {},
+          `${state === 'Held' ? 'Due' : 'Released'} on ${day(releaseMs)} · bought by `,
+          link(buyer),
+          ...(kind === 'Product' ? [] : [' from ', link(seller)]),
+        ),
+        kind !== 'Work' &&
+          action('Refund', `orders/${id}/refund`, confirmed(`Refund “${title}”, at its sellers’ cost?`)),
         action('Release', `orders/${id}/release`, confirmed('Pay its sellers, at your own risk?')),
       ),
     ),
@@ -121,7 +134,8 @@ function queues(overview: Overview): Cell[] {
     list('Pending payouts', overview.payouts, ({ id, atMs, credits, payee, player, provider, reference }) =>
       entry(
         `${money(credits)} to ${payee}`,
-        h('span', {}, `${day(atMs)} · ${id} · `, link(player), frozen.includes(player) && ' (frozen)'),
+        h('span', {}, `${day(atMs)} · ${id} · `, link(player)),
+        overview.unsafePayouts.includes(id) && warning('Do not send it.'),
         provider === 'Manual' && action('Sent', `payouts/${id}/record`, asked('The reference of your transfer:')),
         reference
           ? 'Being declined'

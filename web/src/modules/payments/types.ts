@@ -17,7 +17,7 @@ export interface Terms extends Currency {
 }
 
 export type Balances = Record<
-  'bought' | 'granted' | 'earned' | 'held' | 'heldGranted' | 'debt' | 'disputed' | 'spendable',
+  'bought' | 'granted' | 'earned' | 'held' | 'heldGranted' | 'debt' | 'locked' | 'spendable',
   number
 >;
 
@@ -103,9 +103,10 @@ export interface Overview {
   disputes: Deposit[];
   fraudWarnings: Deposit[];
   prizes: (Entry & { winner: string; title: string })[];
-  overdue: { buyer: string; order: Order }[];
+  blocked: { buyer: string; seller: string; order: Order }[];
   deposits: Deposit[];
   payouts: Payout[];
+  unsafePayouts: string[];
   debtors: { player: string; credits: number }[];
   debts: number;
   claimants: Overview['debtors'];

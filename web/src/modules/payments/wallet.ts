@@ -40,7 +40,7 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
   function draw(shown: Wallet): void {
     const { balances, days, terms } = shown;
     const cards = [
-      card('Credits', ...summary(shown), ...funding(shown)),
+      card('Credits', ...summary(shown), ...(shown.isFrozen ? [] : funding(shown))),
       terms.provider !== 'PlayMoney' &&
         (balances.earned + balances.held > 0 || shown.payouts.length > 0) &&
         card('Payouts', ...payouts(shown)),
@@ -158,7 +158,7 @@ function summary({ balances, terms, isFrozen, claim }: Wallet): Cell[] {
     h('p', { id: 'balance', className: 'value' }, number(balances.spendable)),
     balances.debt > 0 &&
       warning(`You owe ${price(balances.debt, terms)} after a reversal. Deposits and earnings pay that off first.`),
-    balances.disputed > 0 && note(`${number(balances.disputed)} earned credits wait for a buyer’s dispute to end.`),
+    balances.locked > 0 && note(`${number(balances.locked)} earned credits are locked until a payment is cleared.`),
     claim > 0 && note(`A refund of ${number(claim)} credits waits for the operator.`),
     isFrozen && warning('Your wallet is frozen. Contact the operator of this game.'),
     terms.provider === 'PlayMoney'
