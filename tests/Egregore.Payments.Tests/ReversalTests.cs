@@ -193,10 +193,10 @@ public class ReversalTests : PaymentTest
         Rig.Assets.Removed.Add((await SellAndPayOutAsync()).Order.Item);
         await PassAsync();
         await BuyAsync(Ada, await ListAsync(Eve, 100), 100);
-        await PassAsync(days: 1);
         var payment = await DepositAsync(Ada);
+        Rig.Clock.NowMs -= 5_000; // Another node's clock.
         await BuyAsync(Ada, await ListAsync(Eve, 800), 800);
-        await PassAsync(days: 30);
+        await PassAsync(days: 31);
         Stripe.WarnOfFraud(payment);
         await ChargeBackAsync(payment, 1_000);
         await AssertHasAsync(Eve, earned: 765, locked: 680);

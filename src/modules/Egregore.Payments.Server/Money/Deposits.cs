@@ -59,6 +59,15 @@ internal sealed class Deposits(
             ? (Find(sql, Input.Text(id, "reference")) ?? throw PaymentRefusal.Unknown("deposit")).Player
             : null;
 
+    /// <summary>The number of a deposit's first entry. Unlike a time, it depends on no node's clock.</summary>
+    public static long ArrivalOf(Sql sql, Deposit deposit) =>
+        sql.Find<long>(
+            $"""
+            SELECT COALESCE(MIN(number), {long.MaxValue}) FROM ledger_transfer
+            WHERE credit = {new Account(AccountKind.Bought, deposit.Player)} AND id LIKE {deposit.Id + "-%"}
+            """
+        );
+
     /// <summary>The player gets the checkout's address only when that is stored, so no payment is unknown.</summary>
     public async Task<Deposit> BeginAsync(PeerId player, string? requestId, long credits)
     {
@@ -153,15 +162,11 @@ internal sealed class Deposits(
     /// </summary>
     private static long Unspent(Sql sql, Deposit deposit)
     {
-        var bought = new Account(AccountKind.Bought, deposit.Player);
-        var byArrival = sql.Rows<Deposit>(
-            $"""
-            SELECT * FROM payment_deposit d WHERE player = {deposit.Player} AND credited > 0 ORDER BY (
-              SELECT MIN(number) FROM ledger_transfer t WHERE credit = {bought} AND t.id LIKE d.id || '-%')
-            """
-        );
-        var later = byArrival.SkipWhile(one => one.Id != deposit.Id).Skip(1);
-        return sql.BalanceOf(bought).Available - (later.Sum(one => one.Credited) * Ledger.Credit);
+        var (player, arrival) = (deposit.Player, ArrivalOf(sql, deposit));
+        var later = sql.Rows<Deposit>($"SELECT * FROM payment_deposit WHERE player = {player} AND credited > 0")
+            .Where(one => ArrivalOf(sql, one) > arrival)
+            .Sum(one => one.Credited);
+        return sql.BalanceOf(new(AccountKind.Bought, player)).Available - (later * Ledger.Credit);
     }
 
     private static void UpdateDoubt(Sql sql, Deposit deposit, PaymentStatus status, bool isSpentCreditReversed)
@@ -212,7 +217,7 @@ internal sealed class Deposits(
         // An open dispute can still be won, so it undoes no order yet.
         var isFinal = status.State != DepositState.Disputed && credits < deposit.Credits;
         if (isFinal && (change < 0 || deposit.State == DepositState.Disputed))
-            Orders.Unwind(sql, player, deposit.AtMs);
+            Orders.Unwind(sql, player, ArrivalOf(sql, deposit));
     }
 
     private static long NextCheckMs(Sql sql, Deposit deposit, PaymentStatus status)

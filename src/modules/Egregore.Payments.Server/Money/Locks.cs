@@ -16,8 +16,9 @@ internal static class Locks
     {
         var orders = sql.Rows<string>(
             $"""
-            SELECT id FROM payment_order
-            WHERE buyer = {deposit.Player} AND kind = 'Asset' AND state = 'Released' AND at_ms >= {deposit.AtMs}
+            SELECT o.id FROM payment_order o JOIN ledger_transfer t ON t.id = o.id || '/0'
+            WHERE buyer = {deposit.Player} AND kind = 'Asset' AND state = 'Released'
+              AND number > {Deposits.ArrivalOf(sql, deposit)}
             """
         );
         foreach (var order in orders)

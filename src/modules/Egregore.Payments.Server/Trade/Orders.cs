@@ -107,7 +107,7 @@ internal static class Orders
     /// After a final reversal: undoes a player's purchases until they cover its debt, the held and the newest first. Of
     /// released ones, it undoes only the products since the deposit, so no seller loses earnings by another's act.
     /// </summary>
-    public static void Unwind(Sql sql, PeerId buyer, long depositMs)
+    public static void Unwind(Sql sql, PeerId buyer, long depositEntry)
     {
         var undecided =
             Ledger.Credit
@@ -118,8 +118,9 @@ internal static class Orders
         {
             if (sql.DebtOf(buyer) <= undecided)
                 return;
-            var isOpen = order.State == OrderState.Held || (order.Kind == OrderKind.Product && order.AtMs >= depositMs);
-            if (isOpen && Chain.Read(sql, order.Id).Exists(one => one.Credit.Kind == Escrow))
+            if (Chain.Read(sql, order.Id).Find(one => one.Credit.Kind == Escrow) is not { } money)
+                continue;
+            if (order.State == OrderState.Held || (order.Kind == OrderKind.Product && money.Number > depositEntry))
                 Undo(sql, order, "The payment for these credits was reversed.", isReversal: true);
         }
     }
