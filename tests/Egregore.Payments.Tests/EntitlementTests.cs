@@ -68,6 +68,22 @@ public sealed class EntitlementTests
     }
 
     [Fact]
+    public void One_match_after_another_costs_nothing_extra()
+    {
+        var world = new TestWorld<Reading>();
+        var lobby = world.Join("Ada");
+        world.Call(Calls.DeliverPurchase("a", lobby.Id, "time"));
+        for (var i = 0; i < 5; i++)
+        {
+            var match = lobby.JoinAlso(room: $"match-{i}");
+            world.Advance(5);
+            match.Leave();
+            world.Advance(1);
+        }
+        Assert.Equal(2, world.Rows<PlayTime>()[0].Minutes);
+    }
+
+    [Fact]
     public void A_page_gets_more_of_the_maze_only_with_the_lantern()
     {
         var world = new TestWorld<Labyrinth>();

@@ -265,6 +265,7 @@ public class ReversalTests : PaymentTest
         await Node.Database.WriteAsync(sql =>
         {
             sql.RunScript("DROP VIEW payment_shortfall; DROP VIEW payment_locked; DROP TABLE payment_lock");
+            sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
             sql.Set("schema", "1");
         });
         await RestartAsync(Rig.Options);

@@ -219,11 +219,13 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_helper_that_names_its_payee_late_reaches_no_later_purchase()
+    public async Task A_helper_gains_nothing_by_collecting_first_or_after_a_later_purchase()
     {
         await DepositAsync(Ada);
         await BuyAsync(Ada, "gems", 300);
         await Node.Payroll.TryRecordAsync([ReceiptFor(Eve, Ada, 100)]);
+        await WorkAsync(Bob, Ada, 100);
+        await AssertHasAsync(Bob, granted: 100);
         await PassAsync(days: 1);
         await BuyAsync(Ada, "gems", 300);
         await Node.Payroll.CollectAsync(Eve, Eve);

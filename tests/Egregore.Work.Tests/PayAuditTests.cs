@@ -13,10 +13,11 @@ public sealed class PayAuditTests
         TruthAuditPermille = 0,
         AgreementCheckPermille = 0,
         RingerPermille = 0,
+        PayBatchUs = 10_000_000,
     };
 
     [Fact]
-    public void True_results_are_paid_in_full_for_one_run_of_the_server_each_also_after_the_helper_has_left()
+    public void True_results_are_paid_in_full_and_by_the_player_once_also_after_the_helper_has_left()
     {
         var bench = Pair(NoOtherAudits);
         for (var i = 0; i < 5; i++)
@@ -25,8 +26,11 @@ public sealed class PayAuditTests
         Wait(bench, seconds: 9);
         Assert.Empty(bench.Receipts);
         Wait(bench, seconds: 1);
-        Assert.Equal((10 * Price, 2), (Paid(bench), bench.Coordinator.Counters.LocalAudits));
-        Assert.All(bench.Lines, line => Assert.Equal(Bench.Peer(9), line.Payer));
+        Assert.Equal((10 * Price, 5 * Price), (Paid(bench), PaidByPlayer(bench)));
+        Assert.Equal(
+            bench.Lines.DistinctBy(line => (line.To, line.Payer)).Count(),
+            bench.Coordinator.Counters.LocalAudits
+        );
         Assert.Equal(5 * Price, bench.Receipts.Sum(one => one.Receipt.Credits));
     }
 
@@ -87,7 +91,7 @@ public sealed class PayAuditTests
     [InlineData(2)]
     public void Overstated_fuel_does_not_use_up_the_asking_players_allowance(int localRuns)
     {
-        var bench = Pair(NoOtherAudits with { LocalRunsMax = localRuns, PlayerFuelMax = 5 * (long)Fuel, SendFuel = 0 });
+        var bench = Pair(NoOtherAudits with { LocalRunsMax = localRuns, PlayerFuelMax = 2 * (long)Fuel, SendFuel = 0 });
         Run(bench, fuel: 10_000_000);
         Assert.Equal(Math.Min(1, localRuns), bench.Coordinator.Counters.Wrong);
         Assert.True(Run(bench).Taken);
@@ -103,6 +107,80 @@ public sealed class PayAuditTests
         Assert.Equal(1, bench.Coordinator.Counters.Wrong);
     }
 
+    [Fact]
+    public void True_results_for_an_accomplice_hide_no_lie_to_another_player()
+    {
+        var bench = Pair(NoOtherAudits);
+        for (var i = 0; i < 100; i++)
+            Run(bench, payer: 8);
+        Run(bench, fuel: 2 * Fuel);
+        Wait(bench, seconds: 12);
+        Assert.True(Paid(bench) >= 100 * Price);
+        Assert.Equal(0, PaidByPlayer(bench));
+    }
+
+    [Fact]
+    public void A_flood_of_urgent_runs_delays_pay_by_one_more_period()
+    {
+        var bench = Pair(NoOtherAudits);
+        Run(bench);
+        for (var second = 0; second < 25; second++)
+        {
+            Assert.True(second >= 20 || Paid(bench) == 0);
+            for (var i = 0; i < 4; i++)
+                bench.Submit(deadlineUs: bench.Now + 50_000_000, fuelExpected: 1, isLocalIfCheaper: true);
+            bench.Advance(1_000_000, stepUs: 1_000_000);
+            bench.AnswerLocal(bench.Locals[second]);
+        }
+        Assert.Equal(2 * Price, Paid(bench));
+    }
+
+    [Fact]
+    public void A_host_that_stops_can_finish_the_audits()
+    {
+        var bench = Pair(NoOtherAudits);
+        Run(bench);
+        Assert.False(bench.Coordinator.FinishPayAudits(bench.Now));
+        Wait(bench, seconds: 0);
+        Assert.True(bench.Coordinator.FinishPayAudits(bench.Now));
+        Assert.Equal(2 * Price, Paid(bench));
+    }
+
+    [Fact]
+    public void The_holders_of_a_block_do_not_shut_a_newcomer_out()
+    {
+        var bench = Pair(NoOtherAudits);
+        bench.Coordinator.AddBlock("grid"u8, out var block);
+        Work();
+        var newcomer = bench.Join(3);
+        Work();
+        Assert.InRange(bench.Assigned.Count(one => one.Helper == newcomer), 20, 100);
+
+        void Work()
+        {
+            bench.Assigned.Clear();
+            for (int i = 0, answered = 0; i < 200; i++)
+            {
+                bench.Coordinator.Submit(
+                    new()
+                    {
+                        Kernel = bench.Kernel,
+                        World = new(Bench.World),
+                        Shared = block,
+                        Input = "hello"u8,
+                    },
+                    bench.Now
+                );
+                bench.Advance(10_000);
+                while (answered < bench.Assigned.Count)
+                    bench.Answer(bench.Assigned[answered++]);
+            }
+        }
+    }
+
+    private static long PaidByPlayer(Bench bench) =>
+        bench.Lines.Where(line => line.Payer == Bench.Peer(9)).Sum(line => line.Amount);
+
     private static Bench Pair(WorkOptions options, ulong seed = 1)
     {
         var bench = new Bench(options, seed, auditsPay: true);
@@ -113,10 +191,16 @@ public sealed class PayAuditTests
 
     private static long Paid(Bench bench) => bench.Lines.Sum(line => line.Amount);
 
-    private static SubmitResult Run(Bench bench, ulong fuel = Fuel, byte[]? output = null, ulong expected = Fuel)
+    private static SubmitResult Run(
+        Bench bench,
+        ulong fuel = Fuel,
+        byte[]? output = null,
+        ulong expected = Fuel,
+        int payer = 9
+    )
     {
         bench.Assigned.Clear();
-        var submitted = bench.Submit(fuelExpected: expected, payer: Bench.Peer(9));
+        var submitted = bench.Submit(fuelExpected: expected, payer: Bench.Peer(payer));
         for (var i = 0; i < bench.Assigned.Count; i++)
             bench.Answer(bench.Assigned[i], output, fuel);
         Wait(bench, seconds: 0);

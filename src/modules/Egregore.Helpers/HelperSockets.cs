@@ -17,7 +17,7 @@ namespace Egregore.Helpers;
 /// <summary>
 /// Helpers' sockets: who may come in, what they may say, how often, and when they have been silent too long.
 /// </summary>
-internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposable
+internal sealed class HelperSockets : IConnectionHost, IDisposable
 {
     private const int SweepEveryMs = 1_000,
         RefusalIntervalMs = 100;
@@ -39,7 +39,8 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
         Tickets tickets,
         ApiKeyring keys,
         AuditLog audit,
-        TimeProvider time
+        TimeProvider time,
+        IHostApplicationLifetime lifetime
     )
     {
         _keys = keys;
@@ -58,6 +59,8 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
             _options.ConnectionsPerAddressMax
         );
         _sweep = time.CreateTimer(_ => Sweep(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        // The web server stops before any service does, and waits for open sockets.
+        lifetime.ApplicationStopping.Register(CloseAll);
     }
 
     public AuthorityOptions Limits { get; }
@@ -67,15 +70,6 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
     public AddressSlots Places { get; }
 
     public bool IsPrompt => true;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken)
-    {
-        foreach (var connection in _connections.Keys)
-            connection.Close(RefusalCode.Overloaded, "the server is going down", CloseStatus.GoingAway);
-        return Task.CompletedTask;
-    }
 
     public void Dispose() => _sweep.Dispose();
 
@@ -108,6 +102,12 @@ internal sealed class HelperSockets : IConnectionHost, IHostedService, IDisposab
     }
 
     public void Taken(Connection connection) => _work.Flush();
+
+    private void CloseAll()
+    {
+        foreach (var connection in _connections.Keys)
+            connection.Close(RefusalCode.Overloaded, "the server is going down", CloseStatus.GoingAway);
+    }
 
     private void Route(Connection connection, ReadOnlySpan<byte> message, bool inBatch)
     {

@@ -36,7 +36,6 @@ public sealed class HelpersServer : ServerModule
         services.TryAddSingleton<WorkReporter>();
         services.TryAddSingleton<BlastDemo>();
         services.AddHostedService(s => s.GetRequiredService<WorkHost>());
-        services.AddHostedService(s => s.GetRequiredService<HelperSockets>());
     }
 
     /// <inheritdoc/>

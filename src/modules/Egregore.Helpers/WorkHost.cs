@@ -31,6 +31,7 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
 
     private const int IdleWaitMs = 250,
         AloneWaitMs = 2_000,
+        LastAuditsMs = 5_000,
         StandingEveryMs = 1_000;
 
     /// <summary>
@@ -381,10 +382,12 @@ internal sealed partial class WorkHost : IWorkHost, IHostedService, IDisposable
 
     private async Task StoreEarningsAsync(EarningsBatches earnings)
     {
+        var stoppedMs = 0L;
         for (var isLast = false; !isLast; )
         {
             await Task.Delay(_options.EarningsBatchMs);
-            isLast = _stopped;
+            stoppedMs += _stopped ? _options.EarningsBatchMs : 0;
+            isLast = _stopped && (stoppedMs > LastAuditsMs || With((work, nowUs) => work.FinishPayAudits(nowUs)));
             var receipts = await earnings.StoreAsync(NowMs);
             lock (_gate)
             {

@@ -23,13 +23,17 @@ public sealed partial class PaymentsModule : Module
     [Table(Scope = Scope.Game)]
     public sealed partial record Entitlement([Key] string Id, [Owner, Index] PeerId Player, string Item, int Count);
 
-    /// <summary>A player's remaining minutes, and the end and the rooms of the minute that is paid for.</summary>
+    /// <summary>
+    /// A player's remaining minutes. The current minute ends at <c>PaidUntilMs</c>, and is paid for <c>Rooms</c> and
+    /// for <c>SpareRooms</c> more.
+    /// </summary>
     [Table(Scope = Scope.Game)]
     public sealed partial record PlayTime(
         [Key, Owner] PeerId Player,
         int Minutes,
         long PaidUntilMs,
-        ImmutableArray<string> Rooms
+        ImmutableArray<string> Rooms,
+        int SpareRooms
     );
 
     /// <summary>Makes deliveries idempotent. A revoked order keeps its row, so a late delivery does nothing.</summary>
@@ -46,8 +50,8 @@ public sealed partial class PaymentsModule : Module
     public int FreePlayMinutes { get; init; }
 
     /// <summary>
-    /// How many rooms one minute of play time covers, 1 to 32. Further rooms cost further minutes, so a crowd cannot
-    /// share one account's time. The main world counts as one room. Default 2: a lobby and a match.
+    /// How many rooms at once one minute of play time covers, 1 to 32. Further rooms cost further minutes, so a crowd
+    /// cannot share one account's time. The main world counts as one room. Default 2: a lobby and a match.
     /// </summary>
     public int RoomsPerPlayMinute { get; init; } = 2;
 
@@ -88,6 +92,14 @@ public sealed partial class PaymentsModule : Module
             return;
         if (PayMinute(ctx, ctx.Sender) == 0)
             throw ctx.Reject(NoPlayTime);
+    }
+
+    /// <inheritdoc/>
+    protected override void OnLeave(ReducerContext ctx)
+    {
+        var room = ctx.Db.Definition.Options.Room;
+        if (SellsPlayTime && PlayTimes.Find(ctx.Sender) is { } time && time.Rooms.Contains(room))
+            Store(ctx, time with { Rooms = time.Rooms.Remove(room), SpareRooms = time.SpareRooms + 1 });
     }
 
     /// <summary>Tells a page what <see cref="PaymentRules.MayUse"/> says of its player.</summary>
@@ -143,18 +155,24 @@ public sealed partial class PaymentsModule : Module
     {
         var (time, room) = (PlayTimeOf(player), ctx.Db.Definition.Options.Room);
         if (time.PaidUntilMs <= ctx.WorldTimeMs)
-            time = time with { PaidUntilMs = ctx.WorldTimeMs + MinuteMs, Rooms = [] };
+            time = time with { PaidUntilMs = ctx.WorldTimeMs + MinuteMs, Rooms = [], SpareRooms = 0 };
         if (time.Rooms.Contains(room))
             return time.PaidUntilMs;
-        var price = time.Rooms.Length % RoomsPerPlayMinute == 0 ? 1 : 0;
-        if (time.Minutes < price)
+        if (time.SpareRooms == 0)
+            time = time with { Minutes = time.Minutes - 1, SpareRooms = RoomsPerPlayMinute };
+        if (time.Minutes < 0)
             return 0;
-        ctx.Db.Shared?.AllowInCopy(typeof(PlayTime));
-        PlayTimes.Put(time with { Minutes = time.Minutes - price, Rooms = time.Rooms.Add(room) });
+        Store(ctx, time with { Rooms = time.Rooms.Add(room), SpareRooms = time.SpareRooms - 1 });
         return time.PaidUntilMs;
     }
 
-    private PlayTime PlayTimeOf(PeerId player) => PlayTimes.Find(player) ?? new(player, FreePlayMinutes, 0, []);
+    private void Store(ReducerContext ctx, PlayTime time)
+    {
+        ctx.Db.Shared?.AllowInCopy(typeof(PlayTime));
+        PlayTimes.Put(time);
+    }
+
+    private PlayTime PlayTimeOf(PeerId player) => PlayTimes.Find(player) ?? new(player, FreePlayMinutes, 0, [], 0);
 
     private void Add(PeerId player, string item, int count, int minutes)
     {

@@ -1,6 +1,5 @@
 using Egregore.Wire;
 using Egregore.Work.Scheduling;
-using Egregore.Work.Verification;
 
 namespace Egregore.Work;
 
@@ -49,9 +48,6 @@ internal sealed class OwnerEntry(PeerId id, int account)
 
     /// <summary>Its simulated results that may still be audited.</summary>
     public TaskEntry? OpenFirst;
-
-    /// <summary>Its results whose pay waits for an audit.</summary>
-    public LinkedListNode<PayBatch>? Unpaid;
 
     public bool IsBanned(long nowUs) => BannedUntilUs > nowUs;
 

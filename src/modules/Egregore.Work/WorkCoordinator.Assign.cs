@@ -60,14 +60,9 @@ public sealed partial class WorkCoordinator
             return null;
         HelperEntry? best = null;
         var bestScore = double.MaxValue;
-        if (task.Shared is { } shared)
-        {
-            foreach (var holder in shared.Holders)
-            {
-                if (holder is { PoolIndex: >= 0 })
-                    Consider(task, holder, time, wary: true, nowUs, ref best, ref bestScore);
-            }
-        }
+        // A paid task goes to any helper that qualifies. Blocks, slots and speed are claims, and must not win it.
+        if (!AuditsPay)
+            ConsiderHolders();
 
         // Workers of the operator's are the third level: after two helpers, or when time for finding one is over.
         var cloud = task.AskedCount >= 2 || nowUs >= task.ScheduleByUs;
@@ -76,7 +71,7 @@ public sealed partial class WorkCoordinator
         var count = _pool.CountFrom(speed, cloud);
         for (var round = 0; round < 2 && best is null && count > 0; round++)
         {
-            for (var i = 0; i < _options.Candidates; i++)
+            for (var i = 0; i < _options.Candidates && !(AuditsPay && best is not null); i++)
             {
                 Consider(
                     task,
@@ -90,6 +85,8 @@ public sealed partial class WorkCoordinator
             }
         }
 
+        if (AuditsPay && best is null)
+            ConsiderHolders();
         if (best is null && !cloud && (count = _pool.CountFrom(speed, true)) > 0)
         {
             for (var i = 0; i < _options.Candidates; i++)
@@ -107,6 +104,15 @@ public sealed partial class WorkCoordinator
         }
 
         return best;
+
+        void ConsiderHolders()
+        {
+            foreach (var holder in task.Shared?.Holders ?? [])
+            {
+                if (holder is { PoolIndex: >= 0 })
+                    Consider(task, holder, time, wary: true, nowUs, ref best, ref bestScore);
+            }
+        }
     }
 
     private void Consider(

@@ -162,7 +162,7 @@ public sealed partial class WorkCoordinator
         {
             // One place is kept for what somebody waits for, where there is more than one.
             var audits = _localAuditsBusy < Math.Max(1, _localRuns.Length - 1);
-            if (audits && _localUrgent.Count == 0 && TakeDueBatch(nowUs) is { Sample: var sample } batch)
+            if (audits && TakeDueBatch(nowUs) is { Sample: var sample } batch)
             {
                 RunLocal(new() { Batch = batch }, sample.Earning.Kernel, sample.Shared, sample.Input);
                 continue;

@@ -8,6 +8,7 @@ public sealed partial class WorkCoordinator
 {
     /// <summary>Full batches first, and then the oldest. A batch grows until its audit starts.</summary>
     private readonly LinkedList<PayBatch> _unpaid = [];
+    private readonly Dictionary<(OwnerEntry, PeerId Payer), LinkedListNode<PayBatch>> _batches = [];
     private long _unpaidBytes;
 
     /// <summary>
@@ -16,7 +17,17 @@ public sealed partial class WorkCoordinator
     /// </summary>
     public bool AuditsPay { get; init; }
 
-    private void Reward(TaskEntry task, in Answer answer, VerifiedBy by, long nowUs)
+    /// <summary>Before the host stops: starts the pay audits without waiting for more results.</summary>
+    /// <returns>Whether all of them have ended.</returns>
+    public bool FinishPayAudits(long nowUs)
+    {
+        foreach (var batch in _unpaid)
+            batch.DueUs = Math.Min(batch.DueUs, nowUs);
+        Tick(nowUs);
+        return _unpaid.Count == 0 && Array.TrueForAll(_localRuns, run => run.Batch is null);
+    }
+
+    private void Reward(TaskEntry task, in Answer answer, PeerId payer, VerifiedBy by, long nowUs)
     {
         var (owner, kernel) = (answer.Owner, task.Kernel);
         var earning = new Earning(
@@ -26,7 +37,7 @@ public sealed partial class WorkCoordinator
             answer.Lease,
             answer.Fuel,
             task.World,
-            task.Payer
+            payer
         );
         CountAccepted(owner, kernel, isChecked: by != VerifiedBy.Trust, nowUs);
         if (!AuditsPay || _options.LocalRunsMax == 0 || by == VerifiedBy.Truth || earning.Amount == 0)
@@ -35,29 +46,32 @@ public sealed partial class WorkCoordinator
             return;
         }
 
-        var node = owner.Unpaid ??= _unpaid.AddLast(new PayBatch(owner, nowUs + _options.PayBatchUs));
+        if (!_batches.TryGetValue((owner, payer), out var node))
+            _batches[(owner, payer)] = node = _unpaid.AddLast(new PayBatch(owner, nowUs + _options.PayBatchUs));
         var batch = node.Value;
         _unpaidBytes -= batch.Bytes;
         batch.Add(earning, task, answer.Hash, ref _random);
         _unpaidBytes += batch.Bytes;
         if (batch.Earnings.Count == _options.PayBatchSize)
         {
-            batch.DueUs = nowUs;
+            // It takes the place of the first, so that a stream of full batches cannot renew their grace.
+            batch.DueUs = Math.Min(nowUs, _unpaid.First!.Value.DueUs);
             _unpaid.Remove(node);
             _unpaid.AddFirst(node);
         }
     }
 
-    /// <summary>Audits of results have a deadline, so they go first unless the batches take too much memory.</summary>
+    /// <summary>Runs with deadlines go first, unless a batch is long overdue or memory is short.</summary>
     private PayBatch? TakeDueBatch(long nowUs)
     {
         if (_unpaid.First?.Value is not { } batch)
             return null;
-        if (_unpaidBytes < _options.BytesMax / 4 && (nowUs < batch.DueUs || _localAudits.Count > 0))
+        var graceUs = _localUrgent.Count + _localAudits.Count > 0 ? _options.PayBatchUs : 0;
+        if (nowUs < batch.DueUs + graceUs && _unpaidBytes < _options.BytesMax / 4)
             return null;
         _unpaid.RemoveFirst();
         _unpaidBytes -= batch.Bytes;
-        batch.Owner.Unpaid = null;
+        _batches.Remove((batch.Owner, batch.Sample.Earning.Payer));
         return batch;
     }
 

@@ -253,7 +253,7 @@ public sealed partial class WorkCoordinator
         CloseWindow(task);
         // A run that has trapped reports no fuel, and may have used all of it.
         var fuel = truth.Trapped ? task.Kernel.Manifest.FuelMax : truth.Fuel;
-        CorrectCharge(task, by == VerifiedBy.Truth ? fuel : Math.Min(fuel, (ulong)(task.FuelExpected * OddFuel)));
+        CorrectCharge(task, by == VerifiedBy.Truth ? fuel : Math.Min(fuel, (ulong)task.FuelExpected));
         if (truth.Trapped)
         {
             Settle(task, TaskOutcome.Failed, by, TaskFailure.KernelRefused, truth.Level, default, 0, nowUs);
@@ -287,12 +287,15 @@ public sealed partial class WorkCoordinator
         }
 
         Count(by);
+        var payer = task.Payer;
         for (var i = 0; i < task.AnswerCount; i++)
         {
             ref var answer = ref task.Answers[i];
             if (by == VerifiedBy.Trust || answer.Same(truth))
             {
-                Reward(task, answer, by, nowUs);
+                Reward(task, answer, payer, by, nowUs);
+                // A player pays once. New keys could otherwise have each task copied to an accomplice.
+                payer = default;
             }
             else
             {

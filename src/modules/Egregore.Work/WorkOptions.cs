@@ -224,11 +224,11 @@ public sealed record WorkOptions : IValidatableObject
     public int CriticalQuorum { get; init; }
 
     /// <summary>
-    /// With payments: for how long a helper's results are collected before the server recomputes one and pays for all,
-    /// in microseconds.
+    /// With payments: for how long a helper's results for one player are collected before the server recomputes one and
+    /// pays for all, in microseconds.
     /// </summary>
     [Range(0, 3_600_000_000d)]
-    public long PayBatchUs { get; init; } = 10_000_000;
+    public long PayBatchUs { get; init; } = 60_000_000;
 
     /// <summary>With payments: the number of results at which that audit starts early.</summary>
     [Range(1, 65_536)]

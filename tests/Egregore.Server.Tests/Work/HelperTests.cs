@@ -59,6 +59,16 @@ public sealed class HelperTests
     }
 
     [Fact]
+    public async Task A_helper_is_told_when_the_server_goes_down()
+    {
+        var server = await StartAsync();
+        await using var helper = await TestHelper.JoinAsync(server);
+        var closed = helper.Client.ReceiveUntilClosedAsync();
+        await server.DisposeAsync();
+        Assert.Contains("going down", (await closed).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_helpers_result_may_be_larger_than_a_players_message()
     {
         await using var server = await StartAsync();

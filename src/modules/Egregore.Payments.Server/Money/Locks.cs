@@ -54,6 +54,9 @@ internal static class Locks
 
     private static void Add(Sql sql, string subject, PeerId player, string cause, long amount, long untilMs) =>
         sql.Run(
-            $"INSERT INTO payment_lock VALUES ({subject}, {player}, {cause}, {amount}, {untilMs}) ON CONFLICT DO NOTHING"
+            $"""
+            INSERT INTO payment_lock VALUES ({subject}, {player}, {cause}, {amount}, {untilMs})
+            ON CONFLICT DO NOTHING
+            """
         );
 }

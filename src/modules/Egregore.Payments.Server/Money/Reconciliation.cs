@@ -75,7 +75,10 @@ internal sealed class Reconciliation(PaymentDatabase database, IPaymentProvider 
     private static bool IsAwaited(Sql sql) =>
         Orders.FindMature(sql, sql.NowMs) is not []
         || sql.Exists(
-            $"SELECT 1 FROM payment_payout WHERE due_ms > 0 AND due_ms > {sql.TimeOf(CaughtUpAt)} AND due_ms <= {sql.NowMs}"
+            $"""
+            SELECT 1 FROM payment_payout
+            WHERE due_ms > 0 AND due_ms > {sql.TimeOf(CaughtUpAt)} AND due_ms <= {sql.NowMs}
+            """
         );
 
     private static void Check(Sql sql, Movement line)

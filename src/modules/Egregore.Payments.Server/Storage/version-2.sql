@@ -18,3 +18,7 @@ INSERT INTO payment_lock
   SELECT o.id, SUBSTR(t.credit, LENGTH('Earned:') + 1), d.id, t.amount, 0
   FROM payment_deposit d JOIN payment_order o ON o.buyer = d.player JOIN ledger_transfer t ON t.id LIKE o.id || '/_'
   WHERE d.state = 'Disputed' AND o.kind = 'Asset' AND o.state = 'Released' AND t.credit LIKE 'Earned:%';
+
+-- The part of its payer's helper budget that a receipt's unsettled work has claimed.
+ALTER TABLE payment_receipt ADD COLUMN reserved bigint NOT NULL DEFAULT 0;
+CREATE INDEX payment_receipt_payer ON payment_receipt (payer) WHERE reserved > 0;

@@ -67,15 +67,30 @@ internal sealed class Payroll(
             )
         );
 
-    private static void Record(Sql sql, IReadOnlyList<EarningsReceipt> batch)
+    /// <summary>
+    /// Work reserves its money as it is done. So a helper gains nothing by collecting before the others, or after the
+    /// payer's next purchase.
+    /// </summary>
+    private void Record(Sql sql, IReadOnlyList<EarningsReceipt> batch)
     {
         foreach (var (id, helper, payer, hourMs, work, fuel, signature) in batch)
         {
+            // No buyer has paid for a balance that was carried over.
+            var money = hourMs == 0 ? 0 : sql.BalanceOf(new(HelperBudget, payer)).Available;
+            if (money > 0)
+            {
+                var known = sql.Find<long>($"SELECT work FROM payment_receipt WHERE id = {id}");
+                money -= sql.Find<long>(
+                    $"SELECT SUM(reserved) FROM payment_receipt WHERE payer = {payer} AND reserved > 0"
+                );
+                money = Math.Max(0, Math.Min(money, PayFor(work) - PayFor(known)));
+            }
             sql.Run(
                 $"""
                 INSERT INTO payment_receipt AS old
-                VALUES ({id}, {helper}, {payer}, {hourMs}, {work}, {fuel}, {signature}, 0, 0, 0)
-                ON CONFLICT (id) DO UPDATE SET work = {work}, fuel = {fuel}, signature = {signature}
+                VALUES ({id}, {helper}, {payer}, {hourMs}, {work}, {fuel}, {signature}, 0, 0, 0, {money})
+                ON CONFLICT (id) DO UPDATE SET work = {work}, fuel = {fuel}, signature = {signature},
+                  reserved = old.reserved + {money}
                 WHERE old.work < {work}
                 """
             );
@@ -91,34 +106,19 @@ internal sealed class Payroll(
             """
         );
 
-    /// <summary>
-    /// What is left of the money that a budget had received by a time. Waiting with a claim thus reaches no later
-    /// purchase, and a balance that was carried over, whose hour is 0, reaches none.
-    /// </summary>
-    private static long BudgetBy(Sql sql, Account budget, long timeMs)
-    {
-        var left = sql.BalanceOf(budget).Available;
-        var inflows = sql.Stream<Transfer>(
-            $"SELECT * FROM ledger_transfer WHERE credit = {budget} ORDER BY number DESC"
-        );
-        foreach (var later in inflows.TakeWhile(one => left > 0 && one.AtMs >= timeMs))
-            left -= later.Reason == Reason.HelperShare ? later.Moved : 0;
-        return Math.Max(0, left);
-    }
-
     private Task SettleAsync(List<string> receipts) =>
         receipts is [] ? Task.CompletedTask : database.WriteAsync(sql => receipts.ForEach(id => Settle(sql, id)));
 
     private void Settle(Sql sql, string receipt)
     {
-        var (player, payer, hourMs, work, settled) = sql.Find<(PeerId, PeerId, long, long, long)>(
+        var (player, payer, reserved, work, settled) = sql.Find<(PeerId, PeerId, long, long, long)>(
             $"""
-            SELECT player, payer, hour_ms, work, settled FROM payment_receipt JOIN payment_helper USING (helper)
+            SELECT player, payer, reserved, work, settled FROM payment_receipt JOIN payment_helper USING (helper)
             WHERE id = {receipt}
             """
         );
         var (id, pay) = ($"work-{receipt}-{work}", PayFor(work) - PayFor(settled));
-        var backed = Math.Min(pay, BudgetBy(sql, new(HelperBudget, payer), hourMs + Times.HourMs));
+        var backed = Math.Min(Math.Min(pay, reserved), sql.BalanceOf(new(HelperBudget, payer)).Available);
         if (backed > 0)
         {
             var order = new Order(id, OrderKind.Work, payer, player, Item: "", "Lending a machine", backed);
@@ -127,7 +127,7 @@ internal sealed class Payroll(
         new Chain(sql, $"{id}-free").Move(Grants, new(Granted, player), pay - backed, Reason.Work);
         sql.Run(
             $"""
-            UPDATE payment_receipt SET settled = {work}, paid = paid + {pay}, backed = backed + {backed}
+            UPDATE payment_receipt SET settled = {work}, paid = paid + {pay}, backed = backed + {backed}, reserved = 0
             WHERE id = {receipt}
             """
         );

@@ -80,7 +80,10 @@ internal sealed class Overview
         }
 
         var locked = sql.Rows<Order>(
-            $"SELECT * FROM payment_order WHERE id IN (SELECT subject FROM payment_lock) ORDER BY at_ms LIMIT {ListedMax}"
+            $"""
+            SELECT * FROM payment_order WHERE id IN (SELECT subject FROM payment_lock)
+            ORDER BY at_ms LIMIT {ListedMax}
+            """
         );
         var payouts = sql.Rows<Payout>(
             $"SELECT * FROM payment_payout WHERE due_ms > 0 ORDER BY at_ms LIMIT {ListedMax}"

@@ -21,11 +21,13 @@ internal readonly record struct Earning(
 }
 
 /// <summary>
-/// One owner's results that the server has not computed itself. All are paid if a sample is right, and none otherwise.
+/// One owner's results for one payer that the server has not computed itself. All are paid if a sample is right, and
+/// none otherwise.
 /// </summary>
 /// <remarks>
 /// Each result becomes the sample with a probability that is proportional to its price (monetary unit sampling). The
 /// expected pay is therefore the price of the true results, whatever the others claim, and whoever has confirmed them.
+/// Payers do not share a batch, or a helper could hide lies among worthless tasks that it has ordered itself.
 /// </remarks>
 internal sealed class PayBatch(OwnerEntry owner, long dueUs)
 {
