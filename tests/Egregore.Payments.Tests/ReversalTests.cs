@@ -255,6 +255,70 @@ public class ReversalTests : PaymentTest
         await RefusedAsync("frozen", async () => await BuyAsync(Ada, await ListAsync(Bob, 290), 290));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Credit_that_was_bought_before_a_debt_frees_nothing_either(bool isParked)
+    {
+        var (_, order) = await SellAndPayOutAsync();
+        await SellAsync();
+        await PassAsync(days: 29);
+        await DepositAsync(Bob, 850);
+        var parked = isParked ? await BuyAsync(Bob, await ListAsync(Eve, 850), 850) : null;
+        await Node.Shop.RefundAsync(order.Id, buyer: null);
+        if (parked is not null)
+            await Node.Shop.RefundAsync(parked.Id, Bob);
+        await PassAsync(days: 2);
+        await AssertHasAsync(Bob, earned: 850, locked: 850);
+    }
+
+    [Fact]
+    public async Task Locked_earnings_pay_no_other_refund_and_no_debt_until_they_are_released()
+    {
+        var (_, clean) = await SellAndPayOutAsync();
+        var payment = await DepositAsync(Eve);
+        var doubted = await BuyAsync(Eve, await ListAsync(Bob));
+        await PassAsync(days: 30);
+        await ChargeBackAsync(payment, 1_000);
+        Rig.Assets.Removed.Add(clean.Item);
+        await PassAsync();
+        await AssertHasAsync(Ada, bought: 150);
+        await AssertHasAsync(Bob, earned: 850, locked: 850, debt: 850);
+        await Node.Shop.ReleaseAsync(doubted.Id);
+        await AssertHasAsync(Bob);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_dispute_without_a_webhook_reaches_the_next_seller_before_and_after_its_release(bool isReleased)
+    {
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 30);
+        await BuyAsync(Bob, await ListAsync(Eve, 800), 800);
+        await PassAsync(days: isReleased ? 30 : 29);
+        Stripe.OpenDispute(payment, 1_000);
+        Stripe.Webhooks.Clear();
+        await PassAsync(days: 1);
+        await (isReleased ? AssertHasAsync(Eve, earned: 680, locked: 680) : AssertHasAsync(Eve, held: 680));
+        Stripe.CloseDispute(payment, isWon: true);
+        await PassAsync();
+        await AssertHasAsync(Eve, earned: 680);
+    }
+
+    [Fact]
+    public async Task A_product_is_revoked_when_the_deposit_that_covered_its_chargeback_is_charged_back()
+    {
+        var first = await DepositAsync(Ada);
+        await BuyAsync(Ada, "gems", 300);
+        await PassAsync(days: 30);
+        var second = await DepositAsync(Ada);
+        await ChargeBackAsync(first, 1_000);
+        await ChargeBackAsync(second, 1_000);
+        Assert.Empty(Rig.Rows<Entitlement>());
+        await AssertHasAsync(Ada);
+    }
+
     [Fact]
     public async Task A_ledger_of_the_first_version_keeps_its_disputed_sales_locked()
     {

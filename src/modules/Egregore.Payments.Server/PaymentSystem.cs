@@ -31,7 +31,7 @@ internal sealed class PaymentSystem : IDisposable
         var provider = options.Provider == PaymentProvider.Stripe ? new StripeProvider(options, host.Http) : manual;
         Deposits = new(Database, options, provider, Failures);
         Payouts = new(Database, options, options.ManualPayouts ? manual : provider);
-        Reconciliation = new(Database, provider);
+        Reconciliation = new(Database, options, provider);
         Deliveries = new(Database, host.Game, Failures);
         Market = new(Database, options, Assets);
         Shop = new(Database, options, products, Market, Deliveries);

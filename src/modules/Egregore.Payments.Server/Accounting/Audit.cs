@@ -1,4 +1,5 @@
 using System.Globalization;
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
@@ -88,7 +89,7 @@ internal sealed class Audit
                 Report($"{account} has the {has}, but its transfers give the {expected}.");
             if (account.Kind is Escrow or GrantedEscrow && has.Available != 0)
                 Report($"{account} holds credit that is owed to nobody.");
-            if (account.Kind is Bought or Earned && has.Available > 0 && HasDebt(account.Player))
+            if (account.Kind is Bought or Earned && HasDebt(account.Player) && sql.UsableOf(account) > 0)
                 Report($"{account} has money beside an unpaid debt.");
         }
 

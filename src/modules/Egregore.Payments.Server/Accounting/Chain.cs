@@ -1,3 +1,4 @@
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
@@ -23,21 +24,26 @@ internal sealed class Chain(Sql sql, string id)
             sql.Post(new($"{id}/{_count++}", from, to, amount, reason, phase));
     }
 
-    /// <summary>Moves as much of an amount as the account has, and returns that.</summary>
+    /// <summary>Moves as much of an amount as the account has unlocked, and returns that.</summary>
     public long MoveUpTo(Account from, Account to, long amount, Reason reason)
     {
-        amount = Math.Clamp(sql.BalanceOf(from).Available, 0, amount);
+        amount = Math.Clamp(sql.UsableOf(from), 0, amount);
         Move(from, to, amount, reason);
         return amount;
     }
 
     /// <summary>Pays off a player's debt from its money. Call it whenever either grows.</summary>
-    public void RepayDebt(PeerId player)
+    /// <param name="player">The debtor.</param>
+    /// <param name="isOwnReversal">A deposit settles its own reversal, which needs no holding period.</param>
+    public void RepayDebt(PeerId player, bool isOwnReversal = false)
     {
         var debt = sql.DebtOf(player);
         if (debt == 0)
             return;
-        debt -= MoveUpTo(new(Bought, player), new(Debt, player), debt, Reason.Repayment);
-        MoveUpTo(new(Earned, player), new(Debt, player), debt, Reason.Repayment);
+        var transfer = $"{id}/{_count}";
+        var bought = MoveUpTo(new(Bought, player), new(Debt, player), debt, Reason.Repayment);
+        MoveUpTo(new(Earned, player), new(Debt, player), debt - bought, Reason.Repayment);
+        if (bought > 0 && !isOwnReversal)
+            sql.LockRepayment(transfer, player, bought);
     }
 }

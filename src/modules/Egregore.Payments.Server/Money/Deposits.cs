@@ -59,6 +59,10 @@ internal sealed class Deposits(
             ? (Find(sql, Input.Text(id, "reference")) ?? throw PaymentRefusal.Unknown("deposit")).Player
             : null;
 
+    /// <summary>Whether a paid deposit has news that is not booked yet. Its money can be with anybody.</summary>
+    public static bool AreUnchecked(Sql sql) =>
+        sql.Exists($"SELECT 1 FROM payment_deposit WHERE due_ms > 0 AND state = 'Paid' LIMIT 1");
+
     /// <summary>The number of a deposit's first entry. Unlike a time, it depends on no node's clock.</summary>
     public static long ArrivalOf(Sql sql, Deposit deposit) =>
         sql.Find<long>(
@@ -186,20 +190,18 @@ internal sealed class Deposits(
             sql.RaiseDoubt(deposit, Notice.Fraud + deposit.Id);
     }
 
-    private void Apply(Sql sql, Deposit deposit, PaymentStatus status)
+    private static void Apply(Sql sql, Deposit deposit, PaymentStatus status)
     {
         var (player, chain) = (deposit.Player, new Chain(sql, $"{deposit.Id}-{deposit.Version}"));
         var credits = Math.Min(status.Credits, deposit.Credits);
         var change = checked((credits - deposit.Credited) * Ledger.Credit);
-        var isNewMoney = deposit.State is not (DepositState.Disputed or DepositState.ChargedBack);
-        if (isNewMoney && Math.Min(change, sql.DebtOf(player)) is > 0 and var repaid)
-            sql.LockRepayment(deposit, repaid, sql.NowMs + (options.HoldDays * Times.DayMs));
+        var wasDisputed = deposit.State is DepositState.Disputed or DepositState.ChargedBack;
         var isSpentCreditReversed = change < 0 && Unspent(sql, deposit) < -change;
         if (change >= 0)
             chain.Move(AccountKind.Provider, new(AccountKind.Bought, player), change, Reason.Deposit);
         else
             chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
-        chain.RepayDebt(player);
+        chain.RepayDebt(player, isOwnReversal: change < 0 || wasDisputed);
         Reconciliation.NoteBooked(sql, status.Charge);
         UpdateDoubt(sql, deposit, status, isSpentCreditReversed);
         if (credits < 0)
@@ -217,7 +219,13 @@ internal sealed class Deposits(
         // An open dispute can still be won, so it undoes no order yet.
         var isFinal = status.State != DepositState.Disputed && credits < deposit.Credits;
         if (isFinal && (change < 0 || deposit.State == DepositState.Disputed))
-            Orders.Unwind(sql, player, ArrivalOf(sql, deposit));
+        {
+            // This deposit may have paid the debt of an earlier one.
+            var reversed = sql.Rows<Deposit>(
+                $"SELECT * FROM payment_deposit WHERE player = {player} AND credited < credits"
+            );
+            Orders.Unwind(sql, player, reversed.Min(one => ArrivalOf(sql, one)));
+        }
     }
 
     private static long NextCheckMs(Sql sql, Deposit deposit, PaymentStatus status)

@@ -7,56 +7,85 @@ namespace Egregore.Payments.Server.Money;
 /// Released earnings that cannot be spent or paid out, because the deposit behind them is in doubt. The server cannot
 /// tell an accomplice from an honest seller, so it only locks them, and the operator decides who bears a loss.
 /// </summary>
+/// <remarks>Only the refund of their own order may take them. Any other debit would be a way out.</remarks>
 internal static class Locks
 {
     private const string Repayment = "repayment";
 
-    /// <summary>Locks the shares of every released sale that a deposit may have paid for, whatever its size.</summary>
+    /// <summary>
+    /// Locks the shares of every released sale that a deposit may have paid for, whatever its size. Where a seller no
+    /// longer has its share, it follows that seller's earnings to the next.
+    /// </summary>
     public static void LockSales(this Sql sql, Deposit deposit, string cause)
     {
-        var orders = sql.Rows<string>(
-            $"""
-            SELECT o.id FROM payment_order o JOIN ledger_transfer t ON t.id = o.id || '/0'
-            WHERE buyer = {deposit.Player} AND kind = 'Asset' AND state = 'Released'
-              AND number > {Deposits.ArrivalOf(sql, deposit)}
-            """
-        );
-        foreach (var order in orders)
+        Queue<(Account Source, long Since)> open = new([
+            (new(AccountKind.Bought, deposit.Player), Deposits.ArrivalOf(sql, deposit)),
+        ]);
+        while (open.TryDequeue(out var next))
         {
-            foreach (var share in Chain.Read(sql, order).Where(one => one.Credit.Kind == AccountKind.Earned))
-                Add(sql, order, share.Credit.Player, cause, share.Amount, untilMs: 0);
+            foreach (var (order, share) in SharesPaidFrom(sql, next.Source, next.Since))
+            {
+                if (Add(sql, order, share.Credit.Player, cause, share.Amount) && sql.HasShortfall(share.Credit.Player))
+                    open.Enqueue((share.Credit, share.Number));
+            }
         }
     }
 
-    /// <summary>A deposit that pays off a debt can be charged back too, so it frees nothing before that time.</summary>
-    public static void LockRepayment(this Sql sql, Deposit deposit, long amount, long untilMs) =>
-        Add(sql, $"{deposit.Id}-{deposit.Version}", deposit.Player, Repayment, amount, untilMs);
+    /// <summary>Bought credit that pays off a debt can be charged back too, so it frees no earnings yet.</summary>
+    public static void LockRepayment(this Sql sql, string transfer, PeerId player, long amount) =>
+        Add(sql, transfer, player, Repayment, amount);
 
     public static void UnlockOrder(this Sql sql, string order) =>
+        Unlock(sql, $"DELETE FROM payment_lock WHERE subject = {order} RETURNING player");
+
+    /// <summary>For a refund, which takes the earnings before the seller's debts do.</summary>
+    public static void DropLocks(this Sql sql, string order) =>
         sql.Run($"DELETE FROM payment_lock WHERE subject = {order}");
 
     public static void UnlockCause(this Sql sql, string cause) =>
-        sql.Run($"DELETE FROM payment_lock WHERE cause = {cause}");
+        Unlock(sql, $"DELETE FROM payment_lock WHERE cause = {cause} RETURNING player");
 
-    public static void UnlockExpired(this Sql sql, long byMs) =>
-        sql.Run($"DELETE FROM payment_lock WHERE until_ms BETWEEN 1 AND {byMs}");
+    public static void UnlockRepayments(this Sql sql, long madeByMs) =>
+        Unlock(sql, $"DELETE FROM payment_lock WHERE cause = {Repayment} AND at_ms <= {madeByMs} RETURNING player");
 
-    /// <summary>The earnings that a player can spend or cash out.</summary>
-    public static long UnlockedEarnings(this Sql sql, PeerId player)
+    /// <summary>An account's available balance, less its locks.</summary>
+    public static long UsableOf(this Sql sql, Account account)
     {
-        var locked = sql.Find<long>($"SELECT amount FROM payment_locked WHERE player = {player}");
-        return Math.Max(0, sql.BalanceOf(new(AccountKind.Earned, player)).Available - locked);
+        var available = sql.BalanceOf(account).Available;
+        if (account.Kind != AccountKind.Earned || available == 0)
+            return available;
+        var locked = sql.Find<long>($"SELECT amount FROM payment_locked WHERE player = {account.Player}");
+        return Math.Max(0, available - locked);
     }
 
     /// <summary>Whether a player is in debt, or has less than its locked earnings.</summary>
     public static bool HasShortfall(this Sql sql, PeerId player) =>
         sql.DebtOf(player) > 0 || sql.Exists($"SELECT 1 FROM payment_shortfall WHERE player = {player}");
 
-    private static void Add(Sql sql, string subject, PeerId player, string cause, long amount, long untilMs) =>
+    private static IEnumerable<(string Order, Transfer Share)> SharesPaidFrom(Sql sql, Account source, long since) =>
+        from order in sql.Rows<string>(
+            $"""
+            SELECT id FROM payment_order WHERE buyer = {source.Player} AND kind = 'Asset' AND state = 'Released'
+            ORDER BY at_ms DESC
+            """
+        )
+        let legs = Chain.Read(sql, order)
+        where legs.Exists(leg => leg.Debit == source && leg.Number > since)
+        from leg in legs
+        where leg.Credit.Kind == AccountKind.Earned
+        select (order, leg);
+
+    private static void Unlock(Sql sql, FormattableString delete)
+    {
+        var chain = new Chain(sql, $"unlock-{sql.Find<long>($"SELECT MAX(number) FROM ledger_transfer")}");
+        sql.Rows<PeerId>(delete).ForEach(player => chain.RepayDebt(player));
+    }
+
+    private static bool Add(Sql sql, string subject, PeerId player, string cause, long amount) =>
         sql.Run(
             $"""
-            INSERT INTO payment_lock VALUES ({subject}, {player}, {cause}, {amount}, {untilMs})
+            INSERT INTO payment_lock VALUES ({subject}, {player}, {cause}, {amount}, {sql.NowMs})
             ON CONFLICT DO NOTHING
             """
-        );
+        ) > 0;
 }

@@ -146,7 +146,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
             $"SELECT COUNT(*) FROM payment_payout WHERE player = {player} AND at_ms > {sql.NowMs - Times.DayMs}"
         );
         var earned = new Account(AccountKind.Earned, player);
-        if (sql.UnlockedEarnings(player) / Ledger.Credit is var payable && payable < credits)
+        if (sql.UsableOf(earned) / Ledger.Credit is var payable && payable < credits)
             throw PaymentRefusal.Conflict("balance", $"Only {payable} of your credits can be paid out now.");
         var payee = PayeeOf(sql, player) ?? throw PaymentRefusal.Conflict("no-payee", "Set up payouts first.");
         sql.Post(new(id, earned, AccountKind.Provider, credits * Ledger.Credit, Reason.Payout, Phase.Pending));
@@ -161,17 +161,16 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
 
     /// <summary>A payout waits until the provider's events up to its time have been read and booked.</summary>
     private Payout? FindDue(Sql sql) =>
-        sql.Find<Payout>(
-            $"""
-            SELECT * FROM payment_payout p
-            WHERE due_ms > 0 AND due_ms <= {sql.TimeOf(Reconciliation.CaughtUpAt)} AND provider = {provider.Name}
-              AND NOT EXISTS (
-                SELECT 1 FROM payment_deposit d WHERE d.due_ms > 0 AND d.state = 'Paid' AND (d.due_ms = 1
-                  OR p.player = d.player OR p.player IN (SELECT seller FROM payment_order WHERE buyer = d.player)))
-              AND (reference <> '' OR player NOT IN (SELECT player FROM payment_freeze))
-            ORDER BY due_ms LIMIT 1
-            """
-        );
+        Deposits.AreUnchecked(sql)
+            ? null
+            : sql.Find<Payout>(
+                $"""
+                SELECT * FROM payment_payout
+                WHERE due_ms > 0 AND due_ms <= {sql.TimeOf(Reconciliation.CaughtUpAt)} AND provider = {provider.Name}
+                  AND (reference <> '' OR player NOT IN (SELECT player FROM payment_freeze))
+                ORDER BY due_ms LIMIT 1
+                """
+            );
 
     private Payout? Lease(Sql sql)
     {

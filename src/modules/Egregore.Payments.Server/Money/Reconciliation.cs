@@ -6,7 +6,7 @@ using Egregore.Payments.Server.Trade;
 namespace Egregore.Payments.Server.Money;
 
 /// <summary>Finds what webhooks have missed, and compares the books with the provider's statement.</summary>
-internal sealed class Reconciliation(PaymentDatabase database, IPaymentProvider provider)
+internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions options, IPaymentProvider provider)
 {
     /// <summary>The setting with the time of the last comparison.</summary>
     public const string ReconciledAt = "reconciled-ms";
@@ -48,7 +48,9 @@ internal sealed class Reconciliation(PaymentDatabase database, IPaymentProvider 
             if (nowMs - lastMs > NoticesKeptMs)
                 sql.Run($"UPDATE payment_deposit SET due_ms = 1, version = version + 1 WHERE payment <> ''");
             sql.Set(CaughtUpAt, $"{nowMs}");
-            sql.UnlockExpired(nowMs);
+            if (Deposits.AreUnchecked(sql))
+                return;
+            sql.UnlockRepayments(nowMs - (options.HoldDays * Times.DayMs));
             Orders.FindMature(sql, nowMs).ForEach(order => Orders.Release(sql, order));
         });
     }

@@ -1,6 +1,6 @@
--- Earnings that a player cannot use for now. The subject is an order or a deposit. An until_ms of 0 never expires.
+-- Earnings that a player cannot use for now. The subject is an order, or the transfer of a repayment.
 CREATE TABLE payment_lock (
-  subject text, player text, cause text, amount bigint NOT NULL, until_ms bigint NOT NULL,
+  subject text, player text, cause text, amount bigint NOT NULL, at_ms bigint NOT NULL,
   PRIMARY KEY (subject, player, cause));
 CREATE INDEX payment_lock_player ON payment_lock (player);
 

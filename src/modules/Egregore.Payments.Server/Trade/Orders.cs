@@ -39,7 +39,7 @@ internal static class Orders
             left -= chain.MoveUpTo(
                 new(source, buyer),
                 source == Granted ? GrantedEscrow : Escrow,
-                source == Earned && left > 0 ? Math.Min(left, sql.UnlockedEarnings(buyer)) : left,
+                left,
                 Reason.Purchase
             );
         }
@@ -172,6 +172,7 @@ internal static class Orders
             RefillBudget(sql, part.Credit, part.Amount, note);
         }
 
+        sql.DropLocks(order.Id);
         var chain = new Chain(sql, $"{order.Id}-refund");
         foreach (var share in shares)
         {
@@ -190,7 +191,6 @@ internal static class Orders
             WHERE id = {order.Id}
             """
         );
-        sql.UnlockOrder(order.Id);
         Recount(sql, order.Item);
 
         // What a seller has kept is never issued anew, except as play money. The operator's own shares are.

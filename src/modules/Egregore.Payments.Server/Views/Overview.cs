@@ -14,7 +14,7 @@ internal sealed record PendingPrize(string Id, PeerId Winner, string Title, long
 
 internal sealed record BlockedOrder(PeerId Buyer, PeerId Seller, OrderView Order);
 
-/// <summary>What the operator sees, in credits. Each list has at most 100 entries.</summary>
+/// <summary>What the operator sees, in credits. Each list has at most 100 entries of a kind.</summary>
 internal sealed class Overview
 {
     private const int ListedMax = 100;
@@ -109,8 +109,8 @@ internal sealed class Overview
             [
                 .. Orders
                     .FindMature(sql, sql.NowMs, areBlocked: true)
-                    .Concat(locked)
                     .Take(ListedMax)
+                    .Concat(locked)
                     .Select(order => new BlockedOrder(order.Buyer, order.Seller, new(order))),
             ],
             Prizes = sql.Rows<PendingPrize>(

@@ -32,7 +32,7 @@ internal sealed record Balances(
             InCredits(earned.Held),
             InCredits(granted.Held),
             InCredits(sql.DebtOf(player)),
-            InCredits(earned.Available - sql.UnlockedEarnings(player))
+            InCredits(earned.Available - sql.UsableOf(new(AccountKind.Earned, player)))
         );
 
         Balance Of(AccountKind kind) => sql.BalanceOf(new(kind, player));
