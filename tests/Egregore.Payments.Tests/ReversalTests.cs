@@ -320,6 +320,35 @@ public class ReversalTests : PaymentTest
     }
 
     [Fact]
+    public async Task A_deposit_that_covers_a_chargeback_does_not_inherit_the_age_of_its_orders()
+    {
+        var (first, _) = await SellAsync();
+        await PassAsync(days: 29);
+        var second = await DepositAsync(Ada);
+        await ChargeBackAsync(first, 1_000);
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada));
+        await PassAsync(days: 29);
+        await AssertHasAsync(Bob, held: 850);
+        await ChargeBackAsync(second, 1_000);
+        await AssertHasAsync(Bob);
+    }
+
+    [Fact]
+    public async Task An_inquiry_that_ends_with_a_refund_unlocks_nothing()
+    {
+        var (first, _) = await SellAsync();
+        await PassAsync(days: 30);
+        await DepositAsync(Ada);
+        Stripe.OpenInquiry(first);
+        Stripe.Refund(first, 1_000);
+        await PassAsync();
+        first.DisputeStatus = "warning_closed";
+        await PassAsync(days: 2);
+        Assert.True(await OverviewAsync() is { Disputes: [], Frozen: [_] });
+        await AssertHasAsync(Bob, earned: 850, locked: 850);
+    }
+
+    [Fact]
     public async Task A_ledger_of_the_first_version_keeps_its_disputed_sales_locked()
     {
         var (payment, _) = await SellAsync();

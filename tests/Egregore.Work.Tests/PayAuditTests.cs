@@ -136,6 +136,16 @@ public sealed class PayAuditTests
     }
 
     [Fact]
+    public void Work_that_was_paid_into_a_wallet_buys_no_tasks_as_well()
+    {
+        var bench = Pair(NoOtherAudits with { PlayerFuelMax = 1, PlayerFuelPerSecond = 0, SendFuel = 0 });
+        Run(bench, payer: 1);
+        Wait(bench, seconds: 10);
+        Assert.Equal(2 * Price, Paid(bench));
+        Assert.Equal(SubmitStatus.NoCredit, Run(bench, payer: 1).Status);
+    }
+
+    [Fact]
     public void A_host_that_stops_can_finish_the_audits()
     {
         var bench = Pair(NoOtherAudits);

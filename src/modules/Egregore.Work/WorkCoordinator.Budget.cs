@@ -52,7 +52,8 @@ public sealed partial class WorkCoordinator
         fuel += Math.Min(_options.SendFuel, OverheadFuelMax);
         if (allowance.Drain(RateOf(key.IsCosmetic), nowUs) < fuelMax)
             allowance.Used += fuel;
-        else if (!TryBuy(payer, world, kernel, fuel, nowUs))
+        // With payments, work credits have been paid into a wallet, and must not be spent a second time.
+        else if (AuditsPay || !TryBuy(payer, world, kernel, fuel, nowUs))
             return false;
         _payers[key] = allowance;
         return true;

@@ -34,8 +34,8 @@ internal sealed class Chain(Sql sql, string id)
 
     /// <summary>Pays off a player's debt from its money. Call it whenever either grows.</summary>
     /// <param name="player">The debtor.</param>
-    /// <param name="isOwnReversal">A deposit settles its own reversal, which needs no holding period.</param>
-    public void RepayDebt(PeerId player, bool isOwnReversal = false)
+    /// <param name="exempt">What a deposit pays for its own reversal. That needs no holding period.</param>
+    public void RepayDebt(PeerId player, long exempt = 0)
     {
         var debt = sql.DebtOf(player);
         if (debt == 0)
@@ -43,7 +43,7 @@ internal sealed class Chain(Sql sql, string id)
         var transfer = $"{id}/{_count}";
         var bought = MoveUpTo(new(Bought, player), new(Debt, player), debt, Reason.Repayment);
         MoveUpTo(new(Earned, player), new(Debt, player), debt - bought, Reason.Repayment);
-        if (bought > 0 && !isOwnReversal)
-            sql.LockRepayment(transfer, player, bought);
+        if (bought > exempt)
+            sql.LockRepayment(transfer, player, bought - exempt);
     }
 }

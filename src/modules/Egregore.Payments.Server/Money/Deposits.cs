@@ -179,7 +179,7 @@ internal sealed class Deposits(
         var hasImproved = status.Credits > deposit.Credited || deposit.State == DepositState.Disputed;
         if (isSpentCreditReversed || (isDisputed && status.State != deposit.State))
             sql.RaiseDoubt(deposit, deposit.Id);
-        else if (!isDisputed && hasImproved && (status.Credits >= deposit.Credits || sql.DebtOf(deposit.Player) == 0))
+        else if (!isDisputed && hasImproved && status.Credits >= deposit.Credits)
             sql.EndDoubt(deposit.Player, deposit.Id);
 
         // A warning counts once, so that the operator can dismiss it.
@@ -196,14 +196,14 @@ internal sealed class Deposits(
         var credits = Math.Min(status.Credits, deposit.Credits);
         var change = checked((credits - deposit.Credited) * Ledger.Credit);
         var wasDisputed = deposit.State is DepositState.Disputed or DepositState.ChargedBack;
-        var isSpentCreditReversed = change < 0 && Unspent(sql, deposit) < -change;
+        var unspent = change < 0 ? Math.Max(0, Unspent(sql, deposit)) : 0;
         if (change >= 0)
             chain.Move(AccountKind.Provider, new(AccountKind.Bought, player), change, Reason.Deposit);
         else
             chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
-        chain.RepayDebt(player, isOwnReversal: change < 0 || wasDisputed);
+        chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? change : unspent);
         Reconciliation.NoteBooked(sql, status.Charge);
-        UpdateDoubt(sql, deposit, status, isSpentCreditReversed);
+        UpdateDoubt(sql, deposit, status, isSpentCreditReversed: unspent < -change);
         if (credits < 0)
             Reconciliation.Report(sql, $"{deposit.Id}-twice", $"{deposit.Id} was both refunded and disputed.");
 
