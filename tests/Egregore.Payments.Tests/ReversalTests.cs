@@ -334,6 +334,50 @@ public class ReversalTests : PaymentTest
     }
 
     [Fact]
+    public async Task A_disputed_deposit_locks_the_sales_of_the_chargeback_that_it_has_covered()
+    {
+        var (first, _) = await SellAsync();
+        var second = await DepositAsync(Ada);
+        await ChargeBackAsync(first, 1_000);
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada));
+        await PassAsync(days: 15);
+        await PassAsync(days: 15);
+        await AssertHasAsync(Bob, earned: 850);
+        Stripe.OpenDispute(second, 1_000);
+        await PassAsync();
+        await AssertHasAsync(Bob, earned: 850, locked: 850);
+    }
+
+    [Fact]
+    public async Task A_repayment_stays_locked_during_an_inquiry_even_if_the_wallet_is_unfrozen()
+    {
+        var (_, order) = await SellAndPayOutAsync();
+        await SellAsync();
+        await Node.Shop.RefundAsync(order.Id, buyer: null);
+        var repayment = await DepositAsync(Bob, 850);
+        Stripe.OpenInquiry(repayment);
+        await PassAsync();
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
+        await PassAsync(days: 15);
+        await PassAsync(days: 16);
+        await AssertHasAsync(Bob, earned: 850, locked: 850);
+        repayment.DisputeStatus = "warning_closed";
+        await PassAsync(days: 1);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob, earned: 850);
+    }
+
+    [Fact]
+    public async Task A_deposit_that_is_refunded_and_charged_back_is_a_debt_and_a_mismatch()
+    {
+        var payment = await DepositAsync(Ada);
+        Stripe.Refund(payment, 1_000);
+        await ChargeBackAsync(payment, 1_000);
+        await AssertHasAsync(Ada, debt: 1_000);
+        Assert.EndsWith("both refunded and disputed.", Assert.Single((await OverviewAsync()).Mismatches).What);
+    }
+
+    [Fact]
     public async Task An_inquiry_that_ends_with_a_refund_unlocks_nothing()
     {
         var (first, _) = await SellAsync();

@@ -57,15 +57,17 @@ public sealed class PayAuditTests
     }
 
     [Theory]
-    [InlineData(WorkFault.Trapped, 0)]
-    [InlineData(WorkFault.Missing, Price)]
-    public void A_sample_that_traps_is_wrong_but_the_servers_own_failure_costs_no_pay(WorkFault fault, long paid)
+    [InlineData(WorkFault.Trapped, 1)]
+    [InlineData(WorkFault.Missing, 0)]
+    [InlineData(WorkFault.TooLate, 0)]
+    public void An_audit_that_fails_pays_nothing_and_only_a_trap_counts_against_the_helper(WorkFault fault, int wrong)
     {
         var bench = Pair(NoOtherAudits with { PayBatchSize = 1 });
         Run(bench);
         bench.Advance(1_000);
         bench.Coordinator.FailLocal(Assert.Single(bench.Locals).Token, fault, bench.Now);
-        Assert.Equal(paid, Paid(bench));
+        Assert.Equal((0, wrong), (Paid(bench), bench.Coordinator.Counters.Wrong));
+        Assert.NotEqual(WorkVerdict.Accepted, Assert.Single(bench.Receipts).Receipt.Verdict);
     }
 
     [Fact]

@@ -89,8 +89,10 @@ public sealed partial class WorkCoordinator
             return false;
         Enter();
         var hasTrapped = fault is WorkFault.Trapped or WorkFault.OutOfFuel or WorkFault.TooLarge;
-        if (slot.Batch is { } batch)
-            EndPayAudit(batch, hasPassed: !hasTrapped, nowUs);
+        if (slot.Batch is not null && hasTrapped)
+            EndPayAudit(slot.Batch, hasPassed: false, nowUs);
+        else
+            slot.Batch?.Earnings.ForEach(earning => RefusePay(earning, $"the server could not audit it ({fault})"));
         if (slot.Task is { } task)
         {
             if (hasTrapped)

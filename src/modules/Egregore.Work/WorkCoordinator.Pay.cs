@@ -84,9 +84,15 @@ public sealed partial class WorkCoordinator
                 Pay(batch.Owner, earning, nowUs);
             else if (lease == batch.Sample.Earning.Lease)
                 Wrong(batch.Owner, helper, generation, kernel, lease, "the audit found another result or fuel", nowUs);
-            else if (Reachable(helper, generation))
-                _sink.Receipt(helper.Id, new(lease, kernel.Hash, WorkVerdict.Failed, 0, 0, "its batch was wrong"));
+            else
+                RefusePay(earning, "its batch was wrong");
         }
+    }
+
+    private void RefusePay(in Earning earning, string reason)
+    {
+        if (Reachable(earning.Helper, earning.Generation))
+            _sink.Receipt(earning.Helper.Id, new(earning.Lease, earning.Kernel.Hash, WorkVerdict.Failed, 0, 0, reason));
     }
 
     private void Pay(OwnerEntry owner, in Earning earning, long nowUs)

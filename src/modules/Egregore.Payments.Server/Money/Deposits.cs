@@ -63,14 +63,16 @@ internal sealed class Deposits(
     public static bool AreUnchecked(Sql sql) =>
         sql.Exists($"SELECT 1 FROM payment_deposit WHERE due_ms > 0 AND state = 'Paid' LIMIT 1");
 
-    /// <summary>The number of a deposit's first entry. Unlike a time, it depends on no node's clock.</summary>
-    public static long ArrivalOf(Sql sql, Deposit deposit) =>
-        sql.Find<long>(
-            $"""
-            SELECT COALESCE(MIN(number), {long.MaxValue}) FROM ledger_transfer
-            WHERE credit = {new Account(AccountKind.Bought, deposit.Player)} AND id LIKE {deposit.Id + "-%"}
-            """
-        );
+    /// <summary>
+    /// The number of the ledger's entry after which a deposit may have paid for orders. That can be before its own
+    /// arrival, since it pays the debt of any earlier deposit that was reversed.
+    /// </summary>
+    public static long FirstFundedBy(Sql sql, Deposit deposit) =>
+        sql.Rows<Deposit>(
+                $"SELECT * FROM payment_deposit WHERE player = {deposit.Player} AND charge <> '' AND credited < credits"
+            )
+            .Append(deposit)
+            .Min(one => ArrivalOf(sql, one));
 
     /// <summary>The player gets the checkout's address only when that is stored, so no payment is unknown.</summary>
     public async Task<Deposit> BeginAsync(PeerId player, string? requestId, long credits)
@@ -157,6 +159,15 @@ internal sealed class Deposits(
     private static Deposit? Find(Sql sql, string id) =>
         sql.Find<Deposit>($"SELECT * FROM payment_deposit WHERE id = {id}");
 
+    /// <summary>The number of a deposit's first entry. Unlike a time, it depends on no node's clock.</summary>
+    private static long ArrivalOf(Sql sql, Deposit deposit) =>
+        sql.Find<long>(
+            $"""
+            SELECT COALESCE(MIN(number), {long.MaxValue}) FROM ledger_transfer
+            WHERE credit = {new Account(AccountKind.Bought, deposit.Player)} AND id LIKE {deposit.Id + "-%"}
+            """
+        );
+
     private static void SetDue(Sql sql, string id, long dueMs) =>
         sql.Run($"UPDATE payment_deposit SET due_ms = {dueMs} WHERE id = {id}");
 
@@ -219,13 +230,7 @@ internal sealed class Deposits(
         // An open dispute can still be won, so it undoes no order yet.
         var isFinal = status.State != DepositState.Disputed && credits < deposit.Credits;
         if (isFinal && (change < 0 || deposit.State == DepositState.Disputed))
-        {
-            // This deposit may have paid the debt of an earlier one.
-            var reversed = sql.Rows<Deposit>(
-                $"SELECT * FROM payment_deposit WHERE player = {player} AND credited < credits"
-            );
-            Orders.Unwind(sql, player, reversed.Min(one => ArrivalOf(sql, one)));
-        }
+            Orders.Unwind(sql, player, FirstFundedBy(sql, deposit));
     }
 
     private static long NextCheckMs(Sql sql, Deposit deposit, PaymentStatus status)

@@ -19,7 +19,7 @@ internal static class Locks
     public static void LockSales(this Sql sql, Deposit deposit, string cause)
     {
         Queue<(Account Source, long Since)> open = new([
-            (new(AccountKind.Bought, deposit.Player), Deposits.ArrivalOf(sql, deposit)),
+            (new(AccountKind.Bought, deposit.Player), Deposits.FirstFundedBy(sql, deposit)),
         ]);
         while (open.TryDequeue(out var next))
         {
@@ -45,8 +45,16 @@ internal static class Locks
     public static void UnlockCause(this Sql sql, string cause) =>
         Unlock(sql, $"DELETE FROM payment_lock WHERE cause = {cause} RETURNING player");
 
+    /// <summary>A player's repayments stay locked while one of its deposits is disputed.</summary>
     public static void UnlockRepayments(this Sql sql, long madeByMs) =>
-        Unlock(sql, $"DELETE FROM payment_lock WHERE cause = {Repayment} AND at_ms <= {madeByMs} RETURNING player");
+        Unlock(
+            sql,
+            $"""
+            DELETE FROM payment_lock WHERE cause = {Repayment} AND at_ms <= {madeByMs} AND NOT EXISTS
+              (SELECT 1 FROM payment_deposit d WHERE d.player = payment_lock.player AND d.state = 'Disputed')
+            RETURNING player
+            """
+        );
 
     /// <summary>An account's available balance, less its locks.</summary>
     public static long UsableOf(this Sql sql, Account account)
