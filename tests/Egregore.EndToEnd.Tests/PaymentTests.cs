@@ -15,10 +15,8 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
     [Fact]
     public async Task A_maze_is_bought_and_played_its_creator_and_a_helper_are_paid_and_a_chargeback_is_a_debt()
     {
-        // The first start only finds a port. Passkeys need a host name.
-        using var server = await ServerProcess.StartAsync(Labyrinth);
-        await server.KillAsync();
-        var site = server.Address.Replace("127.0.0.1", "localhost", StringComparison.Ordinal);
+        using var server = await ReservePortAsync();
+        var site = SiteOf(server);
         await using var stripe = new StripeSite(TimeProvider.System);
         // One short path has to earn a whole cent.
         var options = With([
@@ -48,7 +46,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         }
 
         await server.KillAsync();
-        Query(server, "UPDATE payment_order SET release_ms = release_ms - 30 * 86400000");
+        SkipHoldingPeriod(server);
         await server.RestartAsync(options);
         await UntilAsync(server, "SELECT COUNT(*) = 0 FROM payment_order WHERE state = 'Held'");
         foreach (var player in (Player[])[creator, helper])
@@ -120,7 +118,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         using var server = await ServerProcess.StartAsync(
             With(["Payments:Provider=Manual", "Payments:Instructions=By bank."])
         );
-        var site = server.Address.Replace("127.0.0.1", "localhost", StringComparison.Ordinal);
+        var site = SiteOf(server);
         await using var buyer = await SignUpAsync(site);
         await PressAsync(buyer, "Buy credits");
         var reference = (await buyer.Page.GetByText("By bank. Reference: ").InnerTextAsync()).Split(' ')[^1];
@@ -145,6 +143,51 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await PressAsync(buyer, "Buy for 50 credits", "Buy now");
         await Expect(buyer.Page.Locator("#message")).ToContainTextAsync("Your wallet is frozen");
     }
+
+    [Fact]
+    public async Task After_a_fraud_warning_an_operator_releases_an_order_and_forces_the_refund_of_its_deposit()
+    {
+        using var server = await ReservePortAsync();
+        await using var stripe = new StripeSite(TimeProvider.System);
+        await server.RestartAsync(With([.. await stripe.StartAsync(SiteOf(server))]));
+        await using var buyer = await SignUpAsync(SiteOf(server));
+        await DepositAndBuyHintsAsync(buyer);
+        await stripe.UseAsync(fake => fake.WarnOfFraud(fake.Payments[0]));
+        await UntilAsync(server, "SELECT COUNT(*) FROM payment_freeze");
+        SkipHoldingPeriod(server);
+
+        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        var question = "";
+        admin.Page.Dialog += async (_, dialog) =>
+        {
+            question = dialog.Message;
+            await dialog.AcceptAsync();
+        };
+        await Expect(admin.Page.GetByText("Orders in doubt")).ToBeVisibleAsync();
+        await admin.PictureAsync("dashboard-fraud", "[data-module=payments]");
+        await PressAsync(admin, "Release");
+        await Expect(admin.Page.GetByText("Orders in doubt")).ToHaveCountAsync(0);
+        Assert.Equal("Released", Query(server, "SELECT state FROM payment_order"));
+        await PressAsync(admin, "Refund");
+        await UntilAsync(server, "SELECT state = 'Refunded' FROM payment_deposit");
+        Assert.EndsWith("Force it?", question);
+        Assert.Equal("Refunded", Query(server, "SELECT state FROM payment_order"));
+    }
+
+    /// <summary>A stopped server, whose address the fake Stripe can be told before it restarts.</summary>
+    private static async Task<ServerProcess> ReservePortAsync()
+    {
+        var server = await ServerProcess.StartAsync(Labyrinth);
+        await server.KillAsync();
+        return server;
+    }
+
+    /// <summary>Passkeys need a host name.</summary>
+    private static string SiteOf(ServerProcess server) =>
+        server.Address.Replace("127.0.0.1", "localhost", StringComparison.Ordinal);
+
+    private static void SkipHoldingPeriod(ServerProcess server) =>
+        Query(server, "UPDATE payment_order SET release_ms = release_ms - 30 * 86400000");
 
     private static async Task<string> ReadAsync(ServerProcess server, string route)
     {
@@ -189,15 +232,20 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         return (await page.InnerTextAsync("#assets h3"), (await page.GetAttributeAsync("#assets a", "href"))!);
     }
 
+    private static async Task DepositAndBuyHintsAsync(Player buyer)
+    {
+        await PressAsync(buyer, "Buy credits", "Pay");
+        await Expect(buyer.Page.Locator("#balance")).ToHaveTextAsync("500");
+        await buyer.Page.GetByText("Go to the marketplace").ClickAsync();
+        await PressAsync(buyer, "Buy for 50 credits", "Buy now");
+        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("450 credits");
+    }
+
     private static async Task BuyAndPlayAsync(Player buyer, string site, string name)
     {
         var page = buyer.Page;
         await page.GotoAsync($"{site}/account");
-        await PressAsync(buyer, "Buy credits", "Pay");
-        await Expect(page.Locator("#balance")).ToHaveTextAsync("500");
-        await page.GetByText("Go to the marketplace").ClickAsync();
-        await PressAsync(buyer, "Buy for 50 credits", "Buy now");
-        await Expect(page.Locator("#wallet")).ToContainTextAsync("450 credits");
+        await DepositAndBuyHintsAsync(buyer);
         await PressAsync(buyer, "Buy for 400 credits");
         await buyer.PictureAsync("market-confirm");
         await PressAsync(buyer, "Buy now", "Rate 4 of 5");
