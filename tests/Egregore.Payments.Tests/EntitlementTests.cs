@@ -139,12 +139,12 @@ public sealed class EntitlementTests
     }
 
     [Fact]
-    public void A_delivery_after_its_revocation_does_nothing_and_players_cannot_deliver()
+    public void A_delivery_after_its_revocation_is_rejected_and_players_cannot_deliver()
     {
         var world = new TestWorld<Labyrinth>();
         var (ada, bob) = (world.Join("Ada"), world.Join("Bob"));
         world.Call(Calls.RevokePurchase("a", ada.Id, "hints", runsOnRefund: true));
-        world.Call(Calls.DeliverPurchase("a", ada.Id, "hints"));
+        Assert.Throws<ReducerRejectedException>(() => world.Call(Calls.DeliverPurchase("a", ada.Id, "hints")));
         Assert.ThrowsAny<Exception>(() => ada.Call(Calls.DeliverPurchase("b", ada.Id, "hints")));
         Assert.Empty(world.Rows<Labyrinth.Pouch>());
 

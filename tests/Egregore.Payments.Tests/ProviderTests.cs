@@ -95,6 +95,18 @@ public class ProviderTests : PaymentTest
     }
 
     [Fact]
+    public async Task Two_nodes_that_get_the_same_answer_do_not_ask_again()
+    {
+        Stripe.Refund(await DepositAsync(Ada), 100);
+        await Rig.SendWebhookAsync(Node, Stripe.Webhooks[^1]);
+        var (other, answers) = (await Rig.StartNodeAsync(), 0);
+        Rig.Meanwhile = () => ++answers == 1 ? other.Deposits.SynchronizeAsync() : Task.CompletedTask;
+        await Node.Deposits.SynchronizeAsync();
+        await AssertHasAsync(Ada, bought: 900);
+        Assert.False(await Node.Database.ReadAsync(Deposits.AreUnchecked));
+    }
+
+    [Fact]
     public async Task The_operator_refunds_a_deposit_once()
     {
         var (payment, _) = await SellAsync();

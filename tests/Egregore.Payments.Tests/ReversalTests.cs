@@ -1,7 +1,9 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Tests.Support;
+using Egregore.Simulation.Money;
 using static Egregore.Payments.PaymentsModule;
 
 namespace Egregore.Payments.Tests;
@@ -378,6 +380,85 @@ public class ReversalTests : PaymentTest
     }
 
     [Fact]
+    public async Task The_price_of_an_undone_product_stays_frozen_until_the_operator_confirms()
+    {
+        await RestartAsync(Rig.Options with { DepositMin = 1 });
+        var (small, large) = (await DepositAsync(Ada, 10), await DepositAsync(Ada, 290));
+        await BuyAsync(Ada, "gems", 300);
+        await ChargeBackAsync(small, 10);
+        await RefusedAsync("spent", () => Node.Deposits.RefundAsync(large.Deposit));
+        Stripe.CloseDispute(small, isWon: true);
+        await PassAsync();
+        await AssertHasAsync(Ada, bought: 300);
+        await RefusedAsync("frozen", () => BuyAsync(Ada, "gems", 300));
+        await RefusedAsync("spent", () => Node.Database.WriteAsync(sql => sql.Unfreeze(Ada)));
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada, isForced: true));
+        await BuyAsync(Ada, "gems", 300);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_decoy_sale_does_not_end_the_trail(bool isRefundedBetween)
+    {
+        var (payment, order) = await SellThroughBobToEveAsync();
+        var carol = new PeerId(1, 4);
+        var decoy = await DepositAsync(carol);
+        await BuyAsync(carol, order.Item);
+        await PassAsync(days: 30);
+        await ChargeBackAsync(payment, 1_000);
+        await AssertHasAsync(Eve, earned: 680);
+        if (isRefundedBetween)
+            await Node.Shop.RefundAsync(order.Id, buyer: null);
+        await ChargeBackAsync(decoy, 1_000);
+        await AssertHasAsync(Eve, earned: 680, locked: 680);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_takedown_does_not_end_the_trail(bool isRepaidByCard)
+    {
+        var (payment, order) = await SellThroughBobToEveAsync();
+        Rig.Assets.Removed.Add(order.Item);
+        await PassAsync();
+        await ChargeBackAsync(isRepaidByCard ? await DepositAsync(Bob) : payment, 1_000);
+        await AssertHasAsync(Eve, earned: 680, locked: 680);
+    }
+
+    [Fact]
+    public async Task Small_doubts_lock_only_their_sum_further_down_the_trail()
+    {
+        var cheap = await ListAsync(Bob, 20);
+        foreach (var buyer in (PeerId[])[new(1, 4), new(1, 5)])
+        {
+            await DepositAsync(buyer);
+            await BuyAsync(buyer, cheap, 20);
+        }
+        await SellThroughBobToEveAsync(price: 880);
+        foreach (var (payment, locked) in Stripe.Payments.Zip([17, 34, 748]))
+        {
+            Stripe.OpenInquiry(payment);
+            await PassAsync();
+            await AssertHasAsync(Eve, earned: 748, locked: locked);
+        }
+    }
+
+    [Fact]
+    public async Task The_operator_can_take_back_a_product_that_doubtful_earnings_have_bought()
+    {
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 30);
+        await BuyAsync(Bob, "gems", 300);
+        await PassAsync(days: 30);
+        await ChargeBackAsync(payment, 1_000);
+        foreach (var blocked in (await OverviewAsync()).Blocked)
+            await Node.Shop.RefundAsync(blocked.Order.Id, buyer: null);
+        Assert.Empty(Rig.Rows<Entitlement>());
+        await AssertHasAsync(Bob);
+    }
+
+    [Fact]
     public async Task An_inquiry_that_ends_with_a_refund_unlocks_nothing()
     {
         var (first, _) = await SellAsync();
@@ -425,5 +506,15 @@ public class ReversalTests : PaymentTest
         await Node.Deposits.RecordAsync(deposit.Id, 1_000, "0xabc");
         Assert.True(await OverviewAsync() is { Alerts: [], Frozen: [], Debts: 0 });
         Assert.Single(Rig.Rows<Entitlement>());
+    }
+
+    /// <summary>Bob spends his earnings from Ada's order with Eve. Both orders are released.</summary>
+    private async Task<(FakePayment Payment, Order Order)> SellThroughBobToEveAsync(long price = 800)
+    {
+        var sale = await SellAsync();
+        await PassAsync(days: 30);
+        await BuyAsync(Bob, await ListAsync(Eve, price), price);
+        await PassAsync(days: 30);
+        return sale;
     }
 }

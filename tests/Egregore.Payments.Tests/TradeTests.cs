@@ -83,10 +83,33 @@ public class TradeTests : PaymentTest
     public async Task A_purchase_that_the_game_rejects_is_refunded()
     {
         await DepositAsync(Ada);
-        Assert.Equal("Sold out.", (await BuyAsync(Ada, "sold-out", 100)).Note);
+        Assert.Equal("Buy gems first.", (await BuyAsync(Ada, "polish", 100)).Note);
         await PassAsync();
         await AssertHasAsync(Ada, bought: 1_000);
         Assert.Empty(Rig.Rows<Stall.Arrival>());
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task A_rejected_purchase_that_races_its_retry_is_delivered_or_refunded(int afterCall, bool isDelivered)
+    {
+        await DepositAsync(Ada);
+        var calls = 0;
+        Rig.Meanwhile = async () =>
+        {
+            if (++calls != afterCall)
+                return;
+            await BuyAsync(Ada, "gems", 300);
+            await Node.Shop.BuyAsync(Ada, "twice", "polish", 100);
+        };
+        var order = await Node.Shop.BuyAsync(Ada, "twice", "polish", 100);
+        await PassAsync();
+        await AssertHasAsync(Ada, bought: isDelivered ? 600 : 700);
+        Assert.Equal(
+            isDelivered ? [new(order.Id, Purchases: 1, Refunds: 0)] : [],
+            Rig.Rows<Stall.Arrival>().Where(one => one.Order == order.Id)
+        );
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed partial class PaymentsModule : Module
         int SpareRooms
     );
 
-    /// <summary>Makes deliveries idempotent. A revoked order keeps its row, so a late delivery does nothing.</summary>
+    /// <summary>Makes deliveries idempotent. A revoked or cancelled order has an inactive row.</summary>
     [Table(Scope = Scope.Game, Private = true)]
     internal sealed partial record DeliveredOrder([Key] string Order, bool IsActive, int PlayMinutes);
 
@@ -111,12 +111,23 @@ public sealed partial class PaymentsModule : Module
     [Reducer(Internal = true)]
     private void DeliverPurchase(ReducerContext ctx, string order, PeerId player, string item)
     {
+        if (DeliveredOrders.Find(order) is { IsActive: false })
+            throw ctx.Reject("The game has declined this purchase.");
         if (DeliveredOrders.Contains(order))
             return;
         var minutes = Products.FirstOrDefault(product => product.Id == item)?.PlayMinutes ?? 0;
         DeliveredOrders.Insert(new(order, IsActive: true, minutes));
         Add(player, item, 1, minutes);
         OnPurchase?.Invoke(ctx, new(order, player, item));
+    }
+
+    /// <summary>Rules out the delivery of an order. It rejects if that has happened already.</summary>
+    [Reducer(Internal = true)]
+    private void CancelPurchase(ReducerContext ctx, string order)
+    {
+        if (DeliveredOrders.Find(order) is { IsActive: true })
+            throw ctx.Reject("This purchase has been delivered.");
+        DeliveredOrders.Put(new(order, IsActive: false, PlayMinutes: 0));
     }
 
     /// <summary>Takes an order's item back, once.</summary>

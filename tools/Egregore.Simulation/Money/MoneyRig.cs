@@ -127,10 +127,16 @@ internal sealed class MoneyRig : IGameLink, IDisposable
     public async Task CallAsync(ReducerCall call)
     {
         Survive();
-        lock (World)
-            World.Call(call);
-        await Meanwhile();
-        Survive();
+        try
+        {
+            lock (World)
+                World.Call(call);
+        }
+        finally
+        {
+            await Meanwhile();
+            Survive();
+        }
     }
 
     public IReadOnlyList<TRow> Rows<TRow>()

@@ -57,7 +57,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         for (var i = 0; i < 3; i++)
         {
             await AskAsync(node =>
-                node.Database.WriteAsync(sql => _assets.Keys.ToList().ForEach(one => sql.Unfreeze(one)))
+                node.Database.WriteAsync(sql => _assets.Keys.ToList().ForEach(one => sql.Unfreeze(one, isForced: true)))
             );
             await PassAsync(Times.DayMs);
         }
@@ -69,7 +69,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         {
             < 4 or 14 or 15 => BuyAsync(group[_random.Chance(0.7) ? 0 : 1], _assets[Pick(group[1..])], Price),
             4 or 5 => BuyAsync(group[0], "gems", 300),
-            6 => BuyAsync(group[0], "sold-out", 100),
+            6 => BuyAsync(group[0], "polish", 100),
             7 or 16 => DepositAsync(Pick([group[0], .. group])),
             8 or 9 => WorkAsync(Pick(group[1..]), Pick([group[0], group[0], group[2], default])),
             10 when _check.Orders.Count > 0 => RefundAsync(Pick([.. _check.Orders]), Pick<PeerId?>([group[0], null])),
@@ -103,7 +103,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
             await node.Database.WriteAsync(sql =>
             {
                 Orders.CoverClaim(sql, player);
-                sql.Unfreeze(player);
+                sql.Unfreeze(player, isForced: true);
             });
             foreach (var payout in (await node.Database.ReadAsync(sql => new Wallet(sql, node, player))).Payouts)
             {

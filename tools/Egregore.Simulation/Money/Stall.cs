@@ -9,7 +9,7 @@ internal sealed partial class Stall : Game
     public static readonly Product[] Products =
     [
         new("gems", "Gems", 300) { IsConsumable = true },
-        new("sold-out", "Rejected by the game", 100),
+        new("polish", "Rejected unless the buyer owns gems", 100),
     ];
 
     [Table(Scope = Scope.Game, Private = true)]
@@ -21,7 +21,11 @@ internal sealed partial class Stall : Game
             {
                 Products = Products,
                 OnPurchase = (ctx, purchase) =>
-                    Count(purchase.Item == "sold-out" ? throw ctx.Reject("Sold out.") : purchase, 1, 0),
+                {
+                    if (purchase.Item == "polish" && !ctx.Owns(purchase.Player, "gems"))
+                        throw ctx.Reject("Buy gems first.");
+                    Count(purchase, 1, 0);
+                },
                 OnRefund = (_, purchase) => Count(purchase, 0, 1),
             },
         ];

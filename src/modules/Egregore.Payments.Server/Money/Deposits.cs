@@ -129,6 +129,8 @@ internal sealed class Deposits(
         {
             if (Find(sql, id) is not { Payment: not "" } deposit)
                 throw PaymentRefusal.Unknown("paid deposit at Stripe. For a manual one, record 0 credits");
+            if (!isForced)
+                sql.RequireNoUndoneProduct(deposit.Player);
             if (!isForced && Unspent(sql, deposit) < deposit.Credited * Ledger.Credit)
                 throw PaymentRefusal.Conflict("spent", "These credits are spent, so a forced refund can be your loss.");
             sql.Run($"UPDATE payment_deposit SET wants_refund = 1, due_ms = 1, version = version + 1 WHERE id = {id}");
@@ -279,11 +281,15 @@ internal sealed class Deposits(
         {
             if (refusal is not null)
                 Reconciliation.Report(sql, $"{deposit.Id}-refund", $"{deposit.Id} was not refunded: {refusal}");
-            // After another node or a notice has come between, nobody knows which state is the newer one.
-            if (status is not null && Find(sql, deposit.Id)!.Version == deposit.Version)
+            // After another node or a notice has come between, nobody knows which state is the newer one. Only a
+            // difference calls for another request, or two nodes would keep overtaking each other.
+            var stored = Find(sql, deposit.Id)!;
+            if (status is null)
+                SetDue(sql, deposit.Id, 0);
+            else if (stored.Version == deposit.Version)
                 Apply(sql, deposit, status);
-            else
-                SetDue(sql, deposit.Id, status is null ? 0 : 1);
+            else if ((stored.State, stored.Credited) != (status.State, Math.Min(status.Credits, stored.Credits)))
+                SetDue(sql, deposit.Id, 1);
         });
     }
 }

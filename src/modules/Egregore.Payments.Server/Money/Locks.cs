@@ -12,28 +12,18 @@ internal static class Locks
 {
     private const string Repayment = "repayment";
 
-    /// <summary>
-    /// Locks the shares of every released sale that a deposit may have paid for, whatever its size. Where a seller no
-    /// longer has its share, it follows that seller's earnings to the next.
-    /// </summary>
-    public static void LockSales(this Sql sql, Deposit deposit, string cause)
-    {
-        Queue<(Account Source, long Since)> open = new([
-            (new(AccountKind.Bought, deposit.Player), Deposits.FirstFundedBy(sql, deposit)),
-        ]);
-        while (open.TryDequeue(out var next))
-        {
-            foreach (var (order, share) in SharesPaidFrom(sql, next.Source, next.Since))
-            {
-                if (Add(sql, order, share.Credit.Player, cause, share.Amount) && sql.HasShortfall(share.Credit.Player))
-                    open.Enqueue((share.Credit, share.Number));
-            }
-        }
-    }
+    /// <summary>Locks a part of a whole share, once for each cause.</summary>
+    public static void AddLock(this Sql sql, string subject, PeerId player, string cause, long amount, long whole) =>
+        sql.Run(
+            $"""
+            INSERT INTO payment_lock AS old VALUES ({subject}, {player}, {cause}, {amount}, {sql.NowMs}, {whole})
+            ON CONFLICT (subject, player, cause) DO UPDATE SET amount = {amount} WHERE old.amount < {amount}
+            """
+        );
 
     /// <summary>Bought credit that pays off a debt can be charged back too, so it frees no earnings yet.</summary>
     public static void LockRepayment(this Sql sql, string transfer, PeerId player, long amount) =>
-        Add(sql, transfer, player, Repayment, amount);
+        sql.AddLock(transfer, player, Repayment, amount, whole: amount);
 
     public static void UnlockOrder(this Sql sql, string order) =>
         Unlock(sql, $"DELETE FROM payment_lock WHERE subject = {order} RETURNING player");
@@ -70,30 +60,9 @@ internal static class Locks
     public static bool HasShortfall(this Sql sql, PeerId player) =>
         sql.DebtOf(player) > 0 || sql.Exists($"SELECT 1 FROM payment_shortfall WHERE player = {player}");
 
-    private static IEnumerable<(string Order, Transfer Share)> SharesPaidFrom(Sql sql, Account source, long since) =>
-        from order in sql.Rows<string>(
-            $"""
-            SELECT id FROM payment_order WHERE buyer = {source.Player} AND kind = 'Asset' AND state = 'Released'
-            ORDER BY at_ms DESC
-            """
-        )
-        let legs = Chain.Read(sql, order)
-        where legs.Exists(leg => leg.Debit == source && leg.Number > since)
-        from leg in legs
-        where leg.Credit.Kind == AccountKind.Earned
-        select (order, leg);
-
     private static void Unlock(Sql sql, FormattableString delete)
     {
         var chain = new Chain(sql, $"unlock-{sql.Find<long>($"SELECT MAX(number) FROM ledger_transfer")}");
         sql.Rows<PeerId>(delete).ForEach(player => chain.RepayDebt(player));
     }
-
-    private static bool Add(Sql sql, string subject, PeerId player, string cause, long amount) =>
-        sql.Run(
-            $"""
-            INSERT INTO payment_lock VALUES ({subject}, {player}, {cause}, {amount}, {sql.NowMs})
-            ON CONFLICT DO NOTHING
-            """
-        ) > 0;
 }

@@ -5,7 +5,7 @@ namespace Egregore.Payments.Server.Storage;
 /// <summary>Creates or upgrades the tables, and stores named settings beside them.</summary>
 internal static class Schema
 {
-    private const string Version = "2";
+    private const int Version = 3;
 
     /// <exception cref="InvalidDataException">The tables are of another version.</exception>
     public static void Prepare(Sql sql, bool isPostgres)
@@ -19,12 +19,13 @@ internal static class Schema
             sql.RunScript(Read(isPostgres ? "postgres.sql" : "sqlite.sql"));
             sql.Set("schema", "1");
         }
-        if (sql.Setting("schema") == "1")
+        var version = int.Parse(sql.Setting("schema")!, CultureInfo.InvariantCulture);
+        while (version < Version)
         {
-            sql.RunScript(Read("version-2.sql"));
-            sql.Set("schema", Version);
+            sql.RunScript(Read($"version-{++version}.sql"));
+            sql.Set("schema", $"{version}");
         }
-        if (sql.Setting("schema") != Version)
+        if (version > Version)
             throw new InvalidDataException("it is of a newer version of Egregore");
     }
 

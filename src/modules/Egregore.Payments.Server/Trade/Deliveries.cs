@@ -99,7 +99,9 @@ internal sealed class Deliveries(PaymentDatabase database, IGameLink game, Failu
         }
         else if (await RejectionOfAsync(Calls.DeliverPurchase(id, buyer, item)) is { } reason)
         {
-            await database.WriteAsync(sql => Orders.Refund(sql, sql.FindOrder(id)!, reason));
+            // Another attempt may find the game in another state, so the game decides which outcome is final.
+            if (await RejectionOfAsync(Calls.CancelPurchase(id)) is null)
+                await database.WriteAsync(sql => Orders.Refund(sql, sql.FindOrder(id)!, reason));
             return;
         }
 

@@ -120,8 +120,11 @@ internal static class Orders
                 return;
             if (Chain.Read(sql, order.Id).Find(one => one.Credit.Kind == Escrow) is not { } money)
                 continue;
-            if (order.State == OrderState.Held || (order.Kind == OrderKind.Product && money.Number > depositEntry))
-                Undo(sql, order, "The payment for these credits was reversed.", isReversal: true);
+            if (order.State != OrderState.Held && (order.Kind != OrderKind.Product || money.Number < depositEntry))
+                continue;
+            Undo(sql, order, "The payment for these credits was reversed.", isReversal: true);
+            if (order.Kind == OrderKind.Product)
+                sql.Freeze(buyer, Freezes.UndoneProduct);
         }
     }
 

@@ -26,7 +26,7 @@ internal readonly record struct Earning(
 /// </summary>
 /// <remarks>
 /// Each result becomes the sample with a probability that is proportional to its price (monetary unit sampling). The
-/// expected pay is therefore the price of the true results, whatever the others claim, even if accomplices confirm them.
+/// expected pay is therefore the price of the true results, whatever the others claim and accomplices confirm.
 /// Payers do not share a batch, or a helper could hide lies among worthless tasks that it has ordered itself.
 /// </remarks>
 internal sealed class PayBatch(OwnerEntry owner, long dueUs)

@@ -1,0 +1,79 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
+using static Egregore.Payments.Server.Accounting.AccountKind;
+
+namespace Egregore.Payments.Server.Money;
+
+/// <summary>Follows a doubtful deposit through released orders, and <see cref="Locks">locks</see> them.</summary>
+internal static class MoneyTrail
+{
+    /// <summary>
+    /// Locks the shares of every sale that a deposit may have paid for. Where a seller no longer has its share, the
+    /// trail goes on through that seller's purchases. No lock exceeds the amount that can have come this way.
+    /// </summary>
+    public static void LockSales(this Sql sql, Deposit deposit, string cause)
+    {
+        var sales = PaidFrom(sql, new(Bought, deposit.Player), Deposits.FirstFundedBy(sql, deposit))
+            .FindAll(one => one.Order.Kind == OrderKind.Asset);
+        var limit = sales.SelectMany(one => one.Shares).Sum(share => share.Amount);
+        // The deposit may also have paid what its owner owed as a seller.
+        if (FirstDoubtfulEarning(sql, deposit.Player) < long.MaxValue)
+            limit += deposit.Credits * Ledger.Credit;
+
+        Queue<PeerId> sellers = new([deposit.Player, .. Lock(sql, sales, cause, limit)]);
+        Dictionary<PeerId, long> followedSince = [];
+        while (sellers.TryDequeue(out var seller))
+        {
+            var since = sql.HasShortfall(seller) ? FirstDoubtfulEarning(sql, seller) : long.MaxValue;
+            if (since >= followedSince.GetValueOrDefault(seller, long.MaxValue))
+                continue;
+            followedSince[seller] = since;
+            Lock(sql, PaidFrom(sql, new(Earned, seller), since), cause, limit).ForEach(sellers.Enqueue);
+        }
+    }
+
+    /// <returns>The sellers, also of refunded orders: they may still owe their shares.</returns>
+    private static List<PeerId> Lock(Sql sql, List<Sale> sales, string cause, long limit)
+    {
+        foreach (var (order, shares) in sales.Where(one => one.Order.State == OrderState.Released))
+        {
+            // A product has no seller. Its empty lock only puts it before the operator.
+            if (order.Kind == OrderKind.Product)
+                sql.AddLock(order.Id, order.Buyer, cause, amount: 0, whole: 0);
+            foreach (var share in shares)
+                sql.AddLock(order.Id, share.Credit.Player, cause, Math.Min(share.Amount, limit), share.Amount);
+        }
+        return [.. sales.SelectMany(one => one.Shares).Select(share => share.Credit.Player).Distinct()];
+    }
+
+    /// <summary>
+    /// The entry of a seller's oldest share that is locked or was refunded; <see cref="long.MaxValue"/> if none is.
+    /// Later earnings stand in for that one, so a doubt about them reaches as far back.
+    /// </summary>
+    private static long FirstDoubtfulEarning(Sql sql, PeerId seller) =>
+        sql.Find<long>(
+            $"""
+            SELECT COALESCE(MIN(t.number), {long.MaxValue})
+            FROM ledger_transfer t JOIN payment_order o ON o.id = SUBSTR(t.id, 1, LENGTH(t.id) - LENGTH('/0:end'))
+            WHERE t.credit = {new Account(Earned, seller)} AND t.phase = 'Posted'
+              AND (o.state = 'Refunded' OR o.id IN (SELECT subject FROM payment_lock))
+            """
+        );
+
+    private static List<Sale> PaidFrom(Sql sql, Account source, long since) =>
+        [
+            .. from order in sql.Rows<Order>(
+                $"SELECT * FROM payment_order WHERE buyer = {source.Player} AND kind <> 'Work' AND state <> 'Held'"
+            )
+            let legs = Chain.Read(sql, order.Id)
+            where legs.Exists(leg => leg.Debit == source && leg.Number > since)
+            select new Sale(order, legs.FindAll(leg => leg.Credit.Kind == Earned && IsPosted(sql, leg))),
+        ];
+
+    private static bool IsPosted(Sql sql, Transfer share) =>
+        sql.FindTransfer(share.Id + Transfer.EndSuffix) is { Phase: Phase.Posted };
+
+    /// <summary>An order, with the shares that have reached its sellers.</summary>
+    private sealed record Sale(Order Order, List<Transfer> Shares);
+}

@@ -1,0 +1,16 @@
+-- A lock can cover a part of a share. The parts of several causes add up, to the whole at most.
+ALTER TABLE payment_lock ADD COLUMN whole bigint NOT NULL DEFAULT 0;
+UPDATE payment_lock SET whole = amount;
+
+DROP VIEW payment_shortfall;
+DROP VIEW payment_locked;
+
+CREATE VIEW payment_locked AS
+  SELECT player, SUM(CASE WHEN parts < whole THEN parts ELSE whole END) AS amount
+  FROM (SELECT player, SUM(amount) AS parts, MAX(whole) AS whole FROM payment_lock GROUP BY subject, player) shares
+  GROUP BY player;
+
+-- The players who have spent or cashed out some of their locked earnings.
+CREATE VIEW payment_shortfall AS
+  SELECT player FROM payment_locked LEFT JOIN ledger_account ON name = 'Earned:' || player
+  WHERE amount > COALESCE(balance - reserved, 0);
