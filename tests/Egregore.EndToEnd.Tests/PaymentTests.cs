@@ -66,7 +66,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
 
         await UntilAsync(server, "SELECT state = 'ChargedBack' FROM payment_deposit");
         await buyer.Page.GotoAsync($"{site}/account");
-        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("You owe 401 credits ($4.01)");
+        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("You owe 450 credits ($4.50)");
         await buyer.Page.GetByText("Purchases").ClickAsync();
         await buyer.PictureAsync("wallet-buyer", "main");
         await CheckBooksAsync(server);
@@ -273,10 +273,12 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await admin.Page.SetViewportSizeAsync(1_200, 800);
         await PressAsync(admin, "Reconcile now");
         var panel = admin.Page.Locator("[data-module=payments]");
-        await Expect(panel).ToContainTextAsync(new Regex(@"Players’ debts\$4.01.*Fees\$1.94.*DisputesLost"));
+        await Expect(panel).ToContainTextAsync(new Regex(@"Players’ debts\$4.50.*Fees\$1.94.*DisputesLost"));
         await Expect(panel).Not.ToContainTextAsync("Mismatches");
         await admin.PictureAsync("dashboard-doubt", "[data-module=payments]");
         admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("7");
+        await PressAsync(admin, "Repay");
+        await Expect(panel).ToContainTextAsync("Players’ debts$4.01");
         await PressAsync(admin, "Refund");
         await Expect(panel).ToContainTextAsync("Players’ debts$3.41");
         // The seller now owes most of the loss, and is the first debtor.

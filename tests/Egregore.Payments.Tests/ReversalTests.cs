@@ -242,7 +242,7 @@ public class ReversalTests : PaymentTest
     [Theory]
     [InlineData(0)]
     [InlineData(30)]
-    public async Task A_refund_of_spent_credit_takes_the_product_and_freezes_what_is_left_of_its_price(int afterDays)
+    public async Task A_refund_of_spent_credit_revokes_the_product_and_freezes_the_wallet(int afterDays)
     {
         await RestartAsync(Rig.Options with { DepositMin = 1 });
         await DepositAsync(Ada, 290);
@@ -253,6 +253,8 @@ public class ReversalTests : PaymentTest
         await Node.Deposits.RefundAsync(small.Deposit, isForced: true);
         await PassAsync(days: 1);
         Assert.Empty(Rig.Rows<Entitlement>());
+        await AssertHasAsync(Ada, debt: 10);
+        await RepayAsync();
         await AssertHasAsync(Ada, bought: 290);
         await RefusedAsync("frozen", async () => await BuyAsync(Ada, await ListAsync(Bob, 290), 290));
     }
@@ -318,7 +320,7 @@ public class ReversalTests : PaymentTest
         await ChargeBackAsync(first, 1_000);
         await ChargeBackAsync(second, 1_000);
         Assert.Empty(Rig.Rows<Entitlement>());
-        await AssertHasAsync(Ada);
+        await AssertHasAsync(Ada, debt: 300);
     }
 
     [Fact]
@@ -380,7 +382,7 @@ public class ReversalTests : PaymentTest
     }
 
     [Fact]
-    public async Task The_price_of_an_undone_product_stays_frozen_until_the_operator_confirms()
+    public async Task The_price_of_a_revoked_product_is_withheld_until_the_operator_repays_it()
     {
         await RestartAsync(Rig.Options with { DepositMin = 1 });
         var (small, large) = (await DepositAsync(Ada, 10), await DepositAsync(Ada, 290));
@@ -389,11 +391,41 @@ public class ReversalTests : PaymentTest
         await RefusedAsync("spent", () => Node.Deposits.RefundAsync(large.Deposit));
         Stripe.CloseDispute(small, isWon: true);
         await PassAsync();
+        await AssertHasAsync(Ada);
+        await RepayAsync();
         await AssertHasAsync(Ada, bought: 300);
-        await RefusedAsync("frozen", () => BuyAsync(Ada, "gems", 300));
-        await RefusedAsync("spent", () => Node.Database.WriteAsync(sql => sql.Unfreeze(Ada)));
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada, isForced: true));
-        await BuyAsync(Ada, "gems", 300);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public async Task A_takedown_reaches_no_kind_of_credit_in_a_withheld_price(int afterDays)
+    {
+        await RestartAsync(Rig.Options with { DepositMin = 1 });
+        await DepositAsync(Ada, 200);
+        var sale = await BuyAsync(Ada, await ListAsync(Bob, 200), 200);
+        await PassAsync(days: 30);
+        await Node.Shop.GrantAsync(Bob, "gift", 120);
+        var small = await DepositAsync(Bob, 10);
+        await BuyAsync(Bob, "gems", 300);
+        await PassAsync(afterDays);
+        await ChargeBackAsync(small, 10);
+        Rig.Assets.Removed.Add(sale.Item);
+        await PassAsync();
+        await AssertHasAsync(Ada, bought: 30);
+        await AssertHasAsync(Bob, debt: 180);
+        await RepayAsync();
+        await AssertHasAsync(Bob, granted: 120);
+    }
+
+    [Fact]
+    public async Task A_small_deposit_locks_only_its_amount_of_a_large_sale()
+    {
+        var small = await DepositAsync(Ada, 500);
+        await SellAsync();
+        await PassAsync(days: 30);
+        await ChargeBackAsync(small, 500);
+        await AssertHasAsync(Bob, earned: 850, locked: 500);
     }
 
     [Theory]
@@ -455,6 +487,8 @@ public class ReversalTests : PaymentTest
         foreach (var blocked in (await OverviewAsync()).Blocked)
             await Node.Shop.RefundAsync(blocked.Order.Id, buyer: null);
         Assert.Empty(Rig.Rows<Entitlement>());
+        await AssertHasAsync(Bob, debt: 300);
+        await RepayAsync();
         await AssertHasAsync(Bob);
     }
 
@@ -484,6 +518,7 @@ public class ReversalTests : PaymentTest
         {
             sql.RunScript("DROP VIEW payment_shortfall; DROP VIEW payment_locked; DROP TABLE payment_lock");
             sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
+            sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
             sql.Set("schema", "1");
         });
         await RestartAsync(Rig.Options);
@@ -506,6 +541,14 @@ public class ReversalTests : PaymentTest
         await Node.Deposits.RecordAsync(deposit.Id, 1_000, "0xabc");
         Assert.True(await OverviewAsync() is { Alerts: [], Frozen: [], Debts: 0 });
         Assert.Single(Rig.Rows<Entitlement>());
+    }
+
+    /// <summary>The operator repays the only withheld price, and repeats the request.</summary>
+    private async Task RepayAsync()
+    {
+        var id = Assert.Single((await OverviewAsync()).Withheld).Order.Id;
+        for (var i = 0; i < 2; i++)
+            await Node.Database.WriteAsync(sql => Withholding.Repay(sql, id));
     }
 
     /// <summary>Bob spends his earnings from Ada's order with Eve. Both orders are released.</summary>

@@ -238,7 +238,7 @@ public class TradeTests : PaymentTest
             await Node.Shop.RefundAsync(order.Id, buyer: null);
         await ChargeBackAsync(payment, 1_000);
         await AssertHasAsync(Bob, granted: 100);
-        await AssertHasAsync(Ada);
+        await AssertHasAsync(Ada, debt: isRefundedFirst ? 0 : 300);
     }
 
     [Fact]
@@ -265,6 +265,16 @@ public class TradeTests : PaymentTest
         await WorkAsync(Bob, payer: default, 400);
         await PassAsync(days: 30);
         await AssertHasAsync(Bob, granted: 100, earned: 300);
+    }
+
+    [Fact]
+    public async Task A_helpers_new_payee_gets_none_of_its_past_work()
+    {
+        Assert.True(await Node.Payroll.TryRecordAsync([ReceiptFor(Eve, default, 7)]));
+        await Node.Payroll.LinkAsync(Eve, Bob);
+        await Node.Payroll.CollectAsync(Eve, Eve);
+        await AssertHasAsync(Bob, granted: 7);
+        await AssertHasAsync(Eve);
     }
 
     [Fact]

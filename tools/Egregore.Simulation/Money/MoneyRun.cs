@@ -57,7 +57,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         for (var i = 0; i < 3; i++)
         {
             await AskAsync(node =>
-                node.Database.WriteAsync(sql => _assets.Keys.ToList().ForEach(one => sql.Unfreeze(one, isForced: true)))
+                node.Database.WriteAsync(sql => _assets.Keys.ToList().ForEach(one => sql.Unfreeze(one)))
             );
             await PassAsync(Times.DayMs);
         }
@@ -96,14 +96,16 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         return ListAsync(seller);
     }
 
-    /// <summary>A trusting operator covers a player's claim, unfreezes it, and declines its pending payouts.</summary>
+    /// <summary>A trusting operator covers, repays and unfreezes a player, and declines its pending payouts.</summary>
     private Task<bool> SupportAsync(PeerId player) =>
         AskAsync(async node =>
         {
             await node.Database.WriteAsync(sql =>
             {
                 Orders.CoverClaim(sql, player);
-                sql.Unfreeze(player, isForced: true);
+                sql.Rows<string>($"SELECT id FROM payment_order WHERE buyer = {player} AND is_withheld = 1")
+                    .ForEach(order => Withholding.Repay(sql, order));
+                sql.Unfreeze(player);
             });
             foreach (var payout in (await node.Database.ReadAsync(sql => new Wallet(sql, node, player))).Payouts)
             {

@@ -30,6 +30,9 @@ internal enum AccountKind
     /// <summary>What sellers could not return to a player or, once that is covered, to the operator.</summary>
     Claims,
 
+    /// <summary>The prices of revoked products, until the operator repays them.</summary>
+    Withheld,
+
     /// <summary>A player's free credit.</summary>
     Granted,
 

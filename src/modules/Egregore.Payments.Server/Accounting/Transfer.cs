@@ -24,6 +24,7 @@ internal enum Reason
     HelperShare,
     Work,
     Refund,
+    Withheld,
     Payout,
     Fee,
 }

@@ -9,7 +9,7 @@ namespace Egregore.Payments.Server.Api;
 /// <summary>The body of the operator's changes. Each route reads the fields that it needs.</summary>
 /// <param name="Credits">Of a grant, or received in all for a manual deposit.</param>
 /// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
-/// <param name="Force">Refunds a deposit or unfreezes a wallet even if its credits may be spent.</param>
+/// <param name="Force">Refunds a deposit even if its credits are spent.</param>
 internal sealed record BooksRequest(long Credits = -1, string? Reference = null, bool Force = false);
 
 /// <summary>The routes for holders of an API key. The audit log records each change with its target.</summary>
@@ -36,8 +36,8 @@ internal static class BooksApi
         Change("/players/{id}/freeze", "Freezes a wallet", (id, _) =>
             database.WriteAsync(sql => sql.Freeze(Input.Player(id), "operator"))
         );
-        Change("/players/{id}/unfreeze", "Unfreezes a wallet", (id, body) =>
-            database.WriteAsync(sql => sql.Unfreeze(Input.Player(id), body.Force))
+        Change("/players/{id}/unfreeze", "Unfreezes a wallet", (id, _) =>
+            database.WriteAsync(sql => sql.Unfreeze(Input.Player(id)))
         );
         Change("/players/{id}/cover", "Pays a claim in free credit", (id, _) =>
             database.WriteAsync(sql => Orders.CoverClaim(sql, Input.Player(id)))
@@ -47,6 +47,9 @@ internal static class BooksApi
         );
         Change("/orders/{id}/release", "Releases a prize or a blocked order", (id, _) =>
             payments.Shop.ReleaseAsync(id)
+        );
+        Change("/orders/{id}/repay", "Returns the withheld price of a revoked product", (id, _) =>
+            database.WriteAsync(sql => Withholding.Repay(sql, id))
         );
         Change("/deposits/{id}/refund", "Refunds a deposit through Stripe", (id, body) =>
             payments.Deposits.RefundAsync(id, body.Force)

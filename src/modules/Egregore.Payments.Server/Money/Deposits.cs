@@ -129,8 +129,6 @@ internal sealed class Deposits(
         {
             if (Find(sql, id) is not { Payment: not "" } deposit)
                 throw PaymentRefusal.Unknown("paid deposit at Stripe. For a manual one, record 0 credits");
-            if (!isForced)
-                sql.RequireNoUndoneProduct(deposit.Player);
             if (!isForced && Unspent(sql, deposit) < deposit.Credited * Ledger.Credit)
                 throw PaymentRefusal.Conflict("spent", "These credits are spent, so a forced refund can be your loss.");
             sql.Run($"UPDATE payment_deposit SET wants_refund = 1, due_ms = 1, version = version + 1 WHERE id = {id}");

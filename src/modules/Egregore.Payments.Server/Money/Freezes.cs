@@ -4,14 +4,10 @@ using Egregore.Payments.Server.Storage;
 namespace Egregore.Payments.Server.Money;
 
 /// <summary>
-/// A frozen player cannot deposit, buy or be paid out. The cause is a deposit in doubt, a product that a reversal has
-/// undone, or the operator.
+/// A frozen player cannot deposit, buy or be paid out. The cause is a deposit in doubt, or the operator.
 /// </summary>
 internal static class Freezes
 {
-    /// <summary>The server cannot know whether the product was used up, so only the operator ends this cause.</summary>
-    public const string UndoneProduct = "undone-product";
-
     public static bool IsFrozen(this Sql sql, PeerId player) =>
         sql.Exists($"SELECT 1 FROM payment_freeze WHERE player = {player}");
 
@@ -32,20 +28,10 @@ internal static class Freezes
     }
 
     /// <summary>It also dismisses fraud warnings. Sales that a dispute or a reversal has locked stay locked.</summary>
-    public static void Unfreeze(this Sql sql, PeerId player, bool isForced = false)
+    public static void Unfreeze(this Sql sql, PeerId player)
     {
-        if (!isForced)
-            sql.RequireNoUndoneProduct(player);
         var causes = sql.Rows<string>($"DELETE FROM payment_freeze WHERE player = {player} RETURNING cause");
         causes.FindAll(cause => cause.StartsWith(Notice.Fraud, StringComparison.Ordinal)).ForEach(sql.UnlockCause);
-    }
-
-    /// <summary>Makes the operator confirm, before a player gets at the price of an undone product.</summary>
-    public static void RequireNoUndoneProduct(this Sql sql, PeerId player)
-    {
-        const string Why = "A reversal has returned the price of a product that this player may have used up.";
-        if (sql.Exists($"SELECT 1 FROM payment_freeze WHERE player = {player} AND cause = {UndoneProduct}"))
-            throw PaymentRefusal.Conflict("spent", Why);
     }
 
     /// <summary>Refuses a player who is frozen, or whose count of requests has reached the daily limit.</summary>

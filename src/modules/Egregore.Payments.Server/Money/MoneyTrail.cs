@@ -10,16 +10,16 @@ internal static class MoneyTrail
 {
     /// <summary>
     /// Locks the shares of every sale that a deposit may have paid for. Where a seller no longer has its share, the
-    /// trail goes on through that seller's purchases. No lock exceeds the amount that can have come this way.
+    /// trail goes on through that seller's purchases. No single lock exceeds the deposit.
     /// </summary>
     public static void LockSales(this Sql sql, Deposit deposit, string cause)
     {
         var sales = PaidFrom(sql, new(Bought, deposit.Player), Deposits.FirstFundedBy(sql, deposit))
             .FindAll(one => one.Order.Kind == OrderKind.Asset);
-        var limit = sales.SelectMany(one => one.Shares).Sum(share => share.Amount);
-        // The deposit may also have paid what its owner owed as a seller.
-        if (FirstDoubtfulEarning(sql, deposit.Player) < long.MaxValue)
-            limit += deposit.Credits * Ledger.Credit;
+        var limit = deposit.Credits * Ledger.Credit;
+        // Its sales are all that the deposit has paid for, unless its owner has had debts as a seller.
+        if (FirstDoubtfulEarning(sql, deposit.Player) == long.MaxValue)
+            limit = Math.Min(limit, sales.SelectMany(one => one.Shares).Sum(share => share.Amount));
 
         Queue<PeerId> sellers = new([deposit.Player, .. Lock(sql, sales, cause, limit)]);
         Dictionary<PeerId, long> followedSince = [];

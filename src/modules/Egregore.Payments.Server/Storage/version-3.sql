@@ -14,3 +14,6 @@ CREATE VIEW payment_locked AS
 CREATE VIEW payment_shortfall AS
   SELECT player FROM payment_locked LEFT JOIN ledger_account ON name = 'Earned:' || player
   WHERE amount > COALESCE(balance - reserved, 0);
+
+ALTER TABLE payment_order ADD COLUMN is_withheld bigint NOT NULL DEFAULT 0;
+CREATE INDEX payment_order_withheld ON payment_order (at_ms) WHERE is_withheld = 1;

@@ -19,7 +19,7 @@ internal enum OrderState
 
 /// <summary>
 /// A purchase. <c>DueMs</c> is above 0 until the game knows its state. The note says why it was refunded, or why it
-/// cannot be returned.
+/// cannot be returned. For <c>IsWithheld</c>, see <see cref="Withholding"/>.
 /// </summary>
 internal sealed record Order(
     string Id,
@@ -34,7 +34,8 @@ internal sealed record Order(
     long ReleaseMs = 0,
     long DueMs = 0,
     long Stars = 0,
-    string Note = ""
+    string Note = "",
+    bool IsWithheld = false
 );
 
 internal enum ListingState

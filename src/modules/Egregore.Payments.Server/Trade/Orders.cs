@@ -32,7 +32,7 @@ internal static class Orders
     /// <exception cref="PaymentRefusal">The buyer has too little credit.</exception>
     public static void Place(Sql sql, Order order, int holdDays, params Share[] shares)
     {
-        var (id, kind, buyer, seller, item, title, amount, state, _, _, _, _, _) = order;
+        var (id, kind, buyer, seller, item, title, amount, state, _, _, _, _, _, _) = order;
         var (chain, left) = (new Chain(sql, id), amount);
         foreach (var source in kind == OrderKind.Work ? [HelperBudget] : new[] { Granted, Bought, Earned })
         {
@@ -59,7 +59,7 @@ internal static class Orders
         sql.Run(
             $"""
             INSERT INTO payment_order VALUES ({id}, {kind}, {buyer}, {seller}, {item}, {title}, {amount}, {state},
-              {sql.NowMs}, {releaseMs}, {DueMs(sql, order)}, 0, '')
+              {sql.NowMs}, {releaseMs}, {DueMs(sql, order)}, 0, '', 0)
             """
         );
         Recount(sql, order.Item);
@@ -103,28 +103,39 @@ internal static class Orders
     /// </summary>
     public static void Refund(Sql sql, Order order, string note) => Undo(sql, order, note, isReversal: false);
 
+    /// <summary>Undoes an order whose payment is reversed or in doubt. A product's price is withheld.</summary>
+    public static void Revoke(Sql sql, Order order, string note) => Undo(sql, order, note, isReversal: true);
+
+    /// <summary>Whether the money that has paid for an order is disputed, owed or locked.</summary>
+    public static bool IsInDoubt(Sql sql, Order order) =>
+        sql.IsFrozen(order.Buyer)
+        || sql.HasShortfall(order.Buyer)
+        || sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {order.Buyer} AND state = 'Disputed'")
+        || sql.Exists($"SELECT 1 FROM payment_lock WHERE subject = {order.Id}");
+
     /// <summary>
     /// After a final reversal: undoes a player's purchases until they cover its debt, the held and the newest first. Of
     /// released ones, it undoes only the products since the deposit, so no seller loses earnings by another's act.
     /// </summary>
     public static void Unwind(Sql sql, PeerId buyer, long depositEntry)
     {
-        var undecided =
+        // Open disputes are undecided, and withheld prices stand against the debt without paying it.
+        var covered =
             Ledger.Credit
             * sql.Find<long>(
                 $"SELECT SUM(credits - credited) FROM payment_deposit WHERE player = {buyer} AND state = 'Disputed'"
             );
         foreach (var order in Standing(sql, buyer).Where(order => order.Kind != OrderKind.Work))
         {
-            if (sql.DebtOf(buyer) <= undecided)
+            if (sql.DebtOf(buyer) <= covered)
                 return;
-            if (Chain.Read(sql, order.Id).Find(one => one.Credit.Kind == Escrow) is not { } money)
+            if (Chain.Read(sql, order.Id).FindAll(one => one.Credit.Kind == Escrow) is not [var first, ..] money)
                 continue;
-            if (order.State != OrderState.Held && (order.Kind != OrderKind.Product || money.Number < depositEntry))
+            if (order.State != OrderState.Held && (order.Kind != OrderKind.Product || first.Number < depositEntry))
                 continue;
-            Undo(sql, order, "The payment for these credits was reversed.", isReversal: true);
+            Revoke(sql, order, "The payment for these credits was reversed.");
             if (order.Kind == OrderKind.Product)
-                sql.Freeze(buyer, Freezes.UndoneProduct);
+                covered += money.Sum(leg => leg.Amount);
         }
     }
 
@@ -186,6 +197,8 @@ internal static class Orders
         }
         foreach (var payment in payments)
             Reverse(payment);
+        if (isReversal && order.Kind == OrderKind.Product)
+            Withholding.Withhold(sql, order);
         foreach (var player in shares.Select(share => share.Credit.Player).Append(order.Buyer))
             chain.RepayDebt(player);
         sql.Run(
@@ -220,7 +233,7 @@ internal static class Orders
         var held = Standing(sql, budget.Player).Where(one => one is { Kind: OrderKind.Work, State: OrderState.Held });
         foreach (var work in held.TakeWhile(_ => sql.BalanceOf(budget).Available < amount))
         {
-            Undo(sql, work, note, isReversal: true);
+            Revoke(sql, work, note);
             sql.Post(new($"{work.Id}-unbacked", Grants, new(Granted, work.Seller), work.Amount, Reason.Grant));
         }
     }

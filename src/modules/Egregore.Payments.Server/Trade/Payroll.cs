@@ -36,7 +36,7 @@ internal sealed class Payroll(
                 : throw new InvalidDataException("a receipt is not signed with this server's key")
         );
 
-    /// <summary>Names the player who gets a helper's unpaid and future earnings. It needs a receipt first.</summary>
+    /// <summary>Names the player who gets a helper's earnings from now on. It needs a receipt first.</summary>
     public Task LinkAsync(PeerId helper, PeerId player) => database.WriteAsync(sql => Link(sql, helper, player));
 
     /// <summary>Pays a player's helpers and its own device without waiting for the end of the hour.</summary>
@@ -97,7 +97,14 @@ internal sealed class Payroll(
         }
     }
 
-    private static void Link(Sql sql, PeerId helper, PeerId player) =>
+    private void Link(Sql sql, PeerId helper, PeerId player)
+    {
+        // Past work stays with its payee, so the thief of a device gets none of it.
+        if (PayeeOf(sql, helper) is { IsNone: false } payee && payee != player)
+        {
+            sql.Rows<string>($"SELECT id FROM payment_receipt WHERE helper = {helper} AND work > settled")
+                .ForEach(receipt => Settle(sql, receipt));
+        }
         sql.Run(
             $"""
             INSERT INTO payment_helper AS old
@@ -105,6 +112,7 @@ internal sealed class Payroll(
             ON CONFLICT (helper) DO UPDATE SET player = {player} WHERE old.player <> {player}
             """
         );
+    }
 
     private Task SettleAsync(List<string> receipts) =>
         receipts is [] ? Task.CompletedTask : database.WriteAsync(sql => receipts.ForEach(id => Settle(sql, id)));

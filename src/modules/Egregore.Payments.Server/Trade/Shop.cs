@@ -57,7 +57,10 @@ internal sealed class Shop(
                 throw PaymentRefusal.Unknown("order");
             if (buyer is not null && order.State != OrderState.Refunded && ReturnRefusal(sql, order) is { } refusal)
                 throw PaymentRefusal.Conflict("final", refusal);
-            Orders.Refund(sql, order, buyer is null ? "Refunded by the operator." : "Returned by the buyer.");
+            if (order.Kind == OrderKind.Product && Orders.IsInDoubt(sql, order))
+                Orders.Revoke(sql, order, "Its payment is in doubt.");
+            else
+                Orders.Refund(sql, order, buyer is null ? "Refunded by the operator." : "Returned by the buyer.");
         });
         return await deliveries.TryNowAsync(id);
     }

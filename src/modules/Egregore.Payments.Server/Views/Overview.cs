@@ -12,7 +12,10 @@ internal sealed record PlayerSum(PeerId Player, decimal Credits);
 
 internal sealed record PendingPrize(string Id, PeerId Winner, string Title, long Credits, long AtMs);
 
-internal sealed record BlockedOrder(PeerId Buyer, PeerId Seller, OrderView Order);
+internal sealed record BlockedOrder(PeerId Buyer, PeerId Seller, OrderView Order)
+{
+    public static BlockedOrder Of(Order order) => new(order.Buyer, order.Seller, new(order));
+}
 
 /// <summary>What the operator sees, in credits. Each list has at most 100 entries of a kind.</summary>
 internal sealed class Overview
@@ -39,6 +42,9 @@ internal sealed class Overview
 
     /// <summary>Orders that are held beyond their period, and released ones whose earnings are locked.</summary>
     public required List<BlockedOrder> Blocked { get; init; }
+
+    /// <summary>Revoked products whose price has not been repaid, the newest first.</summary>
+    public required List<BlockedOrder> Withheld { get; init; }
 
     /// <summary>Prizes of contests that wait for approval.</summary>
     public required List<PendingPrize> Prizes { get; init; }
@@ -111,8 +117,12 @@ internal sealed class Overview
                     .FindMature(sql, sql.NowMs, areBlocked: true)
                     .Take(ListedMax)
                     .Concat(locked)
-                    .Select(order => new BlockedOrder(order.Buyer, order.Seller, new(order))),
+                    .Select(BlockedOrder.Of),
             ],
+            Withheld = sql.Rows<Order>(
+                    $"SELECT * FROM payment_order WHERE is_withheld = 1 ORDER BY at_ms DESC LIMIT {ListedMax}"
+                )
+                .ConvertAll(BlockedOrder.Of),
             Prizes = sql.Rows<PendingPrize>(
                 $"""
                 SELECT o.id, buyer, title, t.amount / {Ledger.Credit}, o.at_ms

@@ -42,6 +42,8 @@ internal sealed record Balances(
 /// <summary>An order as its buyer or its seller sees it. It does not name the other one.</summary>
 internal sealed class OrderView(Order order, bool isReturnable = false)
 {
+    public bool IsWithheld => order.IsWithheld;
+
     public string Id => order.Id;
 
     public OrderKind Kind => order.Kind;

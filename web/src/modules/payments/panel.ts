@@ -109,9 +109,18 @@ function queues(overview: Overview): Cell[] {
           link(buyer),
           ...(kind === 'Product' ? [] : [' from ', link(seller)]),
         ),
-        kind !== 'Work' &&
+        kind === 'Product' &&
+          action('Revoke', `orders/${id}/refund`, confirmed(`Take “${title}” back, and withhold its price?`)),
+        kind === 'Asset' &&
           action('Refund', `orders/${id}/refund`, confirmed(`Refund “${title}”, at its sellers’ cost?`)),
         action('Release', `orders/${id}/release`, confirmed('Pay its sellers, at your own risk?')),
+      ),
+    ),
+    list('Withheld prices', overview.withheld, ({ buyer, order }) =>
+      entry(
+        `${order.title}, ${number(order.credits)} credits`,
+        h('span', {}, 'Revoked from ', link(buyer)),
+        repay(order),
       ),
     ),
     list('Contest prizes', overview.prizes, ({ id, winner, title, credits, atMs }) =>
@@ -190,12 +199,18 @@ function deposit({ id, atMs, credits, credited, state, provider, player }: Depos
   );
 }
 
-function purchase({ id, title, atMs, state, credits }: Order): HTMLElement {
+function purchase(order: Order): HTMLElement {
+  const { id, title, atMs, state, credits, isWithheld } = order;
   return entry(
     `${title}, ${number(credits)} credits`,
-    `${state} · ${day(atMs)} · ${id}`,
+    `${isWithheld ? 'Revoked' : state} · ${day(atMs)} · ${id}`,
+    isWithheld && repay(order),
     state !== 'Refunded' && action('Refund', `orders/${id}/refund`, confirmed(`Refund “${title}”?`)),
   );
+}
+
+function repay({ id, title }: Order): HTMLElement {
+  return action('Repay', `orders/${id}/repay`, confirmed(`Repay “${title}”? If it was used up, that is your loss.`));
 }
 
 function link(player: string): HTMLElement {

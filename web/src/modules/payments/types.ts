@@ -36,6 +36,7 @@ export interface Order extends Entry {
   stars: number;
   note: string;
   isDelivered: boolean;
+  isWithheld: boolean;
   isReturnable: boolean;
 }
 
@@ -103,6 +104,7 @@ export interface Overview {
   disputes: Deposit[];
   fraudWarnings: Deposit[];
   prizes: (Entry & { winner: string; title: string })[];
+  withheld: { buyer: string; order: Order }[];
   blocked: { buyer: string; seller: string; order: Order }[];
   deposits: Deposit[];
   payouts: Payout[];

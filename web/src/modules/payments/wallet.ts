@@ -97,7 +97,10 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
   }
 
   function purchase(order: Order): HTMLElement {
-    const state = order.state === 'Refunded' ? `Refunded: ${order.note}` : order.isDelivered ? '' : 'On its way.';
+    const refund = order.isWithheld
+      ? `Revoked: ${order.note} If you have not used it, ask the operator to repay its price.`
+      : `Refunded: ${order.note}`;
+    const state = order.state === 'Refunded' ? refund : order.isDelivered ? '' : 'On its way.';
     const isPrize = order.kind === 'Prize';
     return entry(
       isPrize ? `🏆 ${order.title}` : order.title,
