@@ -2,6 +2,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>A page that nobody looks at, beside one that somebody does.</summary>
 [Trait("Suite", "Full")]
+[Collection(nameof(Alone))] // Pages that lag are drawn from the server's feed, not from the mesh.
 public sealed class BackgroundTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     // What a browser does to a tab in the background: it is hidden, and no frame is asked for until it is seen again.

@@ -6,6 +6,7 @@ namespace Egregore.EndToEnd.Tests;
 
 /// <summary>The immune system in real browsers, against illegal steps and a clock that runs twice as fast.</summary>
 [Trait("Suite", "Full")]
+[Collection(nameof(Alone))] // Pages that lag are drawn from the server's feed, not from the mesh.
 public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private const string Incidents = "section:has(#incidents)";
