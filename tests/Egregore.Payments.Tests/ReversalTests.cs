@@ -477,12 +477,47 @@ public class ReversalTests : PaymentTest
     }
 
     [Fact]
-    public async Task The_operator_can_take_back_a_product_that_doubtful_earnings_have_bought()
+    public async Task Won_disputes_restore_earnings_once_and_within_reach_of_locks()
+    {
+        List<FakePayment> own = [await DepositAsync(Bob), await DepositAsync(Bob)];
+        await BuyAsync(Bob, await ListAsync(Eve, 2_000), 2_000);
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 30);
+        own.ForEach(one => Stripe.OpenDispute(one, 1_000));
+        await PassAsync();
+        await AssertHasAsync(Bob, debt: 1_150);
+        own.ForEach(one => Stripe.CloseDispute(one, isWon: true));
+        await PassAsync();
+        var unspent = await DepositAsync(Bob);
+        Stripe.OpenDispute(unspent, 1_000);
+        await PassAsync();
+        Stripe.CloseDispute(unspent, isWon: true);
+        await ChargeBackAsync(payment, 1_000);
+        await AssertHasAsync(Bob, bought: 1_000, earned: 850, locked: 850);
+    }
+
+    [Fact]
+    public async Task A_claim_that_no_deposit_backs_is_covered_only_by_force()
+    {
+        await SellThroughBobToEveAsync();
+        await RequestPayoutAsync(Eve, 680);
+        await DepositAsync(Bob);
+        Rig.Assets.Removed.Add(Rig.Assets.MadeBy(Eve)[0]);
+        await PassAsync();
+        await RefusedAsync("spent", () => Node.Database.WriteAsync(sql => Orders.CoverClaim(sql, Bob)));
+        await Node.Database.WriteAsync(sql => Orders.CoverClaim(sql, Bob, isForced: true));
+        await AssertHasAsync(Bob, bought: 1_000, granted: 680, earned: 170);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public async Task The_operator_can_take_back_a_product_that_doubtful_earnings_have_bought(int afterDays)
     {
         var (payment, _) = await SellAsync();
         await PassAsync(days: 30);
         await BuyAsync(Bob, "gems", 300);
-        await PassAsync(days: 30);
+        await PassAsync(afterDays);
         await ChargeBackAsync(payment, 1_000);
         foreach (var blocked in (await OverviewAsync()).Blocked)
             await Node.Shop.RefundAsync(blocked.Order.Id, buyer: null);

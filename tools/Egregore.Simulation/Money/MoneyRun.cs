@@ -102,7 +102,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         {
             await node.Database.WriteAsync(sql =>
             {
-                Orders.CoverClaim(sql, player);
+                Orders.CoverClaim(sql, player, isForced: true);
                 sql.Rows<string>($"SELECT id FROM payment_order WHERE buyer = {player} AND is_withheld = 1")
                     .ForEach(order => Withholding.Repay(sql, order));
                 sql.Unfreeze(player);

@@ -15,6 +15,7 @@ internal enum Reason
     Deposit,
     Reversal,
     Repayment,
+    Restored,
     Grant,
     Prize,
     Purchase,

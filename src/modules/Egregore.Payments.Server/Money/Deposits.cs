@@ -213,6 +213,8 @@ internal sealed class Deposits(
         else
             chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
         chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? change : unspent);
+        if (change > 0 && wasDisputed)
+            RestoreEarnings(sql, chain, player, change);
         Reconciliation.NoteBooked(sql, status.Charge);
         UpdateDoubt(sql, deposit, status, isSpentCreditReversed: unspent < -change);
         if (credits < 0)
@@ -231,6 +233,25 @@ internal sealed class Deposits(
         var isFinal = status.State != DepositState.Disputed && credits < deposit.Credits;
         if (isFinal && (change < 0 || deposit.State == DepositState.Disputed))
             Orders.Unwind(sql, player, FirstFundedBy(sql, deposit));
+    }
+
+    /// <summary>
+    /// After a won dispute: earnings that have paid the player's debt return as earnings. As bought credit, they could
+    /// be neither paid out nor locked.
+    /// </summary>
+    private static void RestoreEarnings(Sql sql, Chain chain, PeerId player, long amountMax)
+    {
+        var (earned, debt) = (new Account(AccountKind.Earned, player), new Account(AccountKind.Debt, player));
+        var taken = sql.Find<long>(
+            $"""
+            SELECT SUM(CASE reason WHEN 'Repayment' THEN amount WHEN 'Restored' THEN -amount END) FROM ledger_transfer
+            WHERE (debit = {earned} OR credit = {earned})
+              AND number > (SELECT MIN(number) FROM ledger_transfer WHERE debit = {debt} AND reason = 'Reversal')
+            """
+        );
+        var bought = new Account(AccountKind.Bought, player);
+        var amount = chain.MoveUpTo(bought, AccountKind.Escrow, Math.Min(taken, amountMax), Reason.Restored);
+        chain.Move(AccountKind.Escrow, earned, amount, Reason.Restored);
     }
 
     private static long NextCheckMs(Sql sql, Deposit deposit, PaymentStatus status)

@@ -36,7 +36,7 @@ internal static class MoneyTrail
     /// <returns>The sellers, also of refunded orders: they may still owe their shares.</returns>
     private static List<PeerId> Lock(Sql sql, List<Sale> sales, string cause, long limit)
     {
-        foreach (var (order, shares) in sales.Where(one => one.Order.State == OrderState.Released))
+        foreach (var (order, shares) in sales.Where(one => one.Order.State != OrderState.Refunded))
         {
             // A product has no seller. Its empty lock only puts it before the operator.
             if (order.Kind == OrderKind.Product)
@@ -64,7 +64,7 @@ internal static class MoneyTrail
     private static List<Sale> PaidFrom(Sql sql, Account source, long since) =>
         [
             .. from order in sql.Rows<Order>(
-                $"SELECT * FROM payment_order WHERE buyer = {source.Player} AND kind <> 'Work' AND state <> 'Held'"
+                $"SELECT * FROM payment_order WHERE buyer = {source.Player} AND kind <> 'Work'"
             )
             let legs = Chain.Read(sql, order.Id)
             where legs.Exists(leg => leg.Debit == source && leg.Number > since)

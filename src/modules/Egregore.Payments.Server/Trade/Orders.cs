@@ -144,10 +144,21 @@ internal static class Orders
         sql.BalanceOf(new(Claims, player)).Posted - sql.DebtOf(player);
 
     /// <summary>The operator takes a player's claim over, for free credit.</summary>
-    public static void CoverClaim(Sql sql, PeerId player)
+    /// <exception cref="PaymentRefusal">Unless forced: all covers would exceed the player's spent deposits.</exception>
+    public static void CoverClaim(Sql sql, PeerId player, bool isForced = false)
     {
         var (amount, chain) = (Math.Max(0, NetClaim(sql, player)), new Chain(sql, $"cover-{player}-{sql.NowMs}"));
-        chain.Move(new(Claims, player), Claims, amount, Reason.Refund);
+        var deposited = sql.Find<long>($"SELECT SUM(credited) FROM payment_deposit WHERE player = {player}");
+        var spent = (deposited * Ledger.Credit) - sql.BalanceOf(new(Bought, player)).Posted;
+        var claims = new Account(Claims, player);
+        var covered = sql.Find<long>($"SELECT SUM(amount) FROM ledger_transfer WHERE debit = {claims}");
+        if (!isForced && amount > Math.Max(0, spent - covered))
+        {
+            const string Why =
+                "This buyer has paid with earnings. A ring can claim the same money at each of its sales.";
+            throw PaymentRefusal.Conflict("spent", Why);
+        }
+        chain.Move(claims, Claims, amount, Reason.Refund);
         chain.Move(Grants, new(Granted, player), amount, Reason.Refund);
     }
 

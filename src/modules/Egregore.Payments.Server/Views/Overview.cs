@@ -29,7 +29,10 @@ internal sealed class Overview
 
     /// <summary>Money that belongs to players, or may still return to them.</summary>
     public decimal Liabilities =>
-        Balances[AccountKind.Bought] + Balances[AccountKind.Earned] + Balances[AccountKind.Escrow];
+        Balances[AccountKind.Bought]
+        + Balances[AccountKind.Earned]
+        + Balances[AccountKind.Escrow]
+        + Balances[AccountKind.Withheld];
 
     public required decimal Debts { get; init; }
 
@@ -116,7 +119,7 @@ internal sealed class Overview
                 .. Orders
                     .FindMature(sql, sql.NowMs, areBlocked: true)
                     .Take(ListedMax)
-                    .Concat(locked)
+                    .Union(locked)
                     .Select(BlockedOrder.Of),
             ],
             Withheld = sql.Rows<Order>(
