@@ -497,16 +497,54 @@ public class ReversalTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_claim_that_no_deposit_backs_is_covered_only_by_force()
+    public async Task A_won_dispute_restores_no_earnings_that_were_taken_before_it()
+    {
+        var lost = await DepositAsync(Bob, 850);
+        await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
+        await SellAsync();
+        await PassAsync(days: 30);
+        await ChargeBackAsync(lost, 850);
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
+        var won = await DepositAsync(Bob);
+        Stripe.OpenDispute(won, 1_000);
+        await PassAsync();
+        Stripe.CloseDispute(won, isWon: true);
+        await PassAsync();
+        await AssertHasAsync(Bob, bought: 1_000);
+    }
+
+    [Theory]
+    [InlineData("none", 850)]
+    [InlineData("warning", 170)]
+    [InlineData("chargeback", 170)]
+    public async Task A_claim_returns_as_it_was_paid_if_the_sellers_repayment_stands(string doubt, int earned)
     {
         await SellThroughBobToEveAsync();
         await RequestPayoutAsync(Eve, 680);
-        await DepositAsync(Bob);
+        await PassAsync();
         Rig.Assets.Removed.Add(Rig.Assets.MadeBy(Eve)[0]);
         await PassAsync();
-        await RefusedAsync("spent", () => Node.Database.WriteAsync(sql => Orders.CoverClaim(sql, Bob)));
-        await Node.Database.WriteAsync(sql => Orders.CoverClaim(sql, Bob, isForced: true));
-        await AssertHasAsync(Bob, bought: 1_000, granted: 680, earned: 170);
+        var repayment = await DepositAsync(Eve);
+        await PassAsync(days: 29);
+        if (doubt == "warning")
+            Stripe.WarnOfFraud(repayment);
+        else if (doubt == "chargeback")
+            await ChargeBackAsync(repayment, 1_000);
+        await PassAsync(days: 1);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob, earned: earned);
+    }
+
+    [Fact]
+    public async Task A_product_is_listed_when_the_earnings_that_covered_its_chargeback_are_in_doubt()
+    {
+        var own = await DepositAsync(Bob);
+        var product = await BuyAsync(Bob, "gems", 300);
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 30);
+        await ChargeBackAsync(own, 1_000);
+        await ChargeBackAsync(payment, 1_000);
+        Assert.Contains((await OverviewAsync()).Blocked, one => one.Order.Id == product.Id);
     }
 
     [Theory]
@@ -554,6 +592,7 @@ public class ReversalTests : PaymentTest
             sql.RunScript("DROP VIEW payment_shortfall; DROP VIEW payment_locked; DROP TABLE payment_lock");
             sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
             sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
+            sql.RunScript("DROP TABLE payment_claim");
             sql.Set("schema", "1");
         });
         await RestartAsync(Rig.Options);

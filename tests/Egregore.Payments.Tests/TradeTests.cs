@@ -214,12 +214,14 @@ public class TradeTests : PaymentTest
         await AssertHasAsync(Eve, bought: 1_000);
         await AssertHasAsync(Ada, bought: 150);
         Assert.Equal(new(Ada, 850), Assert.Single((await OverviewAsync()).Claimants));
-        await Node.Database.WriteAsync(sql => Orders.CoverClaim(sql, Ada));
-        await Node.Database.WriteAsync(sql => Orders.CoverClaim(sql, Ada));
-        await AssertHasAsync(Ada, bought: 150, granted: 850);
         await AssertHasAsync(Bob, debt: 850);
         await DepositAsync(Bob);
         await AssertHasAsync(Bob, bought: 150);
+        await PassAsync(days: 29);
+        await AssertHasAsync(Ada, bought: 150);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, bought: 1_000);
+        Assert.Empty((await OverviewAsync()).Claimants);
     }
 
     [Theory]

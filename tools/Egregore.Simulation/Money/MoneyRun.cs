@@ -96,13 +96,12 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         return ListAsync(seller);
     }
 
-    /// <summary>A trusting operator covers, repays and unfreezes a player, and declines its pending payouts.</summary>
+    /// <summary>A trusting operator repays and unfreezes a player, and declines its pending payouts.</summary>
     private Task<bool> SupportAsync(PeerId player) =>
         AskAsync(async node =>
         {
             await node.Database.WriteAsync(sql =>
             {
-                Orders.CoverClaim(sql, player, isForced: true);
                 sql.Rows<string>($"SELECT id FROM payment_order WHERE buyer = {player} AND is_withheld = 1")
                     .ForEach(order => Withholding.Repay(sql, order));
                 sql.Unfreeze(player);

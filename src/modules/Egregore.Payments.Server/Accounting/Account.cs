@@ -27,7 +27,7 @@ internal enum AccountKind
     /// <summary>The providers' fees, as a negative balance.</summary>
     Fees,
 
-    /// <summary>What sellers could not return to a player or, once that is covered, to the operator.</summary>
+    /// <summary>What sellers could not return to a player yet.</summary>
     Claims,
 
     /// <summary>The prices of revoked products, until the operator repays them.</summary>

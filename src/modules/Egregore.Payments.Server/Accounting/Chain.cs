@@ -5,9 +5,14 @@ using static Egregore.Payments.Server.Accounting.AccountKind;
 namespace Egregore.Payments.Server.Accounting;
 
 /// <summary>The linked transfers of one event, with the ids <c>ID/0</c>, <c>ID/1</c> and so on.</summary>
-internal sealed class Chain(Sql sql, string id)
+/// <param name="sql">The transaction.</param>
+/// <param name="id">The event.</param>
+/// <param name="count">How many transfers it has already.</param>
+internal sealed class Chain(Sql sql, string id, int count = 0)
 {
-    private int _count;
+    private int _count = count;
+
+    public string NextId => $"{id}/{_count}";
 
     public static List<Transfer> Read(Sql sql, string id)
     {
@@ -40,7 +45,7 @@ internal sealed class Chain(Sql sql, string id)
         var debt = sql.DebtOf(player);
         if (debt == 0)
             return;
-        var transfer = $"{id}/{_count}";
+        var transfer = NextId;
         var bought = MoveUpTo(new(Bought, player), new(Debt, player), debt, Reason.Repayment);
         MoveUpTo(new(Earned, player), new(Debt, player), debt - bought, Reason.Repayment);
         if (bought > exempt)

@@ -9,7 +9,7 @@ namespace Egregore.Payments.Server.Api;
 /// <summary>The body of the operator's changes. Each route reads the fields that it needs.</summary>
 /// <param name="Credits">Of a grant, or received in all for a manual deposit.</param>
 /// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
-/// <param name="Force">Refunds a deposit whose credits are spent, or covers a claim that no deposit backs.</param>
+/// <param name="Force">Refunds a deposit even if its credits are spent.</param>
 internal sealed record BooksRequest(long Credits = -1, string? Reference = null, bool Force = false);
 
 /// <summary>The routes for holders of an API key. The audit log records each change with its target.</summary>
@@ -38,9 +38,6 @@ internal static class BooksApi
         );
         Change("/players/{id}/unfreeze", "Unfreezes a wallet", (id, _) =>
             database.WriteAsync(sql => sql.Unfreeze(Input.Player(id)))
-        );
-        Change("/players/{id}/cover", "Pays a claim in free credit", (id, body) =>
-            database.WriteAsync(sql => Orders.CoverClaim(sql, Input.Player(id), body.Force))
         );
         Change("/orders/{id}/refund", "Refunds a purchase in credits", (id, _) =>
             payments.Shop.RefundAsync(id, buyer: null)

@@ -68,11 +68,13 @@ internal sealed class Deposits(
     /// arrival, since it pays the debt of any earlier deposit that was reversed.
     /// </summary>
     public static long FirstFundedBy(Sql sql, Deposit deposit) =>
-        sql.Rows<Deposit>(
-                $"SELECT * FROM payment_deposit WHERE player = {deposit.Player} AND charge <> '' AND credited < credits"
-            )
-            .Append(deposit)
-            .Min(one => ArrivalOf(sql, one));
+        Math.Min(ArrivalOf(sql, deposit), FirstReversed(sql, deposit.Player));
+
+    /// <summary>The first entry of a player's oldest reversed deposit, or <see cref="long.MaxValue"/>.</summary>
+    public static long FirstReversed(Sql sql, PeerId player) =>
+        sql.Rows<Deposit>($"SELECT * FROM payment_deposit WHERE player = {player} AND credited < credits")
+            .Where(one => one.Charge is not "")
+            .Aggregate(long.MaxValue, (first, one) => Math.Min(first, ArrivalOf(sql, one)));
 
     /// <summary>The player gets the checkout's address only when that is stored, so no payment is unknown.</summary>
     public async Task<Deposit> BeginAsync(PeerId player, string? requestId, long credits)
@@ -212,9 +214,9 @@ internal sealed class Deposits(
             chain.Move(AccountKind.Provider, new(AccountKind.Bought, player), change, Reason.Deposit);
         else
             chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
-        chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? change : unspent);
         if (change > 0 && wasDisputed)
-            RestoreEarnings(sql, chain, player, change);
+            RestoreEarnings(sql, chain, deposit, change);
+        chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? change : unspent);
         Reconciliation.NoteBooked(sql, status.Charge);
         UpdateDoubt(sql, deposit, status, isSpentCreditReversed: unspent < -change);
         if (credits < 0)
@@ -236,18 +238,25 @@ internal sealed class Deposits(
     }
 
     /// <summary>
-    /// After a won dispute: earnings that have paid the player's debt return as earnings. As bought credit, they could
-    /// be neither paid out nor locked.
+    /// After a won dispute: earnings that have paid debt during it return as earnings, once. As bought credit, they
+    /// could be neither paid out nor locked.
     /// </summary>
-    private static void RestoreEarnings(Sql sql, Chain chain, PeerId player, long amountMax)
+    private static void RestoreEarnings(Sql sql, Chain chain, Deposit deposit, long amountMax)
     {
+        var player = deposit.Player;
         var (earned, debt) = (new Account(AccountKind.Earned, player), new Account(AccountKind.Debt, player));
-        var taken = sql.Find<long>(
-            $"""
-            SELECT SUM(CASE reason WHEN 'Repayment' THEN amount WHEN 'Restored' THEN -amount END) FROM ledger_transfer
-            WHERE (debit = {earned} OR credit = {earned})
-              AND number > (SELECT MIN(number) FROM ledger_transfer WHERE debit = {debt} AND reason = 'Reversal')
-            """
+        var reversal = sql.Find<long>(
+            $"SELECT MAX(number) FROM ledger_transfer WHERE debit = {debt} AND id LIKE {deposit.Id + "-%"}"
+        );
+        var repayments = sql.Rows<Transfer>(
+            $"SELECT * FROM ledger_transfer WHERE debit = {earned} AND credit = {debt}"
+        );
+        var restored = sql.Find<long>(
+            $"SELECT SUM(amount) FROM ledger_transfer WHERE credit = {earned} AND reason = 'Restored'"
+        );
+        var taken = Math.Min(
+            repayments.Where(one => reversal > 0 && one.Number > reversal).Sum(one => one.Amount),
+            repayments.Sum(one => one.Amount) - restored
         );
         var bought = new Account(AccountKind.Bought, player);
         var amount = chain.MoveUpTo(bought, AccountKind.Escrow, Math.Min(taken, amountMax), Reason.Restored);

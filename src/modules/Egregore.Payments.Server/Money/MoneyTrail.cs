@@ -30,6 +30,9 @@ internal static class MoneyTrail
                 continue;
             followedSince[seller] = since;
             Lock(sql, PaidFrom(sql, new(Earned, seller), since), cause, limit).ForEach(sellers.Enqueue);
+            // Earnings also pay for what the seller's own reversed deposits have bought.
+            var unpaid = PaidFrom(sql, new(Bought, seller), Deposits.FirstReversed(sql, seller));
+            Lock(sql, unpaid, cause, limit).ForEach(sellers.Enqueue);
         }
     }
 

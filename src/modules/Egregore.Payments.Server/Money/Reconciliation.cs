@@ -52,6 +52,7 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
                 return;
             sql.UnlockRepayments(nowMs - (options.HoldDays * Times.DayMs));
             Orders.FindMature(sql, nowMs).ForEach(order => Orders.Release(sql, order));
+            BuyerClaims.SettleRepaid(sql);
         });
     }
 

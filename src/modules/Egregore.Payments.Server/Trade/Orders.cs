@@ -16,6 +16,8 @@ internal static class Orders
 {
     public const int Whole = 10_000;
 
+    public static string RefundChain(string order) => $"{order}-refund";
+
     public static Order? FindOrder(this Sql sql, string id) =>
         sql.Find<Order>($"SELECT * FROM payment_order WHERE id = {id}");
 
@@ -99,7 +101,7 @@ internal static class Orders
 
     /// <summary>
     /// Gives the price back. Money returns only as far as it is recovered, or a buyer and a seller could have the same
-    /// deposit paid out twice. The seller owes the rest, and the buyer has a claim, which the operator can cover.
+    /// deposit paid out twice. The seller owes the rest, and the buyer has a <see cref="BuyerClaims">claim</see>.
     /// </summary>
     public static void Refund(Sql sql, Order order, string note) => Undo(sql, order, note, isReversal: false);
 
@@ -139,29 +141,6 @@ internal static class Orders
         }
     }
 
-    /// <summary>What refunds could not return to a player, less its debt.</summary>
-    public static long NetClaim(Sql sql, PeerId player) =>
-        sql.BalanceOf(new(Claims, player)).Posted - sql.DebtOf(player);
-
-    /// <summary>The operator takes a player's claim over, for free credit.</summary>
-    /// <exception cref="PaymentRefusal">Unless forced: all covers would exceed the player's spent deposits.</exception>
-    public static void CoverClaim(Sql sql, PeerId player, bool isForced = false)
-    {
-        var (amount, chain) = (Math.Max(0, NetClaim(sql, player)), new Chain(sql, $"cover-{player}-{sql.NowMs}"));
-        var deposited = sql.Find<long>($"SELECT SUM(credited) FROM payment_deposit WHERE player = {player}");
-        var spent = (deposited * Ledger.Credit) - sql.BalanceOf(new(Bought, player)).Posted;
-        var claims = new Account(Claims, player);
-        var covered = sql.Find<long>($"SELECT SUM(amount) FROM ledger_transfer WHERE debit = {claims}");
-        if (!isForced && amount > Math.Max(0, spent - covered))
-        {
-            const string Why =
-                "This buyer has paid with earnings. A ring can claim the same money at each of its sales.";
-            throw PaymentRefusal.Conflict("spent", Why);
-        }
-        chain.Move(claims, Claims, amount, Reason.Refund);
-        chain.Move(Grants, new(Granted, player), amount, Reason.Refund);
-    }
-
     /// <summary>Updates a listing's sales and ratings. Only buyers who paid at least half its price count.</summary>
     public static void Recount(Sql sql, string asset) =>
         sql.Run(
@@ -198,7 +177,7 @@ internal static class Orders
         }
 
         sql.DropLocks(order.Id);
-        var chain = new Chain(sql, $"{order.Id}-refund");
+        var chain = new Chain(sql, RefundChain(order.Id));
         foreach (var share in shares)
         {
             if (share.Phase == Phase.Pending && order.State == OrderState.Held)
@@ -232,7 +211,7 @@ internal static class Orders
             if (isIssued)
                 chain.Move(Grants, new(Granted, order.Buyer), missing, Reason.Refund);
             else if (holder.Kind == Earned)
-                chain.Move(new(Debt, holder.Player), new(Claims, order.Buyer), missing, Reason.Refund);
+                BuyerClaims.Open(sql, chain, holder.Player, order.Buyer, missing);
         }
 
         long Reverse(Transfer leg) => leg.Amount - chain.MoveUpTo(leg.Credit, leg.Debit, leg.Amount, Reason.Refund);

@@ -14,7 +14,7 @@ internal static class Withholding
     public static void Withhold(Sql sql, Order order)
     {
         var chain = new Chain(sql, ChainOf(order));
-        foreach (var (_, _, account, amount, _, _, _, _) in Chain.Read(sql, $"{order.Id}-refund"))
+        foreach (var (_, _, account, amount, _, _, _, _) in Chain.Read(sql, Orders.RefundChain(order.Id)))
         {
             if (account.Player == order.Buyer)
                 chain.Move(account, account.IsMoney ? Withheld : Grants, amount, Reason.Withheld);

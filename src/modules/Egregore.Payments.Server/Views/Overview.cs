@@ -166,8 +166,6 @@ internal sealed class Overview
     private IEnumerable<string> FindAlerts(Sql sql)
     {
         var (nowMs, yesterdayMs) = (sql.NowMs, sql.NowMs - Times.DayMs);
-        if (Claimants.Count > 0)
-            yield return "A refund waits for your decision, because its seller no longer had the money.";
         if (FraudWarnings.Count > 0)
             yield return "A card's issuer has reported a deposit as fraud. Refund it, or unfreeze its wallet.";
         if (Prizes.Count > 0)

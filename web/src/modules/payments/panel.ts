@@ -10,7 +10,6 @@ interface Problem {
 }
 
 const REFRESH_MS = 30_000;
-const GIFT = 'It is a gift at your cost, also to a seller’s accomplice.';
 
 const books = h('div', { className: 'payments' });
 const status = h('p', { role: 'status' });
@@ -133,14 +132,7 @@ function queues(overview: Overview): Cell[] {
       ),
     ),
     list('Debts', debtors, ({ player, credits }) => entry(link(player), '', money(credits))),
-    list('Refunds that sellers owe', claimants, ({ player, credits }) =>
-      entry(
-        link(player),
-        money(credits),
-        action('Cover with free credit', `players/${player}/cover`, confirmed(`Cover ${money(credits)}? ${GIFT}`)),
-      ),
-    ),
-    claimants.length > 1 && button('Cover all of these', () => coverAll(claimants)),
+    list('Refunds that sellers owe', claimants, ({ player, credits }) => entry(link(player), '', money(credits))),
     list('Frozen wallets', frozen, (player) =>
       entry(link(player), '', action('Unfreeze', `players/${player}/unfreeze`)),
     ),
@@ -157,13 +149,6 @@ function queues(overview: Overview): Cell[] {
       ),
     ),
   ];
-}
-
-async function coverAll(claimants: Overview['claimants']): Promise<void> {
-  const sum = claimants.reduce((total, { credits }) => total + credits, 0);
-  if (!confirm(`Give ${number(sum)} free credits to these ${claimants.length} buyers? ${GIFT}`)) return;
-  for (const { player } of claimants) if (!(await ask(`players/${player}/cover`, {}))) return;
-  await refresh();
 }
 
 function walletOf({ player, terms, balances, isFrozen, purchases, deposits }: Wallet): Cell[] {

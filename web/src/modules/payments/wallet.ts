@@ -162,7 +162,7 @@ function summary({ balances, terms, isFrozen, claim }: Wallet): Cell[] {
     balances.debt > 0 &&
       warning(`You owe ${price(balances.debt, terms)} after a reversal. Deposits and earnings pay that off first.`),
     balances.locked > 0 && note(`${number(balances.locked)} earned credits are locked until a payment is cleared.`),
-    claim > 0 && note(`A refund of ${number(claim)} credits waits for the operator.`),
+    claim > 0 && note(`A refund of ${number(claim)} credits waits until its seller has repaid it.`),
     isFrozen && warning('Your wallet is frozen. Contact the operator of this game.'),
     terms.provider === 'PlayMoney'
       ? balances.heldGranted > 0 && note(`${held} more from sales are held.`)
