@@ -43,6 +43,15 @@ public sealed partial class Armoury : Game
     private void Win(ReducerContext ctx) => ctx.Establish(ctx.Sender);
 }
 
+/// <summary>The same weapons, with a marketplace.</summary>
+public sealed partial class Bazaar : Game
+{
+    public override IReadOnlyList<Module> Modules => [Armoury.Weapons, new Payments.PaymentsModule()];
+
+    [Reducer]
+    private void Win(ReducerContext ctx) => ctx.Establish(ctx.Sender);
+}
+
 /// <summary>What a player does in the studio.</summary>
 internal static class StudioRequests
 {

@@ -28,6 +28,28 @@ public sealed class StoreAttackTests
     }
 
     [Fact]
+    public void With_a_marketplace_no_peer_sees_an_asset_before_the_server_knows_its_author()
+    {
+        var world = new TestWorld<Bazaar>();
+        var players = Enumerable.Range(0, 5).Select(i => world.Join($"Player {i}")).ToList();
+        players.ForEach(player => player.Call(Bazaar.Calls.Win()));
+        world.Advance(seconds: 10);
+        var (ada, eve, axe) = (players[0], players[1], new Weapon("Axe", 3));
+        var enter = Request.EnterContest(new() { Contest = 1, Creation = Armoury.Weapons.Encode(axe) });
+        world.StopServer();
+        ada.Share(axe);
+        world.Advance(seconds: 15);
+        Assert.Empty(eve.Browse());
+        Assert.StartsWith("Share it first", ada.Ask(enter).Text);
+
+        world.StartServer();
+        world.Advance(seconds: 30);
+        Assert.Single(eve.Browse());
+        Assert.Equal(ada.Id, Assert.Single(world.Rows<ContentAsset>()).Author);
+        Assert.DoesNotContain("Share it first", ada.Ask(enter).Text);
+    }
+
+    [Fact]
     public void A_reporter_reads_why_a_report_was_not_filed()
     {
         var (ada, eve, id) = (Established("Ada"), _world.Join("Eve"), AddAsset(1));

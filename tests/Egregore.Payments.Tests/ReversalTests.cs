@@ -454,6 +454,7 @@ public class ReversalTests : PaymentTest
         var (payment, order) = await SellThroughBobToEveAsync();
         Rig.Assets.Removed.Add(order.Item);
         await PassAsync();
+        await Node.Shop.ReleaseAsync(Assert.Single((await OverviewAsync()).Blocked).Order.Id);
         await ChargeBackAsync(isRepaidByCard ? await DepositAsync(Bob) : payment, 1_000);
         await AssertHasAsync(Eve, earned: 680, locked: 680);
     }
@@ -494,6 +495,49 @@ public class ReversalTests : PaymentTest
         Stripe.CloseDispute(unspent, isWon: true);
         await ChargeBackAsync(payment, 1_000);
         await AssertHasAsync(Bob, bought: 1_000, earned: 850, locked: 850);
+    }
+
+    [Fact]
+    public async Task A_takedown_locks_what_its_seller_has_passed_on_and_the_buyer_gets_what_is_recovered()
+    {
+        var (_, order) = await SellThroughBobToEveAsync();
+        await RequestPayoutAsync(Bob, 50);
+        await PassAsync();
+        Rig.Assets.Removed.Add(order.Item);
+        await PassAsync();
+        await AssertHasAsync(Eve, earned: 680, locked: 680);
+        await Node.Shop.RefundAsync(Assert.Single((await OverviewAsync()).Blocked).Order.Id, buyer: null);
+        await PassAsync(days: 1);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, bought: 950);
+        await AssertHasAsync(Bob, debt: 50);
+    }
+
+    [Fact]
+    public async Task The_locks_of_a_takedown_end_when_its_buyers_are_repaid()
+    {
+        Rig.Assets.Removed.Add((await SellThroughBobToEveAsync()).Order.Item);
+        await PassAsync();
+        await DepositAsync(Bob);
+        await PassAsync(days: 29);
+        await AssertHasAsync(Eve, earned: 680, locked: 680);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Eve, earned: 680);
+        await AssertHasAsync(Ada, bought: 1_000);
+    }
+
+    [Fact]
+    public async Task A_second_partial_refund_revokes_nothing_while_a_withheld_price_covers_it()
+    {
+        var payment = await DepositAsync(Ada, 600);
+        await BuyAsync(Ada, "gems", 300);
+        await BuyAsync(Ada, "gems", 300);
+        for (var i = 0; i < 2; i++)
+        {
+            Stripe.Refund(payment, 150);
+            await PassAsync();
+        }
+        Assert.Equal(1, Assert.Single(Rig.Rows<Entitlement>()).Count);
     }
 
     [Fact]

@@ -84,6 +84,7 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     {
         if (modules.OfType<ContentKind>().ToArray() is [_, ..] kinds)
             Catalog = Catalog with { Kinds = kinds };
+        Catalog = Catalog with { IsServerFirst = modules.Any(module => module.PaysAuthors) };
         return modules;
     }
 

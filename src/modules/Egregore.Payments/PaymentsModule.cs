@@ -66,6 +66,8 @@ public sealed partial class PaymentsModule : Module
     /// </summary>
     public Action<ReducerContext, Purchase>? OnRefund { get; init; }
 
+    internal override bool PaysAuthors => true;
+
     private bool SellsPlayTime => Products.Any(product => product.PlayMinutes > 0);
 
     /// <inheritdoc/>

@@ -49,6 +49,9 @@ public abstract class Module
     /// <summary>Registers tables and reducers. The source generator writes it.</summary>
     protected virtual void Register(WorldBuilder world) { }
 
+    /// <summary>Whether this module pays the authors of assets, so that authorship is worth stealing.</summary>
+    internal virtual bool PaysAuthors => false;
+
     /// <summary>Returns the game's modules, with any that this one needs appended.</summary>
     internal virtual IReadOnlyList<Module> Complete(IReadOnlyList<Module> modules) => modules;
 

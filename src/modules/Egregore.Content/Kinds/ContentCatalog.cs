@@ -5,6 +5,9 @@ namespace Egregore.Content;
 /// <summary>A game's kinds and options: the rules that its clients and its server apply alike.</summary>
 internal sealed record ContentCatalog(IReadOnlyList<ContentKind> Kinds, ContentOptions Options)
 {
+    /// <summary>Whether peers see an asset only after the server has recorded its author.</summary>
+    public bool IsServerFirst { get; init; }
+
     /// <summary>With its signatures, an asset of this size fits both a gossip message and a row.</summary>
     public const int SharedBytesMax = 14_500;
 

@@ -38,7 +38,7 @@ public sealed partial class ContentClient
                 VoterCount = (uint)_trust.Roster.Voters.Length,
             },
             StartContest start => new Answer { Text = Contests.Start(start) ?? "" },
-            EnterContest enter => new Answer { Text = Contests.Enter(enter) ?? "" },
+            EnterContest enter => new Answer { Text = Enter(enter) ?? "" },
             VoteInContest vote => new Answer { Text = Contests.Vote(vote) ?? "" },
             MyTaste taste => Answer(taste),
             Appeal appeal => new Answer { Text = Appeal(ContentId.Read(appeal.Creation.Span), appeal.Objection) ?? "" },

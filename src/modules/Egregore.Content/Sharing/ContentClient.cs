@@ -112,13 +112,19 @@ public sealed partial class ContentClient : ClientModule
             _server.Upload(proposal);
             KeepAtOnce();
             Tell(_studio.Describe(read) with { Standing = Standing.Voting, IsPending = true });
-            Propose(proposal, id);
+            if (!_catalog.IsServerFirst)
+                Propose(proposal, id);
             // Otherwise a peer could copy it from the proposal, and be its author on the server.
             if (_isVotedOn(id))
                 _server.Send(Word.Proposal(proposal));
         });
         return null;
     }
+
+    private string? Enter(EnterContest entry) =>
+        _catalog.IsServerFirst && !Has(ContentId.Of(entry.Creation.Span))
+            ? "Share it first, and enter it when it is in the library. Otherwise another player could sell it."
+            : Contests.Enter(entry);
 
     /// <summary>Starts a vote if it can. Otherwise, or if the vote fails, the server decides.</summary>
     private void Propose(Proposal signed, ContentId id)

@@ -162,7 +162,7 @@ internal sealed class Deposits(
         sql.Find<Deposit>($"SELECT * FROM payment_deposit WHERE id = {id}");
 
     /// <summary>The number of a deposit's first entry. Unlike a time, it depends on no node's clock.</summary>
-    private static long ArrivalOf(Sql sql, Deposit deposit) =>
+    public static long ArrivalOf(Sql sql, Deposit deposit) =>
         sql.Find<long>(
             $"""
             SELECT COALESCE(MIN(number), {long.MaxValue}) FROM ledger_transfer
@@ -234,7 +234,7 @@ internal sealed class Deposits(
         // An open dispute can still be won, so it undoes no order yet.
         var isFinal = status.State != DepositState.Disputed && credits < deposit.Credits;
         if (isFinal && (change < 0 || deposit.State == DepositState.Disputed))
-            Orders.Unwind(sql, player, FirstFundedBy(sql, deposit));
+            Orders.Unwind(sql, deposit);
     }
 
     /// <summary>

@@ -5,7 +5,7 @@ using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Money;
 
-/// <summary>Follows a doubtful deposit through released orders, and <see cref="Locks">locks</see> them.</summary>
+/// <summary>Follows doubtful or owed money through released orders, and <see cref="Locks">locks</see> them.</summary>
 internal static class MoneyTrail
 {
     /// <summary>
@@ -16,12 +16,22 @@ internal static class MoneyTrail
     {
         var sales = PaidFrom(sql, new(Bought, deposit.Player), Deposits.FirstFundedBy(sql, deposit))
             .FindAll(one => one.Order.Kind == OrderKind.Asset);
-        var limit = deposit.Credits * Ledger.Credit;
-        // Its sales are all that the deposit has paid for, unless its owner has had debts as a seller.
-        if (FirstDoubtfulEarning(sql, deposit.Player) == long.MaxValue)
-            limit = Math.Min(limit, sales.SelectMany(one => one.Shares).Sum(share => share.Amount));
+        // It may also have paid what its owner owed as a seller.
+        var debt = new Account(Debt, deposit.Player);
+        var owed = sql.Find<long>(
+            $"SELECT SUM(amount) FROM ledger_transfer WHERE debit = {debt} AND reason = 'Refund'"
+        );
+        var spent = sales.SelectMany(one => one.Shares).Sum(share => share.Amount);
+        var limit = Math.Min(deposit.Credits * Ledger.Credit, owed + spent);
+        Follow(sql, new([deposit.Player, .. Lock(sql, sales, cause, limit)]), cause, limit);
+    }
 
-        Queue<PeerId> sellers = new([deposit.Player, .. Lock(sql, sales, cause, limit)]);
+    /// <summary>Locks what a seller has bought with earnings that it now owes.</summary>
+    public static void LockPurchases(this Sql sql, PeerId debtor, string cause) =>
+        Follow(sql, new([debtor]), cause, sql.DebtOf(debtor));
+
+    private static void Follow(Sql sql, Queue<PeerId> sellers, string cause, long limit)
+    {
         Dictionary<PeerId, long> followedSince = [];
         while (sellers.TryDequeue(out var seller))
         {

@@ -18,8 +18,10 @@ CREATE VIEW payment_shortfall AS
 ALTER TABLE payment_order ADD COLUMN is_withheld bigint NOT NULL DEFAULT 0;
 CREATE INDEX payment_order_withheld ON payment_order (at_ms) WHERE is_withheld = 1;
 
--- The transfers from a seller's debt to a buyer's claim that are not settled yet.
-CREATE TABLE payment_claim (transfer text PRIMARY KEY, seller text NOT NULL);
+-- The transfers from a seller's debt to a buyer's claim, with the amounts that are not settled yet.
+CREATE TABLE payment_claim (transfer text PRIMARY KEY, seller text NOT NULL, amount bigint NOT NULL);
+CREATE INDEX payment_claim_seller ON payment_claim (seller);
 INSERT INTO payment_claim
-  SELECT t.id, SUBSTR(t.debit, LENGTH('Debt:') + 1) FROM ledger_account a JOIN ledger_transfer t ON t.credit = a.name
+  SELECT t.id, SUBSTR(t.debit, LENGTH('Debt:') + 1), t.amount
+  FROM ledger_account a JOIN ledger_transfer t ON t.credit = a.name
   WHERE a.name LIKE 'Claims:%' AND a.balance > 0;

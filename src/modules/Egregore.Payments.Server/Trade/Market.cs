@@ -111,6 +111,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             """
         );
         orders.ForEach(order => Orders.Refund(sql, order, "It was taken down."));
+        BuyerClaims.LockSpentShares(sql, orders);
         return orders.Count < Upkeep.BatchSize;
     }
 

@@ -119,14 +119,16 @@ internal static class Orders
     /// After a final reversal: undoes a player's purchases until they cover its debt, the held and the newest first. Of
     /// released ones, it undoes only the products since the deposit, so no seller loses earnings by another's act.
     /// </summary>
-    public static void Unwind(Sql sql, PeerId buyer, long depositEntry)
+    public static void Unwind(Sql sql, Deposit reversed)
     {
+        var (buyer, depositEntry) = (reversed.Player, Deposits.FirstFundedBy(sql, reversed));
         // Open disputes are undecided, and withheld prices stand against the debt without paying it.
         var covered =
             Ledger.Credit
             * sql.Find<long>(
                 $"SELECT SUM(credits - credited) FROM payment_deposit WHERE player = {buyer} AND state = 'Disputed'"
             );
+        covered += Withholding.SpentSince(sql, buyer, Deposits.ArrivalOf(sql, reversed));
         foreach (var order in Standing(sql, buyer).Where(order => order.Kind != OrderKind.Work))
         {
             if (sql.DebtOf(buyer) <= covered)

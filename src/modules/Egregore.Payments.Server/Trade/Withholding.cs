@@ -42,5 +42,12 @@ internal static class Withholding
         sql.Run($"UPDATE payment_order SET is_withheld = 0 WHERE id = {id}");
     }
 
+    /// <summary>The money that a player has spent after an entry of the ledger, and that is withheld now.</summary>
+    public static long SpentSince(Sql sql, PeerId buyer, long entry) =>
+        sql.Rows<string>($"SELECT id FROM payment_order WHERE buyer = {buyer} AND is_withheld = 1")
+            .SelectMany(order => Chain.Read(sql, order))
+            .Where(leg => leg.Credit.Kind == Escrow && leg.Number > entry)
+            .Sum(leg => leg.Amount);
+
     private static string ChainOf(Order order) => $"{order.Id}-withheld";
 }
