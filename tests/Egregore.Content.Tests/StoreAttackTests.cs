@@ -50,6 +50,17 @@ public sealed class StoreAttackTests
     }
 
     [Fact]
+    public void With_a_marketplace_a_game_cannot_mistake_a_players_asset_for_its_own()
+    {
+        var (world, axe) = (new TestWorld<Bazaar>(), new Weapon("Axe", 3));
+        world.Join("Eve").Share(axe);
+        world.AdvanceUntil(() => world.Rows<ContentAsset>().Count == 1);
+        Assert.Throws<ReducerRejectedException>(() => world.Call(Calls.AddAsset(Armoury.Weapons.Encode(axe))));
+        var own = Calls.AddAsset(Armoury.Weapons.Encode(axe with { Name = "Our axe" }));
+        Assert.Equal(world.Call(own), world.Call(own));
+    }
+
+    [Fact]
     public void A_reporter_reads_why_a_report_was_not_filed()
     {
         var (ada, eve, id) = (Established("Ada"), _world.Join("Eve"), AddAsset(1));

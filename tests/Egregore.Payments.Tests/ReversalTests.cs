@@ -540,6 +540,43 @@ public class ReversalTests : PaymentTest
         Assert.Equal(1, Assert.Single(Rig.Rows<Entitlement>()).Count);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_later_buyers_money_does_not_refund_a_sale_that_was_paid_out(bool isFrozen)
+    {
+        var (_, decoy) = await SellAndPayOutAsync();
+        await DepositAsync(Eve);
+        var honest = await BuyAsync(Eve, isFrozen ? await ListAsync(Bob) : decoy.Item);
+        if (isFrozen)
+            await Node.Database.WriteAsync(sql => sql.Freeze(Bob, "operator"));
+        await PassAsync(days: 30);
+        foreach (var order in (Order[])[decoy, honest])
+        {
+            Rig.Assets.Removed.Add(order.Item);
+            await PassAsync();
+        }
+        await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Ada, bought: 150);
+    }
+
+    [Fact]
+    public async Task A_won_dispute_that_pays_another_debt_has_a_holding_period()
+    {
+        var (_, order) = await SellAndPayOutAsync();
+        var payment = await DepositAsync(Bob);
+        Stripe.OpenDispute(payment, 1_000);
+        await PassAsync();
+        Rig.Assets.Removed.Add(order.Item);
+        await PassAsync();
+        Stripe.CloseDispute(payment, isWon: true);
+        await PassAsync();
+        await PassAsync(days: 29);
+        await AssertHasAsync(Ada, bought: 150);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, bought: 1_000);
+    }
+
     [Fact]
     public async Task A_won_dispute_restores_no_earnings_that_were_taken_before_it()
     {

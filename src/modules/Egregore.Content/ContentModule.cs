@@ -158,6 +158,8 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
             throw ctx.Reject(problem.Message);
         if (ContentTakedowns.Contains(id.A))
             throw ctx.Reject(ContentClient.TakenDown);
+        if (Catalog.IsServerFirst && ContentAssets.Find(id.A) is { } first && first.Author != proposal.Author)
+            throw ctx.Reject("Somebody else has shared the same asset first, and can sell it. Change it.");
         var words = $"{ContentTexts.NameOf(creation)}\n{string.Join(' ', ContentTags.Of(creation))}";
         if (!ContentAssets.Contains(id.A))
         {

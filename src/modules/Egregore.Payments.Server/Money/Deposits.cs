@@ -186,6 +186,16 @@ internal sealed class Deposits(
         return sql.BalanceOf(new(AccountKind.Bought, player)).Available - (later * Ledger.Credit);
     }
 
+    /// <summary>The part of a deposit's reversal that bought credit could not pay at the time.</summary>
+    private static long UnpaidOf(Sql sql, Deposit deposit, long reversed)
+    {
+        var bought = new Account(AccountKind.Bought, deposit.Player);
+        var paid = sql.Find<long>(
+            $"SELECT SUM(amount) FROM ledger_transfer WHERE debit = {bought} AND id LIKE {deposit.Id + "-%"}"
+        );
+        return Math.Max(0, reversed - paid);
+    }
+
     private static void UpdateDoubt(Sql sql, Deposit deposit, PaymentStatus status, bool isSpentCreditReversed)
     {
         var isDisputed = status.State is DepositState.Disputed or DepositState.ChargedBack;
@@ -216,7 +226,7 @@ internal sealed class Deposits(
             chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
         if (change > 0 && wasDisputed)
             RestoreEarnings(sql, chain, deposit, change);
-        chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? change : unspent);
+        chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? UnpaidOf(sql, deposit, change) : unspent);
         Reconciliation.NoteBooked(sql, status.Charge);
         UpdateDoubt(sql, deposit, status, isSpentCreditReversed: unspent < -change);
         if (credits < 0)

@@ -104,10 +104,12 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     private static bool TakeDown(Sql sql, string shortId)
     {
         sql.Run($"UPDATE payment_listing SET state = 'TakenDown' WHERE short_id = {shortId}");
+        // The oldest earnings count as spent first, so what the seller has left belongs to the latest buyers.
         var orders = sql.Rows<Order>(
             $"""
             SELECT o.* FROM payment_listing l JOIN payment_order o ON o.item = l.asset
-            WHERE l.short_id = {shortId} AND o.state IN ('Held', 'Released') LIMIT {Upkeep.BatchSize}
+            WHERE l.short_id = {shortId} AND o.state IN ('Held', 'Released')
+            ORDER BY o.at_ms DESC LIMIT {Upkeep.BatchSize}
             """
         );
         orders.ForEach(order => Orders.Refund(sql, order, "It was taken down."));

@@ -71,7 +71,8 @@ internal static class Orders
     /// <param name="sql">The transaction.</param>
     /// <param name="byMs">The time by which the period has ended.</param>
     /// <param name="areBlocked">
-    /// Selects the orders of buyers who are frozen, in a dispute or in a shortfall, in place of the others.
+    /// Selects the orders of frozen sellers, and of buyers who are frozen, in a dispute or in a shortfall, in place of
+    /// the others.
     /// </param>
     public static List<Order> FindMature(Sql sql, long byMs, bool areBlocked = false) =>
         sql.Rows<Order>(
@@ -80,6 +81,7 @@ internal static class Orders
               AND kind <> 'Prize' AND NOT EXISTS (SELECT 1 FROM payment_deposit d
               WHERE d.player = o.buyer AND d.due_ms > 0 AND d.state NOT IN ('Open', 'Disputed'))
               AND {areBlocked} = CASE WHEN buyer IN (SELECT player FROM payment_freeze)
+                OR seller IN (SELECT player FROM payment_freeze)
                 OR buyer IN (SELECT player FROM payment_shortfall)
                 OR EXISTS (SELECT 1 FROM payment_deposit d WHERE d.player = o.buyer AND d.state = 'Disputed')
                 OR EXISTS (SELECT 1 FROM ledger_account WHERE name = 'Debt:' || o.buyer AND balance < 0)
