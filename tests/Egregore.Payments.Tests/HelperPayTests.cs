@@ -32,6 +32,7 @@ public sealed class HelperPayTests : PaymentTest, IHelperPayroll
     [Fact]
     public async Task Old_balances_are_carried_over_once_as_granted_credit()
     {
+        await RestartAsync(Rig.Options with { HelperGrants = false });
         var (folder, old) = (Directory.CreateTempSubdirectory("egregore-work-"), new Ledger(8, 8));
         for (var start = 0; start < 2; start++)
         {

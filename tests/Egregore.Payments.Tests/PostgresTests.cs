@@ -22,6 +22,24 @@ public sealed class PostgresReversalTests(LedgerServer server) : ReversalTests, 
     internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
 }
 
+[Trait("Suite", "Full")]
+public sealed class PostgresWithholdingTests(LedgerServer server) : WithholdingTests, IClassFixture<LedgerServer>
+{
+    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+}
+
+[Trait("Suite", "Full")]
+public sealed class PostgresClaimTests(LedgerServer server) : ClaimTests, IClassFixture<LedgerServer>
+{
+    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+}
+
+[Trait("Suite", "Full")]
+public sealed class PostgresPayrollTests(LedgerServer server) : PayrollTests, IClassFixture<LedgerServer>
+{
+    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+}
+
 public sealed class LedgerServer : IDisposable
 {
     private readonly Postgres _postgres = new();

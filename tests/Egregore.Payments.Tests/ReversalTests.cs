@@ -1,7 +1,5 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
-using Egregore.Payments.Server.Storage;
-using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Tests.Support;
 using Egregore.Simulation.Money;
 using static Egregore.Payments.PaymentsModule;
@@ -240,26 +238,6 @@ public class ReversalTests : PaymentTest
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(30)]
-    public async Task A_refund_of_spent_credit_revokes_the_product_and_freezes_the_wallet(int afterDays)
-    {
-        await RestartAsync(Rig.Options with { DepositMin = 1 });
-        await DepositAsync(Ada, 290);
-        var small = await DepositAsync(Ada, 10);
-        await BuyAsync(Ada, "gems", 300);
-        await PassAsync(afterDays);
-        await RefusedAsync("spent", () => Node.Deposits.RefundAsync(small.Deposit));
-        await Node.Deposits.RefundAsync(small.Deposit, isForced: true);
-        await PassAsync(days: 1);
-        Assert.Empty(Rig.Rows<Entitlement>());
-        await AssertHasAsync(Ada, debt: 10);
-        await RepayAsync();
-        await AssertHasAsync(Ada, bought: 290);
-        await RefusedAsync("frozen", async () => await BuyAsync(Ada, await ListAsync(Bob, 290), 290));
-    }
-
-    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Credit_that_was_bought_before_a_debt_frees_nothing_either(bool isParked)
@@ -308,19 +286,6 @@ public class ReversalTests : PaymentTest
         Stripe.CloseDispute(payment, isWon: true);
         await PassAsync();
         await AssertHasAsync(Eve, earned: 680);
-    }
-
-    [Fact]
-    public async Task A_product_is_revoked_when_the_deposit_that_covered_its_chargeback_is_charged_back()
-    {
-        var first = await DepositAsync(Ada);
-        await BuyAsync(Ada, "gems", 300);
-        await PassAsync(days: 30);
-        var second = await DepositAsync(Ada);
-        await ChargeBackAsync(first, 1_000);
-        await ChargeBackAsync(second, 1_000);
-        Assert.Empty(Rig.Rows<Entitlement>());
-        await AssertHasAsync(Ada, debt: 300);
     }
 
     [Fact]
@@ -379,43 +344,6 @@ public class ReversalTests : PaymentTest
         await ChargeBackAsync(payment, 1_000);
         await AssertHasAsync(Ada, debt: 1_000);
         Assert.EndsWith("both refunded and disputed.", Assert.Single((await OverviewAsync()).Mismatches).What);
-    }
-
-    [Fact]
-    public async Task The_price_of_a_revoked_product_is_withheld_until_the_operator_repays_it()
-    {
-        await RestartAsync(Rig.Options with { DepositMin = 1 });
-        var (small, large) = (await DepositAsync(Ada, 10), await DepositAsync(Ada, 290));
-        await BuyAsync(Ada, "gems", 300);
-        await ChargeBackAsync(small, 10);
-        await RefusedAsync("spent", () => Node.Deposits.RefundAsync(large.Deposit));
-        Stripe.CloseDispute(small, isWon: true);
-        await PassAsync();
-        await AssertHasAsync(Ada);
-        await RepayAsync();
-        await AssertHasAsync(Ada, bought: 300);
-    }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(30)]
-    public async Task A_takedown_reaches_no_kind_of_credit_in_a_withheld_price(int afterDays)
-    {
-        await RestartAsync(Rig.Options with { DepositMin = 1 });
-        await DepositAsync(Ada, 200);
-        var sale = await BuyAsync(Ada, await ListAsync(Bob, 200), 200);
-        await PassAsync(days: 30);
-        await Node.Shop.GrantAsync(Bob, "gift", 120);
-        var small = await DepositAsync(Bob, 10);
-        await BuyAsync(Bob, "gems", 300);
-        await PassAsync(afterDays);
-        await ChargeBackAsync(small, 10);
-        Rig.Assets.Removed.Add(sale.Item);
-        await PassAsync();
-        await AssertHasAsync(Ada, bought: 30);
-        await AssertHasAsync(Bob, debt: 180);
-        await RepayAsync();
-        await AssertHasAsync(Bob, granted: 120);
     }
 
     [Fact]
@@ -498,83 +426,21 @@ public class ReversalTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_takedown_locks_what_its_seller_has_passed_on_and_the_buyer_gets_what_is_recovered()
+    public async Task A_corrected_manual_deposit_restores_the_earnings_that_its_reversal_has_taken()
     {
-        var (_, order) = await SellThroughBobToEveAsync();
-        await RequestPayoutAsync(Bob, 50);
-        await PassAsync();
-        Rig.Assets.Removed.Add(order.Item);
-        await PassAsync();
-        await AssertHasAsync(Eve, earned: 680, locked: 680);
-        await Node.Shop.RefundAsync(Assert.Single((await OverviewAsync()).Blocked).Order.Id, buyer: null);
-        await PassAsync(days: 1);
-        await PassAsync(days: 1);
-        await AssertHasAsync(Ada, bought: 950);
-        await AssertHasAsync(Bob, debt: 50);
-    }
-
-    [Fact]
-    public async Task The_locks_of_a_takedown_end_when_its_buyers_are_repaid()
-    {
-        Rig.Assets.Removed.Add((await SellThroughBobToEveAsync()).Order.Item);
-        await PassAsync();
-        await DepositAsync(Bob);
-        await PassAsync(days: 29);
-        await AssertHasAsync(Eve, earned: 680, locked: 680);
-        await PassAsync(days: 1);
-        await AssertHasAsync(Eve, earned: 680);
-        await AssertHasAsync(Ada, bought: 1_000);
-    }
-
-    [Fact]
-    public async Task A_second_partial_refund_revokes_nothing_while_a_withheld_price_covers_it()
-    {
-        var payment = await DepositAsync(Ada, 600);
-        await BuyAsync(Ada, "gems", 300);
-        await BuyAsync(Ada, "gems", 300);
-        for (var i = 0; i < 2; i++)
-        {
-            Stripe.Refund(payment, 150);
-            await PassAsync();
-        }
-        Assert.Equal(1, Assert.Single(Rig.Rows<Entitlement>()).Count);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_later_buyers_money_does_not_refund_a_sale_that_was_paid_out(bool isFrozen)
-    {
-        var (_, decoy) = await SellAndPayOutAsync();
-        await DepositAsync(Eve);
-        var honest = await BuyAsync(Eve, isFrozen ? await ListAsync(Bob) : decoy.Item);
-        if (isFrozen)
-            await Node.Database.WriteAsync(sql => sql.Freeze(Bob, "operator"));
+        await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
+        var own = await Node.Deposits.BeginAsync(Bob, "a", 1_000);
+        await Node.Deposits.RecordAsync(own.Id, 1_000, "first");
+        await Node.Deposits.RecordAsync((await Node.Deposits.BeginAsync(Ada, "a", 1_000)).Id, 1_000, "second");
+        await BuyAsync(Bob, await ListAsync(Eve));
+        await BuyAsync(Ada, await ListAsync(Bob));
         await PassAsync(days: 30);
-        foreach (var order in (Order[])[decoy, honest])
-        {
-            Rig.Assets.Removed.Add(order.Item);
-            await PassAsync();
-        }
-        await AssertHasAsync(Eve, bought: 1_000);
-        await AssertHasAsync(Ada, bought: 150);
-    }
-
-    [Fact]
-    public async Task A_won_dispute_that_pays_another_debt_has_a_holding_period()
-    {
-        var (_, order) = await SellAndPayOutAsync();
-        var payment = await DepositAsync(Bob);
-        Stripe.OpenDispute(payment, 1_000);
-        await PassAsync();
-        Rig.Assets.Removed.Add(order.Item);
-        await PassAsync();
-        Stripe.CloseDispute(payment, isWon: true);
-        await PassAsync();
-        await PassAsync(days: 29);
-        await AssertHasAsync(Ada, bought: 150);
-        await PassAsync(days: 1);
-        await AssertHasAsync(Ada, bought: 1_000);
+        await Node.Deposits.RecordAsync(own.Id, 0, "Recalled.");
+        await AssertHasAsync(Bob, debt: 150);
+        await Node.Deposits.RecordAsync(own.Id, 1_000, "first");
+        await AssertHasAsync(Bob, earned: 850, locked: 850);
+        await PassAsync(days: 30);
+        await AssertHasAsync(Bob, earned: 850);
     }
 
     [Fact]
@@ -592,58 +458,6 @@ public class ReversalTests : PaymentTest
         Stripe.CloseDispute(won, isWon: true);
         await PassAsync();
         await AssertHasAsync(Bob, bought: 1_000);
-    }
-
-    [Theory]
-    [InlineData("none", 850)]
-    [InlineData("warning", 170)]
-    [InlineData("chargeback", 170)]
-    public async Task A_claim_returns_as_it_was_paid_if_the_sellers_repayment_stands(string doubt, int earned)
-    {
-        await SellThroughBobToEveAsync();
-        await RequestPayoutAsync(Eve, 680);
-        await PassAsync();
-        Rig.Assets.Removed.Add(Rig.Assets.MadeBy(Eve)[0]);
-        await PassAsync();
-        var repayment = await DepositAsync(Eve);
-        await PassAsync(days: 29);
-        if (doubt == "warning")
-            Stripe.WarnOfFraud(repayment);
-        else if (doubt == "chargeback")
-            await ChargeBackAsync(repayment, 1_000);
-        await PassAsync(days: 1);
-        await PassAsync(days: 1);
-        await AssertHasAsync(Bob, earned: earned);
-    }
-
-    [Fact]
-    public async Task A_product_is_listed_when_the_earnings_that_covered_its_chargeback_are_in_doubt()
-    {
-        var own = await DepositAsync(Bob);
-        var product = await BuyAsync(Bob, "gems", 300);
-        var (payment, _) = await SellAsync();
-        await PassAsync(days: 30);
-        await ChargeBackAsync(own, 1_000);
-        await ChargeBackAsync(payment, 1_000);
-        Assert.Contains((await OverviewAsync()).Blocked, one => one.Order.Id == product.Id);
-    }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(30)]
-    public async Task The_operator_can_take_back_a_product_that_doubtful_earnings_have_bought(int afterDays)
-    {
-        var (payment, _) = await SellAsync();
-        await PassAsync(days: 30);
-        await BuyAsync(Bob, "gems", 300);
-        await PassAsync(afterDays);
-        await ChargeBackAsync(payment, 1_000);
-        foreach (var blocked in (await OverviewAsync()).Blocked)
-            await Node.Shop.RefundAsync(blocked.Order.Id, buyer: null);
-        Assert.Empty(Rig.Rows<Entitlement>());
-        await AssertHasAsync(Bob, debt: 300);
-        await RepayAsync();
-        await AssertHasAsync(Bob);
     }
 
     [Fact]
@@ -668,15 +482,7 @@ public class ReversalTests : PaymentTest
         await PassAsync(days: 30);
         Stripe.OpenDispute(payment, 1_000);
         await PassAsync();
-        await Node.Database.WriteAsync(sql =>
-        {
-            sql.RunScript("DROP VIEW payment_shortfall; DROP VIEW payment_locked; DROP TABLE payment_lock");
-            sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
-            sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
-            sql.RunScript("DROP TABLE payment_claim");
-            sql.Set("schema", "1");
-        });
-        await RestartAsync(Rig.Options);
+        await RestartFromFirstSchemaAsync();
         await AssertHasAsync(Bob, earned: 850, locked: 850);
     }
 
@@ -696,23 +502,5 @@ public class ReversalTests : PaymentTest
         await Node.Deposits.RecordAsync(deposit.Id, 1_000, "0xabc");
         Assert.True(await OverviewAsync() is { Alerts: [], Frozen: [], Debts: 0 });
         Assert.Single(Rig.Rows<Entitlement>());
-    }
-
-    /// <summary>The operator repays the only withheld price, and repeats the request.</summary>
-    private async Task RepayAsync()
-    {
-        var id = Assert.Single((await OverviewAsync()).Withheld).Order.Id;
-        for (var i = 0; i < 2; i++)
-            await Node.Database.WriteAsync(sql => Withholding.Repay(sql, id));
-    }
-
-    /// <summary>Bob spends his earnings from Ada's order with Eve. Both orders are released.</summary>
-    private async Task<(FakePayment Payment, Order Order)> SellThroughBobToEveAsync(long price = 800)
-    {
-        var sale = await SellAsync();
-        await PassAsync(days: 30);
-        await BuyAsync(Bob, await ListAsync(Eve, price), price);
-        await PassAsync(days: 30);
-        return sale;
     }
 }

@@ -89,6 +89,12 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(0, 100)]
     public int WorldHelperPercent { get; init; }
 
+    /// <summary>
+    /// Whether helpers get free credit for work that no buyer's money pays for. Players can order such work from their
+    /// own machines. Unset: true with play money, else false.
+    /// </summary>
+    public bool? HelperGrants { get; init; }
+
     /// <summary>The credits for 21,600 work credits, which a typical core earns in a busy hour.</summary>
     [Range(0, 1e9)]
     public double HelperCoreHourPay { get; init; } = 0.4;
@@ -110,6 +116,8 @@ public sealed record PaymentOptions : IValidatableObject
     public int WritesWaitingMax { get; init; } = 4_096;
 
     internal int GrantPerDay => DailyGrant ?? (Provider == PaymentProvider.PlayMoney ? 1_000 : 0);
+
+    internal bool HasHelperGrants => HelperGrants ?? (Provider == PaymentProvider.PlayMoney);
 
     /// <inheritdoc/>
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)

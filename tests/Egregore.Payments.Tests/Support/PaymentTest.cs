@@ -49,6 +49,19 @@ public abstract class PaymentTest : IAsyncLifetime
         Node = await Rig.StartNodeAsync();
     }
 
+    internal async Task RestartFromFirstSchemaAsync()
+    {
+        await Node.Database.WriteAsync(sql =>
+        {
+            sql.RunScript("DROP VIEW payment_shortfall; DROP VIEW payment_locked; DROP TABLE payment_lock");
+            sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
+            sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
+            sql.RunScript("DROP TABLE payment_claim");
+            sql.Set("schema", "1");
+        });
+        await RestartAsync(Rig.Options);
+    }
+
     internal async Task<FakePayment> DepositAsync(PeerId player, long credits = 1_000)
     {
         await Node.Deposits.BeginAsync(player, NewId(), credits);
@@ -84,6 +97,16 @@ public abstract class PaymentTest : IAsyncLifetime
         await PassAsync(days: 30);
         await RequestPayoutAsync(Bob, 850);
         await PassAsync();
+        return sale;
+    }
+
+    /// <summary>Bob spends his earnings from Ada's order with Eve. Both orders are released.</summary>
+    internal async Task<(FakePayment Payment, Order Order)> SellThroughBobToEveAsync(long price = 800)
+    {
+        var sale = await SellAsync();
+        await PassAsync(days: 30);
+        await BuyAsync(Bob, await ListAsync(Eve, price), price);
+        await PassAsync(days: 30);
         return sale;
     }
 

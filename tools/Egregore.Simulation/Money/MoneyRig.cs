@@ -46,6 +46,7 @@ internal sealed class MoneyRig : IGameLink, IDisposable
     {
         Provider = PaymentProvider.Stripe,
         PayoutMin = 1,
+        HelperGrants = true, // Gives rings free credit to launder.
         Stripe = new()
         {
             SecretKey = "sk_test_of_the_fake",

@@ -12,7 +12,7 @@ namespace Egregore.Helpers.Lend;
 /// <param name="WattHours">Estimated from the kernels' processor time.</param>
 /// <param name="Electricity">Their cost.</param>
 /// <param name="Currency">Of the money; empty if the server pays none.</param>
-/// <param name="Note">What the person has to do to be paid, if anything.</param>
+/// <param name="Note">What stands in the way of being paid, if anything.</param>
 internal sealed record HourlyPay(
     double WorkCredits,
     double? Credits,
@@ -73,7 +73,10 @@ internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? pay
         pay = pay with
         {
             Credits = credits,
-            Note = (answer.PayTo ?? payTo) is null ? "collect them with --pay-to" : "",
+            Note =
+                (answer.PayTo ?? payTo) is null ? "collect them with --pay-to"
+                : terms.HasHelperGrants ? ""
+                : "only work for paying players earns credits",
         };
         return terms.Provider == "PlayMoney"
             ? pay
@@ -115,7 +118,7 @@ internal sealed class PayWatch(double wattsPerCore, double kwhPrice, string? pay
         string? Detail
     );
 
-    internal sealed record Terms(string? Provider, string? Currency, int CreditsPerUnit);
+    internal sealed record Terms(string? Provider, string? Currency, int CreditsPerUnit, bool HasHelperGrants);
 
     internal readonly record struct Hour(double Settled, double Backed);
 }

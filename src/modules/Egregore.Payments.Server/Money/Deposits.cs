@@ -63,6 +63,15 @@ internal sealed class Deposits(
     public static bool AreUnchecked(Sql sql) =>
         sql.Exists($"SELECT 1 FROM payment_deposit WHERE due_ms > 0 AND state = 'Paid' LIMIT 1");
 
+    /// <summary>The number of a deposit's first entry. Unlike a time, it depends on no node's clock.</summary>
+    public static long ArrivalOf(Sql sql, Deposit deposit) =>
+        sql.Find<long>(
+            $"""
+            SELECT COALESCE(MIN(number), {long.MaxValue}) FROM ledger_transfer
+            WHERE credit = {new Account(AccountKind.Bought, deposit.Player)} AND id LIKE {deposit.Id + "-%"}
+            """
+        );
+
     /// <summary>
     /// The number of the ledger's entry after which a deposit may have paid for orders. That can be before its own
     /// arrival, since it pays the debt of any earlier deposit that was reversed.
@@ -161,15 +170,6 @@ internal sealed class Deposits(
     private static Deposit? Find(Sql sql, string id) =>
         sql.Find<Deposit>($"SELECT * FROM payment_deposit WHERE id = {id}");
 
-    /// <summary>The number of a deposit's first entry. Unlike a time, it depends on no node's clock.</summary>
-    public static long ArrivalOf(Sql sql, Deposit deposit) =>
-        sql.Find<long>(
-            $"""
-            SELECT COALESCE(MIN(number), {long.MaxValue}) FROM ledger_transfer
-            WHERE credit = {new Account(AccountKind.Bought, deposit.Player)} AND id LIKE {deposit.Id + "-%"}
-            """
-        );
-
     private static void SetDue(Sql sql, string id, long dueMs) =>
         sql.Run($"UPDATE payment_deposit SET due_ms = {dueMs} WHERE id = {id}");
 
@@ -224,7 +224,7 @@ internal sealed class Deposits(
             chain.Move(AccountKind.Provider, new(AccountKind.Bought, player), change, Reason.Deposit);
         else
             chain.Move(new(AccountKind.Debt, player), AccountKind.Provider, -change, Reason.Reversal);
-        if (change > 0 && wasDisputed)
+        if (change > 0 && deposit.State != DepositState.Open)
             RestoreEarnings(sql, chain, deposit, change);
         chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? UnpaidOf(sql, deposit, change) : unspent);
         Reconciliation.NoteBooked(sql, status.Charge);
@@ -248,8 +248,8 @@ internal sealed class Deposits(
     }
 
     /// <summary>
-    /// After a won dispute: earnings that have paid debt during it return as earnings, once. As bought credit, they
-    /// could be neither paid out nor locked.
+    /// When a reversal is taken back, as by a won dispute, earnings that have paid debt since return as earnings, once.
+    /// As bought credit, they could be neither paid out nor locked.
     /// </summary>
     private static void RestoreEarnings(Sql sql, Chain chain, Deposit deposit, long amountMax)
     {
@@ -270,6 +270,9 @@ internal sealed class Deposits(
         );
         var bought = new Account(AccountKind.Bought, player);
         var amount = chain.MoveUpTo(bought, AccountKind.Escrow, Math.Min(taken, amountMax), Reason.Restored);
+        // A corrected manual deposit can be a new payment, so it has a holding period.
+        if (amount > 0 && deposit.Provider == PaymentProvider.Manual)
+            sql.LockRepayment(chain.NextId, player, amount);
         chain.Move(AccountKind.Escrow, earned, amount, Reason.Restored);
     }
 

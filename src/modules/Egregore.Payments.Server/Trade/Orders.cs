@@ -176,9 +176,7 @@ internal static class Orders
         var legs = Chain.Read(sql, order.Id).ToLookup(leg => leg.Reason == Reason.Purchase);
         var (payments, shares) = (legs[true], legs[false]);
         if (shares.FirstOrDefault(one => one.Credit == new Account(HelperBudget, order.Buyer)) is { } part)
-        {
             RefillBudget(sql, part.Credit, part.Amount, note);
-        }
 
         sql.DropLocks(order.Id);
         var chain = new Chain(sql, RefundChain(order.Id));
@@ -221,15 +219,12 @@ internal static class Orders
         long Reverse(Transfer leg) => leg.Amount - chain.MoveUpTo(leg.Credit, leg.Debit, leg.Amount, Reason.Refund);
     }
 
-    /// <summary>Helpers keep what has been released. For held earnings, they get free credit instead.</summary>
+    /// <summary>Undoes helpers' held pay, like a seller's held share. They keep what has been released.</summary>
     private static void RefillBudget(Sql sql, Account budget, long amount, string note)
     {
         var held = Standing(sql, budget.Player).Where(one => one is { Kind: OrderKind.Work, State: OrderState.Held });
         foreach (var work in held.TakeWhile(_ => sql.BalanceOf(budget).Available < amount))
-        {
             Revoke(sql, work, note);
-            sql.Post(new($"{work.Id}-unbacked", Grants, new(Granted, work.Seller), work.Amount, Reason.Grant));
-        }
     }
 
     private static List<Order> Standing(Sql sql, PeerId buyer) =>

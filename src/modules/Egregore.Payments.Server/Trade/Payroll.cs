@@ -7,7 +7,7 @@ namespace Egregore.Payments.Server.Trade;
 
 /// <summary>
 /// Pays helpers for their receipts. Money comes only from the budget of the player who asked for the work, so invented
-/// demand reaches nobody else's money. The rest is paid in free credit.
+/// demand reaches nobody else's money. Other work earns only <see cref="PaymentOptions.HelperGrants"/>.
 /// </summary>
 internal sealed class Payroll(
     PaymentDatabase database,
@@ -21,13 +21,15 @@ internal sealed class Payroll(
 
     public const double FuelPerCoreHour = 6_000 * 3_600e6;
 
+    /// <summary>The hour of a balance from before the game had payments. It always becomes free credit.</summary>
+    private const long CarriedOver = 0;
+
     /// <summary>The player who gets a helper's earnings; none if the helper has named nobody.</summary>
     public static PeerId PayeeOf(Sql sql, PeerId helper) =>
         sql.Find<PeerId>($"SELECT player FROM payment_helper WHERE helper = {helper}");
 
-    /// <summary>Millionths of a credit for millionths of a work credit.</summary>
-    public long PayFor(long work) =>
-        (long)Math.Min(Ledger.AmountMax, work * (decimal)options.HelperCoreHourPay / WorkCreditsPerCoreHour);
+    /// <summary>What unsettled work will earn, given the money that it has reserved. All are in millionths.</summary>
+    public long OwedFor(long work, long reserved) => options.HasHelperGrants ? PayFor(work) : reserved;
 
     public Task<bool> TryRecordAsync(IReadOnlyList<EarningsReceipt> batch) =>
         failures.TryAsync("storing helpers' receipts", () =>
@@ -67,6 +69,10 @@ internal sealed class Payroll(
             )
         );
 
+    /// <summary>Millionths of a credit for millionths of a work credit.</summary>
+    private long PayFor(long work) =>
+        (long)Math.Min(Ledger.AmountMax, work * (decimal)options.HelperCoreHourPay / WorkCreditsPerCoreHour);
+
     /// <summary>
     /// Work reserves its money as it is done. So a helper gains nothing by collecting before the others, or after the
     /// payer's next purchase.
@@ -75,8 +81,7 @@ internal sealed class Payroll(
     {
         foreach (var (id, helper, payer, hourMs, work, fuel, signature) in batch)
         {
-            // No buyer has paid for a balance that was carried over.
-            var money = hourMs == 0 ? 0 : sql.BalanceOf(new(HelperBudget, payer)).Available;
+            var money = hourMs == CarriedOver ? 0 : sql.BalanceOf(new(HelperBudget, payer)).Available;
             if (money > 0)
             {
                 var known = sql.Find<long>($"SELECT work FROM payment_receipt WHERE id = {id}");
@@ -119,19 +124,20 @@ internal sealed class Payroll(
 
     private void Settle(Sql sql, string receipt)
     {
-        var (player, payer, reserved, work, settled) = sql.Find<(PeerId, PeerId, long, long, long)>(
+        var (player, payer, hourMs, reserved, work, settled) = sql.Find<(PeerId, PeerId, long, long, long, long)>(
             $"""
-            SELECT player, payer, reserved, work, settled FROM payment_receipt JOIN payment_helper USING (helper)
-            WHERE id = {receipt}
+            SELECT player, payer, hour_ms, reserved, work, settled
+            FROM payment_receipt JOIN payment_helper USING (helper) WHERE id = {receipt}
             """
         );
-        var (id, pay) = ($"work-{receipt}-{work}", PayFor(work) - PayFor(settled));
-        var backed = Math.Min(Math.Min(pay, reserved), sql.BalanceOf(new(HelperBudget, payer)).Available);
+        var (id, price) = ($"work-{receipt}-{work}", PayFor(work) - PayFor(settled));
+        var backed = Math.Min(Math.Min(price, reserved), sql.BalanceOf(new(HelperBudget, payer)).Available);
         if (backed > 0)
         {
             var order = new Order(id, OrderKind.Work, payer, player, Item: "", "Lending a machine", backed);
             Orders.Place(sql, order, options.HoldDays, new Share(new(Earned, player), Orders.Whole, Reason.Work));
         }
+        var pay = options.HasHelperGrants || hourMs == CarriedOver ? price : backed;
         new Chain(sql, $"{id}-free").Move(Grants, new(Granted, player), pay - backed, Reason.Work);
         sql.Run(
             $"""

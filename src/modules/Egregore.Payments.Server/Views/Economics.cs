@@ -36,8 +36,11 @@ internal sealed record Economics(
         var (hours, playerMs) = sql.Find<(long, long)>(
             $"SELECT COUNT(*), SUM(player_ms) FROM payment_usage WHERE hour_ms >= {sinceMs}"
         );
-        var (paid, owed, kilofuel) = sql.Find<(long, long, long)>(
-            $"SELECT SUM(paid), SUM(work - settled), SUM(fuel / 1000) FROM payment_receipt WHERE hour_ms >= {sinceMs}"
+        var (paid, unsettled, reserved, kilofuel) = sql.Find<(long, long, long, long)>(
+            $"""
+            SELECT SUM(paid), SUM(work - settled), SUM(reserved), SUM(fuel / 1000)
+            FROM payment_receipt WHERE hour_ms >= {sinceMs}
+            """
         );
         var creators = sql.Find<long>(
             $"""
@@ -52,7 +55,7 @@ internal sealed record Economics(
             (decimal)playerMs / Times.HourMs,
             sql.Find<long>($"SELECT SUM(credited) FROM payment_deposit WHERE at_ms >= {sinceMs}"),
             Ledger.InCredits(creators),
-            Ledger.InCredits(paid + payments.Payroll.PayFor(owed)),
+            Ledger.InCredits(paid + payments.Payroll.OwedFor(unsettled, reserved)),
             Ledger.InCredits(fees),
             (decimal)(hours * payments.Options.HostingHourPrice),
             (decimal)(kilofuel * 1e3 / Payroll.FuelPerCoreHour * payments.Options.CloudCoreHourPrice)

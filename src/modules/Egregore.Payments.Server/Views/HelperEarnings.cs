@@ -8,24 +8,30 @@ namespace Egregore.Payments.Server.Views;
 internal sealed record HelperHour(long AtMs, decimal Credits, decimal Settled, decimal Backed);
 
 /// <summary>What <c>/lend</c> and <c>egregore lend</c> show of the last 24 hours.</summary>
+/// <param name="Terms">The server's.</param>
+/// <param name="CreditsPerWorkCredit">This helper's average, since some work can be unpaid; at first the most.</param>
+/// <param name="PayTo">The player who gets the earnings, or null.</param>
+/// <param name="Hours">The newest first.</param>
 internal sealed record HelperEarnings(Terms Terms, double CreditsPerWorkCredit, string? PayTo, List<HelperHour> Hours)
 {
-    public static HelperEarnings Read(Sql sql, PaymentSystem payments, PeerId helper) =>
-        new(
-            new(payments),
-            payments.Options.HelperCoreHourPay / Payroll.WorkCreditsPerCoreHour,
-            Payroll.PayeeOf(sql, helper) is { IsNone: false } payee ? $"{payee}" : null,
-            sql.Rows<(long AtMs, long Owed, long Paid, long Backed)>(
-                    $"""
-                    SELECT hour_ms, SUM(work - settled), SUM(paid), SUM(backed) FROM payment_receipt
-                    WHERE helper = {helper} AND hour_ms > {sql.NowMs - Times.DayMs} GROUP BY 1 ORDER BY 1 DESC
-                    """
-                )
-                .ConvertAll(hour => new HelperHour(
-                    hour.AtMs,
-                    Ledger.InCredits(hour.Paid + payments.Payroll.PayFor(hour.Owed)),
-                    Ledger.InCredits(hour.Paid),
-                    Ledger.InCredits(hour.Backed)
-                ))
+    public static HelperEarnings Read(Sql sql, PaymentSystem payments, PeerId helper)
+    {
+        var sums = sql.Rows<(long AtMs, long Work, long Unsettled, long Reserved, long Paid, long Backed)>(
+            $"""
+            SELECT hour_ms, SUM(work), SUM(work - settled), SUM(reserved), SUM(paid), SUM(backed) FROM payment_receipt
+            WHERE helper = {helper} AND hour_ms > {sql.NowMs - Times.DayMs} GROUP BY 1 ORDER BY 1 DESC
+            """
         );
+        var hours = sums.ConvertAll(hour => new HelperHour(
+            hour.AtMs,
+            Ledger.InCredits(hour.Paid + payments.Payroll.OwedFor(hour.Unsettled, hour.Reserved)),
+            Ledger.InCredits(hour.Paid),
+            Ledger.InCredits(hour.Backed)
+        ));
+        var rate = sums.Sum(hour => Ledger.InCredits(hour.Work)) is > 0 and var work
+            ? (double)(hours.Sum(hour => hour.Credits) / work)
+            : payments.Options.HelperCoreHourPay / Payroll.WorkCreditsPerCoreHour;
+        var payee = Payroll.PayeeOf(sql, helper);
+        return new(new(payments), rate, payee.IsNone ? null : $"{payee}", hours);
+    }
 }

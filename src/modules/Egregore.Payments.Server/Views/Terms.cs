@@ -11,6 +11,8 @@ internal sealed class Terms(PaymentSystem payments)
 
     public bool HasMarket => payments.Assets is not null;
 
+    public bool HasHelperGrants => _options.HasHelperGrants;
+
     public string Currency => _options.Currency;
 
     public int CreditsPerUnit => Currencies.CreditsPerUnit(Currency);

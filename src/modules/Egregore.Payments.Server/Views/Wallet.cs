@@ -95,7 +95,7 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
 
     public long Payable => (long)(Balances.Earned - Balances.Locked);
 
-    /// <summary>Of refunds that wait for the operator.</summary>
+    /// <summary>The refunds that wait for their sellers to repay them.</summary>
     public decimal Claim { get; } = InCredits(Math.Max(0, BuyerClaims.NetOf(sql, player)));
 
     public bool IsFrozen { get; } = sql.IsFrozen(player);

@@ -8,7 +8,7 @@ import { element, text } from './view';
 
 /** `HelperEarnings` of the payments module. */
 interface Earnings {
-  terms: Currency & { provider: string };
+  terms: Currency & { provider: string; hasHelperGrants: boolean };
   payTo: string | null;
   hours: { atMs: number; credits: number; settled: number; backed: number }[];
 }
@@ -85,10 +85,11 @@ export class EarningsCard {
     const payTo = this.#payTo.value.trim();
     this.#earnings = await post<Earnings>('/api/payments/helper', { ticket: await sessionTicket(), payTo });
     const payee = this.#earnings.payTo ?? payTo;
+    const rest = this.#earnings.terms.hasHelperGrants ? 'earns free credit, which cannot be paid out' : 'is unpaid';
     text(
       'pay-note',
       (payee ? `Earnings go to the player ${payee}.` : 'Your earnings wait until you enter your player id.') +
-        ' Only work for players who pay earns money. The rest earns free credit, which cannot be paid out.',
+        ` Only work for players who pay earns money. The rest ${rest}.`,
     );
   }
 }

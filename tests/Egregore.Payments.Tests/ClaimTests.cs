@@ -1,0 +1,130 @@
+using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Trade;
+using Egregore.Payments.Tests.Support;
+
+namespace Egregore.Payments.Tests;
+
+/// <summary>Takedowns after a seller has spent or cashed out its share, and the buyers' claims.</summary>
+public class ClaimTests : PaymentTest
+{
+    [Fact]
+    public async Task A_takedown_refunds_all_buyers_but_never_with_money_that_was_paid_out()
+    {
+        var (_, order) = await SellAndPayOutAsync();
+        await DepositAsync(Eve);
+        await BuyAsync(Eve, order.Item);
+        Rig.Assets.Removed.Add(order.Item);
+        await PassAsync();
+        await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Ada, bought: 150);
+        Assert.Equal(new(Ada, 850), Assert.Single((await OverviewAsync()).Claimants));
+        await AssertHasAsync(Bob, debt: 850);
+        await DepositAsync(Bob);
+        await AssertHasAsync(Bob, bought: 150);
+        await PassAsync(days: 29);
+        await AssertHasAsync(Ada, bought: 150);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, bought: 1_000);
+        Assert.Empty((await OverviewAsync()).Claimants);
+    }
+
+    [Fact]
+    public async Task A_takedown_locks_what_its_seller_has_passed_on_and_the_buyer_gets_what_is_recovered()
+    {
+        var (_, order) = await SellThroughBobToEveAsync();
+        await RequestPayoutAsync(Bob, 50);
+        await PassAsync();
+        Rig.Assets.Removed.Add(order.Item);
+        await PassAsync();
+        await AssertHasAsync(Eve, earned: 680, locked: 680);
+        await Node.Shop.RefundAsync(Assert.Single((await OverviewAsync()).Blocked).Order.Id, buyer: null);
+        await PassAsync(days: 1);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, bought: 950);
+        await AssertHasAsync(Bob, debt: 50);
+    }
+
+    [Fact]
+    public async Task The_locks_of_a_takedown_end_when_its_buyers_are_repaid()
+    {
+        Rig.Assets.Removed.Add((await SellThroughBobToEveAsync()).Order.Item);
+        await PassAsync();
+        await DepositAsync(Bob);
+        await PassAsync(days: 29);
+        await AssertHasAsync(Eve, earned: 680, locked: 680);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Eve, earned: 680);
+        await AssertHasAsync(Ada, bought: 1_000);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_later_buyers_money_does_not_refund_a_sale_that_was_paid_out(bool isFrozen)
+    {
+        var (_, decoy) = await SellAndPayOutAsync();
+        await DepositAsync(Eve);
+        var honest = await BuyAsync(Eve, isFrozen ? await ListAsync(Bob) : decoy.Item);
+        if (isFrozen)
+            await Node.Database.WriteAsync(sql => sql.Freeze(Bob, "operator"));
+        await PassAsync(days: 30);
+        foreach (var order in (Order[])[decoy, honest])
+        {
+            Rig.Assets.Removed.Add(order.Item);
+            await PassAsync();
+        }
+        await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Ada, bought: 150);
+    }
+
+    [Fact]
+    public async Task A_won_dispute_that_pays_another_debt_has_a_holding_period()
+    {
+        var (_, order) = await SellAndPayOutAsync();
+        var payment = await DepositAsync(Bob);
+        Stripe.OpenDispute(payment, 1_000);
+        await PassAsync();
+        Rig.Assets.Removed.Add(order.Item);
+        await PassAsync();
+        Stripe.CloseDispute(payment, isWon: true);
+        await PassAsync();
+        await PassAsync(days: 29);
+        await AssertHasAsync(Ada, bought: 150);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, bought: 1_000);
+    }
+
+    [Theory]
+    [InlineData("none", 850)]
+    [InlineData("warning", 170)]
+    [InlineData("chargeback", 170)]
+    public async Task A_claim_returns_as_it_was_paid_if_the_sellers_repayment_stands(string doubt, int earned)
+    {
+        await SellThroughBobToEveAsync();
+        await RequestPayoutAsync(Eve, 680);
+        await PassAsync();
+        Rig.Assets.Removed.Add(Rig.Assets.MadeBy(Eve)[0]);
+        await PassAsync();
+        var repayment = await DepositAsync(Eve);
+        await PassAsync(days: 29);
+        if (doubt == "warning")
+            Stripe.WarnOfFraud(repayment);
+        else if (doubt == "chargeback")
+            await ChargeBackAsync(repayment, 1_000);
+        await PassAsync(days: 1);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob, earned: earned);
+    }
+
+    [Fact]
+    public async Task A_claim_from_the_first_version_of_the_ledger_is_paid()
+    {
+        Rig.Assets.Removed.Add((await SellAndPayOutAsync()).Order.Item);
+        await PassAsync();
+        await RestartFromFirstSchemaAsync();
+        await DepositAsync(Bob);
+        await PassAsync(days: 29);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, bought: 1_000);
+    }
+}

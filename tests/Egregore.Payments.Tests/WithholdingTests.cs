@@ -1,0 +1,131 @@
+using Egregore.Payments.Server.Trade;
+using Egregore.Payments.Tests.Support;
+using static Egregore.Payments.PaymentsModule;
+
+namespace Egregore.Payments.Tests;
+
+/// <summary>Products whose payment is reversed: the game takes them back, and their price is withheld.</summary>
+public class WithholdingTests : PaymentTest
+{
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public async Task A_refund_of_spent_credit_revokes_the_product_and_freezes_the_wallet(int afterDays)
+    {
+        await RestartAsync(Rig.Options with { DepositMin = 1 });
+        await DepositAsync(Ada, 290);
+        var small = await DepositAsync(Ada, 10);
+        await BuyAsync(Ada, "gems", 300);
+        await PassAsync(afterDays);
+        await RefusedAsync("spent", () => Node.Deposits.RefundAsync(small.Deposit));
+        await Node.Deposits.RefundAsync(small.Deposit, isForced: true);
+        await PassAsync(days: 1);
+        Assert.Empty(Rig.Rows<Entitlement>());
+        await AssertHasAsync(Ada, debt: 10);
+        await RepayAsync();
+        await AssertHasAsync(Ada, bought: 290);
+        await RefusedAsync("frozen", async () => await BuyAsync(Ada, await ListAsync(Bob, 290), 290));
+    }
+
+    [Fact]
+    public async Task A_product_is_revoked_when_the_deposit_that_covered_its_chargeback_is_charged_back()
+    {
+        var first = await DepositAsync(Ada);
+        await BuyAsync(Ada, "gems", 300);
+        await PassAsync(days: 30);
+        var second = await DepositAsync(Ada);
+        await ChargeBackAsync(first, 1_000);
+        await ChargeBackAsync(second, 1_000);
+        Assert.Empty(Rig.Rows<Entitlement>());
+        await AssertHasAsync(Ada, debt: 300);
+    }
+
+    [Fact]
+    public async Task The_price_of_a_revoked_product_is_withheld_until_the_operator_repays_it()
+    {
+        await RestartAsync(Rig.Options with { DepositMin = 1 });
+        var (small, large) = (await DepositAsync(Ada, 10), await DepositAsync(Ada, 290));
+        await BuyAsync(Ada, "gems", 300);
+        await ChargeBackAsync(small, 10);
+        await RefusedAsync("spent", () => Node.Deposits.RefundAsync(large.Deposit));
+        Stripe.CloseDispute(small, isWon: true);
+        await PassAsync();
+        await AssertHasAsync(Ada);
+        await RepayAsync();
+        await AssertHasAsync(Ada, bought: 300);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public async Task A_takedown_reaches_no_kind_of_credit_in_a_withheld_price(int afterDays)
+    {
+        await RestartAsync(Rig.Options with { DepositMin = 1 });
+        await DepositAsync(Ada, 200);
+        var sale = await BuyAsync(Ada, await ListAsync(Bob, 200), 200);
+        await PassAsync(days: 30);
+        await Node.Shop.GrantAsync(Bob, "gift", 120);
+        var small = await DepositAsync(Bob, 10);
+        await BuyAsync(Bob, "gems", 300);
+        await PassAsync(afterDays);
+        await ChargeBackAsync(small, 10);
+        Rig.Assets.Removed.Add(sale.Item);
+        await PassAsync();
+        await AssertHasAsync(Ada, bought: 30);
+        await AssertHasAsync(Bob, debt: 180);
+        await RepayAsync();
+        await AssertHasAsync(Bob, granted: 120);
+    }
+
+    [Fact]
+    public async Task A_second_partial_refund_revokes_nothing_while_a_withheld_price_covers_it()
+    {
+        var payment = await DepositAsync(Ada, 600);
+        await BuyAsync(Ada, "gems", 300);
+        await BuyAsync(Ada, "gems", 300);
+        for (var i = 0; i < 2; i++)
+        {
+            Stripe.Refund(payment, 150);
+            await PassAsync();
+        }
+        Assert.Equal(1, Assert.Single(Rig.Rows<Entitlement>()).Count);
+    }
+
+    [Fact]
+    public async Task A_product_is_listed_when_the_earnings_that_covered_its_chargeback_are_in_doubt()
+    {
+        var own = await DepositAsync(Bob);
+        var product = await BuyAsync(Bob, "gems", 300);
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 30);
+        await ChargeBackAsync(own, 1_000);
+        await ChargeBackAsync(payment, 1_000);
+        Assert.Contains((await OverviewAsync()).Blocked, one => one.Order.Id == product.Id);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public async Task The_operator_can_take_back_a_product_that_doubtful_earnings_have_bought(int afterDays)
+    {
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 30);
+        await BuyAsync(Bob, "gems", 300);
+        await PassAsync(afterDays);
+        await ChargeBackAsync(payment, 1_000);
+        foreach (var blocked in (await OverviewAsync()).Blocked)
+            await Node.Shop.RefundAsync(blocked.Order.Id, buyer: null);
+        Assert.Empty(Rig.Rows<Entitlement>());
+        await AssertHasAsync(Bob, debt: 300);
+        await RepayAsync();
+        await AssertHasAsync(Bob);
+    }
+
+    /// <summary>The operator repays the only withheld price, and repeats the request.</summary>
+    private async Task RepayAsync()
+    {
+        var id = Assert.Single((await OverviewAsync()).Withheld).Order.Id;
+        for (var i = 0; i < 2; i++)
+            await Node.Database.WriteAsync(sql => Withholding.Repay(sql, id));
+    }
+}
