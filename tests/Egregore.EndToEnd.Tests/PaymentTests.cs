@@ -174,6 +174,42 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         Assert.Equal("Refunded", Query(server, "SELECT state FROM payment_order"));
     }
 
+    [Fact]
+    public async Task An_operator_declines_and_sends_manual_payouts_and_revokes_what_doubtful_earnings_have_bought()
+    {
+        using var server = await ReservePortAsync();
+        var site = SiteOf(server);
+        await using var stripe = new StripeSite(TimeProvider.System);
+        string[] terms = ["Payments:ManualPayouts=true", "Payments:HoldDays=0", "Payments:PayoutMin=1"];
+        await server.RestartAsync(With([.. await stripe.StartAsync(site), .. terms]));
+        await using var creator = await SignUpAsync(site);
+        await using var buyer = await SignUpAsync(site);
+        await BuyAndPlayAsync(buyer, site, (await ListMazeAsync(creator, site)).Name);
+        await UntilAsync(server, "SELECT COUNT(*) = 0 FROM payment_order WHERE state = 'Held'");
+        await creator.Page.GotoAsync($"{site}/market");
+        await PressAsync(creator, "Buy for 200 credits", "Buy now");
+        await Expect(creator.Page.Locator("#wallet")).ToContainTextAsync("140 credits");
+        await creator.Page.GotoAsync($"{site}/account");
+        await creator.Page.GetByLabel("Bank account or wallet address").FillAsync("DE00 1234");
+        await creator.Page.Keyboard.PressAsync("Enter");
+
+        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("Our note");
+        foreach (var (decision, state) in new[] { ("Decline", "Failed"), ("Sent", "Paid") })
+        {
+            await PressAsync(creator, "Pay out 140");
+            await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToBeVisibleAsync();
+            await PressAsync(admin, decision);
+            await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToHaveCountAsync(0);
+            await Expect(creator.Page.Locator("#wallet")).ToContainTextAsync(new Regex($"{state}.*Our note"));
+        }
+
+        await stripe.UseAsync(fake => fake.OpenDispute(fake.Payments[0], 500));
+        await PressAsync(admin, "Revoke");
+        await Expect(admin.Page.GetByText("Withheld prices")).ToBeVisibleAsync();
+        Assert.Equal("lantern", Query(server, "SELECT item FROM payment_order WHERE is_withheld = 1"));
+    }
+
     /// <summary>A stopped server, whose address the fake Stripe can be told before it restarts.</summary>
     private static async Task<ServerProcess> ReservePortAsync()
     {
