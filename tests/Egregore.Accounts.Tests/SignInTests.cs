@@ -192,6 +192,27 @@ public abstract class SignInTests(ClubServer club)
     }
 
     [Fact]
+    public async Task Neither_a_removed_login_nor_an_old_key_gets_the_id_of_a_deleted_account()
+    {
+        using Device owner = club.NewDevice(),
+            thief = club.NewDevice();
+        using var passkey = new SoftPasskey();
+        await owner.LogInAsync(club.Token("leaked"));
+        await passkey.AddAsync(owner);
+        await owner.AskAsync("remove-login", new() { ["id"] = Proof.IdOf(Proof.Token, "leaked") });
+        await owner.AskAsync("delete");
+        var store = club.Server.Services.GetRequiredService<AccountStore>();
+        await store.NoteErasedAsync(owner.Id);
+        Assert.Contains("now deleted", await RefusalAsync(() => thief.LogInAsync(club.Token("leaked"))));
+
+        await club
+            .Server.Services.GetRequiredService<AccountDatabase>()
+            .WriteAsync(sql => sql.RunAsync("UPDATE account SET deleted = 1 WHERE player = @p0", owner.Id));
+        await store.PurgeAsync();
+        Assert.Null(await store.FindByDeviceAsync(owner.Id));
+    }
+
+    [Fact]
     public async Task Deleting_an_account_keeps_its_ban_and_nothing_else()
     {
         using Device gus = club.NewDevice(),

@@ -5,6 +5,9 @@ namespace Egregore.Accounts.Server.Storage;
 // Devices come and go.
 internal sealed partial class AccountStore
 {
+    /// <summary>Precedes the id of a former login that its account no longer had when it was deleted.</summary>
+    private const string Removed = "removed:";
+
     /// <summary>
     /// Makes a device play as the owner of a login. A new login joins the device's account, or turns its guest into
     /// one. If the account has a login of that provider already, or the login is a token, it starts another account.
@@ -89,6 +92,11 @@ internal sealed partial class AccountStore
         await ChangeAsync(async sql =>
         {
             player = await RequireFreshAsync(sql, device);
+            await sql.RunAsync(
+                $"UPDATE account_former_login SET id = @p1 || id WHERE player = @p0 AND id NOT LIKE '{Removed}%'",
+                player,
+                Removed
+            );
             await RetireLoginsAsync(sql, player, only: "");
             await sql.RunAsync("DELETE FROM account_role WHERE player = @p0", player);
             await sql.RunAsync(
@@ -111,11 +119,22 @@ internal sealed partial class AccountStore
     /// <exception cref="AccountRefusal">It is neither.</exception>
     public Task<PeerId> RequireFreshAsync(PeerId device) => database.ReadAsync(sql => RequireFreshAsync(sql, device));
 
+    /// <summary>Whether a device still plays as this player, and is a guest or has just signed in.</summary>
+    public Task<bool> IsFreshAsync(PeerId device, PeerId player) =>
+        database.ReadAsync(async sql => await IsFreshAsync(sql, device) && await PlayerOfAsync(sql, device) == player);
+
+    private async Task<bool> IsFreshAsync(Sql sql, PeerId device)
+    {
+        const string Stale = "SELECT count(*) FROM account_device WHERE device = @p0 AND added < @p1";
+        return await sql.NumberAsync(Stale, device, NowMs - (options.FreshSignInMinutes * 60_000L)) == 0;
+    }
+
     private async Task<PeerId> RequireFreshAsync(Sql sql, PeerId device)
     {
+        // In this order, because a read is no snapshot, and a device that signs out in between is a fresh guest.
+        var isFresh = await IsFreshAsync(sql, device);
         var player = await PlayerOfAsync(sql, device) ?? throw AccountRefusal.SignedOut();
-        const string Stale = "SELECT count(*) FROM account_device WHERE device = @p0 AND added < @p1";
-        return await sql.NumberAsync(Stale, device, NowMs - (options.FreshSignInMinutes * 60_000L)) == 0
+        return isFresh
             ? player
             : throw new AccountRefusal(
                 StatusCodes.Status403Forbidden,
@@ -160,7 +179,9 @@ internal sealed partial class AccountStore
     /// <summary>Chooses the account of a login that has none, and creates it if necessary.</summary>
     private async Task<PeerId> PlaceLoginAsync(Sql sql, PeerId device, PeerId? current, string id, string provider)
     {
-        var former = await sql.PlayerAsync("DELETE FROM account_former_login WHERE id = @p0 RETURNING player", id);
+        const string Take = "DELETE FROM account_former_login WHERE id = @p0 RETURNING player";
+        var removedFrom = await sql.PlayerAsync(Take, Removed + id);
+        var former = removedFrom ?? await sql.PlayerAsync(Take, id);
         var account = current is { } known ? await ReadAsync(sql, known) : null;
         var joins =
             account is { IsGuest: false }
@@ -179,6 +200,9 @@ internal sealed partial class AccountStore
 
         if (former is { } old)
             await RequireErasedAsync(sql, old);
+        // It may have been stolen, and the id can still own a wallet.
+        if (removedFrom is not null)
+            throw AccountRefusal.Failed("This login was removed from an account that is now deleted. Use another.");
         var player = former
             ?? (await ExistsAsync(sql, device) ? PeerId.Read(RandomNumberGenerator.GetBytes(16)) : device);
         await PutAccountAsync(sql, player, createdMs: NowMs, deletedMs: 0);

@@ -42,7 +42,9 @@ internal sealed partial class AccountStore
             sql.RunAsync("UPDATE account SET erased = 1 WHERE player = @p0 AND deleted > 0", player)
         );
 
-    /// <summary>Deletes what has expired.</summary>
+    /// <summary>
+    /// Deletes what has expired. A deleted account's id stays taken, or its first key would get what the id owns.
+    /// </summary>
     public Task PurgeAsync() =>
         database.WriteAsync(async sql =>
         {
@@ -56,7 +58,6 @@ internal sealed partial class AccountStore
                 $"DELETE FROM account_device WHERE player IN (SELECT player {Expired})",
                 nowMs - RetentionMs
             );
-            await sql.RunAsync($"DELETE {Expired}", nowMs - RetentionMs);
             return await sql.RunAsync(
                 "DELETE FROM account_change WHERE written < @p0 AND number < (SELECT max(number) FROM account_change)",
                 nowMs - HourMs
