@@ -11,6 +11,7 @@ namespace Egregore.EndToEnd.Tests;
 public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<BrowserFixture>
 {
     private static readonly string[] Labyrinth = [ServerProcess.Game("Labyrinth")];
+    private static readonly string[] ByBank = ["Payments:Provider=Manual", "Payments:Instructions=By bank."];
 
     [Fact]
     public async Task A_maze_is_bought_and_played_its_creator_and_a_helper_are_paid_and_a_chargeback_is_a_debt()
@@ -115,9 +116,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
     [Fact]
     public async Task An_operator_records_a_bank_transfer_refunds_a_purchase_and_freezes_a_wallet()
     {
-        using var server = await ServerProcess.StartAsync(
-            With(["Payments:Provider=Manual", "Payments:Instructions=By bank."])
-        );
+        using var server = await ServerProcess.StartAsync(With(ByBank));
         var site = SiteOf(server);
         await using var buyer = await SignUpAsync(site);
         await PressAsync(buyer, "Buy credits");
@@ -142,6 +141,8 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await admin.PictureAsync("dashboard-manual", "[data-module=payments]");
         await PressAsync(buyer, "Buy for 50 credits", "Buy now");
         await Expect(buyer.Page.Locator("#message")).ToContainTextAsync("Your wallet is frozen");
+        await PressAsync(admin, "Book a lost payout");
+        await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Bought0");
     }
 
     [Fact]
@@ -210,6 +211,34 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         Assert.Equal("lantern", Query(server, "SELECT item FROM payment_order WHERE is_withheld = 1"));
     }
 
+    [Fact]
+    public async Task A_buyer_confirms_a_large_purchase_with_a_passkey()
+    {
+        using var server = await ServerProcess.StartAsync(
+            With([.. ByBank, "Payments:DailyGrant=500", "Payments:UnconfirmedPerDayMax=0"])
+        );
+        await using var creator = await SignUpAsync(SiteOf(server));
+        await ListMazeAsync(creator, SiteOf(server));
+        await using var buyer = await SignUpAsync(SiteOf(server));
+        await PressAsync(buyer, "Claim");
+        await Expect(buyer.Page.Locator("#balance")).ToHaveTextAsync("500");
+        Query(server, "UPDATE account_device SET added = 1", "accounts.db");
+        await BuyAsync();
+        await Expect(buyer.Page.Locator("#message")).ToContainTextAsync("needs a recent sign-in");
+        await buyer.PictureAsync("market-sign-in");
+        await buyer.Page.GetByText("Sign in again").ClickAsync();
+        await PressAsync(buyer, "Confirm with a passkey");
+        await Expect(buyer.Page.Locator("#export")).ToBeEnabledAsync();
+        await BuyAsync();
+        await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("100 credits");
+
+        async Task BuyAsync()
+        {
+            await buyer.Page.GetByText("Go to the marketplace").ClickAsync();
+            await PressAsync(buyer, "Buy for 400 credits", "Buy now");
+        }
+    }
+
     /// <summary>A stopped server, whose address the fake Stripe can be told before it restarts.</summary>
     private static async Task<ServerProcess> ReservePortAsync()
     {
@@ -240,9 +269,9 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await player.Page.GetByRole(AriaRole.Button, new() { Name = name }).ClickAsync();
     }
 
-    private static object? Query(ServerProcess server, string statement)
+    private static object? Query(ServerProcess server, string statement, string file = "payments.db")
     {
-        using var database = new SqliteConnection($"Data Source={server.DataPath}/payments.db;Pooling=false");
+        using var database = new SqliteConnection($"Data Source={server.DataPath}/{file};Pooling=false");
         database.Open();
         using var command = new SqliteCommand(statement, database);
         return command.ExecuteScalar();

@@ -5,6 +5,7 @@ using Egregore.Server;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using static Egregore.Content.ContentModule;
+using static Egregore.Payments.Tests.Support.Mazes;
 
 namespace Egregore.Payments.Tests;
 
@@ -51,7 +52,7 @@ public sealed class AssetCatalogTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_contest_has_a_winner_after_a_vote_and_its_deadline()
+    public async Task A_contest_is_won_after_a_vote_and_its_deadline_and_only_with_ones_own_asset()
     {
         var catalog = AssetCatalog.Create(_server.Services)!;
         var rules = new Announcement
@@ -64,13 +65,15 @@ public sealed class AssetCatalogTests : IAsyncLifetime
         var (contest, _) = await FileAsync(0, 1, ContestPart.Announcement(rules));
         var loser = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(1) }));
         var winner = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(2) }));
+        var thief = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(3) }));
+        foreach (var (seed, author) in new[] { (1ul, loser.Author), (2ul, winner.Author), (3ul, loser.Author) })
+            await ShareAsync(_server, author, Maze(seed));
+        await FileAsync(contest, 15_000, ContestPart.VoteSheet(new() { Votes = [new(thief.Key, winner.Key)] }));
         Assert.Empty(catalog.ContestsEndedBy(20_000));
         await FileAsync(contest, 15_000, ContestPart.VoteSheet(new() { Votes = [new(winner.Key, loser.Key)] }));
         Assert.Empty(catalog.ContestsEndedBy(19_999));
         Assert.Equal([new(contest, "Caves", 2, winner.Author)], catalog.ContestsEndedBy(20_000));
     }
-
-    private static byte[] Maze(ulong seed) => Labyrinth.Mazes.Encode(Labyrinth.Mazes.Generate!(new(seed)));
 
     /// <summary>Stores a record of a newly established player.</summary>
     private async Task<(ulong Key, PeerId Author)> FileAsync(ulong contest, long timeMs, ContestPart part)

@@ -62,6 +62,18 @@ public class PayrollTests : PaymentTest
     }
 
     [Fact]
+    public async Task A_late_refund_does_not_replace_what_the_buyers_helpers_have_kept()
+    {
+        await DepositAsync(Ada);
+        var order = await BuyAsync(Ada, "gems", 300);
+        await WorkAsync(Bob, Ada, 10);
+        await PassAsync(days: 30);
+        await Node.Shop.RefundAsync(order.Id, buyer: null);
+        await AssertHasAsync(Ada, bought: 990);
+        await AssertHasAsync(Bob, earned: 10);
+    }
+
+    [Fact]
     public async Task A_helper_gains_nothing_by_collecting_first_or_after_a_later_purchase()
     {
         await DepositAsync(Ada);

@@ -437,7 +437,7 @@ public class ReversalTests : PaymentTest
         await PassAsync(days: 30);
         await Node.Deposits.RecordAsync(own.Id, 0, "Recalled.");
         await AssertHasAsync(Bob, debt: 150);
-        await Node.Deposits.RecordAsync(own.Id, 1_000, "first");
+        await Node.Deposits.RecordAsync(own.Id, 1_000, "first", isForced: true);
         await AssertHasAsync(Bob, earned: 850, locked: 850);
         await PassAsync(days: 30);
         await AssertHasAsync(Bob, earned: 850);
@@ -486,6 +486,23 @@ public class ReversalTests : PaymentTest
         await AssertHasAsync(Bob, earned: 850, locked: 850);
     }
 
+    [Theory]
+    [InlineData(1_000)]
+    [InlineData(0)]
+    public async Task A_reference_stays_used_in_any_spelling_after_an_upgrade_and_a_correction(int corrected)
+    {
+        await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
+        var deposit = await Node.Deposits.BeginAsync(Ada, "a", 2_000);
+        var twin = await Node.Deposits.BeginAsync(Eve, "a", 2_000);
+        await Node.Deposits.RecordAsync(deposit.Id, 800, "0xAB-C1");
+        await RestartFromFirstSchemaAsync();
+        for (var i = 0; i < 2; i++)
+            await Node.Deposits.RecordAsync(deposit.Id, 900, "second");
+        await Node.Deposits.RecordAsync(deposit.Id, corrected, "third");
+        await RefusedAsync("reference", () => Node.Deposits.RecordAsync(twin.Id, 800, "ab c1"));
+        await RefusedAsync("reference", () => Node.Deposits.RecordAsync(deposit.Id, 1_100, "Second."));
+    }
+
     [Fact]
     public async Task A_manual_payment_counts_once_and_a_corrected_mistake_costs_the_seller_nothing()
     {
@@ -499,7 +516,7 @@ public class ReversalTests : PaymentTest
         await RequestPayoutAsync(Bob, 850);
         await Node.Deposits.RecordAsync(deposit.Id, 0, "Recalled.");
         Assert.Single((await OverviewAsync()).UnsafePayouts);
-        await Node.Deposits.RecordAsync(deposit.Id, 1_000, "0xabc");
+        await Node.Deposits.RecordAsync(deposit.Id, 1_000, "0xabc", isForced: true);
         Assert.True(await OverviewAsync() is { Alerts: [], Frozen: [], Debts: 0 });
         Assert.Single(Rig.Rows<Entitlement>());
     }

@@ -204,6 +204,22 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
+    public async Task A_stolen_device_passes_on_a_bounded_amount_which_its_owner_can_return()
+    {
+        await DepositAsync(Ada, 5_000);
+        var order = await StealAsync(await ListAsync(Eve));
+        await Node.Shop.RefundAsync(order.Id, Ada);
+        await RefusedAsync("sign-in-required", () => StealAsync(order.Item));
+        await StealAsync(await ListAsync(Eve));
+        var third = await ListAsync(Eve);
+        await RefusedAsync("sign-in-required", () => StealAsync(third));
+        await PassAsync(days: 1);
+        await StealAsync(third);
+
+        Task<Order> StealAsync(string item) => Node.Shop.BuyAsync(Ada, NewId(), item, 1_000, isConfirmed: false);
+    }
+
+    [Fact]
     public async Task With_play_money_a_contest_awards_one_badge_and_granted_credit()
     {
         await RestartAsync(new() { ContestPrize = 50 });

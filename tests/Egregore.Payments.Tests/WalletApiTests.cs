@@ -5,10 +5,14 @@ using Egregore.Accounts;
 using Egregore.Accounts.Server;
 using Egregore.Bench.Nodes;
 using Egregore.Cluster;
+using Egregore.Content;
+using Egregore.Content.Server;
 using Egregore.Payments.Tests.Support;
 using Egregore.Server;
 using Egregore.Server.Hosting;
+using Egregore.Server.Seams;
 using Egregore.Server.Tests.Support;
+using Egregore.Wire;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.IdentityModel.JsonWebTokens;
@@ -116,6 +120,51 @@ public sealed class WalletApiTests : IDisposable
         time.Advance(TimeSpan.FromDays(1));
         await eve.AskAsync("claim");
         Assert.Equal(1_000, await eve.BalanceAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_game_that_is_rewound_keeps_the_authors_of_a_listing_and_of_its_original(bool isRaced)
+    {
+        var old = await EgregoreServer.StartAsync(new Labyrinth(), Options("old"), AddCatalog);
+        using Customer ada = new(old.Address),
+            bob = new(old.Address),
+            cleo = new(old.Address);
+        WorldBackup.Copy($"{_folder}/old", $"{_folder}/new");
+        var original = Convert.FromHexString(await Mazes.ShareAsync(old, cleo.Id, Mazes.Maze(1)));
+        var remix = (ContentRules.Read<Creation>(Mazes.Maze(2)) with { Original = original }).ToArray();
+        var offer = new
+        {
+            id = "a",
+            item = await Mazes.ShareAsync(old, bob.Id, remix),
+            credits = 100,
+        };
+        await SignInAsync(bob);
+        await bob.AskAsync("list", offer);
+        await old.DisposeAsync();
+        WorldBackup.Copy($"{_folder}/old", $"{_folder}/latest");
+        File.Copy($"{_folder}/latest/payments.db", $"{_folder}/new/payments.db", overwrite: true);
+
+        await using var server = await EgregoreServer.StartAsync(
+            new Labyrinth(),
+            Options("new", "Payments:UpkeepMs=600000"),
+            AddCatalog
+        );
+        ada.Server = bob.Server = cleo.Server = server.Address;
+        await FundAsync(ada);
+        if (isRaced)
+        {
+            await Mazes.ShareAsync(server, ada.Id, Mazes.Maze(1));
+            await Mazes.ShareAsync(server, ada.Id, remix);
+            await ada.AskAsync("search");
+            await RefusedAsync(404, ada, "list", offer);
+        }
+        await ada.AskAsync("buy", offer);
+        Assert.Equal((68, 17), (await bob.BalanceAsync("held"), await cleo.BalanceAsync("held")));
+
+        static void AddCatalog(IServiceCollection services) =>
+            services.AddSingleton<IAssetCatalog>(s => AssetCatalog.Create(s)!);
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using Egregore.Content.Contests;
 using Egregore.Content.Sharing;
 using Egregore.Content.Store;
+using Egregore.Server;
 using Egregore.Server.Hosting;
 using Egregore.Server.Seams;
 using static Egregore.Content.ContentModule;
@@ -12,7 +13,8 @@ using static Egregore.Content.ContentModule;
 namespace Egregore.Content.Server;
 
 /// <summary>Reads the module's shared tables for the marketplace, on any node.</summary>
-internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog catalog) : IAssetCatalog
+internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog catalog, Func<ReducerCall, Task> call)
+    : IAssetCatalog
 {
     private const int CachedMax = 2_000;
 
@@ -22,7 +24,9 @@ internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog cat
     /// <summary>Null if the game has no content.</summary>
     public static AssetCatalog? Create(IServiceProvider services) =>
         services.GetRequiredService<Game>().ActiveModules.OfType<ContentModule>().FirstOrDefault() is { } module
-            ? new(services.GetRequiredService<SharedHost>(), module.Catalog)
+            ? new(services.GetRequiredService<SharedHost>(), module.Catalog, call =>
+                services.GetRequiredService<EgregoreWorlds>().CallAsync(call)
+            )
             : null;
 
     public CatalogAsset? Find(string id)
@@ -35,7 +39,7 @@ internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog cat
                 _described.Clear();
             if (!_described.TryGetValue(row.Key, out var asset))
                 _described[row.Key] = asset = Describe(row);
-            return asset?.Id == id ? asset : null;
+            return asset?.Id == id ? asset with { Author = row.Author, Upload = row.Proposal } : null;
         }
     }
 
@@ -54,6 +58,18 @@ internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog cat
                 .Select(row => $"{BinaryPrimitives.ReverseEndianness(row.Key):x16}"),
         ];
 
+    public async Task RestoreAsync(ReadOnlyMemory<byte> upload)
+    {
+        try
+        {
+            await call(Calls.RestoreSignedAsset(upload));
+        }
+        catch (ReducerRejectedException)
+        {
+            // It would not be for sale either if the game had kept it.
+        }
+    }
+
     public IReadOnlyList<ContestResult> ContestsEndedBy(long timeMs)
     {
         var (roster, records) = shared.Read(db => (AssetStore.RosterOf(db), db.Rows<ContentContest>()));
@@ -67,12 +83,12 @@ internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog cat
         [
             .. from contest in book.Contests
             where contest.PhaseAt(timeMs) == ContestPhase.Ended
-            from best in contest.Rank(book.Voters).Take(1)
+            from best in contest.Rank(book.Voters).Where(one => IsOwn(one.Entry)).Take(1)
             where best.Wins > 0
             select new ContestResult(
                 contest.Announced.Key,
                 contest.Rules.Theme,
-                contest.Entries.Count,
+                contest.Entries.Count(IsOwn),
                 best.Entry.Author
             ),
         ];
@@ -102,6 +118,10 @@ internal sealed partial class AssetCatalog(SharedHost shared, ContentCatalog cat
 
     [GeneratedRegex(@"\w+\(.*?\)|\S+")]
     private static partial Regex Colour();
+
+    private bool IsOwn(Filed entry) =>
+        entry.Record.Part.Value is Submission { Creation: var bytes }
+        && shared.Read(db => Assets(db).Find(ContentId.Of(bytes.Span).A))?.Author == entry.Author;
 
     private CatalogAsset? Describe(ContentAsset row)
     {

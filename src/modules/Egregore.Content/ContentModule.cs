@@ -98,6 +98,15 @@ public sealed partial class ContentModule(ContentOptions? options = null) : Modu
     private void AddSignedAsset(ReducerContext ctx, ReadOnlyMemory<byte> proposal) =>
         Keep(ctx, ContentRules.Read<Proposal>(proposal));
 
+    /// <summary>Stores an asset that a restore has lost, even if another player has uploaded it since.</summary>
+    [Reducer(Internal = true)]
+    private void RestoreSignedAsset(ReducerContext ctx, ReadOnlyMemory<byte> proposal)
+    {
+        var signed = ContentRules.Read<Proposal>(proposal);
+        ContentAssets.Delete(ContentId.Of(signed.Creation.Span).A);
+        Keep(ctx, signed);
+    }
+
     /// <summary>Sets the weight of a player's votes, 0 to 1,000. With 0, the player is a newcomer again.</summary>
     [Reducer(Internal = true)]
     private void SetVoterWeight(ReducerContext ctx, PeerId player, int weight)

@@ -21,6 +21,10 @@ internal static class Input
             ? text
             : throw PaymentRefusal.Bad($"The {what} must be one line of {lengthMin} to {lengthMax} characters.");
 
+    /// <summary>One spelling for a bank's reference or a transaction's hash.</summary>
+    public static string Normalize(string reference) =>
+        string.Concat(reference.Where(char.IsLetterOrDigit)).ToLowerInvariant().Replace("0x", "");
+
     public static long Number(long value, string what, long min, long max) =>
         value >= min && value <= max ? value : throw PaymentRefusal.Bad($"The {what} must be {min} to {max}.");
 

@@ -46,6 +46,13 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(1, 100_000)]
     public int PurchasesPerDayMax { get; init; } = 200;
 
+    /// <summary>
+    /// With real money: the credits that a player can spend on creations in 24 hours without a recent sign-in. That
+    /// bounds what a stolen device can pass to an accomplice.
+    /// </summary>
+    [Range(0, int.MaxValue)]
+    public int UnconfirmedPerDayMax { get; init; } = 2_000;
+
     /// <summary>The smallest payout, in credits.</summary>
     [Range(1, Product.PriceMax)]
     public int PayoutMin { get; init; } = 1_000;

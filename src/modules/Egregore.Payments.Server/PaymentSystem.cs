@@ -72,6 +72,7 @@ internal sealed class PaymentSystem : IDisposable
     /// <summary>The upkeep that needs the game.</summary>
     public async Task ServeGameAsync()
     {
+        await Failures.TryAsync("restoring assets", Market.RestoreAssetsAsync);
         await Failures.TryAsync("refunding takedowns", Market.FollowTakedownsAsync);
         await Failures.TryAsync("awarding prizes", Market.AwardPrizesAsync);
         await Failures.TryAsync("paying helpers", Payroll.SettleEndedAsync);
@@ -86,8 +87,9 @@ internal sealed class PaymentSystem : IDisposable
     {
         await Failures.TryAsync("checking deposits", Deposits.SynchronizeAsync);
         await Failures.TryAsync("releasing earnings", Reconciliation.CatchUpAndReleaseAsync);
-        await Failures.TryAsync("a payout", Payouts.SendAsync);
-        await Failures.TryAsync("the reconciliation", () => Reconciliation.CompareAsync(isForced: false));
+        // After a restore, only the statement shows which earnings have been paid out.
+        if (await Failures.TryAsync("the reconciliation", () => Reconciliation.CompareAsync(isForced: false)))
+            await Failures.TryAsync("a payout", Payouts.SendAsync);
     }
 
     public void Dispose()
@@ -98,14 +100,19 @@ internal sealed class PaymentSystem : IDisposable
 
     private void Adopt(Sql sql)
     {
+        sql.Run(
+            $"""
+            INSERT INTO payment_setting VALUES ({Recovery.LedgerId}, {$"{Guid.NewGuid():N}"}),
+              ({Reconciliation.CaughtUpAt}, {$"{sql.NowMs}"}), ({Reconciliation.ReconciledAt}, {$"{sql.NowMs}"})
+            ON CONFLICT DO NOTHING
+            """
+        );
         var isStripe = Options.Provider == PaymentProvider.Stripe;
         var currency = Options.Currency + (isStripe && Options.Stripe.IsTestMode ? "-test" : "");
         // A checkout that the provider has refused, perhaps for its currency, settles nothing.
         if (!sql.Exists($"SELECT 1 FROM payment_deposit WHERE checkout <> '' LIMIT 1"))
         {
             sql.Set(CurrencySetting, currency);
-            sql.Set(Reconciliation.CaughtUpAt, $"{sql.NowMs}");
-            sql.Set(Reconciliation.ReconciledAt, $"{sql.NowMs}");
         }
         // A node with forgotten settings would hand out play money, and release earnings without asking Stripe.
         else if (

@@ -56,7 +56,7 @@ public abstract class PaymentTest : IAsyncLifetime
             sql.RunScript("DROP VIEW payment_shortfall; DROP VIEW payment_locked; DROP TABLE payment_lock");
             sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
             sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
-            sql.RunScript("DROP TABLE payment_claim");
+            sql.RunScript("DROP TABLE payment_claim; DROP TABLE payment_asset; DROP TABLE payment_reference");
             sql.Set("schema", "1");
         });
         await RestartAsync(Rig.Options);
@@ -127,9 +127,12 @@ public abstract class PaymentTest : IAsyncLifetime
         await Node.Payroll.CollectAsync(helper, helper);
     }
 
+    internal async Task OnboardAsync(PeerId player) =>
+        Stripe.Onboarded.Add((await Node.Payouts.OnboardAsync(player, "DE00 1234")).Split('/')[^1]);
+
     internal async Task RequestPayoutAsync(PeerId player, long credits)
     {
-        Stripe.Onboarded.Add((await Node.Payouts.OnboardAsync(player, "DE00 1234")).Split('/')[^1]);
+        await OnboardAsync(player);
         await Node.Payouts.RequestAsync(player, NewId(), credits);
     }
 

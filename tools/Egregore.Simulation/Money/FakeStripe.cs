@@ -13,6 +13,8 @@ internal sealed record StripeRequest(string Method, string Path, string Form, st
 /// <summary>A Checkout Session with its payment, charge and dispute. Their ids have the same number.</summary>
 internal sealed record FakePayment(int Number, string Deposit, long Amount, string ReturnUrl, long CreatedMs)
 {
+    public string? Owner { get; init; }
+
     public long PaidMs { get; set; }
 
     public long Refunded { get; set; }
@@ -209,6 +211,10 @@ internal sealed class FakeStripe(TimeProvider time)
         {
             id = $"cs_{one.Number}",
             @object = "checkout.session",
+            client_reference_id = one.Deposit,
+            amount_total = one.Amount,
+            created = one.CreatedMs / 1_000,
+            metadata = new { owner = one.Owner },
             url = $"{PagesUrl}pay/{one.Number}",
             payment_intent = one.PaidMs == 0 ? null : $"pi_{one.Number}",
             payment_status = one.PaidMs == 0 ? "unpaid" : "paid",
@@ -228,11 +234,7 @@ internal sealed class FakeStripe(TimeProvider time)
             ("POST", ["refunds"]) => CreateRefund(Find(form["payment_intent"])),
             ("POST", ["accounts"]) => CreateAccount(form["metadata[player]"]!),
             ("POST", ["account_links"]) => new { url = $"{PagesUrl}onboard/{form["account"]}" },
-            ("POST", ["transfers"]) => CreateTransfer(
-                form["transfer_group"]!,
-                form["destination"]!,
-                Number(form["amount"])
-            ),
+            ("POST", ["transfers"]) => CreateTransfer(form),
             ("GET", ["transfers"]) => List(
                 Transfers.Where(one => one.Group == form["transfer_group"]).Select(one => new { id = one.Id })
             ),
@@ -246,7 +248,12 @@ internal sealed class FakeStripe(TimeProvider time)
     private object CreateSession(NameValueCollection form)
     {
         var amount = Number(form["line_items[0][price_data][unit_amount]"]) * Number(form["line_items[0][quantity]"]);
-        Payments.Add(new(Payments.Count, form["client_reference_id"]!, amount, form["success_url"]!, NowMs));
+        Payments.Add(
+            new(Payments.Count, form["client_reference_id"]!, amount, form["success_url"]!, NowMs)
+            {
+                Owner = form["metadata[owner]"],
+            }
+        );
         return Session(Payments[^1]);
     }
 
@@ -267,16 +274,26 @@ internal sealed class FakeStripe(TimeProvider time)
         return new { id };
     }
 
-    private object CreateTransfer(string group, string account, long amount)
+    private object CreateTransfer(NameValueCollection form)
     {
+        var (group, account, amount) = (form["transfer_group"]!, form["destination"]!, Number(form["amount"]));
         if (!Onboarded.Contains(account))
             return "insufficient_capabilities_for_transfer";
         if (amount > Balance)
             return "balance_insufficient";
         var id = $"tr_{Transfers.Count}";
         Transfers.Add(new(id, group, _players[account], amount));
-        Book("transfer", id, -amount);
-        return new { id };
+        var transfer = new
+        {
+            id,
+            @object = "transfer",
+            amount,
+            transfer_group = group,
+            created = NowMs / 1_000,
+            metadata = new { owner = form["metadata[owner]"] },
+        };
+        Book("transfer", transfer, -amount);
+        return transfer;
     }
 
     private void Emit(string type, object subject)

@@ -60,5 +60,7 @@ internal sealed class MemoryCatalog : IAssetCatalog
 
     public IReadOnlyList<string> TakenDown() => [.. Removed.Select(id => id[..IAssetCatalog.ShortIdLength])];
 
+    public Task RestoreAsync(ReadOnlyMemory<byte> upload) => throw new NotSupportedException("It loses no asset.");
+
     public IReadOnlyList<ContestResult> ContestsEndedBy(long timeMs) => Contests;
 }

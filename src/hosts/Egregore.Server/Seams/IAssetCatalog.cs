@@ -15,6 +15,13 @@ internal interface IAssetCatalog
     /// <summary>The short ids of all assets that were taken down.</summary>
     IReadOnlyList<string> TakenDown();
 
+    /// <summary>
+    /// Stores a <see cref="CatalogAsset.Upload"/> again, in place of any other author's. It skips an asset that has
+    /// been taken down or has become invalid.
+    /// </summary>
+    Task RestoreAsync(ReadOnlyMemory<byte> upload);
+
+    /// <summary>Only entries that their entrants have shared as their own count.</summary>
     IReadOnlyList<ContestResult> ContestsEndedBy(long timeMs);
 }
 
@@ -23,6 +30,9 @@ internal sealed record CatalogAsset(string Id, PeerId Author, string Kind, strin
 {
     /// <summary>The id of the asset that it remixes.</summary>
     public string Original { get; init; } = "";
+
+    /// <summary>The asset with its author's signature, as the server has stored it.</summary>
+    public ReadOnlyMemory<byte> Upload { get; init; }
 
     public string Tags { get; init; } = "";
 

@@ -59,7 +59,8 @@ internal sealed record Transfer(
         : Debit == Credit ? "it has only one account"
         : Debit.IsMoney != Credit.IsMoney ? "it mixes money and free credit"
         : Credit.Kind == AccountKind.Earned && Debit.Kind != AccountKind.Escrow ? "earnings must come from an order"
-        : Reason == Reason.Payout && Debit.Kind != AccountKind.Earned ? "only earnings can be paid out"
+        : Reason == Reason.Payout && Debit.Kind is not (AccountKind.Earned or AccountKind.Debt)
+            ? "only earnings can be paid out"
         : null;
 
     /// <summary>The change of the credited account's posted balance.</summary>

@@ -7,9 +7,9 @@ using Egregore.Server.Access;
 namespace Egregore.Payments.Server.Api;
 
 /// <summary>The body of the operator's changes. Each route reads the fields that it needs.</summary>
-/// <param name="Credits">Of a grant, or received in all for a manual deposit.</param>
+/// <param name="Credits">Of a grant or a payout, or received in all for a manual deposit.</param>
 /// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
-/// <param name="Force">Refunds a deposit even if its credits are spent.</param>
+/// <param name="Force">Refunds a deposit even if its credits are spent, or credits a reference again.</param>
 internal sealed record BooksRequest(long Credits = -1, string? Reference = null, bool Force = false);
 
 /// <summary>The routes for holders of an API key. The audit log records each change with its target.</summary>
@@ -33,6 +33,9 @@ internal static class BooksApi
         Change("/players/{id}/grant", "Grants free credit", (id, body) =>
             payments.Shop.GrantAsync(Input.Player(id), Input.Text(body.Reference, "reference"), body.Credits)
         );
+        Change("/players/{id}/payout", "Books a manual payout that a restored ledger lacks", (id, body) =>
+            database.WriteAsync(sql => Recovery.BookManualPayout(sql, Input.Player(id), body.Credits, body.Reference))
+        );
         Change("/players/{id}/freeze", "Freezes a wallet", (id, _) =>
             database.WriteAsync(sql => sql.Freeze(Input.Player(id), "operator"))
         );
@@ -52,7 +55,7 @@ internal static class BooksApi
             payments.Deposits.RefundAsync(id, body.Force)
         );
         Change("/deposits/{id}/record", "Records a manual deposit", (id, body) =>
-            payments.Deposits.RecordAsync(id, body.Credits, body.Reference)
+            payments.Deposits.RecordAsync(id, body.Credits, body.Reference, body.Force)
         );
         Change("/payouts/{id}/record", "Records a manual payout", (id, body) =>
             payments.Payouts.RecordAsync(id, body.Reference)

@@ -68,8 +68,12 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
         Post("/search", "Products and listings", Needs.Key, SearchAsync);
         Post("/helper", "A helper's earnings; with payTo, names the player who gets them", Needs.Key, HelperAsync);
         Post("/buy", "Buys a product or an asset", Needs.Admission, async (caller, request) =>
-            new OrderView(await shop.BuyAsync(caller.Player, request.Id, request.Item, request.Credits))
-        );
+        {
+            var isFresh = await accounts.IsFreshAsync(caller.Device, caller.Player);
+            return new OrderView(
+                await shop.BuyAsync(caller.Player, request.Id, request.Item, request.Credits, isFresh)
+            );
+        });
         Post("/return", "Returns an asset", Needs.Key, async (caller, request) =>
             new OrderView(await shop.RefundAsync(request.Order, caller.Player))
         );
@@ -108,8 +112,15 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
         if (needs.HasFlag(Needs.NoBan))
             Require(await accounts.FindAsync(player), needs);
         if (needs == Needs.FreshSignIn)
-            await accounts.RequireFreshAsync(device);
+            await RequireFreshAsync(new(player, device));
         return await handle(new(player, device), request);
+    }
+
+    /// <summary>A device that signs out during its request becomes a guest, which always counts as fresh.</summary>
+    private async Task RequireFreshAsync(Caller caller)
+    {
+        if (await accounts.RequireFreshAsync(caller.Device) != caller.Player)
+            throw AccountRefusal.SignedOut();
     }
 
     private void Require(AccountInfo account, Needs needs)
@@ -154,7 +165,7 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
             // A stolen device must not redirect its account's earnings.
             var payee = await payments.Database.ReadAsync(sql => Payroll.PayeeOf(sql, caller.Device));
             if (player != caller.Player && player != payee)
-                await accounts.RequireFreshAsync(caller.Device);
+                await RequireFreshAsync(caller);
             await payments.Payroll.LinkAsync(caller.Device, player);
         }
         return await payments.Database.ReadAsync(sql => HelperEarnings.Read(sql, payments, caller.Device));

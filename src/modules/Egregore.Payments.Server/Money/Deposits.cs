@@ -97,7 +97,7 @@ internal sealed class Deposits(
             throw PaymentRefusal.IdReused();
         if (deposit.Checkout is not "")
             return deposit;
-        var link = await provider.BeginCheckoutAsync(id, credits);
+        var link = await provider.BeginCheckoutAsync(id, await database.ReadAsync(sql => sql.TagOf(player)), credits);
         return await database.WriteAsync(sql =>
         {
             sql.Run(
@@ -116,7 +116,7 @@ internal sealed class Deposits(
             : Task.CompletedTask;
 
     /// <summary>Sets how much the operator has received, in all, for a manual deposit.</summary>
-    public Task RecordAsync(string id, long credits, string? reference) =>
+    public Task RecordAsync(string id, long credits, string? reference, bool isForced = false) =>
         database.WriteAsync(sql =>
         {
             if (Find(sql, id) is not { Provider: PaymentProvider.Manual } deposit)
@@ -126,11 +126,8 @@ internal sealed class Deposits(
                 : deposit.State is DepositState.Open or DepositState.Expired ? DepositState.Expired
                 : DepositState.Refunded;
             var charge = Input.Text(reference?.Trim(), "reference");
-            var twin = sql.Find<string>(
-                $"SELECT id FROM payment_deposit WHERE LOWER(charge) = LOWER({charge}) AND credited > 0 AND id <> {id}"
-            );
-            if (credits > 0 && twin is not null)
-                throw PaymentRefusal.Conflict("reference", $"That payment has been credited already, to {twin}.");
+            if (credits > deposit.Credited)
+                UseReference(sql, Input.Normalize(charge), id, isForced);
             Apply(sql, deposit, new(state, credits, Charge: charge));
         });
 
@@ -169,6 +166,14 @@ internal sealed class Deposits(
 
     private static Deposit? Find(Sql sql, string id) =>
         sql.Find<Deposit>($"SELECT * FROM payment_deposit WHERE id = {id}");
+
+    private static void UseReference(Sql sql, string reference, string id, bool isForced)
+    {
+        if (sql.Find<string>($"SELECT deposit FROM payment_reference WHERE reference = {reference}") is not { } first)
+            sql.Run($"INSERT INTO payment_reference VALUES ({reference}, {id})");
+        else if (!isForced)
+            throw PaymentRefusal.Conflict("reference", $"That payment has been credited before, to {first}.");
+    }
 
     private static void SetDue(Sql sql, string id, long dueMs) =>
         sql.Run($"UPDATE payment_deposit SET due_ms = {dueMs} WHERE id = {id}");

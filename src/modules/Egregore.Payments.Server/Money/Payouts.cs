@@ -37,6 +37,8 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
 
     public bool IsManual => provider.Name == PaymentProvider.Manual;
 
+    public static Payout? Find(Sql sql, string id) => sql.Find<Payout>($"SELECT * FROM payment_payout WHERE id = {id}");
+
     public string? PayeeOf(Sql sql, PeerId player) =>
         sql.Find<string>($"SELECT payee FROM payment_payee WHERE player = {player} AND provider = {provider.Name}");
 
@@ -102,9 +104,6 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         }
     }
 
-    private static Payout? Find(Sql sql, string id) =>
-        sql.Find<Payout>($"SELECT * FROM payment_payout WHERE id = {id}");
-
     private static void End(Sql sql, string id, PayoutResult result)
     {
         var (payout, state) = (Find(sql, id)!, result.IsPaid ? PayoutState.Paid : PayoutState.Failed);
@@ -123,7 +122,12 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
     private async Task<PayoutResult?> AttemptAsync(Payout payout) =>
         await provider.FindTransferAsync(payout.Id) is { } transfer ? new(IsPaid: true, transfer)
         : payout.Reference is not "" ? new(IsPaid: false, payout.Reference)
-        : await provider.PayAsync(payout.Id, payout.Payee, payout.Credits);
+        : await provider.PayAsync(
+            payout.Id,
+            await database.ReadAsync(sql => sql.TagOf(payout.Player)),
+            payout.Payee,
+            payout.Credits
+        );
 
     /// <summary>Keeps one player from using up the provider's rate limit. Each node counts for itself.</summary>
     private void CountSetup(PeerId player)

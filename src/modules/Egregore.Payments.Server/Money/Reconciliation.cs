@@ -20,6 +20,9 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
     /// <summary>Stripe keeps events for 30 days.</summary>
     private const long NoticesKeptMs = 29 * Times.DayMs;
 
+    /// <summary>The ledger may have been restored before this, so each start asks the provider at once.</summary>
+    private readonly long _startMs = database.NowMs;
+
     /// <summary>Stores a mismatch for the operator. One that was dismissed stays so.</summary>
     public static void Report(Sql sql, string id, string what) =>
         sql.Run($"INSERT INTO payment_mismatch VALUES ({id}, {what}, {sql.NowMs}, 1) ON CONFLICT DO NOTHING");
@@ -39,12 +42,17 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
     {
         var nowMs = database.NowMs;
         var (lastMs, isNeeded) = await database.ReadAsync(sql => (sql.TimeOf(CaughtUpAt), IsAwaited(sql)));
-        if (!isNeeded && nowMs - lastMs < CatchUpMs)
+        if (!isNeeded && lastMs >= _startMs && nowMs - lastMs < CatchUpMs)
             return;
         var notices = await provider.ListNoticesAsync(lastMs - CatchUpMs);
         await database.WriteAsync(sql =>
         {
-            notices.ForEach(notice => Deposits.Note(sql, notice));
+            foreach (var notice in notices)
+            {
+                if (notice.Origin is { } origin)
+                    Recovery.BookDeposit(sql, notice.Subject, origin);
+                Deposits.Note(sql, notice);
+            }
             if (nowMs - lastMs > NoticesKeptMs)
                 sql.Run($"UPDATE payment_deposit SET due_ms = 1, version = version + 1 WHERE payment <> ''");
             sql.Set(CaughtUpAt, $"{nowMs}");
@@ -57,11 +65,11 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
     }
 
     /// <summary>Books the provider's fees, and reports each deposit or payout that only one side has.</summary>
-    /// <param name="isForced">False: only if the last comparison is a day old.</param>
+    /// <param name="isForced">False: only if the last comparison is a day old, or older than this node.</param>
     public async Task CompareAsync(bool isForced)
     {
         var (nowMs, lastMs) = (database.NowMs, await database.ReadAsync(sql => sql.TimeOf(ReconciledAt)));
-        if (!isForced && nowMs - lastMs < Times.DayMs)
+        if (!isForced && lastMs >= _startMs && nowMs - lastMs < Times.DayMs)
             return;
         // Read before the statement, so that it must have them.
         var booked = await database.ReadAsync(sql => Booked(sql, lastMs - (2 * Times.DayMs)));
@@ -91,6 +99,8 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
         new Chain(sql, $"fee-{line.Id}").Move(from, to, checked(Math.Abs(line.Fee) * Ledger.Credit), Reason.Fee);
         if (line.Notice is { } notice)
             Deposits.Note(sql, notice);
+        if (line is { Kind: MovementKind.Payout, Origin: { } origin })
+            Recovery.BookTransfer(sql, line.Source, origin);
         if (line.Kind == MovementKind.Other)
             return;
         var credits = sql.Find<long>(

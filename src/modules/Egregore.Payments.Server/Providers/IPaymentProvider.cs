@@ -2,13 +2,14 @@ namespace Egregore.Payments.Server.Providers;
 
 /// <summary>
 /// Moves real money, in whole credits. Every method may be repeated, and may throw <see cref="ProviderException"/>.
+/// The provider stores a tag with its checkout or transfer, and returns it in an <see cref="Origin"/>.
 /// </summary>
 internal interface IPaymentProvider
 {
     PaymentProvider Name { get; }
 
     /// <summary>Returns the checkout for a deposit, and the page on which the player pays.</summary>
-    Task<ProviderLink> BeginCheckoutAsync(string deposit, long credits);
+    Task<ProviderLink> BeginCheckoutAsync(string deposit, string tag, long credits);
 
     /// <summary>The current state of a checkout; null if only the operator knows it.</summary>
     /// <param name="checkout">From <see cref="BeginCheckoutAsync"/>.</param>
@@ -28,7 +29,7 @@ internal interface IPaymentProvider
     Task<string?> FindTransferAsync(string payout);
 
     /// <summary>Sends a payout. Repeating that within a day sends nothing. Null: the operator sends it.</summary>
-    Task<PayoutResult?> PayAsync(string payout, string payee, long credits);
+    Task<PayoutResult?> PayAsync(string payout, string tag, string payee, long credits);
 
     /// <summary>Verifies a webhook. Null: it is about something else.</summary>
     /// <exception cref="PaymentRefusal">It is forged, or too old.</exception>
@@ -73,7 +74,13 @@ internal sealed record Notice(string Id, string Subject, string Dispute)
 {
     /// <summary>In place of a dispute's id: the card's issuer reports the payment as fraud.</summary>
     public const string Fraud = "fraud-";
+
+    /// <summary>For a checkout.</summary>
+    public Origin? Origin { get; init; }
 }
+
+/// <summary>The deposit or payout that a checkout or a transfer was made for, as the provider has stored it.</summary>
+internal sealed record Origin(string Id, string Tag, long Credits, long AtMs);
 
 internal enum MovementKind
 {
@@ -88,6 +95,9 @@ internal sealed record Movement(string Id, MovementKind Kind, string Source, lon
 {
     /// <summary>For a dispute: stands in for its notice, which may have expired during a long outage.</summary>
     public Notice? Notice { get; init; }
+
+    /// <summary>For a payout.</summary>
+    public Origin? Origin { get; init; }
 }
 
 /// <summary>The provider gave no final answer, so the request may have had its effect.</summary>

@@ -5,7 +5,7 @@ internal sealed class ManualProvider : IPaymentProvider
 {
     public PaymentProvider Name => PaymentProvider.Manual;
 
-    public Task<ProviderLink> BeginCheckoutAsync(string deposit, long credits) =>
+    public Task<ProviderLink> BeginCheckoutAsync(string deposit, string tag, long credits) =>
         Task.FromResult(new ProviderLink(deposit, ""));
 
     public Task<PaymentStatus?> GetPaymentAsync(string checkout, IReadOnlyList<string> disputes) =>
@@ -19,7 +19,7 @@ internal sealed class ManualProvider : IPaymentProvider
 
     public Task<string?> FindTransferAsync(string payout) => Task.FromResult<string?>(null);
 
-    public Task<PayoutResult?> PayAsync(string payout, string payee, long credits) =>
+    public Task<PayoutResult?> PayAsync(string payout, string tag, string payee, long credits) =>
         Task.FromResult<PayoutResult?>(null);
 
     public Notice? ReadWebhook(string body, IHeaderDictionary headers, long nowMs) =>

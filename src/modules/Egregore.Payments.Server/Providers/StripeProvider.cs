@@ -13,6 +13,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
 {
     private const int WebhookAgeSecondsMax = 300;
     private const int PageSize = 100;
+    private const string TagKey = "owner";
 
     private static readonly List<string> EventTypes =
     [
@@ -36,7 +37,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
 
     public PaymentProvider Name => PaymentProvider.Stripe;
 
-    public async Task<ProviderLink> BeginCheckoutAsync(string deposit, long credits)
+    public async Task<ProviderLink> BeginCheckoutAsync(string deposit, string tag, long credits)
     {
         var price = new SessionLineItemPriceDataOptions
         {
@@ -48,6 +49,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         {
             Mode = "payment",
             ClientReferenceId = deposit,
+            Metadata = new() { [TagKey] = tag },
             LineItems = [new() { PriceData = price, Quantity = 1 }],
             PaymentIntentData = new() { Description = deposit },
             SuccessUrl = options.Stripe.ReturnUrl,
@@ -125,7 +127,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
     public async Task<string?> FindTransferAsync(string payout) =>
         (await Ask(_api.Transfers.ListAsync(new() { TransferGroup = payout }))).FirstOrDefault()?.Id;
 
-    public async Task<PayoutResult?> PayAsync(string payout, string payee, long credits)
+    public async Task<PayoutResult?> PayAsync(string payout, string tag, string payee, long credits)
     {
         var transfer = new TransferCreateOptions
         {
@@ -133,6 +135,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
             Currency = options.Currency,
             Destination = payee,
             TransferGroup = payout,
+            Metadata = new() { [TagKey] = tag },
         };
         try
         {
@@ -216,6 +219,9 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
             Notice = line.Source is Dispute { PaymentIntentId: { } payment }
                 ? new(line.Id, payment, line.Source.Id)
                 : null,
+            Origin = line.Source is Transfer sent
+                ? OriginOf(sent, sent.TransferGroup, sent.Amount, sent.Created)
+                : null,
         };
         return line.Currency == options.Currency ? movement : movement with { Credits = null, Fee = 0 };
     }
@@ -223,13 +229,21 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
     private static Notice? NoticeOf(Event happened) =>
         happened.Data?.Object switch
         {
-            Session session => new(happened.Id, session.Id, ""),
+            Session session => new(happened.Id, session.Id, "")
+            {
+                Origin = OriginOf(session, session.ClientReferenceId, session.AmountTotal, session.Created),
+            },
             Charge { PaymentIntentId: { } payment } => new(happened.Id, payment, ""),
             Refund { PaymentIntentId: { } payment } => new(happened.Id, payment, ""),
             Dispute { PaymentIntentId: { } payment } dispute => new(happened.Id, payment, dispute.Id),
             EarlyFraudWarning { PaymentIntentId: { } payment } => new(happened.Id, payment, Notice.Fraud),
             _ => null,
         };
+
+    private static Origin? OriginOf(IHasMetadata source, string? id, long? credits, DateTime created) =>
+        id is not null && credits > 0 && source.Metadata?.GetValueOrDefault(TagKey) is { } tag
+            ? new(id, tag, credits.Value, (long)(created - DateTime.UnixEpoch).TotalMilliseconds)
+            : null;
 
     private static DateRangeOptions Since(long timeMs) =>
         new() { GreaterThanOrEqual = DateTimeOffset.FromUnixTimeMilliseconds(timeMs).UtcDateTime };

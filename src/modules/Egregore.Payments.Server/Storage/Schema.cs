@@ -5,7 +5,7 @@ namespace Egregore.Payments.Server.Storage;
 /// <summary>Creates or upgrades the tables, and stores named settings beside them.</summary>
 internal static class Schema
 {
-    private const int Version = 3;
+    private const int Version = 4;
 
     /// <exception cref="InvalidDataException">The tables are of another version.</exception>
     public static void Prepare(Sql sql, bool isPostgres)

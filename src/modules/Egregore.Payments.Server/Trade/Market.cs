@@ -17,6 +17,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
 
     private readonly HashSet<string> _takenDown = [];
     private long _awardAtMs;
+    private volatile bool _areAssetsRestored;
 
     public static Listing? FindListing(Sql sql, string asset) =>
         sql.Find<Listing>($"SELECT * FROM payment_listing WHERE asset = {asset}");
@@ -25,9 +26,33 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     public static CatalogAsset? FindUnpaid(Sql sql, PeerId seller, List<CatalogAsset> originals) =>
         originals.Find(one => FindListing(sql, one.Id) is { Price: > 0 } && !sql.Owns(seller, one.Id));
 
-    /// <summary>Who would get an asset's price; null if there is no such asset.</summary>
-    public AssetOffer? FindOffer(string id)
+    /// <summary>
+    /// Once after the start: gives the game the listed assets that it has lost, because it was restored to an earlier
+    /// time than the ledger. Anybody could upload those, and be paid as their author.
+    /// </summary>
+    public async Task RestoreAssetsAsync()
     {
+        if (assets is null || _areAssetsRestored)
+            return;
+        var kept = await database.ReadAsync(sql =>
+            sql.Stream<(PeerId Author, string Id)>($"SELECT author, short_id FROM payment_asset")
+                .ToLookup(one => one.Author, one => one.Id)
+        );
+        foreach (var id in kept.SelectMany(ids => ids.Except(assets.MadeBy(ids.Key).Select(ShortIdOf))))
+        {
+            var upload = await database.ReadAsync(sql =>
+                sql.Find<string>($"SELECT upload FROM payment_asset WHERE short_id = {id}")
+            );
+            if (upload is not null)
+                await assets.RestoreAsync(Convert.FromBase64String(upload));
+        }
+        _areAssetsRestored = true;
+    }
+
+    /// <summary>Who would get an asset's price; null if there is no such asset.</summary>
+    public async Task<AssetOffer?> FindOfferAsync(string id)
+    {
+        await RestoreAssetsAsync();
         if (assets?.Find(id) is not { } asset)
             return null;
         // The oldest gets the royalty, so that an accomplice's remix in between diverts nothing.
@@ -43,14 +68,16 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     }
 
     /// <summary>Lists an asset, changes its price, or withdraws it. Earlier buyers keep it.</summary>
-    public Task ListAsync(PeerId seller, string? id, long price, bool isForSale)
+    public async Task ListAsync(PeerId seller, string? id, long price, bool isForSale)
     {
         Input.Number(price, "price", 0, isForSale ? options.ListingPriceMax : Product.PriceMax);
+        await RestoreAssetsAsync();
         if (assets?.Find(id ?? "") is not { } asset || asset.Author != seller)
             throw PaymentRefusal.Unknown("creation of yours. Share it in the studio first");
         var (originals, state) = (OriginalsOf(asset), isForSale ? ListingState.ForSale : ListingState.Withdrawn);
-        var (shortId, words) = (asset.Id[..IAssetCatalog.ShortIdLength], $"{asset.Name} {asset.Kind} {asset.Tags}");
-        return database.WriteAsync(sql =>
+        var (shortId, words) = (ShortIdOf(asset.Id), $"{asset.Name} {asset.Kind} {asset.Tags}");
+        var lineage = LineageOf(asset);
+        await database.WriteAsync(sql =>
         {
             if (isForSale && FindUnpaid(sql, seller, originals) is { } original)
             {
@@ -65,6 +92,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
                 WHERE old.state IN ('ForSale', 'Withdrawn')
                 """
             );
+            lineage.ForEach(one => KeepUpload(sql, one));
             Orders.Recount(sql, asset.Id);
         });
     }
@@ -100,10 +128,22 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             await database.WriteAsync(sql => Award(sql, contest));
     }
 
+    private static string ShortIdOf(string id) => id[..IAssetCatalog.ShortIdLength];
+
+    private static void KeepUpload(Sql sql, CatalogAsset asset)
+    {
+        var id = ShortIdOf(asset.Id);
+        if (sql.Exists($"SELECT 1 FROM payment_asset WHERE short_id = {id}"))
+            return;
+        var upload = Convert.ToBase64String(asset.Upload.Span);
+        sql.Run($"INSERT INTO payment_asset VALUES ({id}, {asset.Author}, {upload})");
+    }
+
     /// <summary>Returns whether all buyers have been refunded.</summary>
     private static bool TakeDown(Sql sql, string shortId)
     {
         sql.Run($"UPDATE payment_listing SET state = 'TakenDown' WHERE short_id = {shortId}");
+        sql.Run($"DELETE FROM payment_asset WHERE short_id = {shortId}");
         // The oldest earnings count as spent first, so what the seller has left belongs to the latest buyers.
         var orders = sql.Rows<Order>(
             $"""
@@ -142,11 +182,15 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     }
 
     /// <summary>Its ancestors by other players, the oldest last.</summary>
-    private List<CatalogAsset> OriginalsOf(CatalogAsset remix)
+    private List<CatalogAsset> OriginalsOf(CatalogAsset remix) =>
+        LineageOf(remix).FindAll(asset => !asset.Author.IsNone && asset.Author != remix.Author);
+
+    /// <summary>An asset and all its ancestors.</summary>
+    private List<CatalogAsset> LineageOf(CatalogAsset remix)
     {
         List<CatalogAsset> line = [remix];
         while (line.Count <= RemixDepthMax && assets!.Find(line[^1].Original) is { } original)
             line.Add(original);
-        return line.FindAll(asset => !asset.Author.IsNone && asset.Author != remix.Author);
+        return line;
     }
 }

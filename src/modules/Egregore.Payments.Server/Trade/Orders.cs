@@ -201,12 +201,13 @@ internal static class Orders
         );
         Recount(sql, order.Item);
 
-        // What a seller has kept is never issued anew, except as play money. The operator's own shares are.
+        // What sellers and the buyer's helpers have kept is never issued anew, except as play money.
         void Compensate(Account holder, long missing)
         {
             var isIssued = holder.Kind switch
             {
                 Earned => false,
+                HelperBudget when !holder.Player.IsNone => false,
                 Granted => !sql.Exists($"SELECT 1 FROM payment_deposit LIMIT 1"),
                 _ => !(isReversal && holder.IsMoney),
             };

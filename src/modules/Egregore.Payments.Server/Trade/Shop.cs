@@ -21,16 +21,23 @@ internal sealed class Shop(
     [.. products.Select(one => one with { Price = options.Products.GetValueOrDefault(one.Id)?.Price ?? one.Price })];
 
     /// <summary>Buys a product or an asset at the price that the player has seen.</summary>
-    public async Task<Order> BuyAsync(PeerId buyer, string? requestId, string? item, long price)
+    /// <remarks>A purchase is confirmed if its device has signed in recently.</remarks>
+    public async Task<Order> BuyAsync(
+        PeerId buyer,
+        string? requestId,
+        string? item,
+        long price,
+        bool isConfirmed = true
+    )
     {
         var id = Input.IdOf("order", buyer, requestId);
         var amount = Input.Number(price, "price", 0, Product.PriceMax) * Ledger.Credit;
         var order = new Order(id, OrderKind.Product, buyer, default, Input.Text(item, "item"), "", amount);
-        var offer = market.FindOffer(order.Item);
+        var offer = await market.FindOfferAsync(order.Item);
         await database.WriteAsync(sql =>
         {
             if (sql.FindOrder(id) is not { } earlier)
-                Buy(sql, order, offer);
+                Buy(sql, order, offer, isConfirmed);
             else if ((earlier.Item, earlier.Amount) != (item, amount))
                 throw PaymentRefusal.IdReused();
         });
@@ -111,7 +118,22 @@ internal sealed class Shop(
             """
         );
 
-    private void Buy(Sql sql, Order order, AssetOffer? offer)
+    /// <summary>A second purchase of an asset needs it too, because that one cannot be returned.</summary>
+    private bool NeedsConfirmation(Sql sql, Order order)
+    {
+        if (options.Provider == PaymentProvider.PlayMoney || order.Amount == 0)
+            return false;
+        var spent = sql.Find<long>(
+            $"""
+            SELECT SUM(amount) FROM payment_order
+            WHERE buyer = {order.Buyer} AND kind = 'Asset' AND at_ms > {sql.NowMs - Times.DayMs}
+            """
+        );
+        return spent + order.Amount > options.UnconfirmedPerDayMax * Ledger.Credit
+            || sql.WasRefunded(order.Buyer, order.Item);
+    }
+
+    private void Buy(Sql sql, Order order, AssetOffer? offer, bool isConfirmed)
     {
         var (buyer, sinceMs) = (order.Buyer, sql.NowMs - Times.DayMs);
         sql.RequireActive(
@@ -138,6 +160,11 @@ internal sealed class Shop(
         else if (offer is not null && Market.FindListing(sql, order.Item) is { State: ListingState.ForSale } listing)
         {
             Require(listing.Price, isOwned: listing.Seller == buyer || sql.Owns(buyer, listing.Asset));
+            if (!isConfirmed && NeedsConfirmation(sql, order))
+            {
+                const string Why = "This purchase needs a recent sign-in. Nothing was charged.";
+                throw new PaymentRefusal(StatusCodes.Status403Forbidden, "sign-in-required", Why);
+            }
             // Only refunded originals count here. Otherwise their author could raise a price as a ransom.
             var returned = offer.Originals.FindAll(original => sql.WasRefunded(listing.Seller, original.Id));
             if (Market.FindUnpaid(sql, listing.Seller, returned) is not null)

@@ -35,6 +35,7 @@ void run(async () => {
   wallet = await loadWallet(run);
   if (wallet) controls.prepend(wallet.element);
   await wallet?.refresh();
+  if (location.hash === '#confirm') offerSignIn();
 });
 
 async function run(action: () => Promise<unknown>): Promise<void> {

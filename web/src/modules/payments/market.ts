@@ -3,7 +3,7 @@ import { text } from '../../dashboard/table';
 import { fromBase64 } from '../../edge/bytes';
 import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
-import { messageOf } from '../../edge/errors';
+import { messageOf, type EgregoreError } from '../../edge/errors';
 import { DETOUR, tabValue } from '../../edge/store';
 import { connect } from './client';
 import './market.css';
@@ -36,14 +36,16 @@ function turnTo(next: number): void {
 async function run(action: () => Promise<unknown>, success = ''): Promise<void> {
   const focused = document.activeElement as HTMLElement;
   const card = focused.closest('article')?.id;
-  let problem = '';
-  const fail = (error: unknown) => (problem ||= messageOf(error));
+  const errors: unknown[] = [];
+  const fail = (error: unknown) => errors.push(error);
   controls.disabled = true;
   await action().catch(fail);
   await ask<Storefront>('search', { text: search.value, view: view.value, page }).then(draw, fail);
   controls.disabled = false;
-  text('message', problem || success);
-  byId('message').classList.toggle('warning', problem !== '');
+  text('message', errors.length > 0 ? messageOf(errors[0]) : success);
+  if ((errors[0] as EgregoreError | undefined)?.code === 'sign-in-required')
+    byId('message').append(' ', h('a', { href: `account${location.search}#confirm` }, 'Sign in again'));
+  byId('message').classList.toggle('warning', errors.length > 0);
   (card ? byId(card) : focused)?.focus();
 }
 

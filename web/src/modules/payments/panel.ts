@@ -34,7 +34,8 @@ async function ask(path: string, posted?: object): Promise<Response | null> {
   login.parentElement!.hidden = !needsKey(answer);
   if (needsKey(answer)) refreshAtMs = Infinity;
   const problem = (answer?.ok ? { detail: '' } : await answer?.json().catch(() => null)) as Problem | null;
-  if (problem?.code === 'spent' && confirm(`${problem.detail} Force it?`)) return ask(path, { force: true });
+  const canForce = problem?.code === 'spent' || problem?.code === 'reference';
+  if (canForce && confirm(`${problem.detail} Force it?`)) return ask(path, { ...posted, force: true });
   status.textContent = answer?.status === 401 ? 'That key is not valid.' : (problem?.detail ?? 'No answer.');
   return answer?.ok ? answer : null;
 }
@@ -169,6 +170,16 @@ function walletOf({ player, terms, balances, isFrozen, purchases, deposits }: Wa
       action('Grant credits', `players/${player}/grant`, () =>
         withCredits('The free credits to grant:', 100, 'The reason. Each reason grants only once:'),
       ),
+      ' ',
+      terms.hasManualPayouts
+        ? action('Book a lost payout', `players/${player}/payout`, () =>
+            withCredits(
+              'The credits that you have sent, and that a restore has lost:',
+              0,
+              'Your transfer’s reference:',
+            ),
+          )
+        : '',
     ),
     list('Deposits', deposits, (one) => deposit(one, terms)),
     list('Purchases', purchases, purchase),

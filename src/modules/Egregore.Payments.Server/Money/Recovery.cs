@@ -1,0 +1,74 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Providers;
+using Egregore.Payments.Server.Storage;
+using static Egregore.Payments.Server.Accounting.AccountKind;
+
+namespace Egregore.Payments.Server.Money;
+
+/// <summary>Books the deposits and payouts that a ledger lacks after it was restored from a backup.</summary>
+internal static class Recovery
+{
+    public const string LedgerId = "ledger-id";
+
+    /// <summary>Names a player at the provider. Another game on the same account there does not match it.</summary>
+    public static string TagOf(this Sql sql, PeerId player) => $"{sql.Setting(LedgerId)}:{player}";
+
+    /// <summary>Adds it as an open checkout, whose state the upkeep then fetches.</summary>
+    public static void BookDeposit(Sql sql, string checkout, Origin origin)
+    {
+        if (PlayerOf(sql, origin) is not { } player)
+            return;
+        sql.Run(
+            $"""
+            INSERT INTO payment_deposit VALUES ({origin.Id}, {player}, 'Stripe', {origin.Credits}, {origin.AtMs},
+              'Open', 0, {checkout}, '', '', '', 0, 0, 1) ON CONFLICT (id) DO NOTHING
+            """
+        );
+    }
+
+    public static void BookTransfer(Sql sql, string transfer, Origin origin)
+    {
+        var known = Payouts.Find(sql, origin.Id);
+        // A pending payout finds its own transfer. Since the restore, its id may have been used for another amount.
+        if (PlayerOf(sql, origin) is not { } player || known?.Credits == origin.Credits)
+            return;
+        var id = known is null ? origin.Id : $"{origin.Id}-{transfer}";
+        Book(sql, new(id, player, PaymentProvider.Stripe, "", origin.Credits, origin.AtMs, PayoutState.Paid, transfer));
+    }
+
+    /// <summary>Repeating it changes nothing.</summary>
+    /// <exception cref="PaymentRefusal">The books have that reference with another amount.</exception>
+    public static void BookManualPayout(Sql sql, PeerId player, long credits, string? reference)
+    {
+        Input.Number(credits, "number of credits", 1, Ledger.AmountMax / Ledger.Credit);
+        reference = Input.Text(reference, "reference");
+        var known = sql.Rows<Payout>($"SELECT * FROM payment_payout WHERE player = {player} AND state = 'Paid'")
+            .Find(one => Input.Normalize(one.Reference) == Input.Normalize(reference));
+        var id = Input.IdOf("lost-payout", player, reference);
+        if (known is null)
+            Book(sql, new(id, player, PaymentProvider.Manual, "", credits, sql.NowMs, PayoutState.Paid, reference));
+        else if (known.Credits != credits)
+            throw PaymentRefusal.Conflict("final", $"That transfer is booked already, with {known.Credits} credits.");
+    }
+
+    private static PeerId? PlayerOf(Sql sql, Origin origin) =>
+        PeerId.TryParse(origin.Tag.Split(':')[^1], out var player) && sql.TagOf(player) == origin.Tag ? player : null;
+
+    /// <summary>What the player's earnings do not cover is its debt.</summary>
+    private static void Book(Sql sql, Payout payout)
+    {
+        var (id, player, provider, payee, credits, atMs, state, reference) = payout;
+        if (Payouts.Find(sql, id) is not null)
+            return;
+        sql.Run(
+            $"""
+            INSERT INTO payment_payout
+            VALUES ({id}, {player}, {provider}, {payee}, {credits}, {atMs}, {state}, {reference}, 0)
+            """
+        );
+        var (chain, amount) = (new Chain(sql, id), checked(credits * Ledger.Credit));
+        amount -= chain.MoveUpTo(new(Earned, player), Provider, amount, Reason.Payout);
+        chain.Move(new(Debt, player), Provider, amount, Reason.Payout);
+        chain.RepayDebt(player);
+    }
+}

@@ -1,0 +1,120 @@
+using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Tests.Support;
+using Egregore.Simulation.Money;
+using Microsoft.Data.Sqlite;
+
+namespace Egregore.Payments.Tests;
+
+/// <summary>A ledger that is restored from a backup, while the provider remembers everything.</summary>
+public sealed class RecoveryTests : PaymentTest, IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("egregore-recovery-");
+    private string _file = "live.db";
+
+    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase =>
+        time => PaymentDatabase.InFile($"{_folder}/{_file}", time);
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("another", 850)]
+    [InlineData("first", 850)]
+    [InlineData("first", 1)]
+    public async Task Earnings_are_not_paid_out_again(string id, int credits)
+    {
+        await DepositAsync(Eve);
+        await SellAsync();
+        await PassAsync(days: 30);
+        await OnboardAsync(Bob);
+        BackUp();
+        await Node.Payouts.RequestAsync(Bob, "first", 850);
+        await PassAsync();
+
+        await RestoreAsync();
+        await Node.Payouts.RequestAsync(Bob, id, credits);
+        // The events are read, but the statement fails.
+        var requests = 0;
+        Rig.NextFault = () => ++requests == 2 ? ProviderFault.Unreachable : ProviderFault.None;
+        await Node.ServeProviderAsync();
+        Assert.Contains("reconciliation", Assert.Single(Node.Failures.Recent));
+        await PassAsync(days: 1);
+        Assert.Single(Stripe.Transfers);
+        Assert.Equal(0, (await WalletAsync(Bob)).Balances.Earned);
+    }
+
+    [Fact]
+    public async Task A_lost_payout_is_a_debt_until_its_earnings_are_released_again()
+    {
+        await SellAsync();
+        BackUp();
+        await PassAsync(days: 30);
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        await RestoreAsync();
+        await Node.Reconciliation.CompareAsync(isForced: false);
+        await AssertHasAsync(Bob, held: 850, debt: 850);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob);
+        Assert.Empty((await OverviewAsync()).Alerts);
+    }
+
+    [Fact]
+    public async Task Lost_deposits_return_with_their_chargebacks_even_if_they_are_paid_later()
+    {
+        BackUp();
+        await DepositAsync(Ada);
+        await ChargeBackAsync(await DepositAsync(Eve), 1_000);
+        await PassAsync(days: 1);
+        await Node.Deposits.BeginAsync(Bob, "open", 700);
+        await RestoreAsync();
+        await PassAsync();
+        Stripe.Pay(Stripe.Payments[^1]);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, bought: 1_000);
+        await AssertHasAsync(Bob, bought: 700);
+        await AssertHasAsync(Eve);
+        Assert.Empty((await OverviewAsync()).Mismatches);
+    }
+
+    [Fact]
+    public async Task Another_ledger_on_the_same_account_books_nothing()
+    {
+        await SellAndPayOutAsync();
+        await DepositAsync(Ada);
+        await RestoreAsync(); // Without a backup, this starts a new ledger.
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada);
+        await AssertHasAsync(Bob);
+        Assert.Equal(2, (await OverviewAsync()).Mismatches.Count);
+    }
+
+    [Fact]
+    public async Task The_operator_books_a_lost_manual_payout_once()
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        await BookAsync(800, "TX-1");
+        await BookAsync(800, "tx 1");
+        await RefusedAsync("final", () => BookAsync(50, "TX-1"));
+        await AssertHasAsync(Bob, earned: 50);
+
+        Task BookAsync(long credits, string reference) =>
+            Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, credits, reference));
+    }
+
+    private void BackUp()
+    {
+        using var live = new SqliteConnection($"Data Source={_folder}/live.db;Pooling=false");
+        using var copy = new SqliteConnection($"Data Source={_folder}/backup.db;Pooling=false");
+        live.Open();
+        live.BackupDatabase(copy);
+    }
+
+    private Task RestoreAsync()
+    {
+        _file = "backup.db";
+        Rig.Clock.NowMs += 1_000;
+        return RestartAsync(Rig.Options);
+    }
+}
