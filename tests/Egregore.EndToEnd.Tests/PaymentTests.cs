@@ -141,8 +141,13 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await admin.PictureAsync("dashboard-manual", "[data-module=payments]");
         await PressAsync(buyer, "Buy for 50 credits", "Buy now");
         await Expect(buyer.Page.Locator("#message")).ToContainTextAsync("Your wallet is frozen");
+        await PressAsync(admin, "Pause payments");
+        await Expect(admin.Page.GetByText("Payments are paused")).ToBeVisibleAsync();
         await PressAsync(admin, "Book a lost payout");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Bought0");
+        await admin.PictureAsync("dashboard-paused", "[data-module=payments]");
+        await PressAsync(admin, "Resume payments");
+        await Expect(admin.Page.GetByText("Payments are paused")).ToHaveCountAsync(0);
     }
 
     [Fact]
@@ -212,15 +217,17 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
     }
 
     [Fact]
-    public async Task A_buyer_confirms_a_large_purchase_with_a_passkey()
+    public async Task A_large_purchase_and_a_new_payee_ask_for_the_passkey_again()
     {
-        using var server = await ServerProcess.StartAsync(
-            With([.. ByBank, "Payments:DailyGrant=500", "Payments:UnconfirmedPerDayMax=0"])
-        );
+        using var server = await ServerProcess.StartAsync(With([.. ByBank, "Payments:UnconfirmedPerDayMax=0"]));
         await using var creator = await SignUpAsync(SiteOf(server));
         await ListMazeAsync(creator, SiteOf(server));
         await using var buyer = await SignUpAsync(SiteOf(server));
-        await PressAsync(buyer, "Claim");
+        await PressAsync(buyer, "Buy credits");
+        await Expect(buyer.Page.GetByText("By bank. Reference: ")).ToBeVisibleAsync();
+        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("500");
+        await PressAsync(admin, "Received");
         await Expect(buyer.Page.Locator("#balance")).ToHaveTextAsync("500");
         Query(server, "UPDATE account_device SET added = 1", "accounts.db");
         await BuyAsync();
@@ -231,6 +238,11 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(buyer.Page.Locator("#export")).ToBeEnabledAsync();
         await BuyAsync();
         await Expect(buyer.Page.Locator("#wallet")).ToContainTextAsync("100 credits");
+
+        await creator.Page.GotoAsync($"{SiteOf(server)}/account");
+        await creator.Page.GetByLabel("Bank account or wallet address").FillAsync("DE00 1234");
+        await creator.Page.Keyboard.PressAsync("Enter");
+        await Expect(creator.Page.GetByText("Confirm with a passkey")).ToBeVisibleAsync();
 
         async Task BuyAsync()
         {

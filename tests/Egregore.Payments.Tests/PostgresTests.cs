@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Egregore.Bench.Nodes;
 using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Tests.Support;
 using Npgsql;
 
 namespace Egregore.Payments.Tests;
@@ -40,6 +42,34 @@ public sealed class PostgresPayrollTests(LedgerServer server) : PayrollTests, IC
     internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
 }
 
+[Trait("Suite", "Full")]
+public sealed class PostgresRecoveryTests(LedgerServer server) : PaymentTest, IClassFixture<LedgerServer>
+{
+    internal override Func<TimeProvider, PaymentDatabase> OpenDatabase { get; } = server.Clear();
+
+    [Fact]
+    public async Task A_ledger_from_a_dump_starts_paused_and_books_what_it_has_lost()
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        var dump = Path.GetTempFileName();
+        server.Run("pg_dump", "--format=custom", $"--file={dump}");
+        await RestartAsync(Rig.Options);
+        await RequestPayoutAsync(Bob, 850);
+        await DepositAsync(Ada);
+        server.Clear();
+        server.Run("pg_restore", "--clean", "--if-exists", dump);
+        File.Delete(dump);
+
+        Rig.Clock.NowMs++;
+        await RestartAsync(Rig.Options);
+        await RefusedAsync("paused", () => BuyAsync(Bob, "gems", 300));
+        await Node.ResumeAsync();
+        await AssertHasAsync(Bob);
+        await AssertHasAsync(Ada, bought: 1_000);
+    }
+}
+
 public sealed class LedgerServer : IDisposable
 {
     private readonly Postgres _postgres = new();
@@ -51,6 +81,15 @@ public sealed class LedgerServer : IDisposable
     {
         _source.Dispose();
         _postgres.Dispose();
+    }
+
+    internal void Run(string program, params string[] arguments)
+    {
+        var at = new NpgsqlConnectionStringBuilder(_postgres.Database);
+        var url = $"postgresql://{at.Username}@{at.Host}:{at.Port}/{at.Database}";
+        using var process = Process.Start(program, [$"--dbname={url}", .. arguments]);
+        process.WaitForExit();
+        Assert.Equal(0, process.ExitCode);
     }
 
     internal Func<TimeProvider, PaymentDatabase> Clear()

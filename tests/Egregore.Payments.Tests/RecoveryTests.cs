@@ -21,7 +21,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     [InlineData("another", 850)]
     [InlineData("first", 850)]
     [InlineData("first", 1)]
-    public async Task Earnings_are_not_paid_out_again(string id, int credits)
+    public async Task Earnings_are_not_paid_out_again_even_if_the_restore_goes_unnoticed(string id, int credits)
     {
         await DepositAsync(Eve);
         await SellAsync();
@@ -32,6 +32,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync();
 
         await RestoreAsync();
+        await Node.Database.WriteAsync(Pauses.Resume);
         await Node.Payouts.RequestAsync(Bob, id, credits);
         // The events are read, but the statement fails.
         var requests = 0;
@@ -39,8 +40,66 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await Node.ServeProviderAsync();
         Assert.Contains("reconciliation", Assert.Single(Node.Failures.Recent));
         await PassAsync(days: 1);
+        Assert.Equal((id, credits) != ("first", 850), (await OverviewAsync()).IsPaused);
+        await Node.ResumeAsync();
+        await PassAsync();
         Assert.Single(Stripe.Transfers);
-        Assert.Equal(0, (await WalletAsync(Bob)).Balances.Earned);
+        await AssertHasAsync(Bob);
+    }
+
+    [Fact]
+    public async Task Nothing_moves_until_the_operator_has_repeated_a_takedown_and_resumes()
+    {
+        var (_, order) = await SellAsync();
+        var refunded = await DepositAsync(Eve);
+        BackUp();
+        Stripe.Refund(refunded, 1_000);
+        await PassAsync();
+        await RestoreAsync();
+        await RefusedAsync("paused", () => BuyAsync(Eve, "gems", 300));
+        await RefusedAsync("paused", () => Node.Shop.RefundAsync(order.Id, Ada));
+        await RefusedAsync("paused", () => OnboardAsync(Bob));
+        await RefusedAsync("paused", () => ListAsync(Bob));
+        Rig.NextFault = () => ProviderFault.Unreachable;
+        await Assert.ThrowsAnyAsync<IOException>(Node.ResumeAsync);
+        Rig.NextFault = () => ProviderFault.None;
+        await RestartAsync(Rig.Options);
+        await PassAsync(days: 31);
+        await AssertHasAsync(Bob, held: 850);
+
+        Rig.Assets.Removed.Add(order.Item);
+        await PassAsync();
+        await Node.ResumeAsync();
+        await RestartAsync(Rig.Options);
+        await RefusedAsync("balance", () => BuyAsync(Eve, "gems", 300));
+        await BuyAsync(Ada, "gems", 300);
+    }
+
+    [Fact]
+    public async Task A_requested_payout_waits_if_the_server_starts_paused()
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        await RequestPayoutAsync(Bob, 850);
+        await RestartAsync(Rig.Options with { StartPaused = true });
+        await PassAsync(days: 1);
+        Assert.Empty(Stripe.Transfers);
+        await Node.ResumeAsync();
+        await PassAsync();
+        Assert.Single(Stripe.Transfers);
+    }
+
+    [Fact]
+    public async Task A_ledger_that_is_older_than_the_game_is_reported()
+    {
+        await DepositAsync(Ada);
+        await BuyAsync(Ada, "gems", 300);
+        BackUp();
+        await BuyAsync(Ada, "gems", 300);
+        await BuyAsync(Ada, "gems", 300);
+        await RestoreAsync();
+        await Node.Deliveries.RepairAsync();
+        Assert.StartsWith("The game has 2 purchases", Assert.Single((await OverviewAsync()).Mismatches).What);
     }
 
     [Fact]
@@ -52,7 +111,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await RequestPayoutAsync(Bob, 850);
         await PassAsync();
         await RestoreAsync();
-        await Node.Reconciliation.CompareAsync(isForced: false);
+        await Node.ResumeAsync();
         await AssertHasAsync(Bob, held: 850, debt: 850);
         await PassAsync(days: 1);
         await AssertHasAsync(Bob);
@@ -62,6 +121,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     [Fact]
     public async Task Lost_deposits_return_with_their_chargebacks_even_if_they_are_paid_later()
     {
+        await DepositAsync(Ada, 500);
         BackUp();
         await DepositAsync(Ada);
         await ChargeBackAsync(await DepositAsync(Eve), 1_000);
@@ -71,10 +131,12 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync();
         Stripe.Pay(Stripe.Payments[^1]);
         await PassAsync(days: 1);
-        await AssertHasAsync(Ada, bought: 1_000);
+        await AssertHasAsync(Ada, bought: 1_500);
         await AssertHasAsync(Bob, bought: 700);
         await AssertHasAsync(Eve);
-        Assert.Empty((await OverviewAsync()).Mismatches);
+        var overview = await OverviewAsync();
+        Assert.Equal([Bob, Eve], overview.Frozen.Order());
+        Assert.Equal([true, true], overview.Mismatches.Select(one => one.What.Contains("lost the account")));
     }
 
     [Fact]
@@ -106,9 +168,9 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     private void BackUp()
     {
         using var live = new SqliteConnection($"Data Source={_folder}/live.db;Pooling=false");
-        using var copy = new SqliteConnection($"Data Source={_folder}/backup.db;Pooling=false");
+        using var copy = new SqliteCommand($"VACUUM INTO '{_folder}/backup.db'", live);
         live.Open();
-        live.BackupDatabase(copy);
+        copy.ExecuteNonQuery();
     }
 
     private Task RestoreAsync()

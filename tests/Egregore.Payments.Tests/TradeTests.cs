@@ -220,6 +220,26 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
+    public async Task A_stolen_device_neither_lowers_a_price_nor_lists_a_remix_of_a_recent_purchase()
+    {
+        var asset = (await SellAsync()).Order.Item;
+        await ChangeAsync(Bob, asset, 1_000, isForSale: false);
+        await RefusedAsync("sign-in-required", () => ChangeAsync(Bob, asset, 0, isForSale: false));
+        await RefusedAsync("sign-in-required", () => ChangeAsync(Bob, asset, 999, isForSale: true));
+        await RefusedAsync("sign-in-required", () => ChangeAsync(Ada, Rig.Assets.Add(Ada, asset), 0, isForSale: true));
+
+        Task ChangeAsync(PeerId seller, string item, long price, bool isForSale) =>
+            Node.Market.ListAsync(seller, item, price, isForSale, isConfirmed: false);
+    }
+
+    [Fact]
+    public async Task A_long_chain_of_remixes_does_not_shed_its_original()
+    {
+        var last = Enumerable.Range(0, 64).Aggregate(await ListAsync(Bob), (parent, _) => Rig.Assets.Add(Eve, parent));
+        await RefusedAsync("original", () => ListAsync(Eve, original: last));
+    }
+
+    [Fact]
     public async Task With_play_money_a_contest_awards_one_badge_and_granted_credit()
     {
         await RestartAsync(new() { ContestPrize = 50 });

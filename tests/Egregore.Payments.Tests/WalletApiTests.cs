@@ -7,6 +7,8 @@ using Egregore.Bench.Nodes;
 using Egregore.Cluster;
 using Egregore.Content;
 using Egregore.Content.Server;
+using Egregore.Payments.Server;
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Tests.Support;
 using Egregore.Server;
 using Egregore.Server.Hosting;
@@ -152,6 +154,9 @@ public sealed class WalletApiTests : IDisposable
             AddCatalog
         );
         ada.Server = bob.Server = cleo.Server = server.Address;
+        var payments = server.Services.GetRequiredService<PaymentSystem>();
+        Assert.True(await payments.Database.ReadAsync(Pauses.IsPaused));
+        await payments.ResumeAsync();
         await FundAsync(ada);
         if (isRaced)
         {

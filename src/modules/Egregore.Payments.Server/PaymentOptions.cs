@@ -114,6 +114,12 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(0, 1e9)]
     public double HostingHourPrice { get; init; }
 
+    /// <summary>
+    /// Pauses payments at the start, until you resume them on the dashboard. Set it for the first start after a restore
+    /// from a disk snapshot or PostgreSQL's archive, which the server cannot detect.
+    /// </summary>
+    public bool StartPaused { get; init; }
+
     /// <summary>The interval of retries, releases and refunds, in milliseconds.</summary>
     [Range(50, 600_000)]
     public int UpkeepMs { get; init; } = 2_000;

@@ -19,5 +19,8 @@ internal sealed class PaymentRefusal(int status, string code, string message) : 
     public static PaymentRefusal Conflict(string code, string message) =>
         new(StatusCodes.Status409Conflict, code, message);
 
+    public static PaymentRefusal SignInRequired(string what) =>
+        new(StatusCodes.Status403Forbidden, "sign-in-required", $"{what} needs a recent sign-in. Nothing has changed.");
+
     public static PaymentRefusal IdReused() => Conflict("id-reused", "That id was used for something else.");
 }

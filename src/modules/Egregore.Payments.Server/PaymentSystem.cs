@@ -92,6 +92,21 @@ internal sealed class PaymentSystem : IDisposable
             await Failures.TryAsync("a payout", Payouts.SendAsync);
     }
 
+    /// <summary>Ends a pause, once the books have everything that the provider knows.</summary>
+    /// <exception cref="PaymentRefusal">Deposits are still being checked.</exception>
+    public async Task ResumeAsync()
+    {
+        await Reconciliation.CatchUpAndReleaseAsync();
+        await Reconciliation.CompareAsync(isForced: true);
+        await Deposits.SynchronizeAsync();
+        await Database.WriteAsync(sql =>
+        {
+            if (Deposits.AreUnchecked(sql))
+                throw PaymentRefusal.Conflict("checking", "Deposits are still being checked. Try again in a minute.");
+            sql.Resume();
+        });
+    }
+
     public void Dispose()
     {
         Database.Dispose();
@@ -107,6 +122,9 @@ internal sealed class PaymentSystem : IDisposable
             ON CONFLICT DO NOTHING
             """
         );
+        var isCopy = sql.Run($"DELETE FROM payment_setting WHERE name = {Schema.Copied}") > 0;
+        if (Options.StartPaused || (isCopy && Options.Provider != PaymentProvider.PlayMoney))
+            sql.Pause();
         var isStripe = Options.Provider == PaymentProvider.Stripe;
         var currency = Options.Currency + (isStripe && Options.Stripe.IsTestMode ? "-test" : "");
         // A checkout that the provider has refused, perhaps for its currency, settles nothing.

@@ -57,6 +57,7 @@ public abstract class PaymentTest : IAsyncLifetime
             sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
             sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
             sql.RunScript("DROP TABLE payment_claim; DROP TABLE payment_asset; DROP TABLE payment_reference");
+            sql.RunScript("DELETE FROM payment_setting WHERE name = 'identity'");
             sql.Set("schema", "1");
         });
         await RestartAsync(Rig.Options);

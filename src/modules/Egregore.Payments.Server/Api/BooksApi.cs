@@ -26,9 +26,11 @@ internal static class BooksApi
         Get("/players/{id}", "The wallet of a player, or of a deposit's owner", (string id) =>
             database.ReadAsync(sql => new Wallet(sql, payments, Deposits.OwnerOf(sql, id) ?? Input.Player(id)))
         );
-        api.MapPost("/reconcile", () => payments.Reconciliation.CompareAsync(isForced: true))
-            .WithSummary("Compares the books with the provider's statement now")
-            .RequireApiKey(ApiRoles.Host);
+        Post("/reconcile", "Compares the books with the provider's statement now", () =>
+            payments.Reconciliation.CompareAsync(isForced: true)
+        );
+        Post("/pause", "Stops purchases, releases and payouts", () => database.WriteAsync(Pauses.Pause));
+        Post("/resume", "Reconciles, and ends a pause", () => payments.ResumeAsync());
 
         Change("/players/{id}/grant", "Grants free credit", (id, body) =>
             payments.Shop.GrantAsync(Input.Player(id), Input.Text(body.Reference, "reference"), body.Credits)
@@ -70,10 +72,11 @@ internal static class BooksApi
         void Get(string path, string summary, Delegate handle) =>
             api.MapGet(path, handle).WithSummary(summary).RequireApiKey(ApiRoles.Auditor);
 
+        void Post(string path, string summary, Delegate handle) =>
+            api.MapPost(path, handle).WithSummary(summary).RequireApiKey(ApiRoles.Host);
+
         void Change(string path, string summary, Func<string, BooksRequest, Task> change) =>
-            api.MapPost(path, (string id, BooksRequest? body) => change(Input.Text(id, "id"), body ?? new()))
-                .WithSummary(summary)
-                .RequireApiKey(ApiRoles.Host);
+            Post(path, summary, (string id, BooksRequest? body) => change(Input.Text(id, "id"), body ?? new()));
     }
 
     /// <summary>Through a temporary file, so that a slow download does not hold a snapshot open.</summary>

@@ -69,9 +69,9 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
         Post("/helper", "A helper's earnings; with payTo, names the player who gets them", Needs.Key, HelperAsync);
         Post("/buy", "Buys a product or an asset", Needs.Admission, async (caller, request) =>
         {
-            var isFresh = await accounts.IsFreshAsync(caller.Device, caller.Player);
+            var isConfirmed = await IsConfirmedAsync(caller);
             return new OrderView(
-                await shop.BuyAsync(caller.Player, request.Id, request.Item, request.Credits, isFresh)
+                await shop.BuyAsync(caller.Player, request.Id, request.Item, request.Credits, isConfirmed)
             );
         });
         Post("/return", "Returns an asset", Needs.Key, async (caller, request) =>
@@ -86,20 +86,20 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
         Post("/payout", "Pays earnings out", Needs.SignIn, async (caller, request) =>
             await payments.Payouts.RequestAsync(caller.Player, request.Id, request.Credits)
         );
-        Change("/claim", "Claims today's free credits", (player, _) => shop.ClaimAsync(player));
-        Change("/rate", "Rates a bought asset", (player, request) =>
-            market.RateAsync(player, request.Order, request.Stars)
+        Change("/claim", "Claims today's free credits", (caller, _) => shop.ClaimAsync(caller.Player));
+        Change("/rate", "Rates a bought asset", (caller, request) =>
+            market.RateAsync(caller.Player, request.Order, request.Stars)
         );
-        Change("/list", "Lists an asset, or changes its price", (player, request) => ListAsync(player, request, true));
-        Change("/withdraw", "Ends an asset's sale", (player, request) => ListAsync(player, request, false));
+        Change("/list", "Lists an asset, or changes its price", (caller, request) => ListAsync(caller, request, true));
+        Change("/withdraw", "Ends an asset's sale", (caller, request) => ListAsync(caller, request, false));
 
         void Post(string path, string summary, Needs needs, Handler handle) =>
             api.MapPost(path, (WalletRequest request) => AnswerAsync(request, needs, handle)).WithSummary(summary);
 
-        void Change(string path, string summary, Func<PeerId, WalletRequest, Task> change) =>
+        void Change(string path, string summary, Func<Caller, WalletRequest, Task> change) =>
             Post(path, summary, Needs.Member, async (caller, request) =>
             {
-                await change(caller.Player, request);
+                await change(caller, request);
                 return null;
             });
     }
@@ -122,6 +122,10 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
         if (await accounts.RequireFreshAsync(caller.Device) != caller.Player)
             throw AccountRefusal.SignedOut();
     }
+
+    private async Task<bool> IsConfirmedAsync(Caller caller) =>
+        payments.Options.Provider == PaymentProvider.PlayMoney
+        || await accounts.IsFreshAsync(caller.Device, caller.Player);
 
     private void Require(AccountInfo account, Needs needs)
     {
@@ -171,9 +175,10 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
         return await payments.Database.ReadAsync(sql => HelperEarnings.Read(sql, payments, caller.Device));
     }
 
-    private async Task ListAsync(PeerId seller, WalletRequest request, bool isForSale)
+    private async Task ListAsync(Caller seller, WalletRequest request, bool isForSale)
     {
-        await payments.Market.ListAsync(seller, request.Item, request.Credits, isForSale);
+        var isConfirmed = await IsConfirmedAsync(seller);
+        await payments.Market.ListAsync(seller.Player, request.Item, request.Credits, isForSale, isConfirmed);
         await payments.Failures.TryAsync("sending listings", payments.Deliveries.SendListingsAsync);
     }
 

@@ -34,9 +34,10 @@ internal static class Freezes
         causes.FindAll(cause => cause.StartsWith(Notice.Fraud, StringComparison.Ordinal)).ForEach(sql.UnlockCause);
     }
 
-    /// <summary>Refuses a player who is frozen, or whose count of requests has reached the daily limit.</summary>
+    /// <summary>Refuses a request during a pause, from a frozen player, or beyond the player's daily limit.</summary>
     public static void RequireActive(this Sql sql, PeerId player, int perDayMax, FormattableString count)
     {
+        sql.RequireRunning();
         if (sql.IsFrozen(player))
             throw PaymentRefusal.Conflict("frozen", "Your wallet is frozen. Contact the operator of this game.");
         if (sql.Find<long>(count) >= perDayMax)

@@ -39,6 +39,21 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
 
     public static Payout? Find(Sql sql, string id) => sql.Find<Payout>($"SELECT * FROM payment_payout WHERE id = {id}");
 
+    public static void End(Sql sql, string id, PayoutResult result)
+    {
+        var (payout, state) = (Find(sql, id)!, result.IsPaid ? PayoutState.Paid : PayoutState.Failed);
+        if (payout.State == state)
+            return;
+        if (payout.State != PayoutState.Pending)
+            throw PaymentRefusal.Conflict("final", $"{id} has ended already, as {payout.State}.");
+        sql.EndPending(id, result.IsPaid);
+        new Chain(sql, id).RepayDebt(payout.Player);
+        Reconciliation.NoteBooked(sql, result.Reference);
+        sql.Run(
+            $"UPDATE payment_payout SET state = {state}, reference = {result.Reference}, due_ms = 0 WHERE id = {id}"
+        );
+    }
+
     public string? PayeeOf(Sql sql, PeerId player) =>
         sql.Find<string>($"SELECT payee FROM payment_payee WHERE player = {player} AND provider = {provider.Name}");
 
@@ -46,8 +61,10 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
     public async Task<string> OnboardAsync(PeerId player, string? details)
     {
         var (payee, earned) = await database.ReadAsync(sql =>
-            (PayeeOf(sql, player), sql.BalanceOf(new(AccountKind.Earned, player)))
-        );
+        {
+            sql.RequireRunning();
+            return (PayeeOf(sql, player), sql.BalanceOf(new(AccountKind.Earned, player)));
+        });
         // Strangers must not be able to fill the provider with accounts.
         if (payee is null && earned == default)
             throw PaymentRefusal.Conflict("balance", "You can set up payouts when you have earnings.");
@@ -104,21 +121,6 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         }
     }
 
-    private static void End(Sql sql, string id, PayoutResult result)
-    {
-        var (payout, state) = (Find(sql, id)!, result.IsPaid ? PayoutState.Paid : PayoutState.Failed);
-        if (payout.State == state)
-            return;
-        if (payout.State != PayoutState.Pending)
-            throw PaymentRefusal.Conflict("final", $"{id} has ended already, as {payout.State}.");
-        sql.EndPending(id, result.IsPaid);
-        new Chain(sql, id).RepayDebt(payout.Player);
-        Reconciliation.NoteBooked(sql, result.Reference);
-        sql.Run(
-            $"UPDATE payment_payout SET state = {state}, reference = {result.Reference}, due_ms = 0 WHERE id = {id}"
-        );
-    }
-
     private async Task<PayoutResult?> AttemptAsync(Payout payout) =>
         await provider.FindTransferAsync(payout.Id) is { } transfer ? new(IsPaid: true, transfer)
         : payout.Reference is not "" ? new(IsPaid: false, payout.Reference)
@@ -165,7 +167,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
 
     /// <summary>A payout waits until the provider's events up to its time have been read and booked.</summary>
     private Payout? FindDue(Sql sql) =>
-        Deposits.AreUnchecked(sql)
+        sql.IsPaused() || Deposits.AreUnchecked(sql)
             ? null
             : sql.Find<Payout>(
                 $"""

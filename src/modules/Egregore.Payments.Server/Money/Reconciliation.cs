@@ -41,7 +41,9 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
     public async Task CatchUpAndReleaseAsync()
     {
         var nowMs = database.NowMs;
-        var (lastMs, isNeeded) = await database.ReadAsync(sql => (sql.TimeOf(CaughtUpAt), IsAwaited(sql)));
+        var (lastMs, isNeeded) = await database.ReadAsync(sql =>
+            (sql.TimeOf(CaughtUpAt), !sql.IsPaused() && IsAwaited(sql))
+        );
         if (!isNeeded && lastMs >= _startMs && nowMs - lastMs < CatchUpMs)
             return;
         var notices = await provider.ListNoticesAsync(lastMs - CatchUpMs);
@@ -56,7 +58,7 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
             if (nowMs - lastMs > NoticesKeptMs)
                 sql.Run($"UPDATE payment_deposit SET due_ms = 1, version = version + 1 WHERE payment <> ''");
             sql.Set(CaughtUpAt, $"{nowMs}");
-            if (Deposits.AreUnchecked(sql))
+            if (sql.IsPaused() || Deposits.AreUnchecked(sql))
                 return;
             sql.UnlockRepayments(nowMs - (options.HoldDays * Times.DayMs));
             Orders.FindMature(sql, nowMs).ForEach(order => Orders.Release(sql, order));

@@ -18,14 +18,24 @@ internal static class Recovery
     {
         if (PlayerOf(sql, origin) is not { } player)
             return;
-        sql.Run(
+        var added = sql.Run(
             $"""
             INSERT INTO payment_deposit VALUES ({origin.Id}, {player}, 'Stripe', {origin.Credits}, {origin.AtMs},
               'Open', 0, {checkout}, '', '', '', 0, 0, 1) ON CONFLICT (id) DO NOTHING
             """
         );
+        // If the restore has lost the account too, its id belongs to its first device again, wherever that is now.
+        if (added == 0 || sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {player} AND url <> ''"))
+            return;
+        sql.Freeze(player, "restore");
+        Reconciliation.Report(
+            sql,
+            $"{origin.Id}-owner",
+            $"A restore may have lost the account of {origin.Id}. Refund that deposit, and then unfreeze its wallet."
+        );
     }
 
+    /// <summary>An unknown transfer proves a restore, so it also pauses payments.</summary>
     public static void BookTransfer(Sql sql, string transfer, Origin origin)
     {
         var known = Payouts.Find(sql, origin.Id);
@@ -33,6 +43,11 @@ internal static class Recovery
         if (PlayerOf(sql, origin) is not { } player || known?.Credits == origin.Credits)
             return;
         var id = known is null ? origin.Id : $"{origin.Id}-{transfer}";
+        if (Payouts.Find(sql, id) is not null)
+            return;
+        sql.Pause();
+        if (known is { State: PayoutState.Pending })
+            Payouts.End(sql, known.Id, new(IsPaid: false, "An earlier payout has the same id."));
         Book(sql, new(id, player, PaymentProvider.Stripe, "", origin.Credits, origin.AtMs, PayoutState.Paid, transfer));
     }
 
@@ -58,8 +73,6 @@ internal static class Recovery
     private static void Book(Sql sql, Payout payout)
     {
         var (id, player, provider, payee, credits, atMs, state, reference) = payout;
-        if (Payouts.Find(sql, id) is not null)
-            return;
         sql.Run(
             $"""
             INSERT INTO payment_payout

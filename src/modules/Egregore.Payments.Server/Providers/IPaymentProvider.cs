@@ -75,7 +75,7 @@ internal sealed record Notice(string Id, string Subject, string Dispute)
     /// <summary>In place of a dispute's id: the card's issuer reports the payment as fraud.</summary>
     public const string Fraud = "fraud-";
 
-    /// <summary>For a checkout.</summary>
+    /// <summary>For a completed checkout.</summary>
     public Origin? Origin { get; init; }
 }
 

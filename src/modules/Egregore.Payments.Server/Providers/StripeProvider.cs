@@ -229,6 +229,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
     private static Notice? NoticeOf(Event happened) =>
         happened.Data?.Object switch
         {
+            Session { Status: not "complete" } session => new(happened.Id, session.Id, ""),
             Session session => new(happened.Id, session.Id, "")
             {
                 Origin = OriginOf(session, session.ClientReferenceId, session.AmountTotal, session.Created),

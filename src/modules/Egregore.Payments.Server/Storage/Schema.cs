@@ -5,6 +5,9 @@ namespace Egregore.Payments.Server.Storage;
 /// <summary>Creates or upgrades the tables, and stores named settings beside them.</summary>
 internal static class Schema
 {
+    /// <summary>A setting that exists once the database has turned out to be a copy of the one last opened.</summary>
+    public const string Copied = "copied";
+
     private const int Version = 4;
 
     /// <exception cref="InvalidDataException">The tables are of another version.</exception>
@@ -19,6 +22,8 @@ internal static class Schema
             sql.RunScript(Read(isPostgres ? "postgres.sql" : "sqlite.sql"));
             sql.Set("schema", "1");
         }
+        if (sql.Setting("identity") is { } identity && identity != IdentityOf(sql, isPostgres))
+            sql.Set(Copied, "");
         var version = int.Parse(sql.Setting("schema")!, CultureInfo.InvariantCulture);
         while (version < Version)
         {
@@ -27,6 +32,7 @@ internal static class Schema
         }
         if (version > Version)
             throw new InvalidDataException("it is of a newer version of Egregore");
+        sql.Set("identity", IdentityOf(sql, isPostgres));
     }
 
     public static string? Setting(this Sql sql, string name) =>
@@ -40,6 +46,12 @@ internal static class Schema
         sql.Run(
             $"INSERT INTO payment_setting VALUES ({name}, {value}) ON CONFLICT (name) DO UPDATE SET value = {value}"
         );
+
+    /// <summary>Differs in a copy by <c>pg_dump</c>, or by SQLite's <c>VACUUM INTO</c>, which backups use.</summary>
+    private static string IdentityOf(Sql sql, bool isPostgres) =>
+        isPostgres
+            ? sql.Find<string>($"SELECT oid || ' ' || xmin FROM pg_type WHERE oid = 'payment_setting'::regtype")!
+            : $"{sql.Find<long>($"PRAGMA schema_version")}";
 
     private static string Read(string name)
     {

@@ -1,3 +1,4 @@
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using static Egregore.Payments.PaymentsModule;
 
@@ -76,7 +77,7 @@ internal sealed class Deliveries(PaymentDatabase database, IGameLink game, Failu
         var listed = game.Rows<ListedAsset>().Select(one => (one.Asset, one.Version)).ToHashSet();
         var orders = await database.ReadAsync(sql =>
             sql.Stream<(string Id, OrderState State)>($"SELECT id, state FROM payment_order WHERE kind <> 'Work'")
-                .Where(order => active.Contains(order.Id) == (order.State == OrderState.Refunded))
+                .Where(order => active.Remove(order.Id) == (order.State == OrderState.Refunded))
                 .ToList()
         );
         var listings = await database.ReadAsync(sql =>
@@ -84,6 +85,12 @@ internal sealed class Deliveries(PaymentDatabase database, IGameLink game, Failu
         );
         await database.WriteAsync(sql =>
         {
+            // The ledger's own orders have been removed above.
+            if (active.Min() is { } first)
+            {
+                var what = $"The game has {active.Count} purchases that the ledger lacks. Restore both together.";
+                Reconciliation.Report(sql, first, what);
+            }
             orders.ForEach(one => sql.Run($"UPDATE payment_order SET due_ms = 1 WHERE id = {one.Id}"));
             listings.ForEach(one => sql.Run($"UPDATE payment_listing SET due_ms = 1 WHERE asset = {one.Asset}"));
         });

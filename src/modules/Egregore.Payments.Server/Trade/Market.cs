@@ -1,4 +1,5 @@
 using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using Egregore.Server.Seams;
 using static Egregore.Payments.Server.Accounting.AccountKind;
@@ -68,7 +69,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     }
 
     /// <summary>Lists an asset, changes its price, or withdraws it. Earlier buyers keep it.</summary>
-    public async Task ListAsync(PeerId seller, string? id, long price, bool isForSale)
+    public async Task ListAsync(PeerId seller, string? id, long price, bool isForSale, bool isConfirmed = true)
     {
         Input.Number(price, "price", 0, isForSale ? options.ListingPriceMax : Product.PriceMax);
         await RestoreAssetsAsync();
@@ -77,8 +78,17 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         var (originals, state) = (OriginalsOf(asset), isForSale ? ListingState.ForSale : ListingState.Withdrawn);
         var (shortId, words) = (ShortIdOf(asset.Id), $"{asset.Name} {asset.Kind} {asset.Tags}");
         var lineage = LineageOf(asset);
+        if (isForSale && lineage.Count > RemixDepthMax)
+            throw PaymentRefusal.Conflict("original", $"A listed remix can have {RemixDepthMax - 1} ancestors.");
         await database.WriteAsync(sql =>
         {
+            sql.RequireRunning();
+            // A stolen device must not give assets away, or end its owner's right of return by selling a remix.
+            var isCheaper = price < FindListing(sql, asset.Id)?.Price;
+            var endsReturn =
+                isForSale && originals.Exists(one => sql.FindPurchase(seller, one.Id) is { State: OrderState.Held });
+            if (!isConfirmed && (isCheaper || endsReturn))
+                throw PaymentRefusal.SignInRequired("This change");
             if (isForSale && FindUnpaid(sql, seller, originals) is { } original)
             {
                 throw PaymentRefusal.Conflict("original", $"Buy “{original.Name}” before you list a remix of it.");

@@ -21,7 +21,7 @@ internal sealed class Shop(
     [.. products.Select(one => one with { Price = options.Products.GetValueOrDefault(one.Id)?.Price ?? one.Price })];
 
     /// <summary>Buys a product or an asset at the price that the player has seen.</summary>
-    /// <remarks>A purchase is confirmed if its device has signed in recently.</remarks>
+    /// <remarks>A purchase is confirmed with play money, or if its device has signed in recently.</remarks>
     public async Task<Order> BuyAsync(
         PeerId buyer,
         string? requestId,
@@ -62,6 +62,8 @@ internal sealed class Shop(
         {
             if (sql.FindOrder(id) is not { Kind: not OrderKind.Work } order || order.Buyer != (buyer ?? order.Buyer))
                 throw PaymentRefusal.Unknown("order");
+            if (buyer is not null)
+                sql.RequireRunning();
             if (buyer is not null && order.State != OrderState.Refunded && ReturnRefusal(sql, order) is { } refusal)
                 throw PaymentRefusal.Conflict("final", refusal);
             if (order.Kind == OrderKind.Product && Orders.IsInDoubt(sql, order))
@@ -121,7 +123,7 @@ internal sealed class Shop(
     /// <summary>A second purchase of an asset needs it too, because that one cannot be returned.</summary>
     private bool NeedsConfirmation(Sql sql, Order order)
     {
-        if (options.Provider == PaymentProvider.PlayMoney || order.Amount == 0)
+        if (order.Amount == 0)
             return false;
         var spent = sql.Find<long>(
             $"""
@@ -161,10 +163,7 @@ internal sealed class Shop(
         {
             Require(listing.Price, isOwned: listing.Seller == buyer || sql.Owns(buyer, listing.Asset));
             if (!isConfirmed && NeedsConfirmation(sql, order))
-            {
-                const string Why = "This purchase needs a recent sign-in. Nothing was charged.";
-                throw new PaymentRefusal(StatusCodes.Status403Forbidden, "sign-in-required", Why);
-            }
+                throw PaymentRefusal.SignInRequired("This purchase");
             // Only refunded originals count here. Otherwise their author could raise a price as a ransom.
             var returned = offer.Originals.FindAll(original => sql.WasRefunded(listing.Seller, original.Id));
             if (Market.FindUnpaid(sql, listing.Seller, returned) is not null)

@@ -70,6 +70,8 @@ internal sealed class Overview
 
     public required List<Mismatch> Mismatches { get; init; }
 
+    public required bool IsPaused { get; init; }
+
     public required long ReconciledMs { get; init; }
 
     public List<string> Alerts { get; } = [];
@@ -149,6 +151,7 @@ internal sealed class Overview
             Claimants = Largest(1),
             Frozen = sql.Rows<PeerId>($"SELECT DISTINCT player FROM payment_freeze LIMIT {ListedMax}"),
             Mismatches = sql.Rows<Mismatch>($"SELECT * FROM payment_mismatch WHERE is_open = 1 LIMIT {ListedMax}"),
+            IsPaused = sql.IsPaused(),
             ReconciledMs = sql.TimeOf(Reconciliation.ReconciledAt),
         };
         overview.Alerts.AddRange(overview.FindAlerts(sql).Concat(payments.Failures.Recent));
@@ -166,6 +169,8 @@ internal sealed class Overview
     private IEnumerable<string> FindAlerts(Sql sql)
     {
         var (nowMs, yesterdayMs) = (sql.NowMs, sql.NowMs - Times.DayMs);
+        if (IsPaused)
+            yield return "Payments are paused. After a restore, repeat what the ledger has lost before you resume.";
         if (FraudWarnings.Count > 0)
             yield return "A card's issuer has reported a deposit as fraud. Refund it, or unfreeze its wallet.";
         if (Prizes.Count > 0)

@@ -3,6 +3,7 @@ import { text } from '../../dashboard/table';
 import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';
+import type { Refused } from '../../edge/session';
 import { DETOUR, tabValue } from '../../edge/store';
 import './account.css';
 import { loadWallet, type AccountSection } from './section';
@@ -47,7 +48,9 @@ async function run(action: () => Promise<unknown>): Promise<void> {
     await action();
   } catch (error) {
     showProblem(messageOf(error));
-    if ((error as EgregoreError).code === 'sign-in-required') offerSignIn();
+    // The wallet is a bundle of its own, and throws the server's refusals as they are.
+    const code = (error as Partial<Refused>).errorCode ?? (error as EgregoreError).code;
+    if (code === 'sign-in-required') offerSignIn();
     if (!account.id) text('state', 'Reload the page to try again.');
   }
   controls.disabled = false;

@@ -3,7 +3,8 @@ import { text } from '../../dashboard/table';
 import { fromBase64 } from '../../edge/bytes';
 import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
-import { messageOf, type EgregoreError } from '../../edge/errors';
+import { messageOf } from '../../edge/errors';
+import { Refused } from '../../edge/session';
 import { DETOUR, tabValue } from '../../edge/store';
 import { connect } from './client';
 import './market.css';
@@ -43,7 +44,7 @@ async function run(action: () => Promise<unknown>, success = ''): Promise<void> 
   await ask<Storefront>('search', { text: search.value, view: view.value, page }).then(draw, fail);
   controls.disabled = false;
   text('message', errors.length > 0 ? messageOf(errors[0]) : success);
-  if ((errors[0] as EgregoreError | undefined)?.code === 'sign-in-required')
+  if (errors[0] instanceof Refused && errors[0].errorCode === 'sign-in-required')
     byId('message').append(' ', h('a', { href: `account${location.search}#confirm` }, 'Sign in again'));
   byId('message').classList.toggle('warning', errors.length > 0);
   (card ? byId(card) : focused)?.focus();

@@ -59,7 +59,8 @@ function draw(target: HTMLElement, parts: Cell[]): void {
   target.replaceChildren(...parts.filter((part) => part !== false));
 }
 
-function totals({ terms, alerts, balances, debts, liabilities, economics, reconciledMs }: Overview): Cell[] {
+function totals(overview: Overview): Cell[] {
+  const { terms, alerts, balances, debts, liabilities, economics, isPaused, reconciledMs } = overview;
   const money = (credits: number) => formatMoney(credits, terms);
   const { playerHours, income, creators, helpers, fees, hosting, cloud } = economics;
   const hourly = (credits: number) => (playerHours > 0 ? money(credits / playerHours) : '–');
@@ -88,6 +89,11 @@ function totals({ terms, alerts, balances, debts, liabilities, economics, reconc
       ['Their work in a cloud', money(cloud)],
     ]),
     terms.provider === 'Stripe' && note(`Reconciled on ${day(reconciledMs)}. `, action('Reconcile now', 'reconcile')),
+    note(
+      isPaused
+        ? action('Resume payments', 'resume', confirmed('Are the books up to date? Earnings will be paid out again.'))
+        : action('Pause payments', 'pause', confirmed('Stop all purchases and payouts?')),
+    ),
   ];
 }
 

@@ -114,6 +114,7 @@ export interface Overview {
   claimants: Overview['debtors'];
   frozen: string[];
   mismatches: { id: string; what: string }[];
+  isPaused: boolean;
   reconciledMs: number;
   alerts: string[];
 }
