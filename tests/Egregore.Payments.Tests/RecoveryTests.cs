@@ -32,7 +32,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync();
 
         await RestoreAsync();
-        await Node.Database.WriteAsync(Pauses.Resume);
+        await Node.Database.WriteAsync(sql => sql.Resume(returnPeriodMs: 0));
         await Node.Payouts.RequestAsync(Bob, id, credits);
         // The events are read, but the statement fails.
         var requests = 0;
@@ -59,7 +59,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await RefusedAsync("paused", () => BuyAsync(Eve, "gems", 300));
         await RefusedAsync("paused", () => Node.Shop.RefundAsync(order.Id, Ada));
         await RefusedAsync("paused", () => OnboardAsync(Bob));
-        await RefusedAsync("paused", () => ListAsync(Bob));
+        await Node.Market.ListAsync(Bob, order.Item, 2_000, isForSale: true);
         Rig.NextFault = () => ProviderFault.Unreachable;
         await Assert.ThrowsAnyAsync<IOException>(Node.ResumeAsync);
         Rig.NextFault = () => ProviderFault.None;
@@ -103,19 +103,62 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
     }
 
     [Fact]
-    public async Task A_lost_payout_is_a_debt_until_its_earnings_are_released_again()
+    public async Task A_repeated_takedown_does_not_refund_a_sale_that_a_lost_payout_has_cashed_out()
     {
-        await SellAsync();
+        var (_, order) = await SellAsync();
+        await DepositAsync(Bob);
         BackUp();
         await PassAsync(days: 30);
-        await RequestPayoutAsync(Bob, 850);
+        await PayOutAndRestoreAsync();
+        await AssertHasAsync(Bob, bought: 1_000);
+        Assert.Empty((await OverviewAsync()).Alerts);
+        Rig.Assets.Removed.Add(order.Item);
         await PassAsync();
+        await AssertHasAsync(Ada, bought: 150);
+    }
+
+    [Fact]
+    public async Task A_lost_return_is_repeated_if_its_price_was_paid_out()
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        var order = await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
+        BackUp();
+        await Node.Shop.RefundAsync(order.Id, Bob);
+        await PayOutAndRestoreAsync();
+        await AssertHasAsync(Bob);
+        await AssertHasAsync(Eve);
+    }
+
+    [Fact]
+    public async Task The_payout_of_a_lost_sale_is_a_debt_and_a_mismatch()
+    {
+        await DepositAsync(Ada);
+        BackUp();
+        await BuyAsync(Ada, await ListAsync(Bob));
+        await PassAsync(days: 30);
+        await PayOutAndRestoreAsync();
+        await AssertHasAsync(Bob, debt: 850);
+        Assert.Contains("do not cover", Assert.Single((await OverviewAsync()).Mismatches).What);
+    }
+
+    [Fact]
+    public async Task Restores_and_pauses_restart_only_the_return_periods_that_they_interrupt()
+    {
+        var (_, expired) = await SellAsync();
+        await PassAsync(days: 3);
+        var (first, second) = ((await SellAsync()).Order, (await SellAsync()).Order);
+        BackUp();
+        await PassAsync(days: 3);
         await RestoreAsync();
         await Node.ResumeAsync();
-        await AssertHasAsync(Bob, held: 850, debt: 850);
-        await PassAsync(days: 1);
-        await AssertHasAsync(Bob);
-        Assert.Empty((await OverviewAsync()).Alerts);
+        await Node.Database.WriteAsync(Pauses.Pause);
+        await PassAsync(days: 3);
+        await Node.ResumeAsync();
+        await RefusedAsync("final", () => Node.Shop.RefundAsync(expired.Id, Ada));
+        await Node.Shop.RefundAsync(first.Id, Ada);
+        await PassAsync(days: 2);
+        await RefusedAsync("final", () => Node.Shop.RefundAsync(second.Id, Ada));
     }
 
     [Fact]
@@ -163,6 +206,14 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
 
         Task BookAsync(long credits, string reference) =>
             Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, credits, reference));
+    }
+
+    private async Task PayOutAndRestoreAsync()
+    {
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        await RestoreAsync();
+        await Node.ResumeAsync();
     }
 
     private void BackUp()

@@ -220,13 +220,13 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_stolen_device_neither_lowers_a_price_nor_lists_a_remix_of_a_recent_purchase()
+    public async Task A_stolen_device_can_withdraw_an_asset_but_neither_list_one_nor_change_its_price()
     {
         var asset = (await SellAsync()).Order.Item;
         await ChangeAsync(Bob, asset, 1_000, isForSale: false);
         await RefusedAsync("sign-in-required", () => ChangeAsync(Bob, asset, 0, isForSale: false));
         await RefusedAsync("sign-in-required", () => ChangeAsync(Bob, asset, 999, isForSale: true));
-        await RefusedAsync("sign-in-required", () => ChangeAsync(Ada, Rig.Assets.Add(Ada, asset), 0, isForSale: true));
+        await RefusedAsync("sign-in-required", () => ChangeAsync(Ada, Rig.Assets.Add(Ada), 0, isForSale: true));
 
         Task ChangeAsync(PeerId seller, string item, long price, bool isForSale) =>
             Node.Market.ListAsync(seller, item, price, isForSale, isConfirmed: false);

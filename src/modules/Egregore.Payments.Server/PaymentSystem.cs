@@ -103,7 +103,7 @@ internal sealed class PaymentSystem : IDisposable
         {
             if (Deposits.AreUnchecked(sql))
                 throw PaymentRefusal.Conflict("checking", "Deposits are still being checked. Try again in a minute.");
-            sql.Resume();
+            sql.Resume(Options.RefundHours * Times.HourMs);
         });
     }
 

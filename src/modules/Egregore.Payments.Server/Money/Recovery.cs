@@ -1,6 +1,7 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Money;
@@ -80,8 +81,42 @@ internal static class Recovery
             """
         );
         var (chain, amount) = (new Chain(sql, id), checked(credits * Ledger.Credit));
+        RegainEarnings(sql, payout);
         amount -= chain.MoveUpTo(new(Earned, player), Provider, amount, Reason.Payout);
         chain.Move(new(Debt, player), Provider, amount, Reason.Payout);
         chain.RepayDebt(player);
+        if (amount > 0)
+            Reconciliation.Report(sql, id, $"The earnings of {player} do not cover the lost payout {reference}.");
+    }
+
+    /// <summary>
+    /// Repeats the releases, and then the returns, that must have funded a lost payout. Otherwise that money would
+    /// still be in escrow, from where a refund would hand it out again.
+    /// </summary>
+    private static void RegainEarnings(Sql sql, Payout payout)
+    {
+        var earned = new Account(Earned, payout.Player);
+        var held = sql.Rows<Order>(
+            $"""
+            SELECT * FROM payment_order WHERE state = 'Held' AND id IN (
+              SELECT SUBSTR(id, 1, LENGTH(id) - LENGTH('/0')) FROM ledger_transfer
+              WHERE credit = {earned} OR debit = {earned})
+            ORDER BY at_ms, id
+            """
+        );
+        var sales =
+            from order in held
+            where order.ReleaseMs <= payout.AtMs && !Orders.IsInDoubt(sql, order)
+            where Chain.Read(sql, order.Id).Exists(leg => leg.Credit == earned)
+            select order;
+        foreach (var sale in sales.TakeWhile(IsShort))
+            Orders.Release(sql, sale);
+        var purchases = held.Where(one =>
+            one.Buyer == payout.Player && one.Kind == OrderKind.Asset && one.ReleaseMs > payout.AtMs
+        );
+        foreach (var purchase in purchases.Reverse().TakeWhile(IsShort))
+            Orders.Refund(sql, purchase, "Its price has been paid out.");
+
+        bool IsShort(Order _) => sql.UsableOf(earned) < payout.Credits * Ledger.Credit;
     }
 }

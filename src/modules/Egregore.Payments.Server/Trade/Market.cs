@@ -1,5 +1,4 @@
 using Egregore.Payments.Server.Accounting;
-using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using Egregore.Server.Seams;
 using static Egregore.Payments.Server.Accounting.AccountKind;
@@ -82,13 +81,9 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             throw PaymentRefusal.Conflict("original", $"A listed remix can have {RemixDepthMax - 1} ancestors.");
         await database.WriteAsync(sql =>
         {
-            sql.RequireRunning();
             // A stolen device must not give assets away, or end its owner's right of return by selling a remix.
-            var isCheaper = price < FindListing(sql, asset.Id)?.Price;
-            var endsReturn =
-                isForSale && originals.Exists(one => sql.FindPurchase(seller, one.Id) is { State: OrderState.Held });
-            if (!isConfirmed && (isCheaper || endsReturn))
-                throw PaymentRefusal.SignInRequired("This change");
+            if (!isConfirmed && (isForSale || price != FindListing(sql, asset.Id)?.Price))
+                throw PaymentRefusal.SignInRequired("Listing a creation");
             if (isForSale && FindUnpaid(sql, seller, originals) is { } original)
             {
                 throw PaymentRefusal.Conflict("original", $"Buy “{original.Name}” before you list a remix of it.");

@@ -47,7 +47,8 @@ internal sealed class Shop(
     /// <summary>Why its buyer cannot return an order; null: it can.</summary>
     public string? ReturnRefusal(Sql sql, Order order) =>
         order.Kind != OrderKind.Asset || order.Amount == 0 ? "Only paid creations can be returned. Ask the operator."
-        : order.State != OrderState.Held || sql.NowMs >= order.AtMs + (options.RefundHours * Times.HourMs)
+        : order.State != OrderState.Held
+        || sql.NowMs >= sql.ReturnPeriodStartMs(order.AtMs) + (options.RefundHours * Times.HourMs)
             ? "The time for returning this is over."
         : order.Note is not "" ? order.Note
         : sql.WasRefunded(order.Buyer, order.Item) ? "You have returned this once before."
