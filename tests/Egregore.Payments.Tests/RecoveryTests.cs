@@ -41,6 +41,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         Assert.Contains("reconciliation", Assert.Single(Node.Failures.Recent));
         await PassAsync(days: 1);
         Assert.Equal((id, credits) != ("first", 850), (await OverviewAsync()).IsPaused);
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
         await Node.ResumeAsync();
         await PassAsync();
         Assert.Single(Stripe.Transfers);
@@ -117,8 +118,30 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await AssertHasAsync(Ada, bought: 150);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public async Task A_sale_that_the_backup_has_in_doubt_covers_its_lost_payout_and_the_rest_is_locked(int afterDays)
+    {
+        var (payment, order) = await SellAsync();
+        await PassAsync(afterDays);
+        Stripe.OpenInquiry(payment);
+        await PassAsync();
+        BackUp();
+        payment.DisputeStatus = "warning_closed";
+        await PassAsync(days: 30);
+        await RequestPayoutAsync(Bob, 800);
+        await PassAsync();
+        await RestoreAsync();
+        await Node.Reconciliation.CompareAsync(isForced: true);
+        await AssertHasAsync(Bob, earned: 50, locked: 50);
+        Rig.Assets.Removed.Add(order.Item);
+        await Node.ServeGameAsync();
+        await AssertHasAsync(Ada, bought: 200);
+    }
+
     [Fact]
-    public async Task A_lost_return_is_repeated_if_its_price_was_paid_out()
+    public async Task The_operator_repeats_a_lost_return_whose_price_was_paid_out()
     {
         await SellAsync();
         await PassAsync(days: 30);
@@ -126,8 +149,26 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         BackUp();
         await Node.Shop.RefundAsync(order.Id, Bob);
         await PayOutAndRestoreAsync();
+        await AssertHasAsync(Eve, held: 722.5m);
+        Assert.True(await OverviewAsync() is { Frozen: [_], Mismatches: [_], Debts: 850 });
+        await Node.Shop.RefundAsync(order.Id, buyer: null);
         await AssertHasAsync(Bob);
         await AssertHasAsync(Eve);
+    }
+
+    [Fact]
+    public async Task Lost_payouts_find_their_sales_although_the_statement_lists_the_newest_first()
+    {
+        await SellAsync();
+        await PassAsync(days: 1);
+        await SellAsync();
+        BackUp();
+        await PassAsync(days: 29);
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        await PassAsync(days: 1);
+        await PayOutAndRestoreAsync();
+        await AssertHasAsync(Bob);
     }
 
     [Fact]

@@ -11,6 +11,8 @@ internal static class Recovery
 {
     public const string LedgerId = "ledger-id";
 
+    private const string FreezeCause = "restore";
+
     /// <summary>Names a player at the provider. Another game on the same account there does not match it.</summary>
     public static string TagOf(this Sql sql, PeerId player) => $"{sql.Setting(LedgerId)}:{player}";
 
@@ -28,7 +30,7 @@ internal static class Recovery
         // If the restore has lost the account too, its id belongs to its first device again, wherever that is now.
         if (added == 0 || sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {player} AND url <> ''"))
             return;
-        sql.Freeze(player, "restore");
+        sql.Freeze(player, FreezeCause);
         Reconciliation.Report(
             sql,
             $"{origin.Id}-owner",
@@ -70,7 +72,7 @@ internal static class Recovery
     private static PeerId? PlayerOf(Sql sql, Origin origin) =>
         PeerId.TryParse(origin.Tag.Split(':')[^1], out var player) && sql.TagOf(player) == origin.Tag ? player : null;
 
-    /// <summary>What the player's earnings do not cover is its debt.</summary>
+    /// <summary>What the player's earnings do not cover is its debt, and the operator has to explain it.</summary>
     private static void Book(Sql sql, Payout payout)
     {
         var (id, player, provider, payee, credits, atMs, state, reference) = payout;
@@ -81,42 +83,41 @@ internal static class Recovery
             """
         );
         var (chain, amount) = (new Chain(sql, id), checked(credits * Ledger.Credit));
-        RegainEarnings(sql, payout);
-        amount -= chain.MoveUpTo(new(Earned, player), Provider, amount, Reason.Payout);
-        chain.Move(new(Debt, player), Provider, amount, Reason.Payout);
+        RepeatReleases(sql, payout);
+        // Locked earnings count too: they have left, so no refund may find them.
+        var covered = Math.Min(amount, sql.BalanceOf(new(Earned, player)).Available);
+        chain.Move(new(Earned, player), Provider, covered, Reason.Payout);
+        if (covered == amount)
+            return;
+        chain.Move(new(Debt, player), Provider, amount - covered, Reason.Payout);
         chain.RepayDebt(player);
-        if (amount > 0)
-            Reconciliation.Report(sql, id, $"The earnings of {player} do not cover the lost payout {reference}.");
+        sql.Freeze(player, FreezeCause);
+        Reconciliation.Report(sql, id, $"The earnings of {player} do not cover the lost payout {reference}.");
     }
 
     /// <summary>
-    /// Repeats the releases, and then the returns, that must have funded a lost payout. Otherwise that money would
-    /// still be in escrow, from where a refund would hand it out again.
+    /// Releases the sales that must have funded a lost payout. Otherwise that money would still be in escrow, from
+    /// where a refund would hand it out again. Doubtful sales come last, and are locked.
     /// </summary>
-    private static void RegainEarnings(Sql sql, Payout payout)
+    private static void RepeatReleases(Sql sql, Payout payout)
     {
         var earned = new Account(Earned, payout.Player);
-        var held = sql.Rows<Order>(
+        var mature = sql.Rows<Order>(
             $"""
-            SELECT * FROM payment_order WHERE state = 'Held' AND id IN (
-              SELECT SUBSTR(id, 1, LENGTH(id) - LENGTH('/0')) FROM ledger_transfer
-              WHERE credit = {earned} OR debit = {earned})
+            SELECT * FROM payment_order WHERE state = 'Held' AND release_ms <= {sql.NowMs}
+              AND id IN (SELECT SUBSTR(id, 1, LENGTH(id) - LENGTH('/0')) FROM ledger_transfer WHERE credit = {earned})
             ORDER BY at_ms, id
             """
         );
-        var sales =
-            from order in held
-            where order.ReleaseMs <= payout.AtMs && !Orders.IsInDoubt(sql, order)
-            where Chain.Read(sql, order.Id).Exists(leg => leg.Credit == earned)
-            select order;
-        foreach (var sale in sales.TakeWhile(IsShort))
+        List<PeerId> buyers = [];
+        foreach (var sale in mature.OrderBy(one => Orders.IsInDoubt(sql, one)))
+        {
+            if (sql.UsableOf(earned) >= payout.Credits * Ledger.Credit)
+                break;
             Orders.Release(sql, sale);
-        var purchases = held.Where(one =>
-            one.Buyer == payout.Player && one.Kind == OrderKind.Asset && one.ReleaseMs > payout.AtMs
-        );
-        foreach (var purchase in purchases.Reverse().TakeWhile(IsShort))
-            Orders.Refund(sql, purchase, "Its price has been paid out.");
-
-        bool IsShort(Order _) => sql.UsableOf(earned) < payout.Credits * Ledger.Credit;
+            buyers.Add(sale.Buyer);
+        }
+        foreach (var buyer in buyers.Distinct())
+            sql.RenewLocks(buyer);
     }
 }
