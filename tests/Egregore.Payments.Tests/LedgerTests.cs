@@ -56,6 +56,12 @@ public sealed class LedgerTests : IAsyncLifetime
         RefusedAsync("bad-arguments", () => PostAsync(Spend("a", 1) with { Credit = Escrow }));
 
     [Fact]
+    public Task A_payout_cannot_be_reserved_on_credit() =>
+        RefusedAsync("bad-arguments", () =>
+            PostAsync(new Transfer("a", new(Debt, Ada), Provider, 1, Reason.Payout, Phase.Pending))
+        );
+
+    [Fact]
     public async Task Linked_transfers_fail_together()
     {
         await RefusedAsync("balance", () => PostAsync(Spend("a", 60), Spend("b", 60)));

@@ -60,7 +60,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await RefusedAsync("paused", () => BuyAsync(Eve, "gems", 300));
         await RefusedAsync("paused", () => Node.Shop.RefundAsync(order.Id, Ada));
         await RefusedAsync("paused", () => OnboardAsync(Bob));
-        await Node.Market.ListAsync(Bob, order.Item, 2_000, isForSale: true);
+        await Node.Market.ListAsync(Bob, order.Item, 2_000, isForSale: true, isConfirmed: true);
         Rig.NextFault = () => ProviderFault.Unreachable;
         await Assert.ThrowsAnyAsync<IOException>(Node.ResumeAsync);
         Rig.NextFault = () => ProviderFault.None;
@@ -98,6 +98,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         BackUp();
         await BuyAsync(Ada, "gems", 300);
         await BuyAsync(Ada, "gems", 300);
+        await Rig.CallAsync(PaymentsModule.Calls.DeliverPurchase("gift-1", Bob, "gems"));
         await RestoreAsync();
         await Node.Deliveries.RepairAsync();
         Assert.StartsWith("The game has 2 purchases", Assert.Single((await OverviewAsync()).Mismatches).What);
@@ -136,8 +137,48 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await Node.Reconciliation.CompareAsync(isForced: true);
         await AssertHasAsync(Bob, earned: 50, locked: 50);
         Rig.Assets.Removed.Add(order.Item);
-        await Node.ServeGameAsync();
+        await Node.ResumeAsync();
         await AssertHasAsync(Ada, bought: 200);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(30)]
+    public async Task A_takedown_waits_until_the_operator_has_booked_the_lost_payouts(int afterDays)
+    {
+        var (_, order) = await SellAsync();
+        await PassAsync(afterDays);
+        BackUp();
+        await PassAsync(days: 30);
+        Rig.Assets.Removed.Add(order.Item);
+        await RestoreAsync();
+        await PassAsync();
+        await Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, 850, "TX-1"));
+        await Node.ResumeAsync();
+        await AssertHasAsync(Ada, bought: 150);
+    }
+
+    [Fact]
+    public async Task A_small_chargeback_does_not_undo_a_sale_before_its_lost_payout_is_booked()
+    {
+        var (payment, _) = await SellAsync();
+        BackUp();
+        await PassAsync(days: 30);
+        await RestoreAsync();
+        await ChargeBackAsync(payment, 100);
+        await Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, 850, "TX-1"));
+        await AssertHasAsync(Ada, debt: 100);
+        Assert.Equal(0, (await WalletAsync(Bob)).Balances.Debt);
+    }
+
+    [Fact]
+    public async Task Resuming_reads_the_events_of_the_last_minutes_too()
+    {
+        var payment = await DepositAsync(Eve);
+        await Node.Database.WriteAsync(Pauses.Pause);
+        Stripe.WarnOfFraud(payment);
+        await Node.ResumeAsync();
+        await RefusedAsync("frozen", () => BuyAsync(Eve, "gems", 300));
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public class ReversalTests : PaymentTest
         Stripe.OpenDispute(payment, 1_000);
         Stripe.Webhooks.Clear();
         Rig.Clock.NowMs += (31 - afterDays) * Times.DayMs;
-        await Node.Reconciliation.CatchUpAndReleaseAsync();
+        await Node.Reconciliation.CatchUpAndReleaseAsync(isForced: false);
         await PassAsync();
         await AssertHasAsync(Bob, held: 850);
         Stripe.CloseDispute(payment, isWon: false);
@@ -494,7 +494,7 @@ public class ReversalTests : PaymentTest
         await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
         var deposit = await Node.Deposits.BeginAsync(Ada, "a", 2_000);
         var twin = await Node.Deposits.BeginAsync(Eve, "a", 2_000);
-        await Node.Deposits.RecordAsync(deposit.Id, 800, "0xAB-C1");
+        await Node.Deposits.RecordAsync(deposit.Id, 800, "0xAB-C.1");
         await RestartFromFirstSchemaAsync();
         for (var i = 0; i < 2; i++)
             await Node.Deposits.RecordAsync(deposit.Id, 900, "second");

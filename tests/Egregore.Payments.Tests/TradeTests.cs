@@ -71,7 +71,7 @@ public class TradeTests : PaymentTest
         PaymentSystem[] nodes = [Node, await Rig.StartNodeAsync()];
         var orders = Enumerable
             .Range(0, 20)
-            .Select(i => nodes[i % 2].Shop.BuyAsync(Ada, $"{i / 2}", "gems", 300))
+            .Select(i => nodes[i % 2].Shop.BuyAsync(Ada, $"{i / 2}", "gems", 300, isConfirmed: true))
             .ToArray();
         await RefusedAsync("balance", () => Task.WhenAll(orders));
         Assert.Equal(6, orders.Count(order => order.IsCompletedSuccessfully));
@@ -101,9 +101,9 @@ public class TradeTests : PaymentTest
             if (++calls != afterCall)
                 return;
             await BuyAsync(Ada, "gems", 300);
-            await Node.Shop.BuyAsync(Ada, "twice", "polish", 100);
+            await Node.Shop.BuyAsync(Ada, "twice", "polish", 100, isConfirmed: true);
         };
-        var order = await Node.Shop.BuyAsync(Ada, "twice", "polish", 100);
+        var order = await Node.Shop.BuyAsync(Ada, "twice", "polish", 100, isConfirmed: true);
         await PassAsync();
         await AssertHasAsync(Ada, bought: isDelivered ? 600 : 700);
         Assert.Equal(
@@ -135,7 +135,9 @@ public class TradeTests : PaymentTest
     public async Task Nobody_lists_returns_or_rates_for_another_player()
     {
         var (_, order) = await SellAsync();
-        await RefusedAsync("not-found", () => Node.Market.ListAsync(Eve, order.Item, 0, isForSale: true));
+        await RefusedAsync("not-found", () =>
+            Node.Market.ListAsync(Eve, order.Item, 0, isForSale: true, isConfirmed: true)
+        );
         await RefusedAsync("not-found", () => Node.Shop.RefundAsync(order.Id, Eve));
         await RefusedAsync("not-found", () => Node.Market.RateAsync(Bob, order.Id, 5));
         await RefusedAsync("original", () => ListAsync(Eve, original: order.Item));
@@ -154,7 +156,7 @@ public class TradeTests : PaymentTest
         Assert.Equal([cheap, order.Item], await FindAsync("cheap"));
         Assert.Equal([order.Item], await FindAsync("new", "MAP 1"));
         Assert.Empty(await FindAsync("new", "%'"));
-        await Node.Market.ListAsync(Bob, order.Item, 1_000, isForSale: false);
+        await Node.Market.ListAsync(Bob, order.Item, 1_000, isForSale: false, isConfirmed: true);
         Assert.Equal([cheap], await FindAsync("new"));
         Assert.Equal([order.Item], await FindAsync("owned"));
         await RefusedAsync("not-found", () => BuyAsync(Eve, order.Item));
@@ -170,7 +172,7 @@ public class TradeTests : PaymentTest
     {
         var original = await ListAsync(Eve, 0);
         var remix = await ListAsync(Bob, original: original);
-        await Node.Market.ListAsync(Eve, original, 10_000, isForSale: true);
+        await Node.Market.ListAsync(Eve, original, 10_000, isForSale: true, isConfirmed: true);
         await DepositAsync(Ada);
         await BuyAsync(Ada, remix);
         await AssertHasAsync(Bob, held: 680);
@@ -199,7 +201,7 @@ public class TradeTests : PaymentTest
     {
         var asset = await ListAsync(Bob, 0);
         await Node.Market.RateAsync(Eve, (await BuyAsync(Eve, asset, 0)).Id, 5);
-        await Node.Market.ListAsync(Bob, asset, 9, isForSale: true);
+        await Node.Market.ListAsync(Bob, asset, 9, isForSale: true, isConfirmed: true);
         Assert.True(await Node.Database.ReadAsync(sql => Market.FindListing(sql, asset) is { Sales: 0, Ratings: 0 }));
     }
 

@@ -73,7 +73,7 @@ internal sealed class PaymentSystem : IDisposable
     public async Task ServeGameAsync()
     {
         await Failures.TryAsync("restoring assets", Market.RestoreAssetsAsync);
-        await Failures.TryAsync("refunding takedowns", Market.FollowTakedownsAsync);
+        await Failures.TryAsync("refunding takedowns", () => Market.FollowTakedownsAsync(isResuming: false));
         await Failures.TryAsync("awarding prizes", Market.AwardPrizesAsync);
         await Failures.TryAsync("paying helpers", Payroll.SettleEndedAsync);
         await Failures.TryAsync("sending listings", Deliveries.SendListingsAsync);
@@ -86,19 +86,26 @@ internal sealed class PaymentSystem : IDisposable
     public async Task ServeProviderAsync()
     {
         await Failures.TryAsync("checking deposits", Deposits.SynchronizeAsync);
-        await Failures.TryAsync("releasing earnings", Reconciliation.CatchUpAndReleaseAsync);
+        await Failures.TryAsync("releasing earnings", () => Reconciliation.CatchUpAndReleaseAsync(isForced: false));
         // After a restore, only the statement shows which earnings have been paid out.
         if (await Failures.TryAsync("the reconciliation", () => Reconciliation.CompareAsync(isForced: false)))
             await Failures.TryAsync("a payout", Payouts.SendAsync);
+    }
+
+    /// <summary>Books the provider's events and its statement now.</summary>
+    public async Task ReconcileAsync()
+    {
+        await Reconciliation.CatchUpAndReleaseAsync(isForced: true);
+        await Reconciliation.CompareAsync(isForced: true);
+        await Deposits.SynchronizeAsync();
     }
 
     /// <summary>Ends a pause, once the books have everything that the provider knows.</summary>
     /// <exception cref="PaymentRefusal">Deposits are still being checked.</exception>
     public async Task ResumeAsync()
     {
-        await Reconciliation.CatchUpAndReleaseAsync();
-        await Reconciliation.CompareAsync(isForced: true);
-        await Deposits.SynchronizeAsync();
+        await ReconcileAsync();
+        await Market.FollowTakedownsAsync(isResuming: true);
         await Database.WriteAsync(sql =>
         {
             if (Deposits.AreUnchecked(sql))

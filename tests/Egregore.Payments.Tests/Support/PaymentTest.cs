@@ -74,12 +74,12 @@ public abstract class PaymentTest : IAsyncLifetime
     internal async Task<string> ListAsync(PeerId author, long price = 1_000, string original = "")
     {
         var asset = Rig.Assets.Add(author, original);
-        await Node.Market.ListAsync(author, asset, price, isForSale: true);
+        await Node.Market.ListAsync(author, asset, price, isForSale: true, isConfirmed: true);
         return asset;
     }
 
     internal Task<Order> BuyAsync(PeerId buyer, string item, long price = 1_000) =>
-        Node.Shop.BuyAsync(buyer, NewId(), item, price);
+        Node.Shop.BuyAsync(buyer, NewId(), item, price, isConfirmed: true);
 
     /// <summary>Ada deposits 1,000 credits, and spends them on Bob's asset.</summary>
     internal async Task<(FakePayment Payment, Order Order)> SellAsync() =>

@@ -86,7 +86,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
         if (original is not "")
             await BuyAsync(seller, original, Price);
         var asset = rig.Assets.Add(seller, original);
-        if (await AskAsync(node => node.Market.ListAsync(seller, asset, Price, isForSale: true)))
+        if (await AskAsync(node => node.Market.ListAsync(seller, asset, Price, isForSale: true, isConfirmed: true)))
             _assets[seller] = asset;
     }
 
@@ -126,7 +126,10 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
     private async Task BuyAsync(PeerId buyer, string item, long price)
     {
         var (id, order) = ($"{++_requests}", "");
-        if (await AskAsync(async node => order = (await node.Shop.BuyAsync(buyer, id, item, price)).Id))
+        var isBought = await AskAsync(async node =>
+            order = (await node.Shop.BuyAsync(buyer, id, item, price, isConfirmed: true)).Id
+        );
+        if (isBought)
             _check.Orders.Add(order);
     }
 

@@ -59,12 +59,14 @@ internal sealed record Transfer(
         : Debit == Credit ? "it has only one account"
         : Debit.IsMoney != Credit.IsMoney ? "it mixes money and free credit"
         : Credit.Kind == AccountKind.Earned && Debit.Kind != AccountKind.Escrow ? "earnings must come from an order"
-        : Reason == Reason.Payout && Debit.Kind is not (AccountKind.Earned or AccountKind.Debt)
-            ? "only earnings can be paid out"
+        : Reason == Reason.Payout && Debit.Kind != AccountKind.Earned && !IsLostPayout ? "only earnings can be paid out"
         : null;
 
     /// <summary>The change of the credited account's posted balance.</summary>
     public long Moved => Phase is Phase.Immediate or Phase.Posted ? Amount : 0;
+
+    /// <summary>Records money that left before a restore. A payout that sends money is always pending first.</summary>
+    private bool IsLostPayout => Phase == Phase.Immediate && Debit.Kind == AccountKind.Debt;
 
     private long Reserved =>
         Phase switch

@@ -26,9 +26,7 @@ internal static class BooksApi
         Get("/players/{id}", "The wallet of a player, or of a deposit's owner", (string id) =>
             database.ReadAsync(sql => new Wallet(sql, payments, Deposits.OwnerOf(sql, id) ?? Input.Player(id)))
         );
-        Post("/reconcile", "Compares the books with the provider's statement now", () =>
-            payments.Reconciliation.CompareAsync(isForced: true)
-        );
+        Post("/reconcile", "Compares the books with the provider's statement now", () => payments.ReconcileAsync());
         Post("/pause", "Stops purchases, releases and payouts", () => database.WriteAsync(Pauses.Pause));
         Post("/resume", "Reconciles, and ends a pause", () => payments.ResumeAsync());
 

@@ -116,11 +116,10 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
         return await handle(new(player, device), request);
     }
 
-    /// <summary>A device that signs out during its request becomes a guest, which always counts as fresh.</summary>
     private async Task RequireFreshAsync(Caller caller)
     {
-        if (await accounts.RequireFreshAsync(caller.Device) != caller.Player)
-            throw AccountRefusal.SignedOut();
+        if (!await accounts.IsFreshAsync(caller.Device, caller.Player))
+            throw PaymentRefusal.SignInRequired("Changing who gets your earnings");
     }
 
     private async Task<bool> IsConfirmedAsync(Caller caller) =>

@@ -38,13 +38,14 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
     }
 
     /// <summary>Releases earnings and lets payouts go, but only after asking the provider about chargebacks.</summary>
-    public async Task CatchUpAndReleaseAsync()
+    /// <param name="isForced">False: only if money waits for it, or the last request is ten minutes old.</param>
+    public async Task CatchUpAndReleaseAsync(bool isForced)
     {
         var nowMs = database.NowMs;
         var (lastMs, isNeeded) = await database.ReadAsync(sql =>
             (sql.TimeOf(CaughtUpAt), !sql.IsPaused() && IsAwaited(sql))
         );
-        if (!isNeeded && lastMs >= _startMs && nowMs - lastMs < CatchUpMs)
+        if (!isForced && !isNeeded && lastMs >= _startMs && nowMs - lastMs < CatchUpMs)
             return;
         var notices = await provider.ListNoticesAsync(lastMs - CatchUpMs);
         await database.WriteAsync(sql =>

@@ -8,7 +8,7 @@ internal static class Schema
     /// <summary>A setting that exists once the database has turned out to be a copy of the one last opened.</summary>
     public const string Copied = "copied";
 
-    private const int Version = 4;
+    private const int Version = 5;
 
     /// <exception cref="InvalidDataException">The tables are of another version.</exception>
     public static void Prepare(Sql sql, bool isPostgres)
@@ -27,7 +27,10 @@ internal static class Schema
         var version = int.Parse(sql.Setting("schema")!, CultureInfo.InvariantCulture);
         while (version < Version)
         {
-            sql.RunScript(Read($"version-{++version}.sql"));
+            if (++version == 5)
+                FillReferences(sql);
+            else
+                sql.RunScript(Read($"version-{version}.sql"));
             sql.Set("schema", $"{version}");
         }
         if (version > Version)
@@ -46,6 +49,16 @@ internal static class Schema
         sql.Run(
             $"INSERT INTO payment_setting VALUES ({name}, {value}) ON CONFLICT (name) DO UPDATE SET value = {value}"
         );
+
+    /// <summary>Not a script, because the two databases have no common way to remove punctuation.</summary>
+    private static void FillReferences(Sql sql)
+    {
+        var deposits = sql.Rows<(string, string)>(
+            $"SELECT id, charge FROM payment_deposit WHERE provider = 'Manual' AND state IN ('Paid', 'Refunded')"
+        );
+        foreach (var (id, charge) in deposits)
+            sql.Run($"INSERT INTO payment_reference VALUES ({Input.Normalize(charge)}, {id}) ON CONFLICT DO NOTHING");
+    }
 
     /// <summary>Differs in a copy by <c>pg_dump</c>, or by SQLite's <c>VACUUM INTO</c>, which backups use.</summary>
     private static string IdentityOf(Sql sql, bool isPostgres) =>

@@ -3,6 +3,3 @@ CREATE TABLE payment_asset (short_id text PRIMARY KEY, author text NOT NULL, upl
 
 -- Every reference that has ever credited a manual deposit, as its letters and digits in lower case.
 CREATE TABLE payment_reference (reference text PRIMARY KEY, deposit text NOT NULL);
-INSERT INTO payment_reference
-  SELECT REPLACE(REPLACE(REPLACE(REPLACE(LOWER(charge), ' ', ''), '-', ''), '/', ''), '0x', ''), MIN(id)
-  FROM payment_deposit WHERE provider = 'Manual' AND credited > 0 GROUP BY 1;

@@ -85,7 +85,8 @@ internal sealed class Deliveries(PaymentDatabase database, IGameLink game, Failu
         );
         await database.WriteAsync(sql =>
         {
-            // The ledger's own orders have been removed above.
+            // The ledger's own orders have been removed above. The game can deliver others itself, as gifts.
+            active.RemoveWhere(id => !id.StartsWith("order-", StringComparison.Ordinal));
             if (active.Min() is { } first)
             {
                 var what = $"The game has {active.Count} purchases that the ledger lacks. Restore both together.";

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using Egregore.Server.Seams;
 using static Egregore.Payments.Server.Accounting.AccountKind;
@@ -15,7 +17,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
 
     private const int RemixDepthMax = 64;
 
-    private readonly HashSet<string> _takenDown = [];
+    private ImmutableHashSet<string> _takenDown = [];
     private long _awardAtMs;
     private volatile bool _areAssetsRestored;
 
@@ -56,7 +58,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         if (assets?.Find(id) is not { } asset)
             return null;
         // The oldest gets the royalty, so that an accomplice's remix in between diverts nothing.
-        var originals = OriginalsOf(asset);
+        var originals = OriginalsOf(LineageOf(asset));
         var original = originals.LastOrDefault();
         var royalty = original is null ? 0 : options.CreatorPercent * options.RemixPercent;
         var sale = new Share(new(Earned, asset.Author), (100 * options.CreatorPercent) - royalty, Reason.Sale);
@@ -68,15 +70,14 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     }
 
     /// <summary>Lists an asset, changes its price, or withdraws it. Earlier buyers keep it.</summary>
-    public async Task ListAsync(PeerId seller, string? id, long price, bool isForSale, bool isConfirmed = true)
+    public async Task ListAsync(PeerId seller, string? id, long price, bool isForSale, bool isConfirmed)
     {
         Input.Number(price, "price", 0, isForSale ? options.ListingPriceMax : Product.PriceMax);
         await RestoreAssetsAsync();
         if (assets?.Find(id ?? "") is not { } asset || asset.Author != seller)
             throw PaymentRefusal.Unknown("creation of yours. Share it in the studio first");
-        var (originals, state) = (OriginalsOf(asset), isForSale ? ListingState.ForSale : ListingState.Withdrawn);
+        var (lineage, state) = (LineageOf(asset), isForSale ? ListingState.ForSale : ListingState.Withdrawn);
         var (shortId, words) = (ShortIdOf(asset.Id), $"{asset.Name} {asset.Kind} {asset.Tags}");
-        var lineage = LineageOf(asset);
         if (isForSale && lineage.Count > RemixDepthMax)
             throw PaymentRefusal.Conflict("original", $"A listed remix can have {RemixDepthMax - 1} ancestors.");
         await database.WriteAsync(sql =>
@@ -84,7 +85,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             // A stolen device must not give assets away, or end its owner's right of return by selling a remix.
             if (!isConfirmed && (isForSale || price != FindListing(sql, asset.Id)?.Price))
                 throw PaymentRefusal.SignInRequired("Listing a creation");
-            if (isForSale && FindUnpaid(sql, seller, originals) is { } original)
+            if (isForSale && FindUnpaid(sql, seller, OriginalsOf(lineage)) is { } original)
             {
                 throw PaymentRefusal.Conflict("original", $"Buy “{original.Name}” before you list a remix of it.");
             }
@@ -113,14 +114,17 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         });
 
     /// <summary>Ends the listings of assets that were taken down, and refunds their buyers.</summary>
-    public async Task FollowTakedownsAsync()
+    /// <remarks>It waits for the end of a pause: a restored ledger shows earnings that have been paid out.</remarks>
+    public async Task FollowTakedownsAsync(bool isResuming)
     {
-        foreach (var id in (assets?.TakenDown() ?? []).Where(id => !_takenDown.Contains(id)))
-        {
-            // Each batch is a write of its own, so that purchases go on meanwhile.
-            while (!await database.WriteAsync(sql => TakeDown(sql, id))) { }
-            _takenDown.Add(id);
-        }
+        var ids = (assets?.TakenDown() ?? []).Where(id => !_takenDown.Contains(id)).ToList();
+        if (ids is [] || (!isResuming && await database.ReadAsync(Pauses.IsPaused)))
+            return;
+        // Each batch is a write of its own, so that purchases go on meanwhile.
+        foreach (var batch in ids.Chunk(Upkeep.BatchSize))
+            await database.WriteAsync(sql => Array.ForEach(batch, id => Delist(sql, id)));
+        while (!await database.WriteAsync(RefundTakenDown)) { }
+        _takenDown = _takenDown.Union(ids);
     }
 
     public async Task AwardPrizesAsync()
@@ -135,6 +139,10 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
 
     private static string ShortIdOf(string id) => id[..IAssetCatalog.ShortIdLength];
 
+    /// <summary>An asset's ancestors by other players, the oldest last.</summary>
+    private static List<CatalogAsset> OriginalsOf(List<CatalogAsset> lineage) =>
+        lineage.FindAll(asset => !asset.Author.IsNone && asset.Author != lineage[0].Author);
+
     private static void KeepUpload(Sql sql, CatalogAsset asset)
     {
         var id = ShortIdOf(asset.Id);
@@ -144,16 +152,20 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         sql.Run($"INSERT INTO payment_asset VALUES ({id}, {asset.Author}, {upload})");
     }
 
-    /// <summary>Returns whether all buyers have been refunded.</summary>
-    private static bool TakeDown(Sql sql, string shortId)
+    private static void Delist(Sql sql, string shortId)
     {
         sql.Run($"UPDATE payment_listing SET state = 'TakenDown' WHERE short_id = {shortId}");
         sql.Run($"DELETE FROM payment_asset WHERE short_id = {shortId}");
+    }
+
+    /// <summary>Returns whether all buyers have been refunded.</summary>
+    private static bool RefundTakenDown(Sql sql)
+    {
         // The oldest earnings count as spent first, so what the seller has left belongs to the latest buyers.
         var orders = sql.Rows<Order>(
             $"""
             SELECT o.* FROM payment_listing l JOIN payment_order o ON o.item = l.asset
-            WHERE l.short_id = {shortId} AND o.state IN ('Held', 'Released')
+            WHERE l.state = 'TakenDown' AND o.state IN ('Held', 'Released')
             ORDER BY o.at_ms DESC LIMIT {Upkeep.BatchSize}
             """
         );
@@ -185,10 +197,6 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         if (prize == 0 || options.Provider == PaymentProvider.PlayMoney)
             Orders.Release(sql, sql.FindOrder(id)!);
     }
-
-    /// <summary>Its ancestors by other players, the oldest last.</summary>
-    private List<CatalogAsset> OriginalsOf(CatalogAsset remix) =>
-        LineageOf(remix).FindAll(asset => !asset.Author.IsNone && asset.Author != remix.Author);
 
     /// <summary>An asset and all its ancestors.</summary>
     private List<CatalogAsset> LineageOf(CatalogAsset remix)

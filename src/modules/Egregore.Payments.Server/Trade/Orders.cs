@@ -137,7 +137,7 @@ internal static class Orders
                 return;
             if (Chain.Read(sql, order.Id).FindAll(one => one.Credit.Kind == Escrow) is not [var first, ..] money)
                 continue;
-            if (order.State != OrderState.Held && (order.Kind != OrderKind.Product || first.Number < depositEntry))
+            if (!IsSurelyHeld(sql, order) && (order.Kind != OrderKind.Product || first.Number < depositEntry))
                 continue;
             Revoke(sql, order, "The payment for these credits was reversed.");
             if (order.Kind == OrderKind.Product)
@@ -223,10 +223,14 @@ internal static class Orders
     /// <summary>Undoes helpers' held pay, like a seller's held share. They keep what has been released.</summary>
     private static void RefillBudget(Sql sql, Account budget, long amount, string note)
     {
-        var held = Standing(sql, budget.Player).Where(one => one is { Kind: OrderKind.Work, State: OrderState.Held });
+        var held = Standing(sql, budget.Player).Where(one => one.Kind == OrderKind.Work && IsSurelyHeld(sql, one));
         foreach (var work in held.TakeWhile(_ => sql.BalanceOf(budget).Available < amount))
             Revoke(sql, work, note);
     }
+
+    /// <summary>In a restored ledger, an order past its holding period may have been released and paid out.</summary>
+    private static bool IsSurelyHeld(Sql sql, Order order) =>
+        order.State == OrderState.Held && (order.ReleaseMs > sql.NowMs || !sql.IsPaused());
 
     private static List<Order> Standing(Sql sql, PeerId buyer) =>
         sql.Rows<Order>(

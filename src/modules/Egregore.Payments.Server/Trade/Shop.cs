@@ -22,13 +22,7 @@ internal sealed class Shop(
 
     /// <summary>Buys a product or an asset at the price that the player has seen.</summary>
     /// <remarks>A purchase is confirmed with play money, or if its device has signed in recently.</remarks>
-    public async Task<Order> BuyAsync(
-        PeerId buyer,
-        string? requestId,
-        string? item,
-        long price,
-        bool isConfirmed = true
-    )
+    public async Task<Order> BuyAsync(PeerId buyer, string? requestId, string? item, long price, bool isConfirmed)
     {
         var id = Input.IdOf("order", buyer, requestId);
         var amount = Input.Number(price, "price", 0, Product.PriceMax) * Ledger.Credit;

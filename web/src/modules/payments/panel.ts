@@ -91,7 +91,11 @@ function totals(overview: Overview): Cell[] {
     terms.provider === 'Stripe' && note(`Reconciled on ${day(reconciledMs)}. `, action('Reconcile now', 'reconcile')),
     note(
       isPaused
-        ? action('Resume payments', 'resume', confirmed('Are the books up to date? Earnings will be paid out again.'))
+        ? action(
+            'Resume payments',
+            'resume',
+            confirmed('Are the books up to date? Purchases and payouts will continue.'),
+          )
         : action('Pause payments', 'pause', confirmed('Stop all purchases and payouts?')),
     ),
   ];
