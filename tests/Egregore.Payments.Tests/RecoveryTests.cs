@@ -181,6 +181,45 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await RefusedAsync("frozen", () => BuyAsync(Eve, "gems", 300));
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task A_lost_return_does_not_cash_out_a_blocked_sale(bool isSellerFrozen, bool isFreezeLost)
+    {
+        var (_, original) = await SellAsync();
+        await PassAsync(days: 30);
+        await DepositAsync(Eve, 10_000);
+        await BuyAsync(Eve, await ListAsync(Ada, 10_000, original.Item), 10_000);
+        await PassAsync(days: 29);
+        var decoy = await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
+        var suspect = isSellerFrozen ? Ada : Eve;
+        if (!isFreezeLost)
+            await FreezeAsync();
+        BackUp();
+        await FreezeAsync();
+        await PassAsync(days: 1);
+        await Node.Shop.RefundAsync(decoy.Id, Bob);
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+
+        await RestoreAsync();
+        await Node.ReconcileAsync();
+        Assert.Equal(isFreezeLost ? 0 : 6_800, (await WalletAsync(Ada)).Balances.Locked);
+        await FreezeAsync();
+        await Node.ResumeAsync();
+        await Node.Shop.RefundAsync(decoy.Id, Bob);
+        await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 1));
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada, earned: 6_800, locked: 6_800);
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(suspect));
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob, earned: 1_700);
+
+        Task FreezeAsync() => Node.Database.WriteAsync(sql => sql.Freeze(suspect, "operator"));
+    }
+
     [Fact]
     public async Task The_operator_repeats_a_lost_return_whose_price_was_paid_out()
     {
@@ -282,7 +321,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await SellAsync();
         await PassAsync(days: 30);
         await BookAsync(800, "TX-1");
-        await BookAsync(800, "tx 1");
+        await RefusedAsync("final", () => BookAsync(800, "tx 1"));
         await RefusedAsync("final", () => BookAsync(50, "TX-1"));
         await AssertHasAsync(Bob, earned: 50);
 

@@ -105,12 +105,14 @@ internal sealed class PaymentSystem : IDisposable
     public async Task ResumeAsync()
     {
         await ReconcileAsync();
+        await Database.WriteAsync(Recovery.UpdateLocks);
         await Market.FollowTakedownsAsync(isResuming: true);
         await Database.WriteAsync(sql =>
         {
             if (Deposits.AreUnchecked(sql))
                 throw PaymentRefusal.Conflict("checking", "Deposits are still being checked. Try again in a minute.");
             sql.Resume(Options.RefundHours * Times.HourMs);
+            Recovery.UpdateLocks(sql);
         });
     }
 

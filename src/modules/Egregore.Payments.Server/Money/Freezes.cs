@@ -21,17 +21,6 @@ internal static class Freezes
         sql.LockSales(deposit, cause);
     }
 
-    /// <summary>Extends the locks of a player's doubtful deposits to the sales that were released since.</summary>
-    public static void RenewLocks(this Sql sql, PeerId player)
-    {
-        var causes = sql.Rows<string>($"SELECT cause FROM payment_freeze WHERE player = {player}");
-        foreach (var deposit in sql.Rows<Deposit>($"SELECT * FROM payment_deposit WHERE player = {player}"))
-        {
-            foreach (var cause in causes.Intersect([deposit.Id, Notice.Fraud + deposit.Id]))
-                sql.LockSales(deposit, cause);
-        }
-    }
-
     public static void EndDoubt(this Sql sql, PeerId player, string cause)
     {
         sql.Run($"DELETE FROM payment_freeze WHERE player = {player} AND cause = {cause}");

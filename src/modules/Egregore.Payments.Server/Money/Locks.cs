@@ -32,6 +32,9 @@ internal static class Locks
     public static void DropLocks(this Sql sql, string order) =>
         sql.Run($"DELETE FROM payment_lock WHERE subject = {order}");
 
+    public static void UnlockOrder(this Sql sql, string order, string cause) =>
+        Unlock(sql, $"DELETE FROM payment_lock WHERE subject = {order} AND cause = {cause} RETURNING player");
+
     public static void UnlockCause(this Sql sql, string cause) =>
         Unlock(sql, $"DELETE FROM payment_lock WHERE cause = {cause} RETURNING player");
 

@@ -61,6 +61,7 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
             sql.Set(CaughtUpAt, $"{nowMs}");
             if (sql.IsPaused() || Deposits.AreUnchecked(sql))
                 return;
+            Recovery.UpdateLocks(sql);
             sql.UnlockRepayments(nowMs - (options.HoldDays * Times.DayMs));
             Orders.FindMature(sql, nowMs).ForEach(order => Orders.Release(sql, order));
             BuyerClaims.SettleRepaid(sql);

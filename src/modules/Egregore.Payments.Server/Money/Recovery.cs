@@ -11,7 +11,8 @@ internal static class Recovery
 {
     public const string LedgerId = "ledger-id";
 
-    private const string FreezeCause = "restore";
+    /// <summary>Of freezes and locks.</summary>
+    private const string Cause = "restore";
 
     /// <summary>Names a player at the provider. Another game on the same account there does not match it.</summary>
     public static string TagOf(this Sql sql, PeerId player) => $"{sql.Setting(LedgerId)}:{player}";
@@ -30,7 +31,7 @@ internal static class Recovery
         // If the restore has lost the account too, its id belongs to its first device again, wherever that is now.
         if (added == 0 || sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {player} AND url <> ''"))
             return;
-        sql.Freeze(player, FreezeCause);
+        sql.Freeze(player, Cause);
         Reconciliation.Report(
             sql,
             $"{origin.Id}-owner",
@@ -54,8 +55,7 @@ internal static class Recovery
         Book(sql, new(id, player, PaymentProvider.Stripe, "", origin.Credits, origin.AtMs, PayoutState.Paid, transfer));
     }
 
-    /// <summary>Repeating it changes nothing.</summary>
-    /// <exception cref="PaymentRefusal">The books have that reference with another amount.</exception>
+    /// <exception cref="PaymentRefusal">The books have a payout to that player with that reference.</exception>
     public static void BookManualPayout(Sql sql, PeerId player, long credits, string? reference)
     {
         Input.Number(credits, "number of credits", 1, Ledger.AmountMax / Ledger.Credit);
@@ -63,10 +63,34 @@ internal static class Recovery
         var known = sql.Rows<Payout>($"SELECT * FROM payment_payout WHERE player = {player} AND state = 'Paid'")
             .Find(one => Input.Normalize(one.Reference) == Input.Normalize(reference));
         var id = Input.IdOf("lost-payout", player, reference);
-        if (known is null)
-            Book(sql, new(id, player, PaymentProvider.Manual, "", credits, sql.NowMs, PayoutState.Paid, reference));
-        else if (known.Credits != credits)
-            throw PaymentRefusal.Conflict("final", $"That transfer is booked already, with {known.Credits} credits.");
+        if (known is not null)
+        {
+            throw PaymentRefusal.Conflict(
+                "final",
+                $"That reference is booked already, with {known.Credits} credits. For another payout, add a number."
+            );
+        }
+        Book(sql, new(id, player, PaymentProvider.Manual, "", credits, sql.NowMs, PayoutState.Paid, reference));
+    }
+
+    /// <summary>
+    /// Keeps the sales that were released for lost payouts locked for as long as they would have stayed held. During
+    /// a pause it unlocks none, since the operator is still repeating freezes.
+    /// </summary>
+    public static void UpdateLocks(Sql sql)
+    {
+        var sales = sql.Rows<Order>(
+            $"SELECT * FROM payment_order WHERE id IN (SELECT subject FROM payment_lock WHERE cause = {Cause})"
+        );
+        // A lock can put a seller in a shortfall, which blocks its own purchases.
+        while (sales.FindAll(sale => Orders.IsBlocked(sql, sale)) is [_, ..] blocked)
+        {
+            foreach (var sale in blocked)
+                sql.Run($"UPDATE payment_lock SET amount = whole WHERE subject = {sale.Id} AND cause = {Cause}");
+            sales = [.. sales.Except(blocked)];
+        }
+        if (!sql.IsPaused())
+            sales.ForEach(sale => sql.UnlockOrder(sale.Id, Cause));
     }
 
     private static PeerId? PlayerOf(Sql sql, Origin origin) =>
@@ -91,13 +115,14 @@ internal static class Recovery
             return;
         chain.Move(new(Debt, player), Provider, amount - covered, Reason.Payout);
         chain.RepayDebt(player);
-        sql.Freeze(player, FreezeCause);
+        sql.Freeze(player, Cause);
         Reconciliation.Report(sql, id, $"The earnings of {player} do not cover the lost payout {reference}.");
     }
 
     /// <summary>
     /// Releases the sales that must have funded a lost payout. Otherwise that money would still be in escrow, from
-    /// where a refund would hand it out again. Doubtful sales come last, and are locked.
+    /// where a refund would hand it out again. A lost return may have funded the payout instead, so blocked sales come
+    /// last and are locked. The others get an empty lock, for <see cref="UpdateLocks"/>.
     /// </summary>
     private static void RepeatReleases(Sql sql, Payout payout)
     {
@@ -109,15 +134,17 @@ internal static class Recovery
             ORDER BY at_ms, id
             """
         );
-        List<PeerId> buyers = [];
-        foreach (var sale in mature.OrderBy(one => Orders.IsInDoubt(sql, one)))
+        foreach (var sale in mature.OrderBy(one => Orders.IsBlocked(sql, one)))
         {
             if (sql.UsableOf(earned) >= payout.Credits * Ledger.Credit)
                 break;
+            foreach (var share in Chain.Read(sql, sale.Id).Where(one => one.Credit.Kind == Earned))
+            {
+                // Before the release, or a blocked share would pay its owner's debt.
+                var locked = Orders.IsBlocked(sql, sale) ? share.Amount : 0;
+                sql.AddLock(sale.Id, share.Credit.Player, Cause, locked, share.Amount);
+            }
             Orders.Release(sql, sale);
-            buyers.Add(sale.Buyer);
         }
-        foreach (var buyer in buyers.Distinct())
-            sql.RenewLocks(buyer);
     }
 }

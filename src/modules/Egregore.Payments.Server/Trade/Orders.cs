@@ -112,10 +112,10 @@ internal static class Orders
 
     /// <summary>Whether the money that has paid for an order is disputed, owed or locked.</summary>
     public static bool IsInDoubt(Sql sql, Order order) =>
-        sql.IsFrozen(order.Buyer)
-        || sql.HasShortfall(order.Buyer)
-        || sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {order.Buyer} AND state = 'Disputed'")
-        || sql.Exists($"SELECT 1 FROM payment_lock WHERE subject = {order.Id}");
+        IsInDoubt(sql, order.Buyer) || sql.Exists($"SELECT 1 FROM payment_lock WHERE subject = {order.Id}");
+
+    /// <summary>Whether an order would stay held after its holding period, as in <see cref="FindMature"/>.</summary>
+    public static bool IsBlocked(Sql sql, Order order) => IsInDoubt(sql, order.Buyer) || sql.IsFrozen(order.Seller);
 
     /// <summary>
     /// After a final reversal: undoes a player's purchases until they cover its debt, the held and the newest first. Of
@@ -155,6 +155,11 @@ internal static class Orders
             WHERE asset = {asset}
             """
         );
+
+    private static bool IsInDoubt(Sql sql, PeerId buyer) =>
+        sql.IsFrozen(buyer)
+        || sql.HasShortfall(buyer)
+        || sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {buyer} AND state = 'Disputed'");
 
     // Between orders, all credit in escrow is reserved, so what is available belongs to the current one.
     private static void Distribute(Sql sql, Chain chain, Account escrow, IEnumerable<Share> shares, Account rest)

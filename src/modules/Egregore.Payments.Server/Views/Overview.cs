@@ -92,7 +92,7 @@ internal sealed class Overview
 
         var locked = sql.Rows<Order>(
             $"""
-            SELECT * FROM payment_order WHERE id IN (SELECT subject FROM payment_lock)
+            SELECT * FROM payment_order WHERE id IN (SELECT subject FROM payment_lock WHERE amount > 0 OR whole = 0)
             ORDER BY at_ms LIMIT {ListedMax}
             """
         );
