@@ -78,7 +78,7 @@ public sealed class CallApiTests
         foreach (var (path, body, answer) in cases)
             Assert.StartsWith(answer, await PostAsync(server, path, body), StringComparison.Ordinal);
         Assert.DoesNotContain("notif", await PostAsync(server, "call/nothing", ""), StringComparison.Ordinal);
-        Assert.Empty(await Worlds(server).RowsAsync<Vault.Purse>());
+        Assert.Empty(await server.Worlds.RowsAsync<Vault.Purse>());
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class CallApiTests
         );
         using var form = new FormUrlEncodedContent([new("customerId", "7"), new("cents", "50")]);
         (await server.Http.PostAsync("/api/" + path, form)).EnsureSuccessStatusCode();
-        Assert.Equal([new Vault.Purse("7", 300)], await Worlds(server).RowsAsync<Vault.Purse>("shop"));
+        Assert.Equal([new Vault.Purse("7", 300)], await server.Worlds.RowsAsync<Vault.Purse>("shop"));
 
         (string Path, string? Secret, string Status)[] attacks =
         [
@@ -136,7 +136,7 @@ public sealed class CallApiTests
         ];
         foreach (var (attack, secret, status) in attacks)
             Assert.StartsWith(status, await PostAsync(server, attack, Body, secret: secret), StringComparison.Ordinal);
-        Assert.Empty(await Worlds(server).RowsAsync<Vault.Purse>());
+        Assert.Empty(await server.Worlds.RowsAsync<Vault.Purse>());
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class CallApiTests
         string key;
         await using (var server = await StartAsync(folder.Path, service.Url, log))
         {
-            await Worlds(server).CallAsync(Vault.Calls.Dig("ada"), "mine");
+            await server.Worlds.CallAsync(Vault.Calls.Dig("ada"), "mine");
             key = await service.NextAsync(status: null);
             var rooms = server.Server.Services.GetRequiredService<GameRooms>();
             server.Time.Advance(TimeSpan.FromSeconds(40));
@@ -175,7 +175,7 @@ public sealed class CallApiTests
         {
             Assert.Equal(key, await service.NextAsync(200));
             using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-            while ((await Worlds(server).RowsAsync<Vault.Purse>("mine"))[0].Coins != 115)
+            while ((await server.Worlds.RowsAsync<Vault.Purse>("mine"))[0].Coins != 115)
                 await Task.Delay(20, patience.Token);
         }
 
@@ -192,7 +192,7 @@ public sealed class CallApiTests
         var journal = Path.Combine(folder.Path, "rooms/mine/world.db");
         await using var server = await StartAsync(folder.Path, service.Url);
         var rooms = server.Server.Services.GetRequiredService<GameRooms>();
-        await Worlds(server).CallAsync(Vault.Calls.End(), "mine");
+        await server.Worlds.CallAsync(Vault.Calls.End(), "mine");
         var key = await service.NextAsync(404);
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await SleepAsync();
@@ -217,9 +217,6 @@ public sealed class CallApiTests
             }
         }
     }
-
-    private static EgregoreWorlds Worlds(TestServer server) =>
-        server.Server.Services.GetRequiredService<EgregoreWorlds>();
 
     private static Task<TestServer> StartAsync(string? folder = null, string url = "", TestLog? log = null)
     {

@@ -4,7 +4,6 @@ using System.Threading.Channels;
 using Egregore.Server.Hosting;
 using Egregore.Server.Tests.Support;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
@@ -35,7 +34,7 @@ public sealed partial class EffectAddressTests
 
         async Task<string> FetchAsync(string url)
         {
-            await server.Server.Services.GetRequiredService<EgregoreWorlds>().CallAsync(Fetcher.Calls.Ask(url));
+            await server.Worlds.CallAsync(Fetcher.Calls.Ask(url));
             return await game.Outcomes.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(60));
         }
     }

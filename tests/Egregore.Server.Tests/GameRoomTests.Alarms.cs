@@ -17,7 +17,7 @@ public sealed partial class GameRoomTests
     {
         using var folder = new TestFolder();
         var server = await TestServer.StartAsync(folder: folder.Path, game: new Parlour());
-        await WorldsOf(server).CallAsync(Parlour.Calls.Remind(seconds: 86_400, repeats: false), "blue");
+        await server.Worlds.CallAsync(Parlour.Calls.Remind(seconds: 86_400, repeats: false), "blue");
         var dueBy = server.Time.GetUtcNow().AddDays(1);
         await SleepAsync(server, "blue");
         if (restarts)
@@ -48,7 +48,7 @@ public sealed partial class GameRoomTests
         await using var ada = await EnterAsync(server, "blue");
         await ada.SendAsync(Kind.PeerLeave, new PeerLeave { Peer = ada.Key.Id });
         await ada.ReceiveUntilClosedAsync();
-        await WorldsOf(server).CallAsync(Parlour.Calls.Remind(seconds: 5, repeats: true), "blue");
+        await server.Worlds.CallAsync(Parlour.Calls.Remind(seconds: 5, repeats: true), "blue");
         for (var i = 1; i <= 3; i++)
         {
             await PassAsync(server, TimeSpan.FromMinutes(2));
@@ -70,8 +70,8 @@ public sealed partial class GameRoomTests
         var room = (await AskAsync(server, new RoomRequest(Create: true))).Room;
         Assert.Matches("^r-[0-9a-z]{10}$", room);
         await using var ada = await EnterAsync(server, room);
-        await WorldsOf(server).CallAsync(Parlour.Calls.Remind(seconds: 5, repeats: true), room);
-        await WorldsOf(server).CallAsync(Parlour.Calls.Finish(), room);
+        await server.Worlds.CallAsync(Parlour.Calls.Remind(seconds: 5, repeats: true), room);
+        await server.Worlds.CallAsync(Parlour.Calls.Finish(), room);
         Assert.Equal(RefusalCode.RoomClosed, (await ada.ReceiveUntilClosedAsync()).Code);
         Assert.Equal("Ada has won.", (await RefusedAsync(server, room)).Text);
 
@@ -91,16 +91,13 @@ public sealed partial class GameRoomTests
         Assert.Equal(["b 1/2", "c 1/2"], (await LobbyAsync(server)).Select(Text));
     }
 
-    private static EgregoreWorlds WorldsOf(TestServer server) =>
-        server.Server.Services.GetRequiredService<EgregoreWorlds>();
-
     private static bool IsAwake(TestServer server, string room) =>
         server.Server.Services.GetRequiredService<GameRooms>().FindWorld(room) is not null;
 
     private static async Task RingsAsync(TestServer server, int times)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while ((await WorldsOf(server).RowsAsync<Parlour.Note>("blue")).Count(note => note.What == "ring") < times)
+        while ((await server.Worlds.RowsAsync<Parlour.Note>("blue")).Count(note => note.What == "ring") < times)
             await Task.Delay(10, patience.Token);
     }
 }

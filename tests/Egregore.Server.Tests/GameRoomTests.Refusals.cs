@@ -2,7 +2,6 @@ using System.Net;
 using Egregore.Server.Rooms;
 using Egregore.Server.Tests.Support;
 using Egregore.Wire;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Egregore.Server.Tests;
 
@@ -19,7 +18,7 @@ public sealed partial class GameRoomTests
             folder.Path,
             game: new Picky()
         );
-        var worlds = server.Server.Services.GetRequiredService<EgregoreWorlds>();
+        var worlds = server.Worlds;
         await worlds.CreateRoomAsync("good", new Picky.Rules(IsGood: true));
 
         Assert.Equal("Bad rules.", (await RefusedAsync(server, "bad")).Text);
@@ -43,7 +42,7 @@ public sealed partial class GameRoomTests
 
         await using (var server = await TestServer.StartAsync(folder: folder.Path, game: new Picky()))
         {
-            var worlds = server.Server.Services.GetRequiredService<EgregoreWorlds>();
+            var worlds = server.Worlds;
             await Assert.ThrowsAsync<RoomNotFoundException>(() => worlds.ReadAsync(_ => 0, "nobody"));
             await SleepAsync(server, "nobody");
             Assert.Empty(RoomFolders(folder));

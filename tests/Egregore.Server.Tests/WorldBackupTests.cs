@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Egregore.Markets;
 using Egregore.Server.Tests.Support;
 using Egregore.Storage.Sqlite;
 using Egregore.Tests;
@@ -59,6 +60,37 @@ public sealed class WorldBackupTests
             await using var room = await TestClient.JoinAsync(server, path: "/ws/blue");
             return $"{string.Join(", ", await world.MarksAsync())}; {string.Join(", ", await room.MarksAsync())}";
         }
+    }
+
+    [Fact]
+    public async Task A_room_that_cannot_be_rolled_back_does_not_keep_the_coins_that_a_wallet_gets_back()
+    {
+        using var folder = new TestFolder();
+        var (data, copy) = (Path.Combine(folder.Path, "data"), Path.Combine(folder.Path, "copy"));
+        DateTimeOffset between;
+        await using (var server = await TestServer.StartAsync(folder: data, game: new Market()))
+        {
+            await using var ada = await TestClient.JoinAsync(server, path: "/ws/early");
+            await using var eve = await TestClient.JoinAsync(server, path: "/ws/late");
+            await server.Worlds.CallAsync(Market.Calls.Move(ada.Key.Id, 30, 0), "early");
+            await server.Worlds.CallAsync(Market.Calls.Audit(), "late");
+            server.Time.Advance(TimeSpan.FromSeconds(10));
+            between = server.Time.GetUtcNow();
+            server.Time.Advance(TimeSpan.FromSeconds(10));
+            await server.Worlds.CallAsync(Market.Calls.Move(eve.Key.Id, 100, 0), "late");
+            await using var visitor = await TestClient.JoinAsync(server, key: eve.Key, path: "/ws/early");
+        }
+        foreach (var room in Directory.GetDirectories(Path.Combine(data, "rooms")))
+            Forget(Path.Combine(room, "world.db"), new Market());
+
+        Assert.Equal(
+            ["Room early is as it was at the end", "Room late is left out"],
+            WorldBackup.Copy(data, copy, between).Select(line => line.Split(':')[0]).Order()
+        );
+        await using var restored = await TestServer.StartAsync(folder: copy, game: new Market());
+        Assert.Equal(new(170, 0, 30, 0), await restored.Worlds.CallAsync(Market.Calls.Audit(), "early"));
+        await using var bob = await TestClient.JoinAsync(restored, path: "/ws/late");
+        Assert.Equal(0, (await restored.Worlds.CallAsync(Market.Calls.Audit(), "late")).PotCoins);
     }
 
     [Fact]
@@ -136,10 +168,10 @@ public sealed class WorldBackupTests
     }
 
     /// <summary>As after many changes: two more snapshots, and the older ones are gone.</summary>
-    private static void Forget(string journal)
+    private static void Forget(string journal, Game? game = null)
     {
         using var store = new SqliteJournalStore(journal);
-        var run = new GameRun(new MarkGame(), store);
+        var run = new GameRun(game ?? new MarkGame(), store);
         for (var i = 1ul; i <= 2; i++)
         {
             run.Join(new PeerId(1, i));

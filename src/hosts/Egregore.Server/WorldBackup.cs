@@ -22,7 +22,7 @@ public static class WorldBackup
     /// </param>
     /// <returns>
     /// One sentence for each journal that is damaged, and for each room whose journal does not reach back that far.
-    /// Both are copied as they are.
+    /// Both are copied as they are, except that such a room is left out if it has changed shared tables since.
     /// </returns>
     /// <exception cref="EgregoreEnvironmentException">There is no world, the new folder exists, the disk is full, or
     /// the journal of the main world or of one of its zones does not reach back that far.</exception>
@@ -71,7 +71,10 @@ public static class WorldBackup
             [
                 .. damaged.Select(one => $"{one.Journal} is damaged, and so is its copy: {one.Problem}"),
                 .. rooms.Select(room =>
-                    $"Room {room} is as it was at the end: its journal does not reach back that far."
+                    Directory.Exists(Path.Combine(to, "rooms", room))
+                        ? $"Room {room} is as it was at the end: its journal does not reach back that far."
+                        : $"Room {room} is left out: its journal does not reach back that far, and it has changed "
+                            + "shared tables since. To keep it, restore an earlier copy."
                 ),
             ];
         }
@@ -108,9 +111,11 @@ public static class WorldBackup
             cut = SharedCut.Find(store, (ulong)end, untilMs);
         }
 
+        // Such a room would keep the coins and items that the shared tables get back.
+        foreach (var room in tooLate.Where(cut.Worlds.ContainsKey))
+            Clear(Path.Combine(part, "rooms", room));
         var ends = cut
-            .Worlds.Where(world => !tooLate.Contains(world.Key))
-            .Select(world =>
+            .Worlds.Select(world =>
                 (Path.Combine(world.Key == "" ? "" : Path.Combine("rooms", world.Key), "world.db"), world.Value)
             )
             .Append((SharedHost.JournalIn(""), cut.Group));

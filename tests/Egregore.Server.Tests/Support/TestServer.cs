@@ -25,6 +25,8 @@ internal sealed class TestServer : IAsyncDisposable
 
     public EgregoreServer Server { get; }
 
+    public EgregoreWorlds Worlds => Server.Services.GetRequiredService<EgregoreWorlds>();
+
     public ManualTime Time { get; }
 
     public HttpClient Http { get; private set; }
