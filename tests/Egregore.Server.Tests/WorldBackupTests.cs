@@ -83,9 +83,11 @@ public sealed class WorldBackupTests
         foreach (var room in Directory.GetDirectories(Path.Combine(data, "rooms")))
             Forget(Path.Combine(room, "world.db"), new Market());
 
+        var refusal = Assert.Throws<EgregoreEnvironmentException>(() => WorldBackup.Copy(data, copy, between));
+        Assert.Contains("since: late. Take an earlier copy, or pass --drop-rooms", refusal.Message);
         Assert.Equal(
             ["Room early is as it was at the end", "Room late is left out"],
-            WorldBackup.Copy(data, copy, between).Select(line => line.Split(':')[0]).Order()
+            WorldBackup.Copy(data, copy, between, dropsRooms: true).Select(line => line.Split(':')[0]).Order()
         );
         await using var restored = await TestServer.StartAsync(folder: copy, game: new Market());
         Assert.Equal(new(170, 0, 30, 0), await restored.Worlds.CallAsync(Market.Calls.Audit(), "early"));

@@ -20,13 +20,22 @@ public static class WorldBackup
     /// <param name="until">
     /// Omits everything after this time, for point-in-time recovery. Default null: copies everything.
     /// </param>
+    /// <param name="dropsRooms">
+    /// Leaves out each room that cannot be rolled back and has changed shared tables since that time. Everything in it
+    /// is lost. Default false: such a room is an error.
+    /// </param>
     /// <returns>
     /// One sentence for each journal that is damaged, and for each room whose journal does not reach back that far.
-    /// Both are copied as they are, except that such a room is left out if it has changed shared tables since.
+    /// Both are copied as they are, unless the room is dropped.
     /// </returns>
     /// <exception cref="EgregoreEnvironmentException">There is no world, the new folder exists, the disk is full, or
-    /// the journal of the main world or of one of its zones does not reach back that far.</exception>
-    public static IReadOnlyList<string> Copy(string from, string to, DateTimeOffset? until = null)
+    /// the journal of the main world, of a zone or of such a room does not reach back that far.</exception>
+    public static IReadOnlyList<string> Copy(
+        string from,
+        string to,
+        DateTimeOffset? until = null,
+        bool dropsRooms = false
+    )
     {
         if (!File.Exists(Path.Combine(from, "world.db")))
             throw new EgregoreEnvironmentException($"there is no world in {from}");
@@ -66,15 +75,24 @@ public static class WorldBackup
                     CutShared(from, part, end, until, rooms, damaged);
             }
 
+            var dropped = rooms.FindAll(room => !Directory.Exists(Path.Combine(part, "rooms", room)));
+            if (dropped.Count > 0 && !dropsRooms)
+            {
+                throw new EgregoreEnvironmentException(
+                    $"these rooms do not reach back to {until:u}, and have changed shared tables since: "
+                        + $"{string.Join(", ", dropped)}. Take an earlier copy, or pass --drop-rooms to lose "
+                        + "everything in them, including what players have paid for"
+                );
+            }
+
             Directory.Move(part, to);
             return
             [
                 .. damaged.Select(one => $"{one.Journal} is damaged, and so is its copy: {one.Problem}"),
                 .. rooms.Select(room =>
-                    Directory.Exists(Path.Combine(to, "rooms", room))
-                        ? $"Room {room} is as it was at the end: its journal does not reach back that far."
-                        : $"Room {room} is left out: its journal does not reach back that far, and it has changed "
-                            + "shared tables since. To keep it, restore an earlier copy."
+                    dropped.Contains(room)
+                        ? $"Room {room} is left out: its players have lost what they had in it. {from} still has it."
+                        : $"Room {room} is as it was at the end: its journal does not reach back that far."
                 ),
             ];
         }

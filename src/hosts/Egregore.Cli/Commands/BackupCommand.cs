@@ -18,14 +18,13 @@ internal sealed class BackupCommand : Command
         Add(_to);
         Add(_data);
         SetAction(result =>
-            Copy(result.GetValue(_data) ?? new CommandSettings().DataFolder, result.GetValue(_to)!, until: null)
+            Report(WorldBackup.Copy(result.GetValue(_data) ?? new CommandSettings().DataFolder, result.GetValue(_to)!))
         );
     }
 
-    /// <summary>Makes the copy, and fails if it is not what was asked for. The copy stays in that case.</summary>
-    public static int Copy(string from, string to, DateTimeOffset? until)
+    /// <summary>Fails if a copy is not what was asked for. The copy stays in that case.</summary>
+    public static int Report(IReadOnlyList<string> problems)
     {
-        var problems = WorldBackup.Copy(from, to, until);
         foreach (var problem in problems)
             Console.Error.WriteLine($"warning: {problem}");
         return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;

@@ -15,6 +15,10 @@ internal sealed class RestoreCommand : Command
     {
         Description = "Leave out what happened later, such as \"2030-12-24 18:00\" (this machine's time)",
     };
+    private readonly Option<bool> _dropRooms = new("--drop-rooms")
+    {
+        Description = "With --until: lose the rooms that cannot be rolled back and have changed shared tables since",
+    };
 
     public RestoreCommand()
         : base("restore", "Create a data folder from a backup, optionally as of a point in time")
@@ -22,11 +26,15 @@ internal sealed class RestoreCommand : Command
         Add(_from);
         Add(_data);
         Add(_until);
+        Add(_dropRooms);
         SetAction(result =>
-            BackupCommand.Copy(
-                result.GetValue(_from)!,
-                result.GetValue(_data) ?? new CommandSettings().DataFolder,
-                result.GetValue(_until)
+            BackupCommand.Report(
+                WorldBackup.Copy(
+                    result.GetValue(_from)!,
+                    result.GetValue(_data) ?? new CommandSettings().DataFolder,
+                    result.GetValue(_until),
+                    result.GetValue(_dropRooms)
+                )
             )
         );
     }
