@@ -1,3 +1,4 @@
+using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Tests.Support;
@@ -66,7 +67,7 @@ public class ClaimTests : PaymentTest
         await DepositAsync(Eve);
         var honest = await BuyAsync(Eve, isFrozen ? await ListAsync(Bob) : decoy.Item);
         if (isFrozen)
-            await Node.Database.WriteAsync(sql => sql.Freeze(Bob, "operator"));
+            await Node.Database.WriteAsync(sql => sql.Freeze(Bob, Freezes.ByOperator));
         await PassAsync(days: 30);
         foreach (var order in (Order[])[decoy, honest])
         {
@@ -95,10 +96,10 @@ public class ClaimTests : PaymentTest
     }
 
     [Theory]
-    [InlineData("none", 850)]
-    [InlineData("warning", 170)]
-    [InlineData("chargeback", 170)]
-    public async Task A_claim_returns_as_it_was_paid_if_the_sellers_repayment_stands(string doubt, int earned)
+    [InlineData("none", 680)]
+    [InlineData("warning", 0)]
+    [InlineData("chargeback", 0)]
+    public async Task A_claim_returns_as_bought_credit_if_a_deposit_that_stands_has_repaid_it(string doubt, int bought)
     {
         await SellThroughBobToEveAsync();
         await RequestPayoutAsync(Eve, 680);
@@ -113,7 +114,61 @@ public class ClaimTests : PaymentTest
             await ChargeBackAsync(repayment, 1_000);
         await PassAsync(days: 1);
         await PassAsync(days: 1);
-        await AssertHasAsync(Bob, earned: earned);
+        await AssertHasAsync(Bob, bought, earned: 170);
+    }
+
+    [Fact]
+    public async Task A_claim_returns_as_earnings_if_earnings_have_repaid_it()
+    {
+        await SellThroughBobToEveAsync();
+        await RequestPayoutAsync(Eve, 680);
+        await PassAsync();
+        Rig.Assets.Removed.Add(Rig.Assets.MadeBy(Eve)[0]);
+        await DepositAsync(Ada);
+        await BuyAsync(Ada, await ListAsync(Eve));
+        await PassAsync(days: 30);
+        await AssertHasAsync(Bob, earned: 850);
+    }
+
+    [Fact]
+    public async Task Earnings_that_were_parked_in_purchases_during_a_takedown_do_not_free_a_deposit()
+    {
+        var (_, sale) = await SellAsync();
+        await PassAsync(days: 30);
+        Order[] parked =
+        [
+            await BuyAsync(Bob, await ListAsync(Eve, 400), 400),
+            await BuyAsync(Bob, await ListAsync(Eve, 450), 450),
+        ];
+        await DepositAsync(Bob, 500);
+        Rig.Assets.Removed.Add(sale.Item);
+        await PassAsync();
+        foreach (var order in parked)
+            await Node.Shop.RefundAsync(order.Id, Bob);
+        await PassAsync(days: 29);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob, bought: 500);
+        await AssertHasAsync(Ada, bought: 1_000);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_frozen_sellers_own_chargeback_leaves_its_earnings_for_a_takedown(bool isTakenDown)
+    {
+        var (_, order) = await SellAsync();
+        var payment = await DepositAsync(Bob, 850);
+        await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
+        await PassAsync(days: 30);
+        await Node.Database.WriteAsync(sql => sql.Freeze(Bob, Freezes.ByOperator));
+        await ChargeBackAsync(payment, 850);
+        Assert.Empty((await Node.Database.ReadAsync(Audit.Verify)).Problems);
+        if (isTakenDown)
+            Rig.Assets.Removed.Add(order.Item);
+        await PassAsync();
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
+        await AssertHasAsync(Ada, bought: isTakenDown ? 1_000 : 0);
+        await AssertHasAsync(Bob, debt: isTakenDown ? 850 : 0);
     }
 
     [Fact]

@@ -149,7 +149,7 @@ public class ProviderTests : PaymentTest
         var requests = 0;
         Rig.NextFault = () => ++requests == 2 ? Enum.Parse<ProviderFault>(fault) : ProviderFault.None;
         await Assert.ThrowsAnyAsync<IOException>(Node.Payouts.SendAsync);
-        await Node.Database.WriteAsync(sql => sql.Freeze(Bob, "operator"));
+        await Node.Database.WriteAsync(sql => sql.Freeze(Bob, Freezes.ByOperator));
         await Node.Payouts.DeclineAsync((await WalletAsync(Bob)).Payouts[0].Id, "Under review.");
         await PassAsync(days: 1);
         await AssertHasAsync(Bob, earned: left);

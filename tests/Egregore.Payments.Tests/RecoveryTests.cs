@@ -217,7 +217,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync(days: 1);
         await AssertHasAsync(Bob, earned: 1_700);
 
-        Task FreezeAsync() => Node.Database.WriteAsync(sql => sql.Freeze(suspect, "operator"));
+        Task FreezeAsync() => Node.Database.WriteAsync(sql => sql.Freeze(suspect, Freezes.ByOperator));
     }
 
     [Fact]
@@ -234,6 +234,53 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await Node.Shop.RefundAsync(order.Id, buyer: null);
         await AssertHasAsync(Bob);
         await AssertHasAsync(Eve);
+    }
+
+    [Fact]
+    public async Task A_repeated_return_gives_back_the_deposit_that_has_paid_for_the_lost_payout()
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        var order = await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
+        await DepositAsync(Bob);
+        BackUp();
+        await Node.Shop.RefundAsync(order.Id, Bob);
+        await PayOutAndRestoreAsync();
+        await Node.Shop.RefundAsync(order.Id, Bob);
+        await AssertHasAsync(Bob, bought: 1_000);
+    }
+
+    [Fact]
+    public async Task A_chargeback_that_is_booked_before_a_lost_payout_revokes_its_product()
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        var payment = await DepositAsync(Bob, 600);
+        await BuyAsync(Bob, "gems", 300);
+        BackUp();
+        await RestoreAsync();
+        await ChargeBackAsync(payment, 600);
+        await Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, 850, "TX-1"));
+        await PassAsync();
+        Assert.DoesNotContain(Rig.Rows<PaymentsModule.Entitlement>(), one => one.Player == Bob);
+        await AssertHasAsync(Bob, debt: 300);
+    }
+
+    [Fact]
+    public async Task A_charged_back_sale_that_covers_a_lost_payout_stays_locked_after_an_unfreeze()
+    {
+        var (payment, _) = await SellAsync();
+        BackUp();
+        await PassAsync(days: 30);
+        await RestoreAsync();
+        await ChargeBackAsync(payment, 1_000);
+        await Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, 50, "TX-1"));
+        await Node.ResumeAsync();
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada));
+        await DepositAsync(Ada);
+        await PassAsync(days: 31);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob, earned: 800, locked: 800);
     }
 
     [Fact]

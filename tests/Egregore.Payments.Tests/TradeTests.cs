@@ -179,21 +179,34 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_remix_stops_selling_when_its_original_is_returned()
+    public async Task A_remix_stops_selling_when_its_original_is_refunded()
     {
         var (_, order) = await SellAsync();
         var remix = await ListAsync(Ada, 0, order.Item);
         await RefusedAsync("original", () => ListAsync(Eve, 0, remix));
-        await Node.Shop.RefundAsync(order.Id, Ada);
+        await Node.Shop.RefundAsync(order.Id, buyer: null);
         await RefusedAsync("original", () => BuyAsync(Eve, remix, 0));
     }
 
     [Fact]
-    public async Task An_original_cannot_be_returned_after_a_sale_of_its_remix()
+    public async Task An_original_cannot_be_returned_once_its_remix_is_listed()
     {
         var (_, order) = await SellAsync();
-        await BuyAsync(Eve, await ListAsync(Ada, 0, order.Item), 0);
+        await ListAsync(Ada, 0, order.Item);
         await RefusedAsync("final", () => Node.Shop.RefundAsync(order.Id, Ada));
+    }
+
+    [Fact]
+    public async Task No_other_player_can_end_a_remixers_right_of_return()
+    {
+        var original = await ListAsync(Bob, 0);
+        var remix = await ListAsync(Ada, 0, original);
+        await Node.Market.ListAsync(Bob, original, 1_000, isForSale: true, isConfirmed: true);
+        await DepositAsync(Ada);
+        var order = await BuyAsync(Ada, original);
+        await BuyAsync(Eve, remix, 0);
+        await Node.Shop.RefundAsync(order.Id, Ada);
+        await AssertHasAsync(Ada, bought: 1_000);
     }
 
     [Fact]

@@ -9,6 +9,7 @@ using Egregore.Content;
 using Egregore.Content.Server;
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Views;
 using Egregore.Payments.Tests.Support;
 using Egregore.Server;
 using Egregore.Server.Hosting;
@@ -145,14 +146,8 @@ public sealed class WalletApiTests : IDisposable
         await SignInAsync(bob);
         await bob.AskAsync("list", offer);
         await old.DisposeAsync();
-        WorldBackup.Copy($"{_folder}/old", $"{_folder}/latest");
-        File.Copy($"{_folder}/latest/payments.db", $"{_folder}/new/payments.db", overwrite: true);
 
-        await using var server = await EgregoreServer.StartAsync(
-            new Labyrinth(),
-            Options("new", "Payments:UpkeepMs=600000"),
-            AddCatalog
-        );
+        await using var server = await StartRewoundAsync(AddCatalog);
         ada.Server = bob.Server = cleo.Server = server.Address;
         var payments = server.Services.GetRequiredService<PaymentSystem>();
         Assert.True(await payments.Database.ReadAsync(Pauses.IsPaused));
@@ -170,6 +165,28 @@ public sealed class WalletApiTests : IDisposable
 
         static void AddCatalog(IServiceCollection services) =>
             services.AddSingleton<IAssetCatalog>(s => AssetCatalog.Create(s)!);
+    }
+
+    [Fact]
+    public async Task A_game_that_is_rewound_loses_refunded_goods_before_it_admits_players()
+    {
+        await using (var old = await EgregoreServer.StartAsync(new Labyrinth(), Options("old")))
+        {
+            using var eve = new Customer(old.Address);
+            await FundAsync(eve);
+            var shop = old.Services.GetRequiredService<PaymentSystem>().Shop;
+            var order = await shop.BuyAsync(eve.Id, "a", "hints", 70, isConfirmed: true);
+            WorldBackup.Copy($"{_folder}/old", $"{_folder}/new");
+            await shop.RefundAsync(order.Id, buyer: null);
+        }
+
+        await using var server = await StartRewoundAsync();
+        Assert.Empty(
+            server.Services.GetRequiredService<SharedHost>().Read(db => db.Rows<PaymentsModule.Entitlement>())
+        );
+        var payments = server.Services.GetRequiredService<PaymentSystem>();
+        var mismatches = await payments.Database.ReadAsync(sql => Overview.Read(sql, payments).Mismatches);
+        Assert.Contains("revoked again", Assert.Single(mismatches).What);
     }
 
     [Fact]
@@ -261,6 +278,14 @@ public sealed class WalletApiTests : IDisposable
             )
         ).EnsureSuccessStatusCode();
         Assert.Contains($"{customer.Id}", await http.GetStringAsync($"api/payments/players/{deposit["id"]}"));
+    }
+
+    /// <summary>Starts the earlier copy of the game with the latest ledger, and without upkeep.</summary>
+    private Task<EgregoreServer> StartRewoundAsync(Action<IServiceCollection>? configure = null)
+    {
+        WorldBackup.Copy($"{_folder}/old", $"{_folder}/latest");
+        File.Copy($"{_folder}/latest/payments.db", $"{_folder}/new/payments.db", overwrite: true);
+        return EgregoreServer.StartAsync(new Labyrinth(), Options("new", "Payments:UpkeepMs=600000"), configure);
     }
 
     private ServerOptions Options(string node, string setting = "Payments:Products:hints:Price=70")

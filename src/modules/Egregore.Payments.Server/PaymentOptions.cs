@@ -48,7 +48,7 @@ public sealed record PaymentOptions : IValidatableObject
 
     /// <summary>
     /// With real money: the credits that a player can spend on creations in 24 hours without a recent sign-in. That
-    /// bounds what a stolen device can pass to an accomplice.
+    /// bounds the money that a stolen device can pass to an accomplice. The game's own products do not count.
     /// </summary>
     [Range(0, int.MaxValue)]
     public int UnconfirmedPerDayMax { get; init; } = 2_000;

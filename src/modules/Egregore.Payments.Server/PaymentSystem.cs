@@ -105,6 +105,7 @@ internal sealed class PaymentSystem : IDisposable
     public async Task ResumeAsync()
     {
         await ReconcileAsync();
+        // Locks come before the takedowns, whose refunds must not take blocked sales. Only the second update unlocks.
         await Database.WriteAsync(Recovery.UpdateLocks);
         await Market.FollowTakedownsAsync(isResuming: true);
         await Database.WriteAsync(sql =>

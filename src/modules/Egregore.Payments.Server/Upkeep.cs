@@ -39,6 +39,9 @@ internal sealed partial class Upkeep(
         {
             throw new EgregoreEnvironmentException($"payments cannot start: {e.Message}", e);
         }
+        // The server does not listen yet. A cluster has the game and the ledger in one database, so neither lags.
+        if (main.IsAlone)
+            await RepairOnceAsync();
         await base.StartAsync(cancellationToken);
     }
 
@@ -59,9 +62,21 @@ internal sealed partial class Upkeep(
 
     private async Task ServeGameAsync()
     {
-        if (!_isRepaired)
-            _isRepaired = await payments.Failures.TryAsync("comparing with the game", payments.Deliveries.RepairAsync);
+        await RepairOnceAsync();
         await payments.ServeGameAsync();
+    }
+
+    private async Task RepairOnceAsync() =>
+        _isRepaired = _isRepaired || await payments.Failures.TryAsync("comparing with the game", RepairAsync);
+
+    /// <summary>Takes refunded goods back at once, before their buyers can use them again.</summary>
+    private async Task RepairAsync()
+    {
+        var revived = await payments.Deliveries.RepairAsync();
+        if (revived is not [] && main.IsAlone)
+            main.Start();
+        foreach (var order in revived)
+            await payments.Deliveries.TryNowAsync(order.Id);
     }
 
     private async Task MonitorAsync()

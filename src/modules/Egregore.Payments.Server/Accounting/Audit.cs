@@ -89,9 +89,12 @@ internal sealed class Audit
                 Report($"{account} has the {has}, but its transfers give the {expected}.");
             if (account.Kind is Escrow or GrantedEscrow && has.Available != 0)
                 Report($"{account} holds credit that is owed to nobody.");
-            if (account.Kind is Bought or Earned && HasDebt(account.Player) && sql.UsableOf(account) > 0)
+            if (HasDebt(account.Player) && PaysDebt(account) && sql.UsableOf(account) > 0)
                 Report($"{account} has money beside an unpaid debt.");
         }
+
+        bool PaysDebt(Account account) =>
+            account.Kind == Bought || (account.Kind == Earned && !sql.IsUnderReview(account.Player));
 
         bool HasDebt(PeerId player) => stored.GetValueOrDefault(new(Debt, player)).Posted < 0;
     }

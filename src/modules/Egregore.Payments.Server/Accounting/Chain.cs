@@ -10,9 +10,10 @@ namespace Egregore.Payments.Server.Accounting;
 /// <param name="count">How many transfers it has already.</param>
 internal sealed class Chain(Sql sql, string id, int count = 0)
 {
-    private int _count = count;
+    /// <summary>The transfers that this instance has posted.</summary>
+    public List<Transfer> Added { get; } = [];
 
-    public string NextId => $"{id}/{_count}";
+    public string NextId => $"{id}/{count + Added.Count}";
 
     public static List<Transfer> Read(Sql sql, string id)
     {
@@ -25,8 +26,10 @@ internal sealed class Chain(Sql sql, string id, int count = 0)
     /// <summary>An amount of 0 adds nothing.</summary>
     public void Move(Account from, Account to, long amount, Reason reason, Phase phase = Phase.Immediate)
     {
-        if (amount != 0)
-            sql.Post(new($"{id}/{_count++}", from, to, amount, reason, phase));
+        if (amount == 0)
+            return;
+        Added.Add(new(NextId, from, to, amount, reason, phase));
+        sql.Post(Added[^1]);
     }
 
     /// <summary>Moves as much of an amount as the account has unlocked, and returns that.</summary>
@@ -47,7 +50,8 @@ internal sealed class Chain(Sql sql, string id, int count = 0)
             return;
         var transfer = NextId;
         var bought = MoveUpTo(new(Bought, player), new(Debt, player), debt, Reason.Repayment);
-        MoveUpTo(new(Earned, player), new(Debt, player), debt - bought, Reason.Repayment);
+        if (!sql.IsUnderReview(player))
+            MoveUpTo(new(Earned, player), new(Debt, player), debt - bought, Reason.Repayment);
         if (bought > exempt)
             sql.LockRepayment(transfer, player, bought - exempt);
     }

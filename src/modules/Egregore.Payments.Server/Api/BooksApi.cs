@@ -37,7 +37,7 @@ internal static class BooksApi
             database.WriteAsync(sql => Recovery.BookManualPayout(sql, Input.Player(id), body.Credits, body.Reference))
         );
         Change("/players/{id}/freeze", "Freezes a wallet", (id, _) =>
-            database.WriteAsync(sql => sql.Freeze(Input.Player(id), "operator"))
+            database.WriteAsync(sql => sql.Freeze(Input.Player(id), Freezes.ByOperator))
         );
         Change("/players/{id}/unfreeze", "Unfreezes a wallet", (id, _) =>
             database.WriteAsync(sql => sql.Unfreeze(Input.Player(id)))

@@ -8,6 +8,15 @@ namespace Egregore.Payments.Server.Money;
 /// </summary>
 internal static class Freezes
 {
+    public const string ByOperator = "operator";
+
+    /// <summary>
+    /// Whether the operator has frozen a player. Its earnings then pay no debt, or its own chargeback would take what a
+    /// takedown has to refund.
+    /// </summary>
+    public static bool IsUnderReview(this Sql sql, PeerId player) =>
+        sql.Exists($"SELECT 1 FROM payment_freeze WHERE player = {player} AND cause = {ByOperator}");
+
     public static bool IsFrozen(this Sql sql, PeerId player) =>
         sql.Exists($"SELECT 1 FROM payment_freeze WHERE player = {player}");
 
@@ -21,6 +30,17 @@ internal static class Freezes
         sql.LockSales(deposit, cause);
     }
 
+    /// <summary>Extends the locks of a player's doubtful deposits to the sales that were released since.</summary>
+    public static void RenewLocks(this Sql sql, PeerId player)
+    {
+        var causes = sql.Rows<string>($"SELECT cause FROM payment_freeze WHERE player = {player}");
+        foreach (var deposit in sql.Rows<Deposit>($"SELECT * FROM payment_deposit WHERE player = {player}"))
+        {
+            foreach (var cause in causes.Intersect([deposit.Id, Notice.Fraud + deposit.Id]))
+                sql.LockSales(deposit, cause);
+        }
+    }
+
     public static void EndDoubt(this Sql sql, PeerId player, string cause)
     {
         sql.Run($"DELETE FROM payment_freeze WHERE player = {player} AND cause = {cause}");
@@ -32,6 +52,7 @@ internal static class Freezes
     {
         var causes = sql.Rows<string>($"DELETE FROM payment_freeze WHERE player = {player} RETURNING cause");
         causes.FindAll(cause => cause.StartsWith(Notice.Fraud, StringComparison.Ordinal)).ForEach(sql.UnlockCause);
+        sql.RepayFromUnlocked([player]);
     }
 
     /// <summary>Refuses a request during a pause, from a frozen player, or beyond the player's daily limit.</summary>

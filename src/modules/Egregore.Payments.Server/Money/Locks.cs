@@ -63,9 +63,15 @@ internal static class Locks
     public static bool HasShortfall(this Sql sql, PeerId player) =>
         sql.DebtOf(player) > 0 || sql.Exists($"SELECT 1 FROM payment_shortfall WHERE player = {player}");
 
-    private static void Unlock(Sql sql, FormattableString delete)
+    /// <summary>The sum of a player's locks, without those of its repayments.</summary>
+    public static long LockedSalesOf(this Sql sql, PeerId player) =>
+        sql.Find<long>($"SELECT SUM(amount) FROM payment_lock WHERE player = {player} AND cause <> {Repayment}");
+
+    public static void RepayFromUnlocked(this Sql sql, List<PeerId> players)
     {
         var chain = new Chain(sql, $"unlock-{sql.Find<long>($"SELECT MAX(number) FROM ledger_transfer")}");
-        sql.Rows<PeerId>(delete).ForEach(player => chain.RepayDebt(player));
+        players.ForEach(player => chain.RepayDebt(player));
     }
+
+    private static void Unlock(Sql sql, FormattableString delete) => sql.RepayFromUnlocked(sql.Rows<PeerId>(delete));
 }

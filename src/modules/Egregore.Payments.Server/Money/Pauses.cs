@@ -12,7 +12,10 @@ internal static class Pauses
     private const string ResumedAt = "resumed-ms";
     private const string ExtendedSince = "returns-extended-since-ms";
 
-    public static bool IsPaused(this Sql sql) => sql.TimeOf(PausedAt) > 0;
+    public static bool IsPaused(this Sql sql) => sql.PausedAtMs() > 0;
+
+    /// <summary>0 while payments run.</summary>
+    public static long PausedAtMs(this Sql sql) => sql.TimeOf(PausedAt);
 
     /// <summary>It counts from the last upkeep, which in a restored ledger is the time of its backup.</summary>
     public static void Pause(this Sql sql)
@@ -27,7 +30,7 @@ internal static class Pauses
         if (!sql.IsPaused())
             return;
         // Otherwise, the periods that the previous pause has restarted were still running.
-        if (sql.TimeOf(PausedAt) - returnPeriodMs is var sinceMs && sinceMs >= sql.TimeOf(ResumedAt))
+        if (sql.PausedAtMs() - returnPeriodMs is var sinceMs && sinceMs >= sql.TimeOf(ResumedAt))
             sql.Set(ExtendedSince, $"{sinceMs}");
         sql.Set(ResumedAt, $"{sql.NowMs}");
         sql.Set(PausedAt, "0");

@@ -107,24 +107,40 @@ internal static class Recovery
             """
         );
         var (chain, amount) = (new Chain(sql, id), checked(credits * Ledger.Credit));
-        RepeatReleases(sql, payout);
+        var released = RepeatReleases(sql, payout);
         // Locked earnings count too: they have left, so no refund may find them.
         var covered = Math.Min(amount, sql.BalanceOf(new(Earned, player)).Available);
         chain.Move(new(Earned, player), Provider, covered, Reason.Payout);
+        foreach (var buyer in released.Select(sale => sale.Buyer).Distinct())
+            sql.RenewLocks(buyer);
         if (covered == amount)
             return;
         chain.Move(new(Debt, player), Provider, amount - covered, Reason.Payout);
         chain.RepayDebt(player);
+        ReversedAgainstStaleEarnings(sql, player).ForEach(deposit => Orders.Unwind(sql, deposit));
         sql.Freeze(player, Cause);
         Reconciliation.Report(sql, id, $"The earnings of {player} do not cover the lost payout {reference}.");
     }
+
+    /// <summary>
+    /// The deposits whose final reversal was paid from earnings since the backup. It has undone no purchase, although
+    /// those earnings had been paid out.
+    /// </summary>
+    private static List<Deposit> ReversedAgainstStaleEarnings(Sql sql, PeerId player) =>
+        sql.Rows<Deposit>(
+            $"""
+            SELECT * FROM payment_deposit d WHERE player = {player} AND credited < credits AND state <> 'Disputed'
+              AND EXISTS (SELECT 1 FROM ledger_transfer t WHERE debit = {new Account(Earned, player)}
+                AND t.id LIKE d.id || '-%' AND t.at_ms >= {sql.PausedAtMs()})
+            """
+        );
 
     /// <summary>
     /// Releases the sales that must have funded a lost payout. Otherwise that money would still be in escrow, from
     /// where a refund would hand it out again. A lost return may have funded the payout instead, so blocked sales come
     /// last and are locked. The others get an empty lock, for <see cref="UpdateLocks"/>.
     /// </summary>
-    private static void RepeatReleases(Sql sql, Payout payout)
+    private static List<Order> RepeatReleases(Sql sql, Payout payout)
     {
         var earned = new Account(Earned, payout.Player);
         var mature = sql.Rows<Order>(
@@ -134,6 +150,7 @@ internal static class Recovery
             ORDER BY at_ms, id
             """
         );
+        List<Order> released = [];
         foreach (var sale in mature.OrderBy(one => Orders.IsBlocked(sql, one)))
         {
             if (sql.UsableOf(earned) >= payout.Credits * Ledger.Credit)
@@ -145,6 +162,8 @@ internal static class Recovery
                 sql.AddLock(sale.Id, share.Credit.Player, Cause, locked, share.Amount);
             }
             Orders.Release(sql, sale);
+            released.Add(sale);
         }
+        return released;
     }
 }

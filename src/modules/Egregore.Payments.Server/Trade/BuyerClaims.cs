@@ -57,7 +57,7 @@ internal static class BuyerClaims
 
     private static string CauseOf(PeerId seller) => $"claims-{seller}";
 
-    /// <summary>Continues the order's refund, so that each kind of credit returns as it was paid.</summary>
+    /// <summary>Continues the order's refund with what its seller has repaid.</summary>
     private static void Settle(Sql sql, Transfer claim, long amount)
     {
         var order = claim.Id[..claim.Id.LastIndexOf('-')];
@@ -70,6 +70,7 @@ internal static class BuyerClaims
             chain.MoveUpTo(Escrow, payment.Debit, payment.Amount - returned, Reason.Refund);
         }
         chain.RepayDebt(claim.Credit.Player);
+        Repayments.KeepBought(sql, chain, order, debtor: claim.Debit.Player);
         sql.Run($"UPDATE payment_claim SET amount = amount - {amount} WHERE transfer = {claim.Id}");
         sql.Run($"DELETE FROM payment_claim WHERE transfer = {claim.Id} AND amount = 0");
     }

@@ -71,15 +71,22 @@ internal sealed class Deliveries(PaymentDatabase database, IGameLink game, Failu
     /// <summary>
     /// Sends again what the game has lost, because it was restored to an earlier time than the ledger.
     /// </summary>
-    public async Task RepairAsync()
+    /// <returns>The refunded orders whose goods the game still has.</returns>
+    public async Task<List<Order>> RepairAsync()
     {
-        var active = game.Rows<DeliveredOrder>().Where(one => one.IsActive).Select(one => one.Order).ToHashSet();
+        var active = ActiveOrders();
         var listed = game.Rows<ListedAsset>().Select(one => (one.Asset, one.Version)).ToHashSet();
         var orders = await database.ReadAsync(sql =>
             sql.Stream<(string Id, OrderState State)>($"SELECT id, state FROM payment_order WHERE kind <> 'Work'")
                 .Where(order => active.Remove(order.Id) == (order.State == OrderState.Refunded))
                 .ToList()
+                .ConvertAll(order => sql.FindOrder(order.Id)!)
         );
+        // Read again, since another node may have revoked one meanwhile.
+        var revived = orders
+            .Where(one => one.State == OrderState.Refunded)
+            .IntersectBy(ActiveOrders(), one => one.Id)
+            .ToList();
         var listings = await database.ReadAsync(sql =>
             sql.Stream<(string Asset, long)>($"SELECT asset, version FROM payment_listing").Except(listed).ToList()
         );
@@ -92,10 +99,21 @@ internal sealed class Deliveries(PaymentDatabase database, IGameLink game, Failu
                 var what = $"The game has {active.Count} purchases that the ledger lacks. Restore both together.";
                 Reconciliation.Report(sql, first, what);
             }
+            foreach (var order in revived.Where(one => one is { Kind: OrderKind.Product, DueMs: 0 }))
+            {
+                var what =
+                    $"A restore has brought back “{order.Title}” of {order.Buyer}, which was refunded. "
+                    + "It is revoked again. Check in the game that it had not been used or passed on at that time.";
+                Reconciliation.Report(sql, $"{order.Id}-revived-{sql.NowMs}", what);
+            }
             orders.ForEach(one => sql.Run($"UPDATE payment_order SET due_ms = 1 WHERE id = {one.Id}"));
             listings.ForEach(one => sql.Run($"UPDATE payment_listing SET due_ms = 1 WHERE asset = {one.Asset}"));
         });
+        return revived;
     }
+
+    private HashSet<string> ActiveOrders() =>
+        [.. game.Rows<DeliveredOrder>().Where(one => one.IsActive).Select(one => one.Order)];
 
     private async Task DeliverAsync(Order order)
     {

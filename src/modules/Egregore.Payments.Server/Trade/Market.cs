@@ -82,7 +82,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             throw PaymentRefusal.Conflict("original", $"A listed remix can have {RemixDepthMax - 1} ancestors.");
         await database.WriteAsync(sql =>
         {
-            // A stolen device must not give assets away, or end its owner's right of return by selling a remix.
+            // A stolen device must not give assets away, or end its owner's right of return by listing a remix.
             if (!isConfirmed && (isForSale || price != FindListing(sql, asset.Id)?.Price))
                 throw PaymentRefusal.SignInRequired("Listing a creation");
             if (isForSale && FindUnpaid(sql, seller, OriginalsOf(lineage)) is { } original)
@@ -99,6 +99,8 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
                 """
             );
             lineage.ForEach(one => KeepUpload(sql, one));
+            if (isForSale)
+                OriginalsOf(lineage).ForEach(one => ForbidReturn(sql, seller, one.Id));
             Orders.Recount(sql, asset.Id);
         });
     }
@@ -142,6 +144,15 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     /// <summary>An asset's ancestors by other players, the oldest last.</summary>
     private static List<CatalogAsset> OriginalsOf(List<CatalogAsset> lineage) =>
         lineage.FindAll(asset => !asset.Author.IsNone && asset.Author != lineage[0].Author);
+
+    /// <summary>The listing does this, not a sale, which the original's author could stage and then return.</summary>
+    private static void ForbidReturn(Sql sql, PeerId remixer, string original) =>
+        sql.Run(
+            $"""
+            UPDATE payment_order SET note = 'You have listed a remix of this.'
+            WHERE buyer = {remixer} AND item = {original} AND state = 'Held'
+            """
+        );
 
     private static void KeepUpload(Sql sql, CatalogAsset asset)
     {

@@ -131,9 +131,11 @@ internal static class Orders
                 $"SELECT SUM(credits - credited) FROM payment_deposit WHERE player = {buyer} AND state = 'Disputed'"
             );
         covered += Withholding.SpentSince(sql, buyer, Deposits.ArrivalOf(sql, reversed));
+        // The earnings of a player under review pay no debt yet. Only those that return here count.
+        covered -= sql.UsableOf(new(Earned, buyer));
         foreach (var order in Standing(sql, buyer).Where(order => order.Kind != OrderKind.Work))
         {
-            if (sql.DebtOf(buyer) <= covered)
+            if (sql.DebtOf(buyer) <= covered + sql.UsableOf(new(Earned, buyer)))
                 return;
             if (Chain.Read(sql, order.Id).FindAll(one => one.Credit.Kind == Escrow) is not [var first, ..] money)
                 continue;
@@ -194,10 +196,13 @@ internal static class Orders
         }
         foreach (var payment in payments)
             Reverse(payment);
-        if (isReversal && order.Kind == OrderKind.Product)
+        var isWithheld = isReversal && order.Kind == OrderKind.Product;
+        if (isWithheld)
             Withholding.Withhold(sql, order);
         foreach (var player in shares.Select(share => share.Credit.Player).Append(order.Buyer))
             chain.RepayDebt(player);
+        if (!isWithheld)
+            Repayments.KeepBought(sql, chain, order.Id, order.Buyer);
         sql.Run(
             $"""
             UPDATE payment_order SET state = 'Refunded', note = {note}, due_ms = {DueMs(sql, order)}

@@ -107,14 +107,6 @@ internal sealed class Shop(
 
     private static string DailyId(Sql sql, PeerId player) => Input.IdOf("daily", player, $"{sql.NowMs / Times.DayMs}");
 
-    private static void ForbidReturn(Sql sql, PeerId remixer, string original) =>
-        sql.Run(
-            $"""
-            UPDATE payment_order SET note = 'You have sold a remix of this.'
-            WHERE buyer = {remixer} AND item = {original} AND state = 'Held'
-            """
-        );
-
     /// <summary>A second purchase of an asset needs it too, because that one cannot be returned.</summary>
     private bool NeedsConfirmation(Sql sql, Order order)
     {
@@ -170,7 +162,6 @@ internal sealed class Shop(
             }
             var sale = order with { Kind = OrderKind.Asset, Seller = listing.Seller, Title = offer.Title };
             Orders.Place(sql, sale, options.HoldDays, offer.Shares);
-            offer.Originals.ForEach(original => ForbidReturn(sql, listing.Seller, original.Id));
         }
         else
         {

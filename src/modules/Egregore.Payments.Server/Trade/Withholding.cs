@@ -1,4 +1,5 @@
 using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
@@ -39,6 +40,7 @@ internal static class Withholding
             chain.Move(escrow, leg.Debit, leg.Amount, Reason.Refund);
         }
         chain.RepayDebt(order.Buyer);
+        Repayments.KeepBought(sql, chain, id, order.Buyer);
         sql.Run($"UPDATE payment_order SET is_withheld = 0 WHERE id = {id}");
     }
 

@@ -90,6 +90,7 @@ internal sealed class Overview
                 net[account.Player] = net.GetValueOrDefault(account.Player) + Ledger.InCredits(balance);
         }
 
+        // A product's lock has no share. The empty lock of a share is only a marker of Recovery.
         var locked = sql.Rows<Order>(
             $"""
             SELECT * FROM payment_order WHERE id IN (SELECT subject FROM payment_lock WHERE amount > 0 OR whole = 0)
@@ -180,7 +181,7 @@ internal sealed class Overview
         if (UnsafePayouts.Count > 0)
             yield return "A pending payout has frozen, locked or owed earnings. Do not send it.";
         if (Mismatches.Count > 0)
-            yield return "The books differ from the provider's statement.";
+            yield return "The books differ from the provider's statement, or from the game.";
         if (Disputes.Exists(one => one.State == DepositState.Disputed))
             yield return "A dispute is open. Answer it at the provider before its deadline.";
         if (Payouts.Exists(one => one.AtMs < yesterdayMs))

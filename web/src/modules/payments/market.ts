@@ -69,7 +69,8 @@ function draw(answer: Storefront): void {
   );
   const shares =
     `You get ${terms.creatorPercent} % of each sale, after ${terms.holdDays} days. A remix passes ` +
-    `${terms.remixPercent} % of that to its original. What a buyer pays in free credit reaches you as free credit.`;
+    `${terms.remixPercent} % of that to its original, and listing it ends your right to return the original. ` +
+    'What a buyer pays in free credit reaches you as free credit.';
   text('terms', isSelling ? shares : LICENCE);
   const empty = h(
     'p',

@@ -1,0 +1,42 @@
+using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Storage;
+using static Egregore.Payments.Server.Accounting.AccountKind;
+
+namespace Egregore.Payments.Server.Money;
+
+/// <summary>Stops bought credit from becoming earned credit by way of a debt and a refund.</summary>
+internal static class Repayments
+{
+    /// <summary>
+    /// Turns refunded earnings into bought credit, as far as bought credit has paid a debt in their place since the
+    /// order. Earnings that a doubt has locked stay earnings, because bought credit has no locks.
+    /// </summary>
+    /// <param name="sql">The transaction.</param>
+    /// <param name="refund">The transfers that have just returned the order's price, or a part of it.</param>
+    /// <param name="order">The order's id.</param>
+    /// <param name="debtor">The buyer, or the seller who has repaid the buyer's claim.</param>
+    public static void KeepBought(Sql sql, Chain refund, string order, PeerId debtor)
+    {
+        if (Chain.Read(sql, order).Find(leg => leg.Debit.Kind == Earned) is not { Debit: var earned } payment)
+            return;
+        var (id, debt) = ($"rebought-{debtor}", new Account(Debt, debtor));
+        var earlier = Chain.Read(sql, id);
+        // Bought credit is what a reversed deposit owes, so that part stands in for nothing.
+        var substituted = sql.Find<long>(
+            $"""
+            SELECT SUM(CASE WHEN debit = {debt} THEN -amount ELSE amount END) FROM ledger_transfer
+            WHERE number > {payment.Number} AND ((debit = {new Account(Bought, debtor)} AND credit = {debt})
+              OR (debit = {debt} AND reason = 'Reversal'))
+            """
+        );
+        long[] limits =
+        [
+            substituted - earlier.Where(one => one.Number > payment.Number).Sum(one => one.Amount),
+            refund.Added.Where(leg => leg.Credit == earned).Sum(leg => leg.Amount),
+            sql.BalanceOf(earned).Available - sql.LockedSalesOf(earned.Player),
+        ];
+        if (limits.Min() is > 0 and var amount)
+            new Chain(sql, id, earlier.Count).Move(earned, new(Bought, earned.Player), amount, Reason.Restored);
+        refund.RepayDebt(earned.Player);
+    }
+}
