@@ -204,6 +204,8 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         foreach (var (decision, state) in new[] { ("Decline", "Failed"), ("Sent", "Paid") })
         {
             await PressAsync(creator, "Pay out 140");
+            await UntilAsync(server, "SELECT COUNT(*) FROM payment_payout WHERE state = 'Pending'");
+            await admin.Page.ReloadAsync();
             await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToBeVisibleAsync();
             await PressAsync(admin, decision);
             await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToHaveCountAsync(0);
@@ -211,6 +213,9 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         }
 
         await stripe.UseAsync(fake => fake.OpenDispute(fake.Payments[0], 500));
+        await UntilAsync(server, "SELECT COUNT(*) FROM payment_freeze");
+        // By itself, the panel refreshes only every 30 seconds, which is also the timeout of a click.
+        await admin.Page.ReloadAsync();
         await PressAsync(admin, "Revoke");
         await Expect(admin.Page.GetByText("Withheld prices")).ToBeVisibleAsync();
         Assert.Equal("lantern", Query(server, "SELECT item FROM payment_order WHERE is_withheld = 1"));
