@@ -172,6 +172,36 @@ public class ClaimTests : PaymentTest
     }
 
     [Fact]
+    public async Task A_frozen_sellers_decoy_purchase_does_not_shield_a_charged_back_product()
+    {
+        await SellAsync();
+        var payment = await DepositAsync(Bob, 600);
+        await BuyAsync(Bob, "gems", 300);
+        await BuyAsync(Bob, "gems", 300);
+        await PassAsync(days: 30);
+        await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
+        await Node.Database.WriteAsync(sql => sql.Freeze(Bob, Freezes.ByOperator));
+        await ChargeBackAsync(payment, 600);
+        Assert.DoesNotContain(Rig.Rows<PaymentsModule.Entitlement>(), one => one.Player == Bob);
+    }
+
+    [Fact]
+    public async Task The_claim_of_the_latest_sale_is_paid_first_whatever_its_size()
+    {
+        await SellAndPayOutAsync();
+        await DepositAsync(Eve, 2_000);
+        await BuyAsync(Eve, await ListAsync(Bob, 2_000), 2_000);
+        await PassAsync(days: 30);
+        var parked = await BuyAsync(Bob, await ListAsync(Ada, 1_700), 1_700);
+        foreach (var asset in Rig.Assets.MadeBy(Bob))
+            Rig.Assets.Removed.Add(asset);
+        await PassAsync();
+        await Node.Shop.RefundAsync(parked.Id, Bob);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Eve, bought: 2_000);
+    }
+
+    [Fact]
     public async Task A_claim_from_the_first_version_of_the_ledger_is_paid()
     {
         Rig.Assets.Removed.Add((await SellAndPayOutAsync()).Order.Item);

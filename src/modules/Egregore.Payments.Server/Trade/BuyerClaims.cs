@@ -33,6 +33,7 @@ internal static class BuyerClaims
     }
 
     /// <summary>Passes on what sellers have repaid beyond their other debts, unless their money is in doubt.</summary>
+    /// <remarks>The latest sale comes first, as in a takedown.</remarks>
     public static void SettleRepaid(Sql sql)
     {
         var claims = sql.Rows<(string Transfer, PeerId Seller, long Amount)>(
@@ -42,7 +43,9 @@ internal static class BuyerClaims
                 GROUP BY seller, balance HAVING SUM(amount) + balance > 0)
               AND seller NOT IN (SELECT player FROM payment_lock WHERE amount > 0)
               AND seller NOT IN (SELECT player FROM payment_freeze)
-            ORDER BY amount, transfer LIMIT {Upkeep.BatchSize}
+            ORDER BY (SELECT at_ms FROM payment_order
+              WHERE id = SUBSTR(transfer, 1, LENGTH(transfer) - LENGTH('-refund/0'))) DESC, transfer
+            LIMIT {Upkeep.BatchSize}
             """
         );
         foreach (var (transfer, seller, open) in claims)

@@ -131,12 +131,13 @@ internal static class Orders
                 $"SELECT SUM(credits - credited) FROM payment_deposit WHERE player = {buyer} AND state = 'Disputed'"
             );
         covered += Withholding.SpentSince(sql, buyer, Deposits.ArrivalOf(sql, reversed));
-        // The earnings of a player under review pay no debt yet. Only those that return here count.
-        covered -= sql.UsableOf(new(Earned, buyer));
+        var earnedBefore = sql.UsableOf(new(Earned, buyer));
         foreach (var order in Standing(sql, buyer).Where(order => order.Kind != OrderKind.Work))
         {
-            if (sql.DebtOf(buyer) <= covered + sql.UsableOf(new(Earned, buyer)))
-                return;
+            // Under review, returned earnings pay no debt yet, and a takedown may take them. So they spare no product.
+            var returned = order.Kind == OrderKind.Product ? 0 : sql.UsableOf(new(Earned, buyer)) - earnedBefore;
+            if (sql.DebtOf(buyer) <= covered + returned)
+                continue;
             if (Chain.Read(sql, order.Id).FindAll(one => one.Credit.Kind == Escrow) is not [var first, ..] money)
                 continue;
             if (!IsSurelyHeld(sql, order) && (order.Kind != OrderKind.Product || first.Number < depositEntry))
