@@ -126,7 +126,8 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             $"{server.Address}/dashboard{server.KeyFragment}",
             isPhone: true
         );
-        admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync("500");
+        admin.Page.Dialog += async (_, dialog) =>
+            await dialog.AcceptAsync(dialog.Message.Contains("YYYY") ? $"{DateTime.Now:yyyy-MM-dd}" : "500");
         await PressAsync(admin, "Received");
         await Expect(buyer.Page.Locator("#balance")).ToHaveTextAsync("500");
         await buyer.Page.GetByText("Go to the marketplace").ClickAsync();

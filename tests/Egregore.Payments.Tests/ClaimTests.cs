@@ -14,8 +14,7 @@ public class ClaimTests : PaymentTest
         var (_, order) = await SellAndPayOutAsync();
         await DepositAsync(Eve);
         await BuyAsync(Eve, order.Item);
-        Rig.Assets.Removed.Add(order.Item);
-        await PassAsync();
+        await TakeDownAsync(order);
         await AssertHasAsync(Eve, bought: 1_000);
         await AssertHasAsync(Ada, bought: 150);
         Assert.Equal(new(Ada, 850), Assert.Single((await OverviewAsync()).Claimants));
@@ -35,8 +34,7 @@ public class ClaimTests : PaymentTest
         var (_, order) = await SellThroughBobToEveAsync();
         await RequestPayoutAsync(Bob, 50);
         await PassAsync();
-        Rig.Assets.Removed.Add(order.Item);
-        await PassAsync();
+        await TakeDownAsync(order);
         await AssertHasAsync(Eve, earned: 680, locked: 680);
         await Node.Shop.RefundAsync(Assert.Single((await OverviewAsync()).Blocked).Order.Id, buyer: null);
         await PassAsync(days: 1);
@@ -67,7 +65,7 @@ public class ClaimTests : PaymentTest
         await DepositAsync(Eve);
         var honest = await BuyAsync(Eve, isFrozen ? await ListAsync(Bob) : decoy.Item);
         if (isFrozen)
-            await Node.Database.WriteAsync(sql => sql.Freeze(Bob, Freezes.ByOperator));
+            await FreezeAsync(Bob);
         await PassAsync(days: 30);
         foreach (var order in (Order[])[decoy, honest])
         {
@@ -160,7 +158,7 @@ public class ClaimTests : PaymentTest
         var payment = await DepositAsync(Bob, 850);
         await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
         await PassAsync(days: 30);
-        await Node.Database.WriteAsync(sql => sql.Freeze(Bob, Freezes.ByOperator));
+        await FreezeAsync(Bob);
         await ChargeBackAsync(payment, 850);
         Assert.Empty((await Node.Database.ReadAsync(Audit.Verify)).Problems);
         if (isTakenDown)
@@ -180,7 +178,7 @@ public class ClaimTests : PaymentTest
         await BuyAsync(Bob, "gems", 300);
         await PassAsync(days: 30);
         await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
-        await Node.Database.WriteAsync(sql => sql.Freeze(Bob, Freezes.ByOperator));
+        await FreezeAsync(Bob);
         await ChargeBackAsync(payment, 600);
         Assert.DoesNotContain(Rig.Rows<PaymentsModule.Entitlement>(), one => one.Player == Bob);
     }
@@ -211,5 +209,90 @@ public class ClaimTests : PaymentTest
         await PassAsync(days: 29);
         await PassAsync(days: 1);
         await AssertHasAsync(Ada, bought: 1_000);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task An_inquiry_about_a_sale_that_was_paid_out_takes_no_later_share(bool isFrozen, bool isHonestFirst)
+    {
+        var (payment, accomplice) = await SellAndPayOutAsync();
+        var honest = await SellToEveAsync();
+        if (isFrozen)
+            await FreezeAsync(Bob);
+        Stripe.OpenInquiry(payment);
+        await PassAsync();
+        await TakeDownAsync(isHonestFirst ? honest : accomplice);
+        await TakeDownAsync(isHonestFirst ? accomplice : honest);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Ada, bought: 150);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_share_that_was_locked_unspent_is_kept_from_a_later_accomplice(bool isStolenFirst)
+    {
+        await DepositAsync(new(1, 4), 5_000); // Stripe needs funds for the dispute fee.
+        var (card, stolen) = await SellAsync();
+        await PassAsync(days: 30);
+        await ChargeBackAsync(card, 1_000);
+        var accomplice = await SellToEveAsync();
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        Assert.Single(Stripe.Transfers);
+        Stripe.OpenInquiry(Stripe.Payments[^1]);
+        await PassAsync();
+        await TakeDownAsync(isStolenFirst ? stolen : accomplice);
+        await TakeDownAsync(isStolenFirst ? accomplice : stolen);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Ada);
+        await AssertHasAsync(Eve, bought: 150);
+    }
+
+    [Theory]
+    [InlineData("takedown")]
+    [InlineData("chargeback")]
+    public async Task A_frozen_sellers_returned_earnings_pay_their_own_claim_before_a(string rival)
+    {
+        var (_, accomplice) = await SellAndPayOutAsync();
+        var payment = await DepositAsync(Bob);
+        await BuyAsync(Bob, await ListAsync(new(1, 4)));
+        var honest = await SellToEveAsync();
+        var parked = await BuyAsync(Bob, await ListAsync(Ada, 850), 850);
+        await FreezeAsync(Bob);
+        await TakeDownAsync(honest);
+        await Node.Shop.RefundAsync(parked.Id, Bob);
+        await (rival == "takedown" ? TakeDownAsync(accomplice) : ChargeBackAsync(payment, 1_000));
+        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
+        await AssertHasAsync(Eve, bought: 1_000);
+    }
+
+    [Fact]
+    public async Task A_frozen_seller_gets_its_deposit_back_when_the_share_that_it_stood_in_for_is_unlocked()
+    {
+        var (payment, accomplice) = await SellAndPayOutAsync();
+        var honest = await SellToEveAsync();
+        await DepositAsync(Bob);
+        await FreezeAsync(Bob);
+        Stripe.OpenInquiry(payment);
+        await PassAsync();
+        await TakeDownAsync(honest);
+        await Node.Shop.ReleaseAsync(accomplice.Id);
+        await PassAsync(days: 29);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Bob, bought: 1_000);
+    }
+
+    /// <summary>Eve buys another asset of Bob's, and the order is released.</summary>
+    private async Task<Order> SellToEveAsync()
+    {
+        await DepositAsync(Eve);
+        var order = await BuyAsync(Eve, await ListAsync(Bob));
+        await PassAsync(days: 30);
+        return order;
     }
 }

@@ -1,3 +1,4 @@
+using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Tests.Support;
@@ -153,7 +154,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         Rig.Assets.Removed.Add(order.Item);
         await RestoreAsync();
         await PassAsync();
-        await Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, 850, "TX-1"));
+        await BookAsync(850, "TX-1");
         await Node.ResumeAsync();
         await AssertHasAsync(Ada, bought: 150);
     }
@@ -166,7 +167,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync(days: 30);
         await RestoreAsync();
         await ChargeBackAsync(payment, 100);
-        await Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, 850, "TX-1"));
+        await BookAsync(850, "TX-1");
         await AssertHasAsync(Ada, debt: 100);
         Assert.Equal(0, (await WalletAsync(Bob)).Balances.Debt);
     }
@@ -196,9 +197,9 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         var decoy = await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
         var suspect = isSellerFrozen ? Ada : Eve;
         if (!isFreezeLost)
-            await FreezeAsync();
+            await FreezeAsync(suspect);
         BackUp();
-        await FreezeAsync();
+        await FreezeAsync(suspect);
         await PassAsync(days: 1);
         await Node.Shop.RefundAsync(decoy.Id, Bob);
         await RequestPayoutAsync(Bob, 850);
@@ -207,7 +208,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await RestoreAsync();
         await Node.ReconcileAsync();
         Assert.Equal(isFreezeLost ? 0 : 6_800, (await WalletAsync(Ada)).Balances.Locked);
-        await FreezeAsync();
+        await FreezeAsync(suspect);
         await Node.ResumeAsync();
         await Node.Shop.RefundAsync(decoy.Id, Bob);
         await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 1));
@@ -216,8 +217,6 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await Node.Database.WriteAsync(sql => sql.Unfreeze(suspect));
         await PassAsync(days: 1);
         await AssertHasAsync(Bob, earned: 1_700);
-
-        Task FreezeAsync() => Node.Database.WriteAsync(sql => sql.Freeze(suspect, Freezes.ByOperator));
     }
 
     [Fact]
@@ -250,17 +249,22 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await AssertHasAsync(Bob, bought: 1_000);
     }
 
-    [Fact]
-    public async Task A_chargeback_that_is_booked_before_a_lost_payout_revokes_its_product()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_chargeback_that_is_booked_before_a_lost_payout_revokes_its_product(bool hasDecoy)
     {
         await SellAsync();
         await PassAsync(days: 30);
         var payment = await DepositAsync(Bob, 600);
         await BuyAsync(Bob, "gems", 300);
+        await PassAsync(days: 1);
+        if (hasDecoy)
+            await BuyAsync(Bob, await ListAsync(Eve, 1_150), 1_150);
         BackUp();
         await RestoreAsync();
         await ChargeBackAsync(payment, 600);
-        await Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, 850, "TX-1"));
+        await BookAsync(850, "TX-1");
         await PassAsync();
         Assert.DoesNotContain(Rig.Rows<PaymentsModule.Entitlement>(), one => one.Player == Bob);
         await AssertHasAsync(Bob, debt: 300);
@@ -274,7 +278,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync(days: 30);
         await RestoreAsync();
         await ChargeBackAsync(payment, 1_000);
-        await Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, 50, "TX-1"));
+        await BookAsync(50, "TX-1");
         await Node.ResumeAsync();
         await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada));
         await DepositAsync(Ada);
@@ -371,10 +375,73 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await RefusedAsync("final", () => BookAsync(800, "tx 1"));
         await RefusedAsync("final", () => BookAsync(50, "TX-1"));
         await AssertHasAsync(Bob, earned: 50);
-
-        Task BookAsync(long credits, string reference) =>
-            Node.Database.WriteAsync(sql => Recovery.BookManualPayout(sql, Bob, credits, reference));
     }
+
+    [Theory]
+    [InlineData(-2)]
+    [InlineData(366)]
+    public Task A_lost_manual_payout_needs_a_plausible_time(int daysAgo) =>
+        Assert.ThrowsAsync<PaymentRefusal>(() => BookAsync(1, "TX-1", daysAgo));
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_lost_payout_takes_no_sale_that_matured_after_it_and_is_never_refunded(
+        bool isManual,
+        bool isInquired
+    )
+    {
+        var (payment, accomplice) = await SellAsync();
+        await PassAsync(days: 30);
+        await DepositAsync(Eve);
+        await BuyAsync(Eve, accomplice.Item);
+        var parked = await BuyAsync(Bob, await ListAsync(Ada, 850), 850);
+        BackUp();
+        await Node.Shop.RefundAsync(parked.Id, Bob);
+        if (!isManual)
+            await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        await FreezeAsync(Bob);
+        await PassAsync(days: 30);
+
+        await RestoreAsync();
+        await (isManual ? BookAsync(850, "TX-1", daysAgo: 30) : Node.ReconcileAsync());
+        await AssertHasAsync(Bob, held: 850, debt: 850);
+        await FreezeAsync(Bob);
+        await Node.Shop.RefundAsync(parked.Id, buyer: null);
+        if (isInquired)
+            Stripe.OpenInquiry(payment);
+        await TakeDownAsync(accomplice);
+        await Node.ResumeAsync();
+        await PassAsync(days: 1);
+        await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Ada, bought: 150);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_chargeback_takes_no_earnings_before_the_operator_can_repeat_a_freeze(bool isRepeated)
+    {
+        var (_, order) = await SellAsync();
+        var payment = await DepositAsync(Bob, 850);
+        await BuyAsync(Bob, await ListAsync(Eve, 850), 850);
+        await PassAsync(days: 30);
+        BackUp();
+        await RestoreAsync();
+        await ChargeBackAsync(payment, 850);
+        if (isRepeated)
+            await FreezeAsync(Bob);
+        await Node.ResumeAsync();
+        await TakeDownAsync(order);
+        await AssertHasAsync(Ada, bought: isRepeated ? 1_000 : 150);
+    }
+
+    private Task BookAsync(long credits, string reference, int daysAgo = 0) =>
+        Node.Database.WriteAsync(sql =>
+            Recovery.BookManualPayout(sql, Bob, credits, reference, sql.NowMs - (daysAgo * Times.DayMs))
+        );
 
     private async Task PayOutAndRestoreAsync()
     {

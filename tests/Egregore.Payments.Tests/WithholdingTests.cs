@@ -27,6 +27,22 @@ public class WithholdingTests : PaymentTest
         await RefusedAsync("frozen", async () => await BuyAsync(Ada, await ListAsync(Bob, 290), 290));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_inquiry_does_not_shield_a_product_from_a_final_reversal(bool isAboutAnotherDeposit)
+    {
+        var refunded = await DepositAsync(Ada);
+        Stripe.Refund(refunded, 1_000);
+        var payment = await DepositAsync(Ada);
+        await BuyAsync(Ada, "gems", 300);
+        Stripe.OpenInquiry(isAboutAnotherDeposit ? refunded : payment);
+        await PassAsync();
+        Stripe.Refund(payment, 1_000);
+        await PassAsync();
+        Assert.Empty(Rig.Rows<PaymentsModule.Entitlement>());
+    }
+
     [Fact]
     public async Task A_product_is_revoked_when_the_deposit_that_covered_its_chargeback_is_charged_back()
     {

@@ -1,5 +1,6 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Accounting;
+using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
@@ -57,6 +58,7 @@ public abstract class PaymentTest : IAsyncLifetime
             sql.RunScript("DROP INDEX payment_receipt_payer; ALTER TABLE payment_receipt DROP COLUMN reserved");
             sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
             sql.RunScript("DROP TABLE payment_claim; DROP TABLE payment_asset; DROP TABLE payment_reference");
+            sql.RunScript("ALTER TABLE payment_deposit DROP COLUMN disputed");
             sql.RunScript("DELETE FROM payment_setting WHERE name = 'identity'");
             sql.Set("schema", "1");
         });
@@ -84,6 +86,14 @@ public abstract class PaymentTest : IAsyncLifetime
     /// <summary>Ada deposits 1,000 credits, and spends them on Bob's asset.</summary>
     internal async Task<(FakePayment Payment, Order Order)> SellAsync() =>
         (await DepositAsync(Ada), await BuyAsync(Ada, await ListAsync(Bob)));
+
+    internal Task FreezeAsync(PeerId player) => Node.Database.WriteAsync(sql => sql.Freeze(player, Freezes.ByOperator));
+
+    internal Task TakeDownAsync(Order order)
+    {
+        Rig.Assets.Removed.Add(order.Item);
+        return PassAsync();
+    }
 
     internal Task ChargeBackAsync(FakePayment payment, long credits)
     {

@@ -94,7 +94,7 @@ internal sealed class Audit
         }
 
         bool PaysDebt(Account account) =>
-            account.Kind == Bought || (account.Kind == Earned && !sql.IsUnderReview(account.Player));
+            account.Kind == Bought || (account.Kind == Earned && sql.CanEarningsPayDebt(account.Player));
 
         bool HasDebt(PeerId player) => stored.GetValueOrDefault(new(Debt, player)).Posted < 0;
     }

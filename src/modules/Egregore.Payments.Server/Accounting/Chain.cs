@@ -50,7 +50,7 @@ internal sealed class Chain(Sql sql, string id, int count = 0)
             return;
         var transfer = NextId;
         var bought = MoveUpTo(new(Bought, player), new(Debt, player), debt, Reason.Repayment);
-        if (!sql.IsUnderReview(player))
+        if (sql.CanEarningsPayDebt(player))
             MoveUpTo(new(Earned, player), new(Debt, player), debt - bought, Reason.Repayment);
         if (bought > exempt)
             sql.LockRepayment(transfer, player, bought - exempt);

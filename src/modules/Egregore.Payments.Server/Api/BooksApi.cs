@@ -10,7 +10,8 @@ namespace Egregore.Payments.Server.Api;
 /// <param name="Credits">Of a grant or a payout, or received in all for a manual deposit.</param>
 /// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
 /// <param name="Force">Refunds a deposit even if its credits are spent, or credits a reference again.</param>
-internal sealed record BooksRequest(long Credits = -1, string? Reference = null, bool Force = false);
+/// <param name="SentMs">When a lost payout was sent, in milliseconds since 1970.</param>
+internal sealed record BooksRequest(long Credits = -1, string? Reference = null, bool Force = false, long SentMs = 0);
 
 /// <summary>The routes for holders of an API key. The audit log records each change with its target.</summary>
 internal static class BooksApi
@@ -34,7 +35,9 @@ internal static class BooksApi
             payments.Shop.GrantAsync(Input.Player(id), Input.Text(body.Reference, "reference"), body.Credits)
         );
         Change("/players/{id}/payout", "Books a manual payout that a restored ledger lacks", (id, body) =>
-            database.WriteAsync(sql => Recovery.BookManualPayout(sql, Input.Player(id), body.Credits, body.Reference))
+            database.WriteAsync(sql =>
+                Recovery.BookManualPayout(sql, Input.Player(id), body.Credits, body.Reference, body.SentMs)
+            )
         );
         Change("/players/{id}/freeze", "Freezes a wallet", (id, _) =>
             database.WriteAsync(sql => sql.Freeze(Input.Player(id), Freezes.ByOperator))

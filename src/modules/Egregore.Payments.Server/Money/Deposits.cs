@@ -241,14 +241,15 @@ internal sealed class Deposits(
         sql.Run(
             $"""
             UPDATE payment_deposit SET state = {status.State}, credited = {credits}, payment = {status.Payment},
-              charge = {status.Charge}, wants_refund = 0, version = version + 1, due_ms = {dueMs}
+              charge = {status.Charge}, wants_refund = 0, version = version + 1, due_ms = {dueMs},
+              disputed = {status.Disputed}
             WHERE id = {deposit.Id}
             """
         );
 
         // An open dispute can still be won, so it undoes no order yet.
-        var isFinal = status.State != DepositState.Disputed && credits < deposit.Credits;
-        if (isFinal && (change < 0 || deposit.State == DepositState.Disputed))
+        var isFinal = credits + status.Disputed < deposit.Credits;
+        if (isFinal && (change < 0 || (deposit.State == DepositState.Disputed && status.State != deposit.State)))
             Orders.Unwind(sql, deposit);
     }
 
@@ -264,7 +265,7 @@ internal sealed class Deposits(
             $"SELECT MAX(number) FROM ledger_transfer WHERE debit = {debt} AND id LIKE {deposit.Id + "-%"}"
         );
         var repayments = sql.Rows<Transfer>(
-            $"SELECT * FROM ledger_transfer WHERE debit = {earned} AND credit = {debt}"
+            $"SELECT * FROM ledger_transfer WHERE debit = {earned} AND credit = {debt} AND reason = 'Repayment'"
         );
         var restored = sql.Find<long>(
             $"SELECT SUM(amount) FROM ledger_transfer WHERE credit = {earned} AND reason = 'Restored'"
@@ -305,7 +306,7 @@ internal sealed class Deposits(
         sql.Run(
             $"""
             INSERT INTO payment_deposit
-            VALUES ({id}, {player}, {provider.Name}, {credits}, {sql.NowMs}, 'Open', 0, '', '', '', '', 0, 0, 0)
+            VALUES ({id}, {player}, {provider.Name}, {credits}, {sql.NowMs}, 'Open', 0, '', '', '', '', 0, 0, 0, 0)
             """
         );
         return Find(sql, id)!;

@@ -1,5 +1,6 @@
 using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
 
 namespace Egregore.Payments.Server.Money;
 
@@ -11,9 +12,12 @@ internal static class Freezes
     public const string ByOperator = "operator";
 
     /// <summary>
-    /// Whether the operator has frozen a player. Its earnings then pay no debt, or its own chargeback would take what a
-    /// takedown has to refund.
+    /// False under review, or the player's own chargeback would take what a takedown has to refund. Also false during
+    /// a pause, because a restored ledger lacks later freezes and payouts.
     /// </summary>
+    public static bool CanEarningsPayDebt(this Sql sql, PeerId player) => !sql.IsPaused() && !sql.IsUnderReview(player);
+
+    /// <summary>Whether the operator has frozen a player.</summary>
     public static bool IsUnderReview(this Sql sql, PeerId player) =>
         sql.Exists($"SELECT 1 FROM payment_freeze WHERE player = {player} AND cause = {ByOperator}");
 
@@ -50,6 +54,8 @@ internal static class Freezes
     /// <summary>It also dismisses fraud warnings. Sales that a dispute or a reversal has locked stay locked.</summary>
     public static void Unfreeze(this Sql sql, PeerId player)
     {
+        if (!sql.IsPaused() && sql.IsUnderReview(player))
+            BuyerClaims.SettleUnspent(sql, player);
         var causes = sql.Rows<string>($"DELETE FROM payment_freeze WHERE player = {player} RETURNING cause");
         causes.FindAll(cause => cause.StartsWith(Notice.Fraud, StringComparison.Ordinal)).ForEach(sql.UnlockCause);
         sql.RepayFromUnlocked([player]);

@@ -16,10 +16,23 @@ internal static class Locks
     public static void AddLock(this Sql sql, string subject, PeerId player, string cause, long amount, long whole) =>
         sql.Run(
             $"""
-            INSERT INTO payment_lock AS old VALUES ({subject}, {player}, {cause}, {amount}, {sql.NowMs}, {whole})
+            INSERT INTO payment_lock AS old VALUES ({subject}, {player}, {cause}, {amount}, {sql.NowMs}, {whole}, 0, 0)
             ON CONFLICT (subject, player, cause) DO UPDATE SET amount = {amount} WHERE old.amount < {amount}
             """
         );
+
+    /// <summary>Locks a share up to a limit, and secures what is left of it for its own refund.</summary>
+    public static void LockShare(this Sql sql, string order, ReleasedShare share, string cause, long limit)
+    {
+        sql.AddLock(order, share.Seller, cause, Math.Min(share.Amount, limit), share.Amount);
+        var secured = Math.Min(share.Unspent(sql), limit);
+        sql.Run(
+            $"""
+            UPDATE payment_lock SET entry = {share.Entry}, secured = {secured}
+            WHERE subject = {order} AND player = {share.Seller} AND cause = {cause} AND secured < {secured}
+            """
+        );
+    }
 
     /// <summary>Bought credit that pays off a debt can be charged back too, so it frees no earnings yet.</summary>
     public static void LockRepayment(this Sql sql, string transfer, PeerId player, long amount) =>

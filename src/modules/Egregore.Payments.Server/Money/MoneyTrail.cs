@@ -55,9 +55,9 @@ internal static class MoneyTrail
             if (order.Kind == OrderKind.Product)
                 sql.AddLock(order.Id, order.Buyer, cause, amount: 0, whole: 0);
             foreach (var share in shares)
-                sql.AddLock(order.Id, share.Credit.Player, cause, Math.Min(share.Amount, limit), share.Amount);
+                sql.LockShare(order.Id, share, cause, limit);
         }
-        return [.. sales.SelectMany(one => one.Shares).Select(share => share.Credit.Player).Distinct()];
+        return [.. sales.SelectMany(one => one.Shares).Select(share => share.Seller).Distinct()];
     }
 
     /// <summary>
@@ -81,12 +81,9 @@ internal static class MoneyTrail
             )
             let legs = Chain.Read(sql, order.Id)
             where legs.Exists(leg => leg.Debit == source && leg.Number > since)
-            select new Sale(order, legs.FindAll(leg => leg.Credit.Kind == Earned && IsPosted(sql, leg))),
+            select new Sale(order, [.. legs.Select(leg => ReleasedShare.Find(sql, leg)).OfType<ReleasedShare>()]),
         ];
 
-    private static bool IsPosted(Sql sql, Transfer share) =>
-        sql.FindTransfer(share.Id + Transfer.EndSuffix) is { Phase: Phase.Posted };
-
     /// <summary>An order, with the shares that have reached its sellers.</summary>
-    private sealed record Sale(Order Order, List<Transfer> Shares);
+    private sealed record Sale(Order Order, List<ReleasedShare> Shares);
 }

@@ -1,3 +1,4 @@
+using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Storage;
 
 namespace Egregore.Payments.Server.Money;
@@ -12,10 +13,7 @@ internal static class Pauses
     private const string ResumedAt = "resumed-ms";
     private const string ExtendedSince = "returns-extended-since-ms";
 
-    public static bool IsPaused(this Sql sql) => sql.PausedAtMs() > 0;
-
-    /// <summary>0 while payments run.</summary>
-    public static long PausedAtMs(this Sql sql) => sql.TimeOf(PausedAt);
+    public static bool IsPaused(this Sql sql) => sql.TimeOf(PausedAt) > 0;
 
     /// <summary>It counts from the last upkeep, which in a restored ledger is the time of its backup.</summary>
     public static void Pause(this Sql sql)
@@ -30,10 +28,12 @@ internal static class Pauses
         if (!sql.IsPaused())
             return;
         // Otherwise, the periods that the previous pause has restarted were still running.
-        if (sql.PausedAtMs() - returnPeriodMs is var sinceMs && sinceMs >= sql.TimeOf(ResumedAt))
+        if (sql.TimeOf(PausedAt) - returnPeriodMs is var sinceMs && sinceMs >= sql.TimeOf(ResumedAt))
             sql.Set(ExtendedSince, $"{sinceMs}");
         sql.Set(ResumedAt, $"{sql.NowMs}");
         sql.Set(PausedAt, "0");
+        var debts = sql.Rows<Account>($"SELECT name FROM ledger_account WHERE name LIKE 'Debt:%' AND balance < 0");
+        sql.RepayFromUnlocked(debts.ConvertAll(debt => debt.Player));
     }
 
     public static long ReturnPeriodStartMs(this Sql sql, long boughtMs) =>

@@ -64,7 +64,7 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
             Recovery.UpdateLocks(sql);
             sql.UnlockRepayments(nowMs - (options.HoldDays * Times.DayMs));
             Orders.FindMature(sql, nowMs).ForEach(order => Orders.Release(sql, order));
-            BuyerClaims.SettleRepaid(sql);
+            BuyerClaims.SettleAll(sql);
         });
     }
 

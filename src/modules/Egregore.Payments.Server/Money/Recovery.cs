@@ -14,6 +14,9 @@ internal static class Recovery
     /// <summary>Of freezes and locks.</summary>
     private const string Cause = "restore";
 
+    /// <summary>How far the provider's clock, or the operator's, may be behind the server's.</summary>
+    private const long ClockSkewMs = 10 * Times.MinuteMs;
+
     /// <summary>Names a player at the provider. Another game on the same account there does not match it.</summary>
     public static string TagOf(this Sql sql, PeerId player) => $"{sql.Setting(LedgerId)}:{player}";
 
@@ -25,7 +28,7 @@ internal static class Recovery
         var added = sql.Run(
             $"""
             INSERT INTO payment_deposit VALUES ({origin.Id}, {player}, 'Stripe', {origin.Credits}, {origin.AtMs},
-              'Open', 0, {checkout}, '', '', '', 0, 0, 1) ON CONFLICT (id) DO NOTHING
+              'Open', 0, {checkout}, '', '', '', 0, 0, 1, 0) ON CONFLICT (id) DO NOTHING
             """
         );
         // If the restore has lost the account too, its id belongs to its first device again, wherever that is now.
@@ -56,8 +59,10 @@ internal static class Recovery
     }
 
     /// <exception cref="PaymentRefusal">The books have a payout to that player with that reference.</exception>
-    public static void BookManualPayout(Sql sql, PeerId player, long credits, string? reference)
+    public static void BookManualPayout(Sql sql, PeerId player, long credits, string? reference, long sentMs)
     {
+        if (sentMs > sql.NowMs + Times.DayMs || sentMs < sql.NowMs - (365 * Times.DayMs))
+            throw PaymentRefusal.Bad("Give the time of your transfer (sentMs), within the last year.");
         Input.Number(credits, "number of credits", 1, Ledger.AmountMax / Ledger.Credit);
         reference = Input.Text(reference, "reference");
         var known = sql.Rows<Payout>($"SELECT * FROM payment_payout WHERE player = {player} AND state = 'Paid'")
@@ -70,7 +75,19 @@ internal static class Recovery
                 $"That reference is booked already, with {known.Credits} credits. For another payout, add a number."
             );
         }
-        Book(sql, new(id, player, PaymentProvider.Manual, "", credits, sql.NowMs, PayoutState.Paid, reference));
+        Book(
+            sql,
+            new(
+                id,
+                player,
+                PaymentProvider.Manual,
+                "",
+                credits,
+                Math.Min(sentMs, sql.NowMs),
+                PayoutState.Paid,
+                reference
+            )
+        );
     }
 
     /// <summary>
@@ -93,6 +110,21 @@ internal static class Recovery
             sales.ForEach(sale => sql.UnlockOrder(sale.Id, Cause));
     }
 
+    /// <summary>
+    /// The part of a player's lost payouts that its earnings have not covered yet. Earnings that come back, as from a
+    /// repeated return, have left with those payouts.
+    /// </summary>
+    public static long UncoveredPayoutsOf(Sql sql, PeerId player) =>
+        sql.Rows<long>(
+                $"""
+                SELECT CASE WHEN reason = 'Payout' THEN amount ELSE -amount END FROM ledger_transfer
+                WHERE (debit = {new Account(Debt, player)} AND reason = 'Payout')
+                  OR (debit = {new Account(Earned, player)} AND reason IN ('Repayment', 'Restored'))
+                ORDER BY number
+                """
+            )
+            .Aggregate(0L, (uncovered, change) => Math.Max(0, uncovered + change));
+
     private static PeerId? PlayerOf(Sql sql, Origin origin) =>
         PeerId.TryParse(origin.Tag.Split(':')[^1], out var player) && sql.TagOf(player) == origin.Tag ? player : null;
 
@@ -111,29 +143,16 @@ internal static class Recovery
         // Locked earnings count too: they have left, so no refund may find them.
         var covered = Math.Min(amount, sql.BalanceOf(new(Earned, player)).Available);
         chain.Move(new(Earned, player), Provider, covered, Reason.Payout);
+        sql.Run($"UPDATE payment_lock SET secured = 0 WHERE player = {player}");
         foreach (var buyer in released.Select(sale => sale.Buyer).Distinct())
             sql.RenewLocks(buyer);
         if (covered == amount)
             return;
         chain.Move(new(Debt, player), Provider, amount - covered, Reason.Payout);
         chain.RepayDebt(player);
-        ReversedAgainstStaleEarnings(sql, player).ForEach(deposit => Orders.Unwind(sql, deposit));
         sql.Freeze(player, Cause);
         Reconciliation.Report(sql, id, $"The earnings of {player} do not cover the lost payout {reference}.");
     }
-
-    /// <summary>
-    /// The deposits whose final reversal was paid from earnings since the backup. It has undone no purchase, although
-    /// those earnings had been paid out.
-    /// </summary>
-    private static List<Deposit> ReversedAgainstStaleEarnings(Sql sql, PeerId player) =>
-        sql.Rows<Deposit>(
-            $"""
-            SELECT * FROM payment_deposit d WHERE player = {player} AND credited < credits AND state <> 'Disputed'
-              AND EXISTS (SELECT 1 FROM ledger_transfer t WHERE debit = {new Account(Earned, player)}
-                AND t.id LIKE d.id || '-%' AND t.at_ms >= {sql.PausedAtMs()})
-            """
-        );
 
     /// <summary>
     /// Releases the sales that must have funded a lost payout. Otherwise that money would still be in escrow, from
@@ -143,9 +162,14 @@ internal static class Recovery
     private static List<Order> RepeatReleases(Sql sql, Payout payout)
     {
         var earned = new Account(Earned, payout.Player);
+        // A freeze may have kept later sales held. With the latest payout's time, the order of booking does not matter.
+        var lastPayoutMs = sql.Find<long>(
+            $"SELECT MAX(at_ms) FROM payment_payout WHERE player = {payout.Player} AND state = 'Paid'"
+        );
+        var byMs = Math.Min(lastPayoutMs + ClockSkewMs, sql.NowMs);
         var mature = sql.Rows<Order>(
             $"""
-            SELECT * FROM payment_order WHERE state = 'Held' AND release_ms <= {sql.NowMs}
+            SELECT * FROM payment_order WHERE state = 'Held' AND release_ms <= {byMs}
               AND id IN (SELECT SUBSTR(id, 1, LENGTH(id) - LENGTH('/0')) FROM ledger_transfer WHERE credit = {earned})
             ORDER BY at_ms, id
             """

@@ -59,7 +59,14 @@ internal enum DepositState
 /// <param name="Credits">What was paid, less refunds and disputes. With both, it can be negative.</param>
 /// <param name="Payment">The id that notices use.</param>
 /// <param name="Charge">The id that statements use.</param>
-internal sealed record PaymentStatus(DepositState State, long Credits = 0, string Payment = "", string Charge = "");
+/// <param name="Disputed">The credits that open disputes have withdrawn.</param>
+internal sealed record PaymentStatus(
+    DepositState State,
+    long Credits = 0,
+    string Payment = "",
+    string Charge = "",
+    long Disputed = 0
+);
 
 /// <summary>A final outcome, with the transfer's id or the reason for the refusal.</summary>
 internal sealed record PayoutResult(bool IsPaid, string Reference)

@@ -76,18 +76,20 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         // Its notice is still to come.
         if (charge.Disputed && disputes.Count == 0)
             state = DepositState.Disputed;
+        var disputed = 0L;
         foreach (var id in disputes)
         {
             var dispute = await Ask(_api.Disputes.GetAsync(id));
             if (dispute.Status is "won" or "warning_closed" or "prevented")
                 continue;
             // An inquiry withdraws nothing.
-            if (!dispute.Status.StartsWith("warning_", StringComparison.Ordinal))
-                credits -= dispute.Amount;
+            var withdrawn = dispute.Status.StartsWith("warning_", StringComparison.Ordinal) ? 0 : dispute.Amount;
+            credits -= withdrawn;
+            disputed += dispute.Status == "lost" ? 0 : withdrawn;
             if (state != DepositState.Disputed)
                 state = dispute.Status == "lost" ? DepositState.ChargedBack : DepositState.Disputed;
         }
-        return new(state, credits, session.PaymentIntentId, charge.Id);
+        return new(state, credits, session.PaymentIntentId, charge.Id, disputed);
     }
 
     public async Task<string?> RefundAsync(string payment)

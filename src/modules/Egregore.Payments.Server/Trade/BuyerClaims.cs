@@ -14,10 +14,15 @@ internal static class BuyerClaims
     /// <summary>What refunds could not return to a player, less its debt.</summary>
     public static long NetOf(Sql sql, PeerId player) => sql.BalanceOf(new(Claims, player)).Posted - sql.DebtOf(player);
 
-    public static void Open(Sql sql, Chain refund, PeerId seller, PeerId buyer, long amount)
+    /// <summary>Takes a share back to escrow, and opens a claim for what is missing.</summary>
+    public static void Recover(Sql sql, Chain refund, ReleasedShare share, PeerId buyer)
     {
-        sql.Run($"INSERT INTO payment_claim VALUES ({refund.NextId}, {seller}, {amount})");
-        refund.Move(new(Debt, seller), new(Claims, buyer), amount, Reason.Refund);
+        var missing = share.Amount - share.Refundable(sql);
+        refund.Move(share.Account, Escrow, share.Amount - missing, Reason.Refund);
+        if (missing == 0)
+            return;
+        sql.Run($"INSERT INTO payment_claim VALUES ({refund.NextId}, {share.Seller}, {missing}, {share.Entry})");
+        refund.Move(new(Debt, share.Seller), new(Claims, buyer), missing, Reason.Refund);
     }
 
     /// <summary>Stops the shares that the sellers of these refunded orders have passed on.</summary>
@@ -32,49 +37,86 @@ internal static class BuyerClaims
             sql.LockPurchases(seller, CauseOf(seller));
     }
 
-    /// <summary>Passes on what sellers have repaid beyond their other debts, unless their money is in doubt.</summary>
-    /// <remarks>The latest sale comes first, as in a takedown.</remarks>
-    public static void SettleRepaid(Sql sql)
+    /// <summary>Pays the claims that can be paid. The latest sale comes first, as in a takedown.</summary>
+    public static void SettleAll(Sql sql)
     {
-        var claims = sql.Rows<(string Transfer, PeerId Seller, long Amount)>(
+        var underReview = sql.Rows<PeerId>(
+            $"""
+            SELECT player FROM payment_freeze
+            WHERE cause = {Freezes.ByOperator} AND player IN (SELECT seller FROM payment_claim)
+            """
+        );
+        underReview.ForEach(seller => SettleUnspent(sql, seller));
+        SettleRepaid(sql);
+    }
+
+    /// <summary>Pays the claims on a seller under review whose shares have been unlocked or returned since.</summary>
+    public static void SettleUnspent(Sql sql, PeerId seller)
+    {
+        while (LatestOn(sql, seller) is { } claim)
+        {
+            var share = new ReleasedShare(seller, claim.Entry, claim.Amount);
+            var amount = share.Refundable(sql);
+            if (amount == 0)
+                return;
+            // Where a deposit has paid the debt meanwhile, the seller gets that back.
+            var owed = Math.Min(amount, sql.DebtOf(seller));
+            var refund = Orders.RefundChain(claim.OrderId);
+            var chain = new Chain(sql, refund, Chain.Read(sql, refund).Count);
+            chain.Move(share.Account, new(Debt, seller), owed, Reason.Refund);
+            chain.Move(share.Account, new(Bought, seller), amount - owed, Reason.Refund);
+            Settle(sql, claim, amount);
+        }
+    }
+
+    /// <summary>Passes on what sellers have repaid beyond their other debts, unless their money is in doubt.</summary>
+    private static void SettleRepaid(Sql sql)
+    {
+        var claims = sql.Rows<Claim>(
             $"""
             SELECT * FROM payment_claim WHERE seller IN (
                 SELECT seller FROM payment_claim JOIN ledger_account ON name = 'Debt:' || seller
                 GROUP BY seller, balance HAVING SUM(amount) + balance > 0)
               AND seller NOT IN (SELECT player FROM payment_lock WHERE amount > 0)
               AND seller NOT IN (SELECT player FROM payment_freeze)
-            ORDER BY (SELECT at_ms FROM payment_order
-              WHERE id = SUBSTR(transfer, 1, LENGTH(transfer) - LENGTH('-refund/0'))) DESC, transfer
-            LIMIT {Upkeep.BatchSize}
+            ORDER BY entry DESC LIMIT {Upkeep.BatchSize}
             """
         );
-        foreach (var (transfer, seller, open) in claims)
+        foreach (var claim in claims)
         {
-            var claimed = sql.Find<long>($"SELECT SUM(amount) FROM payment_claim WHERE seller = {seller}");
-            var amount = Math.Clamp(claimed - sql.DebtOf(seller), 0, open);
-            Settle(sql, sql.FindTransfer(transfer)!, amount);
-            if (amount == claimed)
-                sql.UnlockCause(CauseOf(seller));
+            var claimed = sql.Find<long>($"SELECT SUM(amount) FROM payment_claim WHERE seller = {claim.Seller}");
+            Settle(sql, claim, Math.Clamp(claimed - sql.DebtOf(claim.Seller), 0, claim.Amount));
         }
     }
+
+    private static Claim? LatestOn(Sql sql, PeerId seller) =>
+        sql.Find<Claim>($"SELECT * FROM payment_claim WHERE seller = {seller} ORDER BY entry DESC LIMIT 1");
 
     private static string CauseOf(PeerId seller) => $"claims-{seller}";
 
     /// <summary>Continues the order's refund with what its seller has repaid.</summary>
-    private static void Settle(Sql sql, Transfer claim, long amount)
+    private static void Settle(Sql sql, Claim claim, long amount)
     {
-        var order = claim.Id[..claim.Id.LastIndexOf('-')];
+        var (order, claims) = (claim.OrderId, sql.FindTransfer(claim.Id)!.Credit);
         var earlier = Chain.Read(sql, Orders.RefundChain(order));
         var chain = new Chain(sql, Orders.RefundChain(order), earlier.Count);
-        chain.MoveUpTo(claim.Credit, Escrow, amount, Reason.Refund);
+        chain.MoveUpTo(claims, Escrow, amount, Reason.Refund);
         foreach (var payment in Chain.Read(sql, order).Where(leg => leg.Credit.Kind == Escrow))
         {
             var returned = earlier.Where(leg => leg.Credit == payment.Debit).Sum(leg => leg.Amount);
             chain.MoveUpTo(Escrow, payment.Debit, payment.Amount - returned, Reason.Refund);
         }
-        chain.RepayDebt(claim.Credit.Player);
-        Repayments.KeepBought(sql, chain, order, debtor: claim.Debit.Player);
+        chain.RepayDebt(claims.Player);
+        Repayments.KeepBought(sql, chain, order, debtor: claim.Seller);
         sql.Run($"UPDATE payment_claim SET amount = amount - {amount} WHERE transfer = {claim.Id}");
         sql.Run($"DELETE FROM payment_claim WHERE transfer = {claim.Id} AND amount = 0");
+        if (LatestOn(sql, claim.Seller) is null)
+            sql.UnlockCause(CauseOf(claim.Seller));
+    }
+
+    /// <summary>Its id is that of the transfer that has opened it, in its order's refund.</summary>
+    private sealed record Claim(string Id, PeerId Seller, long Amount, long Entry)
+    {
+        public string OrderId => Id[..Id.LastIndexOf('-')];
     }
 }

@@ -86,7 +86,7 @@ internal static class Orders
                 OR EXISTS (SELECT 1 FROM payment_deposit d WHERE d.player = o.buyer AND d.state = 'Disputed')
                 OR EXISTS (SELECT 1 FROM ledger_account WHERE name = 'Debt:' || o.buyer AND balance < 0)
                 THEN 1 ELSE 0 END
-            LIMIT {Upkeep.BatchSize}
+            ORDER BY release_ms LIMIT {Upkeep.BatchSize}
             """
         );
 
@@ -126,15 +126,12 @@ internal static class Orders
         var (buyer, depositEntry) = (reversed.Player, Deposits.FirstFundedBy(sql, reversed));
         // Open disputes are undecided, and withheld prices stand against the debt without paying it.
         var covered =
-            Ledger.Credit
-            * sql.Find<long>(
-                $"SELECT SUM(credits - credited) FROM payment_deposit WHERE player = {buyer} AND state = 'Disputed'"
-            );
+            Ledger.Credit * sql.Find<long>($"SELECT SUM(disputed) FROM payment_deposit WHERE player = {buyer}");
         covered += Withholding.SpentSince(sql, buyer, Deposits.ArrivalOf(sql, reversed));
         var earnedBefore = sql.UsableOf(new(Earned, buyer));
         foreach (var order in Standing(sql, buyer).Where(order => order.Kind != OrderKind.Work))
         {
-            // Under review, returned earnings pay no debt yet, and a takedown may take them. So they spare no product.
+            // A takedown may take the returned earnings that cannot pay debt yet, so they spare no product.
             var returned = order.Kind == OrderKind.Product ? 0 : sql.UsableOf(new(Earned, buyer)) - earnedBefore;
             if (sql.DebtOf(buyer) <= covered + returned)
                 continue;
@@ -186,12 +183,15 @@ internal static class Orders
         if (shares.FirstOrDefault(one => one.Credit == new Account(HelperBudget, order.Buyer)) is { } part)
             RefillBudget(sql, part.Credit, part.Amount, note);
 
+        var undone = shares.Select(share => (share, ReleasedShare.Find(sql, share))).ToList();
         sql.DropLocks(order.Id);
         var chain = new Chain(sql, RefundChain(order.Id));
-        foreach (var share in shares)
+        foreach (var (share, released) in undone)
         {
             if (share.Phase == Phase.Pending && order.State == OrderState.Held)
                 sql.EndPending(share.Id, posts: false);
+            else if (released is not null)
+                BuyerClaims.Recover(sql, chain, released, order.Buyer);
             else if (Reverse(share) is > 0 and var missing && order.Kind != OrderKind.Prize)
                 Compensate(share.Credit, missing);
         }
@@ -217,15 +217,12 @@ internal static class Orders
         {
             var isIssued = holder.Kind switch
             {
-                Earned => false,
                 HelperBudget when !holder.Player.IsNone => false,
                 Granted => !sql.Exists($"SELECT 1 FROM payment_deposit LIMIT 1"),
                 _ => !(isReversal && holder.IsMoney),
             };
             if (isIssued)
                 chain.Move(Grants, new(Granted, order.Buyer), missing, Reason.Refund);
-            else if (holder.Kind == Earned)
-                BuyerClaims.Open(sql, chain, holder.Player, order.Buyer, missing);
         }
 
         long Reverse(Transfer leg) => leg.Amount - chain.MoveUpTo(leg.Credit, leg.Debit, leg.Amount, Reason.Refund);

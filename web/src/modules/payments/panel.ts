@@ -181,15 +181,7 @@ function walletOf({ player, terms, balances, isFrozen, purchases, deposits }: Wa
         withCredits('The free credits to grant:', 100, 'The reason. Each reason grants only once:'),
       ),
       ' ',
-      terms.hasManualPayouts
-        ? action('Book a lost payout', `players/${player}/payout`, () =>
-            withCredits(
-              'The credits that you have sent, and that a restore has lost:',
-              0,
-              'Your transfer’s reference:',
-            ),
-          )
-        : '',
+      terms.hasManualPayouts ? action('Book a lost payout', `players/${player}/payout`, lostPayout) : '',
     ),
     list('Deposits', deposits, (one) => deposit(one, terms)),
     list('Purchases', purchases, purchase),
@@ -249,6 +241,18 @@ const asked = (question: string, credits?: number) => () => {
   const reference = prompt(question);
   return reference === null ? null : { reference, credits };
 };
+
+function lostPayout(): object | null {
+  const body = withCredits(
+    'The credits that you have sent, and that a restore has lost:',
+    0,
+    'Your transfer’s reference:',
+  );
+  const sent = body && prompt('When you sent it, in your local time, as YYYY-MM-DD or YYYY-MM-DD HH:MM:');
+  if (sent === null) return null;
+  const [date, time = '23:59'] = sent.trim().split(/\s+/);
+  return { ...body, sentMs: Date.parse(`${date}T${time}`) || 0 };
+}
 
 function withCredits(question: string, suggested: number, then: string): object | null {
   const credits = prompt(question, `${suggested}`);

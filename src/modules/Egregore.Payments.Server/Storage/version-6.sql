@@ -1,0 +1,13 @@
+-- The entry is the number of the transfer that has released a share. "Secured" is what its seller still had of that
+-- share when it was locked.
+ALTER TABLE payment_lock ADD COLUMN entry bigint NOT NULL DEFAULT 0;
+ALTER TABLE payment_lock ADD COLUMN secured bigint NOT NULL DEFAULT 0;
+
+ALTER TABLE payment_claim ADD COLUMN entry bigint NOT NULL DEFAULT 0;
+UPDATE payment_claim SET entry = (
+  SELECT COALESCE(MAX(number), 0) FROM ledger_transfer WHERE credit = 'Earned:' || seller
+    AND id LIKE SUBSTR(transfer, 1, LENGTH(transfer) - LENGTH('-refund/0')) || '/_:end');
+
+-- The credits that open disputes have withdrawn.
+ALTER TABLE payment_deposit ADD COLUMN disputed bigint NOT NULL DEFAULT 0;
+UPDATE payment_deposit SET disputed = credits - credited WHERE state = 'Disputed';
