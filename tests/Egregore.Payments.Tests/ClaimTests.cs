@@ -281,10 +281,41 @@ public class ClaimTests : PaymentTest
         await PassAsync();
         await TakeDownAsync(honest);
         await Node.Shop.ReleaseAsync(accomplice.Id);
-        await PassAsync(days: 29);
         await PassAsync(days: 1);
         await AssertHasAsync(Eve, bought: 1_000);
         await AssertHasAsync(Bob, bought: 1_000);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_frozen_sellers_deposit_does_not_divert_its_returned_earnings(bool isChargedBack)
+    {
+        var honest = await SellToEveAsync();
+        var parked = await BuyAsync(Bob, await ListAsync(Ada, 850), 850);
+        var payment = await DepositAsync(Bob, 850);
+        await FreezeAsync(Bob);
+        await TakeDownAsync(honest);
+        await Node.Shop.RefundAsync(parked.Id, Bob);
+        if (isChargedBack)
+            await ChargeBackAsync(payment, 850);
+        await PassAsync(days: 0.01);
+        await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Bob, bought: isChargedBack ? 0 : 850);
+    }
+
+    [Fact]
+    public async Task A_won_dispute_does_not_restore_earnings_that_have_paid_a_claim()
+    {
+        var sale = await SellToEveAsync();
+        var parked = await BuyAsync(Bob, await ListAsync(Ada, 850), 850);
+        var payment = await DepositAsync(Bob, 850);
+        Stripe.OpenDispute(payment, 850);
+        await TakeDownAsync(sale);
+        await Node.Shop.RefundAsync(parked.Id, Bob);
+        Stripe.CloseDispute(payment, isWon: true);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob, bought: 850);
     }
 
     /// <summary>Eve buys another asset of Bob's, and the order is released.</summary>

@@ -438,6 +438,19 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await AssertHasAsync(Ada, bought: isRepeated ? 1_000 : 150);
     }
 
+    [Fact]
+    public async Task The_repeated_refund_of_a_product_is_withheld_because_its_goods_were_back()
+    {
+        await DepositAsync(Ada);
+        var order = await BuyAsync(Ada, "gems", 300);
+        BackUp();
+        await RestoreAsync();
+        await Node.Shop.RefundAsync(order.Id, buyer: null);
+        await Node.ResumeAsync();
+        await AssertHasAsync(Ada, bought: 700);
+        Assert.Single((await OverviewAsync()).Withheld);
+    }
+
     private Task BookAsync(long credits, string reference, int daysAgo = 0) =>
         Node.Database.WriteAsync(sql =>
             Recovery.BookManualPayout(sql, Bob, credits, reference, sql.NowMs - (daysAgo * Times.DayMs))

@@ -192,11 +192,14 @@ internal sealed class Deposits(
     }
 
     /// <summary>The part of a deposit's reversal that bought credit could not pay at the time.</summary>
-    private static long UnpaidOf(Sql sql, Deposit deposit, long reversed)
+    private static long UnpaidOf(Sql sql, Deposit deposit, long reversed, long afterEntry = 0)
     {
         var bought = new Account(AccountKind.Bought, deposit.Player);
         var paid = sql.Find<long>(
-            $"SELECT SUM(amount) FROM ledger_transfer WHERE debit = {bought} AND id LIKE {deposit.Id + "-%"}"
+            $"""
+            SELECT SUM(amount) FROM ledger_transfer
+            WHERE debit = {bought} AND number > {afterEntry} AND id LIKE {deposit.Id + "-%"}
+            """
         );
         return Math.Max(0, reversed - paid);
     }
@@ -254,10 +257,10 @@ internal sealed class Deposits(
     }
 
     /// <summary>
-    /// When a reversal is taken back, as by a won dispute, earnings that have paid debt since return as earnings, once.
+    /// When a reversal is taken back, as by a won dispute, earnings that have paid for it return as earnings, once.
     /// As bought credit, they could be neither paid out nor locked.
     /// </summary>
-    private static void RestoreEarnings(Sql sql, Chain chain, Deposit deposit, long amountMax)
+    private static void RestoreEarnings(Sql sql, Chain chain, Deposit deposit, long returned)
     {
         var player = deposit.Player;
         var (earned, debt) = (new Account(AccountKind.Earned, player), new Account(AccountKind.Debt, player));
@@ -275,6 +278,7 @@ internal sealed class Deposits(
             repayments.Sum(one => one.Amount) - restored
         );
         var bought = new Account(AccountKind.Bought, player);
+        var amountMax = UnpaidOf(sql, deposit, returned, afterEntry: reversal);
         var amount = chain.MoveUpTo(bought, AccountKind.Escrow, Math.Min(taken, amountMax), Reason.Restored);
         // A corrected manual deposit can be a new payment, so it has a holding period.
         if (amount > 0 && deposit.Provider == PaymentProvider.Manual)

@@ -38,8 +38,14 @@ internal sealed record ReleasedShare(PeerId Seller, long Entry, long Amount, lon
     /// <remarks>Drop the locks of its own order first.</remarks>
     public long Refundable(Sql sql)
     {
-        var unclaimed = Unclaimed(sql) - (sql.IsUnderReview(Seller) ? LaterShares(sql) : 0);
-        return Math.Clamp(Math.Min(sql.UsableOf(Account), unclaimed), Secured, Amount);
+        var (unlocked, unclaimed) = (sql.UsableOf(Account), Unclaimed(sql));
+        if (sql.IsUnderReview(Seller))
+        {
+            // A repayment's lock keeps earnings for a debt, and these pay none.
+            unlocked = Math.Max(unlocked, sql.BalanceOf(Account).Available - sql.LockedSalesOf(Seller));
+            unclaimed -= LaterShares(sql);
+        }
+        return Math.Clamp(Math.Min(unlocked, unclaimed), Secured, Amount);
     }
 
     /// <summary>The balance, without what lost payouts, later shares' claims and older shares' locks have.</summary>

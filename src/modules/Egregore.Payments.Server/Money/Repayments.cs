@@ -1,5 +1,6 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Storage;
+using Egregore.Payments.Server.Trade;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Money;
@@ -19,16 +20,20 @@ internal static class Repayments
     {
         if (Chain.Read(sql, order).Find(leg => leg.Debit.Kind == Earned) is not { Debit: var earned } payment)
             return;
-        var (id, debt) = ($"rebought-{debtor}", new Account(Debt, debtor));
+        var (id, debt, bought) = ($"rebought-{debtor}", new Account(Debt, debtor), new Account(Bought, debtor));
         var earlier = Chain.Read(sql, id);
-        // Bought credit is what a reversed deposit owes, so that part stands in for nothing.
+        // Bought credit is what a reversed deposit owes, so that stands in for nothing. Nor does what was given back.
         var substituted = sql.Find<long>(
             $"""
-            SELECT SUM(CASE WHEN debit = {debt} THEN -amount ELSE amount END) FROM ledger_transfer
-            WHERE number > {payment.Number} AND ((debit = {new Account(Bought, debtor)} AND credit = {debt})
-              OR (debit = {debt} AND reason = 'Reversal'))
+            SELECT SUM(CASE WHEN debit = {bought} THEN amount ELSE -amount END) FROM ledger_transfer
+            WHERE number > {payment.Number} AND ((debit = {bought} AND credit = {debt})
+              OR (debit = {debt} AND reason = 'Reversal')
+              OR (debit = {new Account(Earned, debtor)} AND credit = {bought} AND reason = 'Refund'))
             """
         );
+        // Under review, returned earnings are kept for their buyers' claims, whose settlement gives the deposit back.
+        if (debtor == earned.Player && sql.IsUnderReview(debtor))
+            substituted -= BuyerClaims.OwedBy(sql, debtor);
         long[] limits =
         [
             substituted - earlier.Where(one => one.Number > payment.Number).Sum(one => one.Amount),

@@ -14,6 +14,9 @@ internal static class BuyerClaims
     /// <summary>What refunds could not return to a player, less its debt.</summary>
     public static long NetOf(Sql sql, PeerId player) => sql.BalanceOf(new(Claims, player)).Posted - sql.DebtOf(player);
 
+    public static long OwedBy(Sql sql, PeerId seller) =>
+        sql.Find<long>($"SELECT SUM(amount) FROM payment_claim WHERE seller = {seller}");
+
     /// <summary>Takes a share back to escrow, and opens a claim for what is missing.</summary>
     public static void Recover(Sql sql, Chain refund, ReleasedShare share, PeerId buyer)
     {
@@ -83,10 +86,7 @@ internal static class BuyerClaims
             """
         );
         foreach (var claim in claims)
-        {
-            var claimed = sql.Find<long>($"SELECT SUM(amount) FROM payment_claim WHERE seller = {claim.Seller}");
-            Settle(sql, claim, Math.Clamp(claimed - sql.DebtOf(claim.Seller), 0, claim.Amount));
-        }
+            Settle(sql, claim, Math.Clamp(OwedBy(sql, claim.Seller) - sql.DebtOf(claim.Seller), 0, claim.Amount));
     }
 
     private static Claim? LatestOn(Sql sql, PeerId seller) =>

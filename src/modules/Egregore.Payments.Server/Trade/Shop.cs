@@ -63,6 +63,9 @@ internal sealed class Shop(
                 throw PaymentRefusal.Conflict("final", refusal);
             if (order.Kind == OrderKind.Product && Orders.IsInDoubt(sql, order))
                 Orders.Revoke(sql, order, "Its payment is in doubt.");
+            // A restore brings back goods that were unused when the operator first refunded them.
+            else if (order.Kind == OrderKind.Product && sql.IsPaused())
+                Orders.Revoke(sql, order, "The operator checks whether it was used.");
             else
                 Orders.Refund(sql, order, buyer is null ? "Refunded by the operator." : "Returned by the buyer.");
         });
