@@ -164,7 +164,7 @@ public class ClaimTests : PaymentTest
         if (isTakenDown)
             Rig.Assets.Removed.Add(order.Item);
         await PassAsync();
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
+        await UnfreezeAsync(Bob);
         await AssertHasAsync(Ada, bought: isTakenDown ? 1_000 : 0);
         await AssertHasAsync(Bob, debt: isTakenDown ? 850 : 0);
     }
@@ -266,7 +266,7 @@ public class ClaimTests : PaymentTest
         await TakeDownAsync(honest);
         await Node.Shop.RefundAsync(parked.Id, Bob);
         await (rival == "takedown" ? TakeDownAsync(accomplice) : ChargeBackAsync(payment, 1_000));
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
+        await UnfreezeAsync(Bob);
         await AssertHasAsync(Eve, bought: 1_000);
     }
 
@@ -316,6 +316,26 @@ public class ClaimTests : PaymentTest
         Stripe.CloseDispute(payment, isWon: true);
         await PassAsync(days: 1);
         await AssertHasAsync(Bob, bought: 850);
+    }
+
+    [Fact]
+    public async Task A_seller_stays_frozen_until_its_unsent_payout_can_reach_its_buyer()
+    {
+        var payment = await DepositAsync(Bob);
+        await BuyAsync(Bob, await ListAsync(Ada));
+        var honest = await SellToEveAsync();
+        await RequestPayoutAsync(Bob, 850);
+        await FreezeAsync(Bob);
+        await TakeDownAsync(honest);
+        await ChargeBackAsync(payment, 1_000);
+        await Node.Payouts.DeclineAsync(Assert.Single((await OverviewAsync()).Payouts).Id, "Taken down.");
+        await RefusedAsync("claims", () => UnfreezeAsync(Bob));
+        await PassAsync();
+        await Node.Database.WriteAsync(Pauses.Pause);
+        await RefusedAsync("claims", () => UnfreezeAsync(Bob));
+        await Node.ResumeAsync();
+        await UnfreezeAsync(Bob);
+        await AssertHasAsync(Eve, bought: 1_000);
     }
 
     /// <summary>Eve buys another asset of Bob's, and the order is released.</summary>

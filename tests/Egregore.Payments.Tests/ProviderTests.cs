@@ -149,7 +149,7 @@ public class ProviderTests : PaymentTest
         var requests = 0;
         Rig.NextFault = () => ++requests == 2 ? Enum.Parse<ProviderFault>(fault) : ProviderFault.None;
         await Assert.ThrowsAnyAsync<IOException>(Node.Payouts.SendAsync);
-        await Node.Database.WriteAsync(sql => sql.Freeze(Bob, Freezes.ByOperator));
+        await FreezeAsync(Bob);
         await Node.Payouts.DeclineAsync((await WalletAsync(Bob)).Payouts[0].Id, "Under review.");
         await PassAsync(days: 1);
         await AssertHasAsync(Bob, earned: left);
@@ -169,11 +169,7 @@ public class ProviderTests : PaymentTest
         await PassAsync(days: 20);
         await AssertHasAsync(Bob, held: 850);
         Assert.Equal(payment.Deposit, Assert.Single((await OverviewAsync()).FraudWarnings).Id);
-        await (
-            refunds
-                ? Node.Deposits.RefundAsync(payment.Deposit, isForced: true)
-                : Node.Database.WriteAsync(sql => sql.Unfreeze(Ada))
-        );
+        await (refunds ? Node.Deposits.RefundAsync(payment.Deposit, isForced: true) : UnfreezeAsync(Ada));
         await PassAsync(days: 31);
         await AssertHasAsync(Bob, earned: refunds ? 0 : 850);
         Assert.Equal(refunds, (await WalletAsync(Ada)).IsFrozen);

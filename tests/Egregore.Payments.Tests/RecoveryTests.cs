@@ -42,7 +42,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         Assert.Contains("reconciliation", Assert.Single(Node.Failures.Recent));
         await PassAsync(days: 1);
         Assert.Equal((id, credits) != ("first", 850), (await OverviewAsync()).IsPaused);
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
+        await UnfreezeAsync(Bob);
         await Node.ResumeAsync();
         await PassAsync();
         Assert.Single(Stripe.Transfers);
@@ -214,7 +214,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await RefusedAsync("balance", () => RequestPayoutAsync(Bob, 1));
         await PassAsync(days: 1);
         await AssertHasAsync(Ada, earned: 6_800, locked: 6_800);
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(suspect));
+        await UnfreezeAsync(suspect);
         await PassAsync(days: 1);
         await AssertHasAsync(Bob, earned: 1_700);
     }
@@ -280,7 +280,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await ChargeBackAsync(payment, 1_000);
         await BookAsync(50, "TX-1");
         await Node.ResumeAsync();
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada));
+        await UnfreezeAsync(Ada);
         await DepositAsync(Ada);
         await PassAsync(days: 31);
         await PassAsync(days: 1);

@@ -183,7 +183,7 @@ public class ReversalTests : PaymentTest
         await AssertHasAsync(Eve, held: 340);
         Assert.Equal([Eve, Bob], (await OverviewAsync()).Blocked.Select(one => one.Seller));
 
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada));
+        await UnfreezeAsync(Ada);
         await AssertHasAsync(Bob, earned: 450, locked: doubt == "warning" ? 0 : 450);
     }
 
@@ -295,7 +295,7 @@ public class ReversalTests : PaymentTest
         await PassAsync(days: 29);
         var second = await DepositAsync(Ada);
         await ChargeBackAsync(first, 1_000);
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada));
+        await UnfreezeAsync(Ada);
         await PassAsync(days: 29);
         await AssertHasAsync(Bob, held: 850);
         await ChargeBackAsync(second, 1_000);
@@ -308,7 +308,7 @@ public class ReversalTests : PaymentTest
         var (first, _) = await SellAsync();
         var second = await DepositAsync(Ada);
         await ChargeBackAsync(first, 1_000);
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Ada));
+        await UnfreezeAsync(Ada);
         await PassAsync(days: 15);
         await PassAsync(days: 15);
         await AssertHasAsync(Bob, earned: 850);
@@ -326,7 +326,7 @@ public class ReversalTests : PaymentTest
         var repayment = await DepositAsync(Bob, 850);
         Stripe.OpenInquiry(repayment);
         await PassAsync();
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
+        await UnfreezeAsync(Bob);
         await PassAsync(days: 15);
         await PassAsync(days: 16);
         await AssertHasAsync(Bob, earned: 850, locked: 850);
@@ -451,7 +451,7 @@ public class ReversalTests : PaymentTest
         await SellAsync();
         await PassAsync(days: 30);
         await ChargeBackAsync(lost, 850);
-        await Node.Database.WriteAsync(sql => sql.Unfreeze(Bob));
+        await UnfreezeAsync(Bob);
         var won = await DepositAsync(Bob);
         Stripe.OpenDispute(won, 1_000);
         await PassAsync();

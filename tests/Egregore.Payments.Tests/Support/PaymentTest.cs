@@ -89,6 +89,8 @@ public abstract class PaymentTest : IAsyncLifetime
 
     internal Task FreezeAsync(PeerId player) => Node.Database.WriteAsync(sql => sql.Freeze(player, Freezes.ByOperator));
 
+    internal Task UnfreezeAsync(PeerId player) => Node.Database.WriteAsync(sql => sql.Unfreeze(player));
+
     internal Task TakeDownAsync(Order order)
     {
         Rig.Assets.Removed.Add(order.Item);

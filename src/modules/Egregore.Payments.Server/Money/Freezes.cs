@@ -1,3 +1,4 @@
+using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Server.Storage;
 using Egregore.Payments.Server.Trade;
@@ -52,10 +53,20 @@ internal static class Freezes
     }
 
     /// <summary>It also dismisses fraud warnings. Sales that a dispute or a reversal has locked stay locked.</summary>
+    /// <exception cref="PaymentRefusal">The earnings that its buyers claim cannot reach them yet.</exception>
     public static void Unfreeze(this Sql sql, PeerId player)
     {
-        if (!sql.IsPaused() && sql.IsUnderReview(player))
+        if (sql.IsUnderReview(player) && BuyerClaims.OwedBy(sql, player) > 0)
+        {
+            var first =
+                sql.IsPaused() ? "Resume payments first."
+                : sql.BalanceOf(new(AccountKind.Earned, player)).Reserved > 0
+                    ? "Decline its pending payouts, and wait until they have ended."
+                : null;
+            if (first is not null)
+                throw PaymentRefusal.Conflict("claims", $"This seller owes refunds. {first}");
             BuyerClaims.SettleUnspent(sql, player);
+        }
         var causes = sql.Rows<string>($"DELETE FROM payment_freeze WHERE player = {player} RETURNING cause");
         causes.FindAll(cause => cause.StartsWith(Notice.Fraud, StringComparison.Ordinal)).ForEach(sql.UnlockCause);
         sql.RepayFromUnlocked([player]);
