@@ -8,7 +8,7 @@ namespace Egregore.Server.Api;
 /// <summary>The types of a game's fields as JSON.</summary>
 internal static class GameJson
 {
-    public static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
+    public static readonly JsonSerializerOptions Options = new(JsonSerializerOptions.Web)
     {
         IncludeFields = true,
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,

@@ -11,7 +11,8 @@ namespace Egregore.Payments.Server.Api;
 /// <summary>Turns a handler's result into JSON, and a refusal or an outage into problem details with a code.</summary>
 internal sealed class Answers(Failures failures) : IEndpointFilter
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    // The copy has a type resolver. Otherwise Results.Json sets one, and the first requests race to do that.
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Web)
     {
         Converters = { new JsonStringEnumConverter(), new PlayerConverter() },
     };
