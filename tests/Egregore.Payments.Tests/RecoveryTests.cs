@@ -451,6 +451,32 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         Assert.Single((await OverviewAsync()).Withheld);
     }
 
+    [Fact]
+    public async Task A_sale_that_the_backup_has_in_doubt_comes_before_one_that_matured_minutes_after_the_payout()
+    {
+        var (payment, accomplice) = await SellAsync();
+        await PassAsync(days: 0.002);
+        await DepositAsync(Eve);
+        await BuyAsync(Eve, accomplice.Item);
+        Stripe.OpenInquiry(payment);
+        await PassAsync();
+        BackUp();
+        payment.DisputeStatus = "warning_closed";
+        await PassAsync(days: 29.999);
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        await FreezeAsync(Bob);
+        await PassAsync(days: 1);
+
+        await RestoreAsync();
+        await Node.Reconciliation.CompareAsync(isForced: true);
+        await FreezeAsync(Bob);
+        await TakeDownAsync(accomplice);
+        await Node.ResumeAsync();
+        await AssertHasAsync(Eve, bought: 1_000);
+        await AssertHasAsync(Ada, bought: 150);
+    }
+
     private Task BookAsync(long credits, string reference, int daysAgo = 0) =>
         Node.Database.WriteAsync(sql =>
             Recovery.BookManualPayout(sql, Bob, credits, reference, sql.NowMs - (daysAgo * Times.DayMs))

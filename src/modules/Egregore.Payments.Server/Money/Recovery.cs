@@ -175,9 +175,11 @@ internal static class Recovery
             """
         );
         List<Order> released = [];
-        foreach (var sale in mature.OrderBy(one => Orders.IsBlocked(sql, one)))
+        foreach (var sale in mature.OrderBy(NeedsSkew).ThenBy(one => Orders.IsBlocked(sql, one)))
         {
-            if (sql.UsableOf(earned) >= payout.Credits * Ledger.Credit)
+            // A lock that has ended since the backup is likelier than a wrong clock.
+            var funds = NeedsSkew(sale) ? sql.BalanceOf(earned).Available : sql.UsableOf(earned);
+            if (funds >= payout.Credits * Ledger.Credit)
                 break;
             foreach (var share in Chain.Read(sql, sale.Id).Where(one => one.Credit.Kind == Earned))
             {
@@ -189,5 +191,8 @@ internal static class Recovery
             released.Add(sale);
         }
         return released;
+
+        // The provider counts whole seconds.
+        bool NeedsSkew(Order sale) => sale.ReleaseMs / 1_000 > lastPayoutMs / 1_000;
     }
 }
