@@ -144,6 +144,11 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         await Expect(buyer.Page.Locator("#message")).ToContainTextAsync("Your wallet is frozen");
         await PressAsync(admin, "Pause payments");
         await Expect(admin.Page.GetByText("Payments are paused")).ToBeVisibleAsync();
+        var blocked = await admin.Page.RunAndWaitForResponseAsync(
+            () => PressAsync(admin, "Block a reference"),
+            "**/references/block"
+        );
+        Assert.True(blocked.Ok);
         await PressAsync(admin, "Book a lost payout");
         await Expect(admin.Page.Locator("#payments-player")).ToContainTextAsync("Bought0");
         await admin.PictureAsync("dashboard-paused", "[data-module=payments]");

@@ -477,6 +477,34 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await AssertHasAsync(Ada, bought: 150);
     }
 
+    [Fact]
+    public async Task A_repeated_decline_gives_back_the_deposit_that_has_paid_for_the_lost_payout()
+    {
+        await SellAsync();
+        await PassAsync(days: 30);
+        await DepositAsync(Bob);
+        await OnboardAsync(Bob);
+        var declined = await Node.Payouts.RequestAsync(Bob, "first", 850);
+        BackUp();
+        await Node.Payouts.DeclineAsync(declined.Id, "Wrong account.");
+        await PassAsync();
+        await PayOutAndRestoreAsync();
+        await Node.Payouts.DeclineAsync(declined.Id, "Wrong account.");
+        await PassAsync();
+        await AssertHasAsync(Bob, bought: 1_000);
+    }
+
+    [Fact]
+    public async Task A_blocked_reference_is_credited_only_by_force()
+    {
+        await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
+        await Node.Database.WriteAsync(sql => Recovery.BlockReference(sql, "TX-1"));
+        var deposit = await Node.Deposits.BeginAsync(Ada, "again", 1_000);
+        await RefusedAsync("reference", () => Node.Deposits.RecordAsync(deposit.Id, 1_000, "tx 1"));
+        await Node.Deposits.RecordAsync(deposit.Id, 400, "tx 1", isForced: true);
+        await AssertHasAsync(Ada, bought: 400);
+    }
+
     private Task BookAsync(long credits, string reference, int daysAgo = 0) =>
         Node.Database.WriteAsync(sql =>
             Recovery.BookManualPayout(sql, Bob, credits, reference, sql.NowMs - (daysAgo * Times.DayMs))

@@ -30,6 +30,9 @@ internal static class BooksApi
         Post("/reconcile", "Compares the books with the provider's statement now", () => payments.ReconcileAsync());
         Post("/pause", "Stops purchases, releases and payouts", () => database.WriteAsync(Pauses.Pause));
         Post("/resume", "Reconciles, and ends a pause", () => payments.ResumeAsync());
+        Post("/references/block", "Blocks the reference of a refunded manual deposit", (BooksRequest? body) =>
+            database.WriteAsync(sql => Recovery.BlockReference(sql, body?.Reference))
+        );
 
         Change("/players/{id}/grant", "Grants free credit", (id, body) =>
             payments.Shop.GrantAsync(Input.Player(id), Input.Text(body.Reference, "reference"), body.Credits)

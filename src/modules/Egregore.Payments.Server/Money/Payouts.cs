@@ -47,7 +47,10 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         if (payout.State != PayoutState.Pending)
             throw PaymentRefusal.Conflict("final", $"{id} has ended already, as {payout.State}.");
         sql.EndPending(id, result.IsPaid);
-        new Chain(sql, id).RepayDebt(payout.Player);
+        var chain = new Chain(sql, id);
+        chain.RepayDebt(payout.Player);
+        if (!result.IsPaid)
+            Repayments.KeepBought(sql, chain, sql.FindTransfer(id)!, payout.Player);
         Reconciliation.NoteBooked(sql, result.Reference);
         sql.Run(
             $"UPDATE payment_payout SET state = {state}, reference = {result.Reference}, due_ms = 0 WHERE id = {id}"

@@ -42,6 +42,16 @@ internal static class Recovery
         );
     }
 
+    /// <summary>Marks the reference of a refunded manual deposit as used. That needs no help from its player.</summary>
+    public static void BlockReference(Sql sql, string? reference) =>
+        sql.Run(
+            $"""
+            INSERT INTO payment_reference
+            VALUES ({Input.Normalize(Input.Text(reference?.Trim(), "reference"))}, 'a deposit that you have refunded')
+            ON CONFLICT DO NOTHING
+            """
+        );
+
     /// <summary>An unknown transfer proves a restore, so it also pauses payments.</summary>
     public static void BookTransfer(Sql sql, string transfer, Origin origin)
     {

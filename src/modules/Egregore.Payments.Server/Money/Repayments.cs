@@ -18,8 +18,16 @@ internal static class Repayments
     /// <param name="debtor">The buyer, or the seller who has repaid the buyer's claim.</param>
     public static void KeepBought(Sql sql, Chain refund, string order, PeerId debtor)
     {
-        if (Chain.Read(sql, order).Find(leg => leg.Debit.Kind == Earned) is not { Debit: var earned } payment)
+        if (Chain.Read(sql, order).Find(leg => leg.Debit.Kind == Earned) is not { } payment)
             return;
+        var returned = refund.Added.Where(leg => leg.Credit == payment.Debit).Sum(leg => leg.Amount);
+        KeepBought(sql, refund, payment with { Amount = returned }, debtor);
+    }
+
+    /// <summary>The same for any payment from earnings whose amount has just returned, such as a payout.</summary>
+    public static void KeepBought(Sql sql, Chain refund, Transfer payment, PeerId debtor)
+    {
+        var earned = payment.Debit;
         var (id, debt, bought) = ($"rebought-{debtor}", new Account(Debt, debtor), new Account(Bought, debtor));
         var earlier = Chain.Read(sql, id);
         // Bought credit is what a reversed deposit owes, so that stands in for nothing. Nor does what was given back.
@@ -37,7 +45,7 @@ internal static class Repayments
         long[] limits =
         [
             substituted - earlier.Where(one => one.Number > payment.Number).Sum(one => one.Amount),
-            refund.Added.Where(leg => leg.Credit == earned).Sum(leg => leg.Amount),
+            payment.Amount,
             sql.BalanceOf(earned).Available - sql.LockedSalesOf(earned.Player),
         ];
         if (limits.Min() is > 0 and var amount)

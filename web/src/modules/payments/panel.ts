@@ -89,6 +89,12 @@ function totals(overview: Overview): Cell[] {
       ['Their work in a cloud', money(cloud)],
     ]),
     terms.provider === 'Stripe' && note(`Reconciled on ${day(reconciledMs)}. `, action('Reconcile now', 'reconcile')),
+    isPaused &&
+      terms.provider === 'Manual' &&
+      note(
+        'After a restore, block each transfer that you have refunded since the backup. ',
+        action('Block a reference', 'references/block', asked('The reference of the payment that you had received:')),
+      ),
     note(
       isPaused
         ? action(
