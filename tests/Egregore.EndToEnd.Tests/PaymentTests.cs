@@ -23,6 +23,7 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         var options = With([
             .. await stripe.StartAsync(site),
             "Payments:PayoutMin=1",
+            "Payments:PayoutDelayHours=0",
             "Payments:HelperPercent=2",
             "Payments:HelperCoreHourPay=1e9",
             "Helpers:Coordinator:SendFuel=0",
@@ -213,6 +214,8 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await UntilAsync(server, "SELECT COUNT(*) FROM payment_payout WHERE state = 'Pending'");
             await admin.Page.ReloadAsync();
             await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToBeVisibleAsync();
+            await Expect(admin.Page.GetByText("Do not send it before")).ToBeVisibleAsync();
+            await admin.PictureAsync("dashboard-payout", "[data-module=payments]");
             await PressAsync(admin, decision);
             await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToHaveCountAsync(0);
             await Expect(creator.Page.Locator("#wallet")).ToContainTextAsync(new Regex($"{state}.*Our note"));

@@ -505,6 +505,61 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await AssertHasAsync(Ada, bought: 400);
     }
 
+    [Theory]
+    [InlineData(48)]
+    [InlineData(0)]
+    public async Task A_payout_is_not_charged_to_the_royalties_of_a_frozen_seller(int delayHours)
+    {
+        await RestartAsync(Rig.Options with { PayoutDelayHours = delayHours });
+        var remix = await ListAsync(new(1, 4), 5_000, original: await ListAsync(Bob, 0));
+        await DepositAsync(Eve, 5_000);
+        var honest = await BuyAsync(Eve, remix, 5_000);
+        await PassAsync(days: 0.1);
+        var (_, accomplice) = await SellAsync();
+        await PassAsync(days: 29.5);
+        BackUp();
+        await FreezeAsync(honest.Seller);
+        await PassAsync(days: 0.5);
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync(days: 0.5);
+        Assert.Equal(delayHours == 0 ? 1 : 0, Stripe.Transfers.Count);
+
+        await RestoreAsync();
+        await TakeDownAsync(honest);
+        await TakeDownAsync(accomplice);
+        await Node.ResumeAsync();
+        await AssertHasAsync(Eve, bought: 5_000);
+        await AssertHasAsync(Ada, bought: delayHours == 0 ? 150 : 1_000);
+        Assert.Equal(delayHours == 0, (await OverviewAsync()).Mismatches.Exists(one => one.What.Contains("a guess")));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(720)]
+    public async Task A_backup_within_the_payout_delay_knows_the_payout_and_a_decline_does_not_wait(int hours)
+    {
+        await RestartAsync(Rig.Options with { PayoutDelayHours = hours });
+        await SellAsync();
+        await PassAsync(days: 30);
+        await RequestPayoutAsync(Bob, 850);
+        await Node.Payouts.DeclineAsync((await OverviewAsync()).Payouts[0].Id, "Wrong account.");
+        await PassAsync();
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync(days: (hours - 0.1) / 24);
+        Assert.Empty(Stripe.Transfers);
+        Assert.Empty((await OverviewAsync()).Alerts);
+        BackUp();
+        await PassAsync(days: 0.01);
+        Assert.Single(Stripe.Transfers);
+
+        await RestoreAsync();
+        await Node.ResumeAsync();
+        await PassAsync();
+        Assert.Single(Stripe.Transfers);
+        Assert.Empty((await OverviewAsync()).Alerts);
+        await AssertHasAsync(Bob);
+    }
+
     private Task BookAsync(long credits, string reference, int daysAgo = 0) =>
         Node.Database.WriteAsync(sql =>
             Recovery.BookManualPayout(sql, Bob, credits, reference, sql.NowMs - (daysAgo * Times.DayMs))

@@ -57,6 +57,13 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(1, Product.PriceMax)]
     public int PayoutMin { get; init; } = 1_000;
 
+    /// <summary>
+    /// How many hours a requested payout waits before it is sent. Keep it longer than the time between backups, so that
+    /// a restored ledger knows every payout.
+    /// </summary>
+    [Range(0, 720)]
+    public int PayoutDelayHours { get; init; } = 48;
+
     /// <summary>For how many days earnings are held. No money of a deposit is paid out within this time.</summary>
     [Range(0, 365)]
     public int HoldDays { get; init; } = 30;

@@ -29,7 +29,7 @@ public abstract class PaymentTest : IAsyncLifetime
     public Task InitializeAsync()
     {
         Rig = new() { Sign = StripeJudge.Sign, OpenDatabase = OpenDatabase };
-        return RestartAsync(Rig.Options);
+        return RestartAsync(Rig.Options with { PayoutDelayHours = 0 });
     }
 
     public async Task DisposeAsync()

@@ -47,7 +47,7 @@ internal sealed class MoneyRun(MoneyRig rig, ulong seed, int months = MoneyRepor
                 await CashOutAsync(player);
             if (_random.Chance(0.3))
                 await ActAsync(MoneyCheck.Ring);
-            await PassAsync(0);
+            await PassAsync(rig.Options.PayoutDelayHours * Times.HourMs);
         }
 
         // The outages end, the operator lets frozen payouts go, and everything that is open has to settle.

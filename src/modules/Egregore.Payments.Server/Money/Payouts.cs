@@ -37,6 +37,8 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
 
     public bool IsManual => provider.Name == PaymentProvider.Manual;
 
+    private long DelayMs => options.PayoutDelayHours * Times.HourMs;
+
     public static Payout? Find(Sql sql, string id) => sql.Find<Payout>($"SELECT * FROM payment_payout WHERE id = {id}");
 
     public static void End(Sql sql, string id, PayoutResult result)
@@ -113,6 +115,8 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
                 sql.Run($"UPDATE payment_payout SET reference = {why} WHERE id = {id}");
             else
                 End(sql, id, new(IsPaid: false, why));
+            // It need not wait for its delay. Any other due time can be the lease of a running attempt.
+            sql.Run($"UPDATE payment_payout SET due_ms = at_ms WHERE id = {id} AND due_ms = {payout.AtMs + DelayMs}");
         });
 
     public async Task SendAsync()
@@ -162,7 +166,8 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         sql.Run(
             $"""
             INSERT INTO payment_payout
-            VALUES ({id}, {player}, {provider.Name}, {payee}, {credits}, {sql.NowMs}, 'Pending', '', {sql.NowMs})
+            VALUES ({id}, {player}, {provider.Name}, {payee}, {credits}, {sql.NowMs}, 'Pending', '',
+              {sql.NowMs + DelayMs})
             """
         );
         return Find(sql, id)!;
@@ -185,7 +190,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
     {
         if (FindDue(sql) is not { } payout)
             return null;
-        var dueMs = Times.RetryAt(sql.NowMs, payout.AtMs, LeaseMs);
+        var dueMs = Times.RetryAt(sql.NowMs, payout.AtMs + DelayMs, LeaseMs);
         sql.Run($"UPDATE payment_payout SET due_ms = {dueMs} WHERE id = {payout.Id}");
         // Only the operator knows whether a manual payout has left already.
         return !IsManual && sql.HasShortfall(payout.Player)

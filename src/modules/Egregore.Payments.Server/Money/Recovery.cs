@@ -185,7 +185,8 @@ internal static class Recovery
             """
         );
         List<Order> released = [];
-        foreach (var sale in mature.OrderBy(NeedsSkew).ThenBy(one => Orders.IsBlocked(sql, one)))
+        // The payout proves that its own player was not frozen, but not that the sellers of its royalties were not.
+        foreach (var sale in mature.OrderBy(one => (NeedsSkew(one), IsRoyalty(one), Orders.IsBlocked(sql, one))))
         {
             // A lock that has ended since the backup is likelier than a wrong clock.
             var funds = NeedsSkew(sale) ? sql.BalanceOf(earned).Available : sql.UsableOf(earned);
@@ -200,7 +201,14 @@ internal static class Recovery
             Orders.Release(sql, sale);
             released.Add(sale);
         }
+        if (released.Count > 0 && released.Count < mature.Count)
+        {
+            var what = $"The sales that have funded the lost payout {payout.Reference} of {payout.Player} are a guess.";
+            Reconciliation.Report(sql, $"{payout.Id}-guess", what);
+        }
         return released;
+
+        bool IsRoyalty(Order sale) => sale.Kind == OrderKind.Asset && sale.Seller != payout.Player;
 
         // The provider counts whole seconds.
         bool NeedsSkew(Order sale) => sale.ReleaseMs / 1_000 > lastPayoutMs / 1_000;

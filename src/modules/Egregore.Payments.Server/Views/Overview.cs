@@ -184,12 +184,11 @@ internal sealed class Overview
             yield return "The books differ from the provider's statement, or from the game.";
         if (Disputes.Exists(one => one.State == DepositState.Disputed))
             yield return "A dispute is open. Answer it at the provider before its deadline.";
-        if (Payouts.Exists(one => one.AtMs < yesterdayMs))
-            yield return "A payout has been pending for more than a day.";
+        var overdueMs = yesterdayMs - (Terms.PayoutDelayHours * Times.HourMs);
+        if (Payouts.Exists(one => one.AtMs < overdueMs))
+            yield return "A payout has been due for more than a day.";
         if (
-            sql.Exists(
-                $"SELECT 1 FROM payment_payout WHERE reference = {PayoutResult.NoFunds} AND at_ms > {yesterdayMs}"
-            )
+            sql.Exists($"SELECT 1 FROM payment_payout WHERE reference = {PayoutResult.NoFunds} AND at_ms > {overdueMs}")
         )
         {
             yield return "A payout has failed, because your balance at the provider is too low.";

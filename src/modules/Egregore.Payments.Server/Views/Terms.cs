@@ -25,6 +25,8 @@ internal sealed class Terms(PaymentSystem payments)
 
     public int PayoutMin => _options.PayoutMin;
 
+    public int PayoutDelayHours => _options.PayoutDelayHours;
+
     public int HoldDays => _options.HoldDays;
 
     public int RefundHours => Math.Min(_options.RefundHours, 24 * HoldDays);

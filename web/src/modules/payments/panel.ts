@@ -110,6 +110,7 @@ function totals(overview: Overview): Cell[] {
 function queues(overview: Overview): Cell[] {
   const { terms, mismatches, disputes, fraudWarnings, blocked, debtors, claimants, frozen } = overview;
   const money = (credits: number) => formatMoney(credits, terms);
+  const dueMs = (requestedMs: number) => requestedMs + terms.payoutDelayHours * 3_600_000;
   return [
     list('Mismatches', mismatches, ({ id, what }) => entry(what, id, action('Dismiss', `mismatches/${id}/dismiss`))),
     list('Disputes', disputes, ({ state, charge, player, credits }) =>
@@ -159,6 +160,9 @@ function queues(overview: Overview): Cell[] {
         `${money(credits)} to ${payee}`,
         h('span', {}, `${day(atMs)} · ${id} · `, link(player)),
         overview.unsafePayouts.includes(id) && warning('Do not send it.'),
+        provider === 'Manual' &&
+          Date.now() < dueMs(atMs) &&
+          warning(`Do not send it before ${new Date(dueMs(atMs)).toLocaleString()}.`),
         provider === 'Manual' && action('Sent', `payouts/${id}/record`, asked('The reference of your transfer:')),
         reference
           ? 'Being declined'

@@ -9,6 +9,7 @@ export interface Terms extends Currency {
   depositMin: number;
   depositMax: number;
   payoutMin: number;
+  payoutDelayHours: number;
   holdDays: number;
   refundHours: number;
   creatorPercent: number;

@@ -84,6 +84,7 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
     const onboard = (text = '') => act(() => ask('onboard', { text }));
     return [
       note(`Earnings can be paid out after ${terms.holdDays} days, from ${price(terms.payoutMin, terms)}.`),
+      terms.payoutDelayHours > 0 && note(`A payout is sent after a ${terms.payoutDelayHours}-hour wait.`),
       terms.hasManualPayouts
         ? field('Bank account or wallet address', { value: payee ?? '', maxLength: 200 }, 'Save', onboard)
         : button(payee ? 'Review your payout details' : 'Set up payouts', onboard),
