@@ -321,6 +321,7 @@ public class ClaimTests : PaymentTest
     [Fact]
     public async Task A_seller_stays_frozen_until_its_unsent_payout_can_reach_its_buyer()
     {
+        await RestartAsync(Rig.Options with { ManualPayouts = true });
         var payment = await DepositAsync(Bob);
         await BuyAsync(Bob, await ListAsync(Ada));
         var honest = await SellToEveAsync();
@@ -328,14 +329,54 @@ public class ClaimTests : PaymentTest
         await FreezeAsync(Bob);
         await TakeDownAsync(honest);
         await ChargeBackAsync(payment, 1_000);
-        await Node.Payouts.DeclineAsync(Assert.Single((await OverviewAsync()).Payouts).Id, "Taken down.");
         await RefusedAsync("claims", () => UnfreezeAsync(Bob));
-        await PassAsync();
+        await Node.Payouts.DeclineAsync(Assert.Single((await OverviewAsync()).Payouts).Id, "Taken down.");
         await Node.Database.WriteAsync(Pauses.Pause);
         await RefusedAsync("claims", () => UnfreezeAsync(Bob));
         await Node.ResumeAsync();
         await UnfreezeAsync(Bob);
         await AssertHasAsync(Eve, bought: 1_000);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_takedown_refunds_from_a_waiting_payout_before_a_deposit_or_a_later_sale(bool isManual)
+    {
+        await RestartAsync(Rig.Options with { PayoutDelayHours = 48, ManualPayouts = isManual });
+        var (_, honest) = await SellAsync();
+        await SellToEveAsync();
+        await RequestPayoutAsync(Bob, 850);
+        await DepositAsync(Bob);
+        await PassAsync(days: 1);
+        await TakeDownAsync(honest);
+        await AssertHasAsync(Ada, bought: 1_000);
+        await AssertHasAsync(Bob, bought: 1_000, earned: 850);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_later_release_does_not_revive_a_payout_of_locked_earnings(bool isManualAndDue)
+    {
+        await RestartAsync(
+            Rig.Options with
+            {
+                PayoutDelayHours = isManualAndDue ? 0 : 48,
+                ManualPayouts = isManualAndDue,
+            }
+        );
+        var (payment, _) = await SellAsync();
+        await PassAsync(days: 1);
+        await DepositAsync(Eve);
+        await BuyAsync(Eve, await ListAsync(Bob));
+        await PassAsync(days: 29);
+        await RequestPayoutAsync(Bob, 850);
+        Stripe.WarnOfFraud(payment);
+        await PassAsync(days: 1);
+        await PassAsync(days: 2);
+        Assert.Empty(Stripe.Transfers);
+        Assert.Equal(isManualAndDue ? 1 : 0, (await OverviewAsync()).UnsafePayouts.Count);
     }
 
     /// <summary>Eve buys another asset of Bob's, and the order is released.</summary>

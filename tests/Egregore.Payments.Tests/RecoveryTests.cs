@@ -553,6 +553,7 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         Assert.Single(Stripe.Transfers);
 
         await RestoreAsync();
+        await FreezeAsync(Bob);
         await Node.ResumeAsync();
         await PassAsync();
         Assert.Single(Stripe.Transfers);

@@ -32,6 +32,8 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
     /// <summary>Longer than an attempt can take, so that only one node at a time sends a payout.</summary>
     private const long LeaseMs = 5 * Times.MinuteMs;
 
+    private const string Uncovered = "Some of these earnings are now locked or owed.";
+
     private readonly Dictionary<PeerId, int> _setupsToday = [];
     private long _today;
 
@@ -58,6 +60,21 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
             $"UPDATE payment_payout SET state = {state}, reference = {result.Reference}, due_ms = 0 WHERE id = {id}"
         );
     }
+
+    /// <summary>Cancels a player's pending payouts. Those that may have left are only marked for that.</summary>
+    public static void StopAll(Sql sql, PeerId player)
+    {
+        var pending = sql.Rows<string>(
+            $"SELECT id FROM payment_payout WHERE player = {player} AND due_ms > 0 AND reference = ''"
+        );
+        pending.ForEach(id => Stop(sql, id, Uncovered));
+    }
+
+    /// <summary>Call it before any release, which could cover a shortfall without being in a backup.</summary>
+    public static void StopUncovered(Sql sql) =>
+        sql.Rows<PeerId>($"SELECT DISTINCT player FROM payment_payout WHERE due_ms > 0 AND reference = ''")
+            .FindAll(sql.HasShortfall)
+            .ForEach(player => StopAll(sql, player));
 
     public string? PayeeOf(Sql sql, PeerId player) =>
         sql.Find<string>($"SELECT payee FROM payment_payee WHERE player = {player} AND provider = {provider.Name}");
@@ -104,19 +121,17 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         });
 
     /// <summary>
-    /// Returns a payout to its wallet. One through the provider ends at its next attempt, and only if no earlier
-    /// attempt has sent it.
+    /// Returns a payout to its wallet. After its delay, one through the provider ends at its next attempt, and only if
+    /// no earlier attempt has sent it.
     /// </summary>
     public Task DeclineAsync(string id, string? reason) =>
         database.WriteAsync(sql =>
         {
             var (payout, why) = (Find(sql, id) ?? throw PaymentRefusal.Unknown("payout"), Input.Text(reason, "reason"));
             if (payout is { Provider: PaymentProvider.Stripe, State: PayoutState.Pending })
-                sql.Run($"UPDATE payment_payout SET reference = {why} WHERE id = {id}");
+                Stop(sql, id, why);
             else
                 End(sql, id, new(IsPaid: false, why));
-            // It need not wait for its delay. Any other due time can be the lease of a running attempt.
-            sql.Run($"UPDATE payment_payout SET due_ms = at_ms WHERE id = {id} AND due_ms = {payout.AtMs + DelayMs}");
         });
 
     public async Task SendAsync()
@@ -128,8 +143,18 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         }
     }
 
+    private static void Stop(Sql sql, string id, string reason)
+    {
+        if (sql.Exists($"SELECT 1 FROM payment_payout WHERE id = {id} AND is_attempted = 0 AND due_ms > {sql.NowMs}"))
+            End(sql, id, new(IsPaid: false, reason));
+        else
+            sql.Run($"UPDATE payment_payout SET reference = {reason} WHERE id = {id}");
+    }
+
+    // Only the operator knows whether a manual payout has left already.
     private async Task<PayoutResult?> AttemptAsync(Payout payout) =>
-        await provider.FindTransferAsync(payout.Id) is { } transfer ? new(IsPaid: true, transfer)
+        IsManual ? null
+        : await provider.FindTransferAsync(payout.Id) is { } transfer ? new(IsPaid: true, transfer)
         : payout.Reference is not "" ? new(IsPaid: false, payout.Reference)
         : await provider.PayAsync(
             payout.Id,
@@ -167,7 +192,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
             $"""
             INSERT INTO payment_payout
             VALUES ({id}, {player}, {provider.Name}, {payee}, {credits}, {sql.NowMs}, 'Pending', '',
-              {sql.NowMs + DelayMs})
+              {sql.NowMs + DelayMs}, 0)
             """
         );
         return Find(sql, id)!;
@@ -191,13 +216,7 @@ internal sealed class Payouts(PaymentDatabase database, PaymentOptions options, 
         if (FindDue(sql) is not { } payout)
             return null;
         var dueMs = Times.RetryAt(sql.NowMs, payout.AtMs + DelayMs, LeaseMs);
-        sql.Run($"UPDATE payment_payout SET due_ms = {dueMs} WHERE id = {payout.Id}");
-        // Only the operator knows whether a manual payout has left already.
-        return !IsManual && sql.HasShortfall(payout.Player)
-            ? payout with
-            {
-                Reference = "Some of these earnings are now locked or owed.",
-            }
-            : payout;
+        sql.Run($"UPDATE payment_payout SET due_ms = {dueMs}, is_attempted = 1 WHERE id = {payout.Id}");
+        return sql.HasShortfall(payout.Player) ? payout with { Reference = Uncovered } : payout;
     }
 }

@@ -62,6 +62,7 @@ internal sealed class Reconciliation(PaymentDatabase database, PaymentOptions op
             if (sql.IsPaused() || Deposits.AreUnchecked(sql))
                 return;
             Recovery.UpdateLocks(sql);
+            Payouts.StopUncovered(sql);
             sql.UnlockRepayments(nowMs - (options.HoldDays * Times.DayMs));
             Orders.FindMature(sql, nowMs).ForEach(order => Orders.Release(sql, order));
             BuyerClaims.SettleAll(sql);

@@ -56,9 +56,15 @@ internal static class Recovery
     public static void BookTransfer(Sql sql, string transfer, Origin origin)
     {
         var known = Payouts.Find(sql, origin.Id);
-        // A pending payout finds its own transfer. Since the restore, its id may have been used for another amount.
-        if (PlayerOf(sql, origin) is not { } player || known?.Credits == origin.Credits)
+        if (PlayerOf(sql, origin) is not { } player)
             return;
+        // Since the restore, its id may have been used for another amount.
+        if (known?.Credits == origin.Credits)
+        {
+            if (known.State == PayoutState.Pending)
+                Payouts.End(sql, known.Id, new(IsPaid: true, transfer));
+            return;
+        }
         var id = known is null ? origin.Id : $"{origin.Id}-{transfer}";
         if (Payouts.Find(sql, id) is not null)
             return;
@@ -145,7 +151,7 @@ internal static class Recovery
         sql.Run(
             $"""
             INSERT INTO payment_payout
-            VALUES ({id}, {player}, {provider}, {payee}, {credits}, {atMs}, {state}, {reference}, 0)
+            VALUES ({id}, {player}, {provider}, {payee}, {credits}, {atMs}, {state}, {reference}, 0, 1)
             """
         );
         var (chain, amount) = (new Chain(sql, id), checked(credits * Ledger.Credit));

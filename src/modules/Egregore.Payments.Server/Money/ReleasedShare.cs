@@ -31,6 +31,13 @@ internal sealed record ReleasedShare(PeerId Seller, long Entry, long Amount, lon
     /// <summary>What its seller still has of it.</summary>
     public long Unspent(Sql sql) => Math.Clamp(Unclaimed(sql) - LaterShares(sql), Secured, Amount);
 
+    /// <summary>Before a refund: stops the payouts that may hold a part of it.</summary>
+    public void RecallFromPayouts(Sql sql)
+    {
+        if (sql.BalanceOf(Account).Reserved > 0 && Unspent(sql) < Amount)
+            Payouts.StopAll(sql, Seller);
+    }
+
     /// <summary>
     /// What its refund may take. That includes later shares, which the seller could cash out anyway, unless the
     /// operator has frozen them for their own buyers.

@@ -11,3 +11,6 @@ UPDATE payment_claim SET entry = (
 -- The credits that open disputes have withdrawn.
 ALTER TABLE payment_deposit ADD COLUMN disputed bigint NOT NULL DEFAULT 0;
 UPDATE payment_deposit SET disputed = credits - credited WHERE state = 'Disputed';
+
+-- Until a payout's first attempt, its due time is the end of its delay.
+ALTER TABLE payment_payout ADD COLUMN is_attempted bigint NOT NULL DEFAULT 1;

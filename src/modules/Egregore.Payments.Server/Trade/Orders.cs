@@ -184,6 +184,8 @@ internal static class Orders
             RefillBudget(sql, part.Credit, part.Amount, note);
 
         var undone = shares.Select(share => (share, ReleasedShare.Find(sql, share))).ToList();
+        foreach (var (_, released) in undone)
+            released?.RecallFromPayouts(sql);
         sql.DropLocks(order.Id);
         var chain = new Chain(sql, RefundChain(order.Id));
         foreach (var (share, released) in undone)

@@ -58,7 +58,7 @@ internal sealed class Overview
     /// <summary>Pending ones.</summary>
     public required List<Payout> Payouts { get; init; }
 
-    /// <summary>The pending payouts whose receiver is frozen, or owes or may owe a part of them.</summary>
+    /// <summary>The pending payouts whose receiver is frozen, or has owed or may owe a part of them.</summary>
     public required List<string> UnsafePayouts { get; init; }
 
     public required List<PlayerSum> Debtors { get; init; }
@@ -145,7 +145,12 @@ internal sealed class Overview
             Payouts = payouts,
             UnsafePayouts =
             [
-                .. from one in payouts where sql.HasShortfall(one.Player) || sql.IsFrozen(one.Player) select one.Id,
+                .. from one in payouts
+                where
+                    one is { Provider: PaymentProvider.Manual, Reference: not "" }
+                    || sql.HasShortfall(one.Player)
+                    || sql.IsFrozen(one.Player)
+                select one.Id,
             ],
             Debts = -net.Values.Sum(one => Math.Min(0, one)),
             Debtors = Largest(-1),

@@ -158,13 +158,19 @@ function queues(overview: Overview): Cell[] {
     list('Pending payouts', overview.payouts, ({ id, atMs, credits, payee, player, provider, reference }) =>
       entry(
         `${money(credits)} to ${payee}`,
-        h('span', {}, `${day(atMs)} · ${id} · `, link(player)),
-        overview.unsafePayouts.includes(id) && warning('Do not send it.'),
-        provider === 'Manual' &&
-          Date.now() < dueMs(atMs) &&
-          warning(`Do not send it before ${new Date(dueMs(atMs)).toLocaleString()}.`),
+        h(
+          'span',
+          {},
+          `${day(atMs)} · ${id} · `,
+          link(player),
+          overview.unsafePayouts.includes(id)
+            ? warning('Do not send it.')
+            : provider === 'Manual' && Date.now() < dueMs(atMs)
+              ? warning(`Do not send it before ${new Date(dueMs(atMs)).toLocaleString()}.`)
+              : '',
+        ),
         provider === 'Manual' && action('Sent', `payouts/${id}/record`, asked('The reference of your transfer:')),
-        reference
+        reference && provider !== 'Manual'
           ? 'Being declined'
           : action('Decline', `payouts/${id}/decline`, asked('The reason, which the player reads:')),
       ),
