@@ -379,6 +379,20 @@ public class ClaimTests : PaymentTest
         Assert.Equal(isManualAndDue ? 1 : 0, (await OverviewAsync()).UnsafePayouts.Count);
     }
 
+    [Fact]
+    public async Task A_frozen_author_who_has_bought_a_remix_of_its_own_asset_is_refunded_in_full()
+    {
+        await DepositAsync(Bob);
+        var order = await BuyAsync(Bob, await ListAsync(Eve, original: await ListAsync(Bob, 0)));
+        await PassAsync(days: 30);
+        var parked = await BuyAsync(Bob, await ListAsync(Ada, 170), 170);
+        await FreezeAsync(Bob);
+        await TakeDownAsync(order);
+        await Node.Shop.RefundAsync(parked.Id, Bob);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Bob, bought: 1_000);
+    }
+
     /// <summary>Eve buys another asset of Bob's, and the order is released.</summary>
     private async Task<Order> SellToEveAsync()
     {

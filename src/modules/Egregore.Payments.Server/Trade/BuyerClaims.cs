@@ -103,7 +103,9 @@ internal static class BuyerClaims
         chain.MoveUpTo(claims, Escrow, amount, Reason.Refund);
         foreach (var payment in Chain.Read(sql, order).Where(leg => leg.Credit.Kind == Escrow))
         {
-            var returned = earlier.Where(leg => leg.Credit == payment.Debit).Sum(leg => leg.Amount);
+            var returned = earlier
+                .Where(leg => leg.Debit.Kind == Escrow && leg.Credit == payment.Debit)
+                .Sum(leg => leg.Amount);
             chain.MoveUpTo(Escrow, payment.Debit, payment.Amount - returned, Reason.Refund);
         }
         chain.RepayDebt(claims.Player);

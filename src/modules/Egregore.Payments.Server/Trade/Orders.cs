@@ -48,15 +48,9 @@ internal static class Orders
         if (left > 0)
             throw PaymentRefusal.Conflict("balance", $"You need {Math.Ceiling(Ledger.InCredits(left))} more credits.");
 
-        Distribute(sql, chain, Escrow, shares, rest: Revenue);
+        Distribute(chain, Escrow, shares, rest: Revenue);
         var sellers = shares.Where(share => share.To.Kind == Earned);
-        Distribute(
-            sql,
-            chain,
-            GrantedEscrow,
-            sellers.Select(one => one with { To = new(Granted, one.To.Player) }),
-            Grants
-        );
+        Distribute(chain, GrantedEscrow, sellers.Select(one => one with { To = new(Granted, one.To.Player) }), Grants);
         var releaseMs = sql.NowMs + (holdDays * Times.DayMs);
         sql.Run(
             $"""
@@ -161,17 +155,17 @@ internal static class Orders
         || sql.HasShortfall(buyer)
         || sql.Exists($"SELECT 1 FROM payment_deposit WHERE player = {buyer} AND state = 'Disputed'");
 
-    // Between orders, all credit in escrow is reserved, so what is available belongs to the current one.
-    private static void Distribute(Sql sql, Chain chain, Account escrow, IEnumerable<Share> shares, Account rest)
+    private static void Distribute(Chain chain, Account escrow, IEnumerable<Share> shares, Account rest)
     {
-        var amount = sql.BalanceOf(escrow).Available;
+        var amount = chain.Added.Where(leg => leg.Credit == escrow).Sum(leg => leg.Amount);
         foreach (var (to, basisPoints, reason) in shares)
         {
             // A player's budget pays helpers at once. Their earnings are held in turn.
             var phase = to is { Kind: HelperBudget, Player.IsNone: false } ? Phase.Immediate : Phase.Pending;
             chain.Move(escrow, to, (long)((Int128)amount * basisPoints / Whole), reason, phase);
         }
-        chain.Move(escrow, rest, sql.BalanceOf(escrow).Available, Reason.Commission, Phase.Pending);
+        var shared = chain.Added.Where(leg => leg.Debit == escrow).Sum(leg => leg.Amount);
+        chain.Move(escrow, rest, amount - shared, Reason.Commission, Phase.Pending);
     }
 
     private static void Undo(Sql sql, Order order, string note, bool isReversal)
