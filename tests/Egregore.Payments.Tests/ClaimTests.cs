@@ -393,6 +393,42 @@ public class ClaimTests : PaymentTest
         await AssertHasAsync(Bob, bought: 1_000);
     }
 
+    [Fact]
+    public async Task A_new_claim_does_not_take_repayments_that_a_small_deposit_has_delayed()
+    {
+        var (_, honest) = await SellAndPayOutAsync();
+        await TakeDownAsync(honest);
+        await SellAsync();
+        await DepositAsync(Eve);
+        var accomplice = await BuyAsync(Eve, await ListAsync(Bob));
+        await PassAsync(days: 10);
+        await DepositAsync(Bob, 500);
+        await PassAsync(days: 20);
+        await RequestPayoutAsync(Bob, 850);
+        await PassAsync();
+        await TakeDownAsync(accomplice);
+        await PassAsync(days: 10);
+        await AssertHasAsync(Ada, bought: 1_000);
+        await AssertHasAsync(Eve, bought: 650);
+    }
+
+    [Fact]
+    public async Task A_repayment_that_was_charged_back_gives_its_claim_no_precedence()
+    {
+        var (_, accomplice) = await SellAndPayOutAsync();
+        var honest = await SellToEveAsync();
+        var parked = await BuyAsync(Bob, await ListAsync(Ada, 850), 850);
+        await TakeDownAsync(accomplice);
+        var payment = await DepositAsync(Bob, 850);
+        await TakeDownAsync(honest);
+        await ChargeBackAsync(payment, 850);
+        await Node.Shop.RefundAsync(parked.Id, buyer: null);
+        await UnfreezeAsync(Bob);
+        await PassAsync(days: 29);
+        await PassAsync(days: 1);
+        await AssertHasAsync(Eve, bought: 1_000);
+    }
+
     /// <summary>Eve buys another asset of Bob's, and the order is released.</summary>
     private async Task<Order> SellToEveAsync()
     {

@@ -235,6 +235,7 @@ internal sealed class Deposits(
         if (change > 0 && deposit.State != DepositState.Open)
             RestoreEarnings(sql, chain, deposit, change);
         chain.RepayDebt(player, exempt: wasDisputed && change > 0 ? UnpaidOf(sql, deposit, change) : unspent);
+        BuyerClaims.AssignRepayments(sql, player);
         Reconciliation.NoteBooked(sql, status.Charge);
         UpdateDoubt(sql, deposit, status, isSpentCreditReversed: unspent < -change);
         if (credits < 0)

@@ -8,6 +8,9 @@ UPDATE payment_claim SET entry = (
   SELECT COALESCE(MAX(number), 0) FROM ledger_transfer WHERE credit = 'Earned:' || seller
     AND id LIKE SUBSTR(transfer, 1, LENGTH(transfer) - LENGTH('-refund/0')) || '/_:end');
 
+-- The part of a claim that its seller has repaid, and that waits for the end of the seller's locks.
+ALTER TABLE payment_claim ADD COLUMN repaid bigint NOT NULL DEFAULT 0;
+
 -- The credits that open disputes have withdrawn.
 ALTER TABLE payment_deposit ADD COLUMN disputed bigint NOT NULL DEFAULT 0;
 UPDATE payment_deposit SET disputed = credits - credited WHERE state = 'Disputed';

@@ -24,8 +24,33 @@ internal static class BuyerClaims
         refund.Move(share.Account, Escrow, share.Amount - missing, Reason.Refund);
         if (missing == 0)
             return;
-        sql.Run($"INSERT INTO payment_claim VALUES ({refund.NextId}, {share.Seller}, {missing}, {share.Entry})");
+        AssignRepayments(sql, share.Seller);
+        sql.Run($"INSERT INTO payment_claim VALUES ({refund.NextId}, {share.Seller}, {missing}, {share.Entry}, 0)");
         refund.Move(new(Debt, share.Seller), new(Claims, buyer), missing, Reason.Refund);
+    }
+
+    /// <summary>
+    /// Assigns what a seller has repaid beyond its other debts to its open claims, the latest sale first. Call it
+    /// before a claim opens, which must not take those repayments, and after a reversal, which the newest claims bear.
+    /// </summary>
+    public static void AssignRepayments(Sql sql, PeerId seller)
+    {
+        var assigned = sql.Find<long>($"SELECT SUM(repaid) FROM payment_claim WHERE seller = {seller}");
+        var rest = Math.Max(0, OwedBy(sql, seller) - sql.DebtOf(seller)) - assigned;
+        if (rest == 0)
+            return;
+        var claims = sql.Rows<Claim>(
+            $"""
+            SELECT c.* FROM payment_claim c JOIN ledger_transfer t ON t.id = c.transfer WHERE seller = {seller}
+            ORDER BY CASE WHEN {rest} > 0 THEN c.entry ELSE t.number END DESC
+            """
+        );
+        foreach (var claim in claims.TakeWhile(_ => rest != 0))
+        {
+            var change = Math.Clamp(rest, -claim.Repaid, claim.Amount - claim.Repaid);
+            sql.Run($"UPDATE payment_claim SET repaid = repaid + {change} WHERE transfer = {claim.Id}");
+            rest -= change;
+        }
     }
 
     /// <summary>Stops the shares that the sellers of these refunded orders have passed on.</summary>
@@ -40,7 +65,7 @@ internal static class BuyerClaims
             sql.LockPurchases(seller, CauseOf(seller));
     }
 
-    /// <summary>Pays the claims that can be paid. The latest sale comes first, as in a takedown.</summary>
+    /// <summary>Pays the claims that can be paid.</summary>
     public static void SettleAll(Sql sql)
     {
         var underReview = sql.Rows<PeerId>(
@@ -75,18 +100,22 @@ internal static class BuyerClaims
     /// <summary>Passes on what sellers have repaid beyond their other debts, unless their money is in doubt.</summary>
     private static void SettleRepaid(Sql sql)
     {
-        var claims = sql.Rows<Claim>(
+        var sellers = sql.Rows<PeerId>(
             $"""
-            SELECT * FROM payment_claim WHERE seller IN (
-                SELECT seller FROM payment_claim JOIN ledger_account ON name = 'Debt:' || seller
-                GROUP BY seller, balance HAVING SUM(amount) + balance > 0)
-              AND seller NOT IN (SELECT player FROM payment_lock WHERE amount > 0)
+            SELECT seller FROM payment_claim JOIN ledger_account ON name = 'Debt:' || seller
+            WHERE seller NOT IN (SELECT player FROM payment_lock WHERE amount > 0)
               AND seller NOT IN (SELECT player FROM payment_freeze)
-            ORDER BY entry DESC LIMIT {Upkeep.BatchSize}
+            GROUP BY seller, balance HAVING SUM(amount) + balance > 0 LIMIT {Upkeep.BatchSize}
             """
         );
-        foreach (var claim in claims)
-            Settle(sql, claim, Math.Clamp(OwedBy(sql, claim.Seller) - sql.DebtOf(claim.Seller), 0, claim.Amount));
+        foreach (var claim in sellers.SelectMany(RepaidBy).Take(Upkeep.BatchSize))
+            Settle(sql, claim, claim.Repaid);
+
+        List<Claim> RepaidBy(PeerId seller)
+        {
+            AssignRepayments(sql, seller);
+            return sql.Rows<Claim>($"SELECT * FROM payment_claim WHERE seller = {seller} AND repaid > 0");
+        }
     }
 
     private static Claim? LatestOn(Sql sql, PeerId seller) =>
@@ -110,14 +139,15 @@ internal static class BuyerClaims
         }
         chain.RepayDebt(claims.Player);
         Repayments.KeepBought(sql, chain, order, debtor: claim.Seller);
-        sql.Run($"UPDATE payment_claim SET amount = amount - {amount} WHERE transfer = {claim.Id}");
+        var repaid = Math.Max(0, claim.Repaid - amount);
+        sql.Run($"UPDATE payment_claim SET amount = amount - {amount}, repaid = {repaid} WHERE transfer = {claim.Id}");
         sql.Run($"DELETE FROM payment_claim WHERE transfer = {claim.Id} AND amount = 0");
         if (LatestOn(sql, claim.Seller) is null)
             sql.UnlockCause(CauseOf(claim.Seller));
     }
 
     /// <summary>Its id is that of the transfer that has opened it, in its order's refund.</summary>
-    private sealed record Claim(string Id, PeerId Seller, long Amount, long Entry)
+    private sealed record Claim(string Id, PeerId Seller, long Amount, long Entry, long Repaid)
     {
         public string OrderId => Id[..Id.LastIndexOf('-')];
     }
