@@ -84,8 +84,9 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         await PassAsync(days: 30);
         await RequestPayoutAsync(Bob, 850);
         await RestartAsync(Rig.Options with { StartPaused = true });
-        await PassAsync(days: 1);
+        await PassAsync(days: 2);
         Assert.Empty(Stripe.Transfers);
+        Assert.StartsWith("Payments are paused", Assert.Single((await OverviewAsync()).Alerts));
         await Node.ResumeAsync();
         await PassAsync();
         Assert.Single(Stripe.Transfers);
@@ -559,6 +560,17 @@ public sealed class RecoveryTests : PaymentTest, IDisposable
         Assert.Single(Stripe.Transfers);
         Assert.Empty((await OverviewAsync()).Alerts);
         await AssertHasAsync(Bob);
+    }
+
+    [Fact]
+    public async Task The_operators_freeze_outlasts_a_pause_because_a_takedown_may_be_waiting()
+    {
+        await FreezeAsync(Bob);
+        await Node.Database.WriteAsync(Pauses.Pause);
+        await RefusedAsync("claims", () => UnfreezeAsync(Bob));
+        await Node.ResumeAsync();
+        await UnfreezeAsync(Bob);
+        Assert.Empty((await OverviewAsync()).Frozen);
     }
 
     private Task BookAsync(long credits, string reference, int daysAgo = 0) =>

@@ -56,15 +56,17 @@ internal static class Freezes
     /// <exception cref="PaymentRefusal">The earnings that its buyers claim cannot reach them yet.</exception>
     public static void Unfreeze(this Sql sql, PeerId player)
     {
-        if (sql.IsUnderReview(player) && BuyerClaims.OwedBy(sql, player) > 0)
+        if (sql.IsUnderReview(player))
         {
-            var first =
-                sql.IsPaused() ? "Resume payments first."
-                : sql.BalanceOf(new(AccountKind.Earned, player)).Reserved > 0
-                    ? "Decline its pending payouts, and wait until they have ended."
-                : null;
-            if (first is not null)
-                throw PaymentRefusal.Conflict("claims", $"This seller owes refunds. {first}");
+            if (sql.IsPaused())
+                throw PaymentRefusal.Conflict("claims", "Resume payments first, so that takedowns can refund buyers.");
+            if (BuyerClaims.OwedBy(sql, player) > 0 && sql.BalanceOf(new(AccountKind.Earned, player)).Reserved > 0)
+            {
+                throw PaymentRefusal.Conflict(
+                    "claims",
+                    "This seller owes refunds. Decline its pending payouts, and wait until they have ended."
+                );
+            }
             BuyerClaims.SettleUnspent(sql, player);
         }
         var causes = sql.Rows<string>($"DELETE FROM payment_freeze WHERE player = {player} RETURNING cause");

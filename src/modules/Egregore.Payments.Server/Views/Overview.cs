@@ -190,7 +190,7 @@ internal sealed class Overview
         if (Disputes.Exists(one => one.State == DepositState.Disputed))
             yield return "A dispute is open. Answer it at the provider before its deadline.";
         var overdueMs = yesterdayMs - (Terms.PayoutDelayHours * Times.HourMs);
-        if (Payouts.Exists(one => one.AtMs < overdueMs))
+        if (!IsPaused && Payouts.Exists(one => one.AtMs < overdueMs))
             yield return "A payout has been due for more than a day.";
         if (
             sql.Exists($"SELECT 1 FROM payment_payout WHERE reference = {PayoutResult.NoFunds} AND at_ms > {overdueMs}")

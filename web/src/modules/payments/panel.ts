@@ -163,7 +163,7 @@ function queues(overview: Overview): Cell[] {
           {},
           `${day(atMs)} · ${id} · `,
           link(player),
-          overview.unsafePayouts.includes(id)
+          overview.isPaused || overview.unsafePayouts.includes(id)
             ? warning('Do not send it.')
             : provider === 'Manual' && Date.now() < dueMs(atMs)
               ? warning(`Do not send it before ${new Date(dueMs(atMs)).toLocaleString()}.`)
