@@ -52,15 +52,37 @@ public sealed class RelayedPositionTests
     [Fact]
     public void A_player_whom_all_neighbours_cut_off_from_the_others_sees_them_through_truth()
     {
-        Tamper(Kind.Digest, (_, to) => to == _eve, (message, payload) => message.AsSpan(^payload.Length).Clear());
-        Run(10_000);
+        CutOffEve();
         Assert.Contains(AdasHandle, _eve.AskedFor[^1]);
+    }
+
+    [Fact]
+    public void A_refused_digest_does_not_hide_a_resting_player_whom_the_server_shows()
+    {
+        CutOffEve();
+        _arena.Run(2_000, _adaWalks.Stand);
+        var seen = _eve.ClientCore.FindNeighbour(_ada.Id)!;
+        Assert.Equal(NeighbourPath.Truth, seen.Path);
+
+        Tamper(Kind.Digest, (_, to) => to == _eve, MoveAda);
+        _arena.Run(2_000, _adaWalks.Stand);
+        Assert.NotEqual(0, seen.Doubted);
+        // Nobody is drawn ahead of the viewer's own tick.
+        _eveWalks.Stand();
+        Assert.True(_eve.ClientCore.TryShow(seen, _eve.NowMs, out var drawn, out _));
+        Assert.InRange((drawn - _ada.ClientCore.Player.Place(_ada.NowMs)).Length, 0, 32);
     }
 
     private static void MoveAda(byte[] message, byte[] digest)
     {
         MotionSnapshotView.TryRead(digest, out var frame);
         message[message.AsSpan().IndexOf(frame.States) + 2] ^= 0x80;
+    }
+
+    private void CutOffEve()
+    {
+        Tamper(Kind.Digest, (_, to) => to == _eve, (message, payload) => message.AsSpan(^payload.Length).Clear());
+        Run(10_000);
     }
 
     private void Run(int milliseconds) => _arena.Run(milliseconds, () =>

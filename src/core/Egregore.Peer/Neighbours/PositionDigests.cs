@@ -203,14 +203,10 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
         if (client.Server.IsLive && ageMs > FreshMs && distance <= ProtocolLimits.NearUnits)
             return false;
         var track = neighbour.Track;
-        if (
+        var startsAnew =
             neighbour.Path == NeighbourPath.Truth
-            || tick < track.NewestTick - Math.Min(track.NewestTick, client.Judge.RestartTicks)
-        )
-        {
-            track.Clear();
-        }
-        if (!track.IsEmpty)
+            || tick < track.NewestTick - Math.Min(track.NewestTick, client.Judge.RestartTicks);
+        if (!startsAnew && !track.IsEmpty)
         {
             // Nobody is ahead of its own time by more than a second.
             var ticksMax = ((nowMs - track.NewestAtMs + FreshMs) * client.Rules.TickRateHz / 1_000) + 1;
@@ -231,6 +227,9 @@ internal sealed class PositionDigests(ClientCore client, IStateCompression crowd
         neighbour.LastAcceptedTick = null;
         neighbour.Claim = default;
         neighbour.Claim.Set(tick, client.Rules.Position(_crowdState));
+        // A refused position must leave the track alone: the server does not repeat the state of a resting player.
+        if (startsAnew)
+            track.Clear();
         track.Add(tick, _crowdState, nowMs);
         client.Cache.States.Set(neighbour.Peer, _crowdState);
         return true;
