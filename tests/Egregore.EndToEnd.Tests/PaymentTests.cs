@@ -216,6 +216,10 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToBeVisibleAsync();
             await Expect(admin.Page.GetByText("Do not send it before")).ToBeVisibleAsync();
             await admin.PictureAsync("dashboard-payout", "[data-module=payments]");
+            await PressAsync(admin, "Pause payments");
+            await Expect(admin.Page.GetByText("Do not send it.")).ToBeVisibleAsync();
+            await PressAsync(admin, "Resume payments");
+            await Expect(admin.Page.GetByText("Do not send it.")).ToHaveCountAsync(0);
             await PressAsync(admin, decision);
             await Expect(admin.Page.GetByText("$1.40 to DE00 1234")).ToHaveCountAsync(0);
             await Expect(creator.Page.Locator("#wallet")).ToContainTextAsync(new Regex($"{state}.*Our note"));
@@ -263,6 +267,33 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
             await buyer.Page.GetByText("Go to the marketplace").ClickAsync();
             await PressAsync(buyer, "Buy for 400 credits", "Buy now");
         }
+    }
+
+    [Theory]
+    [InlineData("Approve", 300)]
+    [InlineData("Reject", 0)]
+    public async Task An_operator_decides_on_a_contest_prize(string decision, int credits)
+    {
+        using var server = await ServerProcess.StartAsync(With(ByBank));
+        using var winner = new Customer(new(server.Address));
+        // A real contest is awarded only ten minutes after its end.
+        Query(
+            server,
+            $"""
+            INSERT INTO ledger_account VALUES ('Grants', 0, 300e6, 0), ('Granted:{winner.Id}', 0, 0, 300e6);
+            INSERT INTO ledger_transfer
+            VALUES ('prize-1/0', 'Grants', 'Granted:{winner.Id}', 300e6, 'Prize', 'Pending', 1, 1);
+            INSERT INTO payment_order VALUES ('prize-1', 'Prize', '{winner.Id}', '{default(PeerId)}',
+              'badge:contest', 'Caves', 0, 'Held', 1, 1, 0, 0, '', 0)
+            """
+        );
+
+        await using var admin = await browser.VisitAsync($"{server.Address}/dashboard{server.KeyFragment}");
+        admin.Page.Dialog += async (_, dialog) => await dialog.AcceptAsync();
+        await PressAsync(admin, decision);
+        await Expect(admin.Page.GetByText("Contest prizes")).ToHaveCountAsync(0);
+        Assert.Equal(credits, await winner.BalanceAsync("granted"));
+        Assert.Contains("\"problems\":[]", await ReadAsync(server, "payments/verify"));
     }
 
     /// <summary>A stopped server, whose address the fake Stripe can be told before it restarts.</summary>

@@ -47,8 +47,12 @@ public sealed class PortalTests(BrowserFixture browser) : IClassFixture<BrowserF
         await webKit.OpenAsync($"{game}?name=Kim");
         await webKit.UntilAsync($"{World}.players.length === 3 && {World}.hasRuntime");
         const string KimsX = $"{World}.players.find((player) => player.name === 'Kim')?.x";
-        await bob.UntilAsync($"window.start = {KimsX}");
-        await webKit.HoldAsync(await bob.EvaluateAsync<bool>("start < 20") ? WebKit.ArrowRight : WebKit.ArrowLeft);
+        await bob.UntilAsync($"{World}.players.length === 3");
+        await bob.UntilAsync($"(window.start = {KimsX}) !== undefined");
+        var start = await bob.EvaluateAsync<double>("start");
+        // Players spawn in the middle third.
+        Assert.InRange(start, 13, 27);
+        await webKit.HoldAsync(start < 20 ? WebKit.ArrowRight : WebKit.ArrowLeft);
         await bob.UntilAsync($"Math.abs({KimsX} - start) > 5");
         await CoinRushPlayer.CollectAsync(bob);
         await webKit.UntilAsync("document.body.innerText.includes('Bob: ')");
