@@ -163,8 +163,9 @@ public class ClaimTests : PaymentTest
         Assert.Empty((await Node.Database.ReadAsync(Audit.Verify)).Problems);
         if (isTakenDown)
             Rig.Assets.Removed.Add(order.Item);
-        await PassAsync();
+        // No upkeep runs between the operator's two steps.
         await UnfreezeAsync(Bob);
+        await PassAsync();
         await AssertHasAsync(Ada, bought: isTakenDown ? 1_000 : 0);
         await AssertHasAsync(Bob, debt: isTakenDown ? 850 : 0);
     }
@@ -427,6 +428,17 @@ public class ClaimTests : PaymentTest
         await PassAsync(days: 29);
         await PassAsync(days: 1);
         await AssertHasAsync(Eve, bought: 1_000);
+    }
+
+    [Fact]
+    public async Task An_order_cannot_be_released_between_its_takedown_and_the_next_upkeep()
+    {
+        var (_, order) = await SellAsync();
+        await FreezeAsync(Ada);
+        await PassAsync(days: 30);
+        Rig.Assets.Removed.Add(order.Item);
+        await RefusedAsync("final", () => Node.Shop.ReleaseAsync(order.Id));
+        await AssertHasAsync(Ada, bought: 1_000);
     }
 
     /// <summary>Eve buys another asset of Bob's, and the order is released.</summary>

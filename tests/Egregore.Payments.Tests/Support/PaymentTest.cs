@@ -90,7 +90,7 @@ public abstract class PaymentTest : IAsyncLifetime
 
     internal Task FreezeAsync(PeerId player) => Node.Database.WriteAsync(sql => sql.Freeze(player, Freezes.ByOperator));
 
-    internal Task UnfreezeAsync(PeerId player) => Node.Database.WriteAsync(sql => sql.Unfreeze(player));
+    internal Task UnfreezeAsync(PeerId player) => Node.Shop.UnfreezeAsync(player);
 
     internal Task TakeDownAsync(Order order)
     {

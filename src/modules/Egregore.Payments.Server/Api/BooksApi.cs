@@ -46,7 +46,7 @@ internal static class BooksApi
             database.WriteAsync(sql => sql.Freeze(Input.Player(id), Freezes.ByOperator))
         );
         Change("/players/{id}/unfreeze", "Unfreezes a wallet", (id, _) =>
-            database.WriteAsync(sql => sql.Unfreeze(Input.Player(id)))
+            payments.Shop.UnfreezeAsync(Input.Player(id))
         );
         Change("/orders/{id}/refund", "Refunds a purchase in credits", (id, _) =>
             payments.Shop.RefundAsync(id, buyer: null)

@@ -74,7 +74,7 @@ internal sealed class Shop(
 
     /// <summary>The operator releases a prize, an overdue order, or the locked earnings of a sale.</summary>
     public Task ReleaseAsync(string id) =>
-        database.WriteAsync(sql =>
+        FreeEarningsAsync(sql =>
         {
             var order = sql.FindOrder(id) ?? throw PaymentRefusal.Unknown("order");
             if (order.State == OrderState.Refunded || order.ReleaseMs > sql.NowMs || order.DueMs > 0)
@@ -83,6 +83,8 @@ internal sealed class Shop(
                 Orders.Release(sql, order);
             sql.UnlockOrder(id);
         });
+
+    public Task UnfreezeAsync(PeerId player) => FreeEarningsAsync(sql => sql.Unfreeze(player));
 
     public Task GrantAsync(PeerId player, string? requestId, long credits)
     {
@@ -109,6 +111,13 @@ internal sealed class Shop(
         });
 
     private static string DailyId(Sql sql, PeerId player) => Input.IdOf("daily", player, $"{sql.NowMs / Times.DayMs}");
+
+    /// <summary>Freed earnings pay their owner's debt at once, so earlier takedowns must refund first.</summary>
+    private async Task FreeEarningsAsync(Action<Sql> free)
+    {
+        await market.FollowTakedownsAsync(isResuming: false);
+        await database.WriteAsync(free);
+    }
 
     /// <summary>A second purchase of an asset needs it too, because that one cannot be returned.</summary>
     private bool NeedsConfirmation(Sql sql, Order order)
