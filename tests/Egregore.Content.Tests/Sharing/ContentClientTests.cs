@@ -127,6 +127,28 @@ public sealed class ContentClientTests
         Assert.All(honest, villager => Assert.Equal(2, villager.Part.Count));
     }
 
+    [Theory]
+    [InlineData("leaves", 1_000)]
+    [InlineData("is silent", 30_000)]
+    [InlineData("lies", 30_000)]
+    public void After_a_failed_vote_the_author_waits_for_the_server_and_sees_no_refusal(string voter, int withinMs)
+    {
+        var (ada, bob, eve) = (_town.Add("Ada"), _town.Add("Bob"), _town.Add("Eve"));
+        _town.Run(2_000);
+        bob.Vote = eve.Vote = _ => voter == "lies" ? false : null;
+        Assert.Null(ada.Part.Share(Bow));
+        _town.Run(20);
+        bob.IsAway = eve.IsAway = voter == "leaves";
+
+        // The first upload only claims the authorship.
+        Assert.Equal(1, ada.Uploads);
+        _town.Run(withinMs);
+        Assert.True(ada.Uploads > 1);
+        _town.Run(10_000);
+        Assert.All(ada.Told, told => Assert.Equal(Standing.Voting, told.Standing));
+        Assert.Equal((true, 0u), (ada.Told[^1].IsPending, ada.Told[^1].Weight));
+    }
+
     [Fact]
     public void Friends_who_are_named_by_the_maker_decide_nothing()
     {

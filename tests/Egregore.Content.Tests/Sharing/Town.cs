@@ -125,6 +125,9 @@ internal sealed class Villager(Town town, string name, ContentOptions? options) 
     /// <summary>What was sent to it alone.</summary>
     public List<Word> Letters { get; } = [];
 
+    /// <summary>How often it has tried to send an asset to the server.</summary>
+    public int Uploads { get; private set; }
+
     public Dictionary<PeerId, int> Weights { get; } = [];
 
     /// <summary>Null: as its part votes. Else it says this, or nothing at all.</summary>
@@ -191,6 +194,13 @@ internal sealed class Villager(Town town, string name, ContentOptions? options) 
             return false;
         Deliver(to, message.ToArray(), isDirect: true);
         return true;
+    }
+
+    public bool SendToServer(ReadOnlySpan<byte> message)
+    {
+        if (Letter.TryRead(message, out var letter) == VerifyError.None && letter!.Word.Value is Proposal)
+            Uploads++;
+        return false;
     }
 
     public bool Route(PeerId player, ReadOnlySpan<byte> message)

@@ -129,12 +129,16 @@ public sealed partial class ContentClient
             .Of(entry.Round.Creation)
             .Any(read => read.Text.Contains(text, StringComparison.OrdinalIgnoreCase));
 
-    private void Tell(Round round) =>
-        Tell(
-            (round.IsAppeal ? FindHeld(round.CreationId) : _library.Find(round.CreationId)) is { } entry
-                ? Describe(entry)
-                : Describe(round)
-        );
+    private void Tell(Round round)
+    {
+        if ((round.IsAppeal ? FindHeld(round.CreationId) : _library.Find(round.CreationId)) is { } entry)
+            Tell(entry);
+        // A failed vote is not final for its author, since the server decides next.
+        else if (round.IsClosed && _server.IsPending(round.CreationId))
+            Tell(Describe(round) with { Standing = Standing.Voting, Weight = 0, IsPending = true });
+        else
+            Tell(Describe(round));
+    }
 
     private void Tell(Entry entry) => Tell(Describe(entry));
 

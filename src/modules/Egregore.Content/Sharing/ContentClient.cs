@@ -134,14 +134,14 @@ public sealed partial class ContentClient : ClientModule
             Time = Host.NowMs,
             Electors = Draw(id, PlayersFor(KindsOf(signed.Creation.Span))),
         };
-        if (
-            proposal.Electors.Length < _options.VotersMin
-            || Publish(proposal) is not null
-            || Open(proposal) is not { } round
-        )
+        if (proposal.Electors.Length < _options.VotersMin)
         {
+            // If the voters of an earlier draw have left, there is nobody to wait for.
+            _drafts.Remove(id);
             return;
         }
+        if (Publish(proposal) is not null || Open(proposal) is not { } round)
+            return;
         round.TellsAbsence = true;
         _drafts[id] = new Draft(round, _drafts.GetValueOrDefault(id).Draws, Host.NowMs);
     }

@@ -4,7 +4,8 @@ import { Standing } from './sharing_generated';
 import { standing } from './standing';
 import { share, type Thing } from './wire';
 
-const WAIT_MS_MAX = 30_000;
+/** Silent voters can delay the server's decision by half a minute. */
+const WAIT_MS_MAX = 60_000;
 const POLL_MS = 200;
 const waiting = new Set<string>();
 
