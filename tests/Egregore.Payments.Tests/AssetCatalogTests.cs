@@ -1,7 +1,10 @@
 using Egregore.Content;
+using Egregore.Content.Contests;
 using Egregore.Content.Server;
 using Egregore.Content.Sharing;
+using Egregore.Content.Store;
 using Egregore.Server;
+using Egregore.Server.Hosting;
 using Egregore.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using static Egregore.Content.ContentModule;
@@ -55,14 +58,7 @@ public sealed class AssetCatalogTests : IAsyncLifetime
     public async Task A_contest_is_won_after_a_vote_and_its_deadline_and_only_with_ones_own_asset()
     {
         var catalog = AssetCatalog.Create(_server.Services)!;
-        var rules = new Announcement
-        {
-            Theme = "Caves",
-            Kind = "maze",
-            EntriesUntil = 10_000,
-            VotesUntil = 20_000,
-        };
-        var (contest, _) = await FileAsync(0, 1, ContestPart.Announcement(rules));
+        var contest = await AnnounceAsync();
         var loser = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(1) }));
         var winner = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(2) }));
         var thief = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(3) }));
@@ -73,6 +69,42 @@ public sealed class AssetCatalogTests : IAsyncLifetime
         await FileAsync(contest, 15_000, ContestPart.VoteSheet(new() { Votes = [new(winner.Key, loser.Key)] }));
         Assert.Empty(catalog.ContestsEndedBy(19_999));
         Assert.Equal([new(contest, "Caves", 2, winner.Author)], catalog.ContestsEndedBy(20_000));
+    }
+
+    [Fact]
+    public async Task The_takedown_of_a_copied_contest_entry_spares_the_original()
+    {
+        var catalog = AssetCatalog.Create(_server.Services)!;
+        var contest = await AnnounceAsync();
+        var author = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(1) }));
+        var thief = await FileAsync(contest, 2, ContestPart.Submission(new() { Creation = Maze(1) }));
+        var original = await ShareAsync(_server, author.Author, Maze(1));
+
+        var copy = Assert.Single(await ModerationApi.ListAsync(Worlds), one => one.Author == $"{thief.Author}");
+        Assert.Equal("copied contest entry", copy.Kind);
+        await Worlds.CallAsync(Calls.TakeDownAsset(copy.Id));
+        Assert.NotNull(catalog.Find(original));
+        Assert.DoesNotContain(await ModerationApi.ListAsync(Worlds), one => one.Author == $"{thief.Author}");
+
+        var book = new ContestBook(new(Kinds: [Labyrinth.Mazes], new()))
+        {
+            Voters = new(_server.Services.GetRequiredService<SharedHost>().Read(AssetStore.RosterOf)),
+        };
+        foreach (var row in (await Worlds.RowsAsync<ContentContest>()).OrderByDescending(one => one.IsAnnouncement))
+            book.Add(ContentRules.Read<ContestRecord>(row.Record));
+        Assert.Equal(author.Key, Assert.Single(book.Find(contest)!.Entries).Key);
+    }
+
+    private async Task<ulong> AnnounceAsync()
+    {
+        var rules = new Announcement
+        {
+            Theme = "Caves",
+            Kind = "maze",
+            EntriesUntil = 10_000,
+            VotesUntil = 20_000,
+        };
+        return (await FileAsync(0, 1, ContestPart.Announcement(rules))).Key;
     }
 
     /// <summary>Stores a record of a newly established player.</summary>

@@ -33,7 +33,7 @@ internal static class ModerationApi
             : BadRequest("player must be a player's id, and weight a number from 0 to 1000.");
 
     /// <summary>Reports by the weight of their senders, then the newest assets, contests and entries.</summary>
-    private static async Task<Queued[]> ListAsync(EgregoreWorlds worlds)
+    internal static async Task<Queued[]> ListAsync(EgregoreWorlds worlds)
     {
         var weights = (await worlds.RowsAsync<ContentVoter>()).ToDictionary(one => one.Player, one => one.Weight);
         var plays = (await worlds.RowsAsync<ContentPlay>()).ToDictionary(one => one.Asset, one => one.Count);
@@ -67,12 +67,15 @@ internal static class ModerationApi
         {
             var record = ContentRules.Read<ContestRecord>(row.Record);
             var author = PeerId.FromPublicKey(record.PublicKey.Span);
-            var key = record.Part.Value is Submission sent ? ContentId.Of(sent.Creation.Span).A : row.Key;
+            var asset = record.Part.Value is Submission sent ? ContentId.Of(sent.Creation.Span).A : row.Key;
+            // Taking a copied entry down must not remove the original, and so refund its buyers.
+            var isCopy = assets.TryGetValue(asset, out var stored) && stored.Author != author;
+            var (key, kind) = isCopy ? (row.Key, "copied contest entry") : (asset, "contest entry");
             return record.Part.Value switch
             {
-                _ when removed.Contains(key) || removed.Contains(record.Contest) => null,
+                _ when removed.Overlaps([row.Key, asset, record.Contest]) => null,
                 Announcement rules => Of(key, "contest", author, [rules.Theme]),
-                Submission entry => Of(key, "contest entry", author, [.. PlainContent.Texts(entry.Creation)]),
+                Submission entry => Of(key, kind, author, [.. PlainContent.Texts(entry.Creation)]),
                 _ => null,
             };
         }
@@ -84,6 +87,7 @@ internal static class ModerationApi
                 texts,
                 author == default ? null : $"{author}",
                 weights.GetValueOrDefault(author),
+                assets.GetValueOrDefault(key)?.AtMs,
                 plays.GetValueOrDefault(key),
                 [
                     .. reports[key]
@@ -119,6 +123,7 @@ internal static class ModerationApi
         string[] Texts,
         string? Author,
         int AuthorWeight,
+        long? SharedMs,
         int Plays,
         string[] Reports
     );

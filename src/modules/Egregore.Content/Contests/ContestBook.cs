@@ -141,7 +141,6 @@ internal sealed class ContestBook(ContentCatalog catalog)
 
     private bool IsVoid(Filed filed) =>
         !Voters.Has(filed.Author)
-        || Voters.IsRemoved(
-            filed.Record.Part.Value is Submission entry ? ContentId.Of(entry.Creation.Span).A : filed.Key
-        );
+        || Voters.IsRemoved(filed.Key)
+        || (filed.Record.Part.Value is Submission entry && Voters.IsRemoved(ContentId.Of(entry.Creation.Span).A));
 }

@@ -10,6 +10,7 @@ interface Queued {
   texts: string[];
   author: string | null;
   authorWeight: number;
+  sharedMs: number | null;
   plays: number;
   reports: string[];
 }
@@ -47,11 +48,17 @@ async function refresh(): Promise<void> {
 }
 
 // Players wrote the texts and the reasons, so they never become markup.
-function item({ id, kind, texts: [name = id, ...more], author, authorWeight, plays, reports }: Queued): HTMLElement {
+function item({ id, kind, texts, author, authorWeight, sharedMs, plays, reports }: Queued): HTMLElement {
+  const [name = id, ...more] = texts;
+  const facts = [`Id ${id}.`, author && `By ${author}.`, sharedMs && `Shared ${new Date(sharedMs).toLocaleString()}.`];
+  const cost = sharedMs ? ' If it was sold, its buyers are refunded at its author’s cost.' : '';
   const [row, details] = [text('li', ''), text('details', '')];
-  details.append(text('summary', `${name} (${kind}, plays: ${plays})`), text('p', [`Id ${id}.`, ...more].join(' ')));
+  details.append(
+    text('summary', `${name} (${kind}, plays: ${plays})`),
+    text('p', [...facts.filter(Boolean), ...more].join(' ')),
+  );
   row.append(details, ...reports.map((reason) => text('p', `Reported: ${reason}`)));
-  row.append(action('Take down', 'takedown', { id }, `Remove “${name}” everywhere, for good?`));
+  row.append(action('Take down', 'takedown', { id }, `Remove “${name}” everywhere, for good?${cost}`));
   if (reports.length > 0) row.append(' ', action('Dismiss reports', 'dismiss', { id }));
   const label = authorWeight ? 'Revoke the author’s vote' : 'Give the author a vote';
   if (author) row.append(' ', action(label, 'voters', { player: author, weight: authorWeight ? 0 : 1 }));
