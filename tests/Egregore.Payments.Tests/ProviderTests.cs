@@ -1,5 +1,6 @@
 using Egregore.Payments.Server;
 using Egregore.Payments.Server.Money;
+using Egregore.Payments.Server.Providers;
 using Egregore.Payments.Tests.Support;
 using Egregore.Simulation.Money;
 using Microsoft.AspNetCore.Http;
@@ -54,6 +55,28 @@ public class ProviderTests : PaymentTest
         var before = Stripe.Requests.Count;
         await Node.Deposits.SynchronizeAsync();
         Assert.Equal(4, Stripe.Requests.Count - before);
+    }
+
+    [Fact]
+    public async Task Expired_checkouts_wait_behind_a_paid_one()
+    {
+        for (var i = 0; i < 10; i++)
+            await Node.Deposits.BeginAsync(Eve, NewId(), 500);
+        Rig.Clock.NowMs += Times.DayMs;
+        Stripe.Payments.ForEach(Stripe.Expire);
+        await Node.Deposits.BeginAsync(Ada, NewId(), 500);
+        Stripe.Pay(Stripe.Payments[^1]);
+        foreach (var body in Stripe.Webhooks)
+            await Rig.SendWebhookAsync(Node, body);
+
+        await Node.Deposits.SynchronizeAsync();
+        await AssertHasAsync(Ada, bought: 500);
+        Assert.Equal(4, await CountExpiredAsync());
+        await PassAsync();
+        Assert.Equal(10, await CountExpiredAsync());
+
+        async Task<int> CountExpiredAsync() =>
+            (await WalletAsync(Eve)).Deposits.Count(one => one.State == DepositState.Expired);
     }
 
     [Fact]

@@ -509,6 +509,7 @@ public class ReversalTests : PaymentTest
         await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
         var deposit = await Node.Deposits.BeginAsync(Ada, "a", 1_000);
         var twin = await Node.Deposits.BeginAsync(Eve, "a", 1_000);
+        await RefusedAsync("bad-arguments", () => Node.Deposits.RecordAsync(deposit.Id, 1_000, $"Ref. {deposit.Id}"));
         await Node.Deposits.RecordAsync(deposit.Id, 1_000, "0xabc");
         await RefusedAsync("reference", () => Node.Deposits.RecordAsync(twin.Id, 1_000, " 0xABC"));
         await BuyAsync(Ada, await ListAsync(Bob));

@@ -15,6 +15,10 @@ internal static class Currencies
 
     public static bool IsKnown(string code) => CreditsPerUnit(code) > 0;
 
+    /// <summary>An amount for players to read, as in <c>1 credit</c>.</summary>
+    public static string Describe(long credits, string noun = "credit") =>
+        $"{credits} {noun}{(credits == 1 ? "" : "s")}";
+
     /// <summary>The credits in one unit, such as 100 for a dollar; 0 for an unknown code.</summary>
     public static int CreditsPerUnit(string code) =>
         TwoDecimals.Split(' ').Contains(code) ? 100

@@ -103,6 +103,9 @@ internal sealed class FakeStripe(TimeProvider time)
         Emit("checkout.session.completed", Session(payment));
     }
 
+    /// <summary>Announces the end of a checkout that has been unpaid for a day.</summary>
+    public void Expire(FakePayment payment) => Emit("checkout.session.expired", Session(payment));
+
     public void Refund(FakePayment payment, long amount)
     {
         payment.Refunded += amount;

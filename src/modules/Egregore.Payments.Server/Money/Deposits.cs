@@ -45,9 +45,11 @@ internal sealed class Deposits(
         var (id, subject, dispute) = notice;
         if (sql.Run($"INSERT INTO payment_notice VALUES ({id}, {subject}, {dispute}) ON CONFLICT DO NOTHING") == 0)
             return;
+        // A due time of 1 jumps the queue. News of an unpaid checkout is free to cause, so it only asks for a poll.
+        var dueMs = notice.IsUnpaid ? sql.NowMs : 1;
         sql.Run(
             $"""
-            UPDATE payment_deposit SET due_ms = 1, version = version + 1
+            UPDATE payment_deposit SET due_ms = CASE due_ms WHEN 1 THEN 1 ELSE {dueMs} END, version = version + 1
             WHERE checkout = {subject} OR payment = {subject}
             """
         );
@@ -169,6 +171,9 @@ internal sealed class Deposits(
 
     private static void UseReference(Sql sql, string reference, string id, bool isForced)
     {
+        // Each deposit has its own id, so that would not show a payment that is presented twice.
+        if (reference.Contains(Input.Normalize(id), StringComparison.Ordinal))
+            throw PaymentRefusal.Bad("That is the deposit's id. Enter the id that your bank or blockchain has given.");
         if (sql.Find<string>($"SELECT deposit FROM payment_reference WHERE reference = {reference}") is not { } first)
             sql.Run($"INSERT INTO payment_reference VALUES ({reference}, {id})");
         else if (!isForced)

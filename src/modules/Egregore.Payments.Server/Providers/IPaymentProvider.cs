@@ -82,6 +82,9 @@ internal sealed record Notice(string Id, string Subject, string Dispute)
     /// <summary>In place of a dispute's id: the card's issuer reports the payment as fraud.</summary>
     public const string Fraud = "fraud-";
 
+    /// <summary>True if it is about a checkout that nobody has paid, such as an expired one.</summary>
+    public bool IsUnpaid { get; init; }
+
     /// <summary>For a completed checkout.</summary>
     public Origin? Origin { get; init; }
 }

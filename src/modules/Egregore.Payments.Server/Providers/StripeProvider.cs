@@ -43,7 +43,7 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
         {
             Currency = options.Currency,
             UnitAmount = credits,
-            ProductData = new() { Name = $"{credits} credits" },
+            ProductData = new() { Name = Currencies.Describe(credits) },
         };
         var request = new SessionCreateOptions
         {
@@ -231,9 +231,10 @@ internal sealed class StripeProvider(PaymentOptions options, HttpClient http) : 
     private static Notice? NoticeOf(Event happened) =>
         happened.Data?.Object switch
         {
-            Session { Status: not "complete" } session => new(happened.Id, session.Id, ""),
+            Session { Status: not "complete" } session => new(happened.Id, session.Id, "") { IsUnpaid = true },
             Session session => new(happened.Id, session.Id, "")
             {
+                IsUnpaid = session.PaymentStatus != "paid",
                 Origin = OriginOf(session, session.ClientReferenceId, session.AmountTotal, session.Created),
             },
             Charge { PaymentIntentId: { } payment } => new(happened.Id, payment, ""),
