@@ -269,6 +269,43 @@ public sealed class PaymentTests(BrowserFixture browser) : IClassFixture<Browser
         }
     }
 
+    [Fact]
+    public async Task A_return_needs_a_confirmation_and_the_second_purchase_says_that_it_is_final()
+    {
+        using var server = await ServerProcess.StartAsync(Labyrinth);
+        var site = SiteOf(server);
+        await using var creator = await SignUpAsync(site);
+        var (name, _) = await ListMazeAsync(creator, site);
+        await using var buyer = await SignUpAsync(site);
+        var (page, dialog) = (buyer.Page, buyer.Page.Locator("dialog"));
+        await PressAsync(buyer, "Claim 1,000 free credits");
+        await Expect(page.Locator("#balance")).ToBeFocusedAsync();
+
+        await page.GotoAsync($"{site}/market#{Uri.EscapeDataString(name)}");
+        await Expect(page.Locator("#text")).ToHaveValueAsync(name);
+        await PressAsync(buyer, "Buy for 400 credits");
+        await Expect(dialog).ToContainTextAsync("You can return it once, within 48 hours.");
+        await PressAsync(buyer, "Buy now", "Return", "Cancel");
+        await Expect(page.Locator("#wallet")).ToContainTextAsync("600 credits");
+        await buyer.UntilAsync("getComputedStyle(document.getElementById('message')).opacity < 0.01");
+        await buyer.PictureAsync("market-phone", "body");
+
+        await page.GotoAsync($"{site}/account");
+        await page.GetByText("Purchases").ClickAsync();
+        await PressAsync(buyer, "Return");
+        await buyer.PictureAsync("wallet-return");
+        await PressAsync(buyer, "Return it");
+        await Expect(page.Locator("#balance")).ToHaveTextAsync("1,000");
+        await page.GetByText("History").ClickAsync();
+        await Expect(page.GetByText($"Refund: {name}")).ToBeVisibleAsync();
+        await buyer.PictureAsync("wallet-history", "#wallet");
+
+        await page.GetByText("Go to the marketplace").ClickAsync();
+        await PressAsync(buyer, "Buy for 400 credits");
+        await Expect(dialog).ToContainTextAsync("you cannot return it");
+        Assert.Empty(buyer.Errors);
+    }
+
     [Theory]
     [InlineData("Approve", 300)]
     [InlineData("Reject", 0)]

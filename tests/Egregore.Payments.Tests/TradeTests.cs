@@ -219,6 +219,74 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
+    public async Task Sales_and_ratings_follow_new_ratings_returns_and_prices_also_after_an_upgrade()
+    {
+        var asset = await ListAsync(Bob, 0);
+        await Node.Market.RateAsync(Eve, (await BuyAsync(Eve, asset, 0)).Id, 2);
+        await RestartFromFirstSchemaAsync();
+        await SetPriceAsync(1_000);
+        await DepositAsync(Ada);
+        var order = await BuyAsync(Ada, asset);
+        await AssertCountsAsync(sales: 1, ratings: 0, stars: 0);
+        await Node.Market.RateAsync(Ada, order.Id, 5);
+        await Node.Market.RateAsync(Ada, order.Id, 4);
+        await AssertCountsAsync(sales: 1, ratings: 1, stars: 4);
+        await SetPriceAsync(0);
+        await AssertCountsAsync(sales: 2, ratings: 2, stars: 6);
+        for (var i = 0; i < 2; i++)
+            await Node.Shop.RefundAsync(order.Id, Ada);
+        await AssertCountsAsync(sales: 1, ratings: 1, stars: 2);
+
+        Task SetPriceAsync(long price) => Node.Market.ListAsync(Bob, asset, price, isForSale: true, isConfirmed: true);
+
+        async Task AssertCountsAsync(long sales, long ratings, long stars)
+        {
+            var listing = await Node.Database.ReadAsync(sql => Market.FindListing(sql, asset)!);
+            Assert.Equal((sales, ratings, stars), (listing.Sales, listing.Ratings, listing.Stars));
+        }
+    }
+
+    [Fact]
+    public async Task Free_orders_delay_no_release_and_all_end_with_a_takedown()
+    {
+        var free = await ListAsync(Eve, 0);
+        for (var i = 0ul; i < Upkeep.BatchSize; i++)
+            await BuyAsync(new(2, i), free, 0);
+        Rig.Clock.NowMs++;
+        var (_, paid) = await SellAsync();
+        await PassAsync(days: 15);
+        Rig.Clock.NowMs += 15 * Times.DayMs;
+        await Node.Reconciliation.CatchUpAndReleaseAsync(isForced: false);
+        await AssertHasAsync(Bob, earned: 850);
+
+        Rig.Assets.Removed.Add(free);
+        await TakeDownAsync(paid);
+        await AssertHasAsync(Ada, bought: 1_000);
+        Assert.Empty(Rig.Rows<Entitlement>());
+    }
+
+    [Fact]
+    public async Task The_history_names_each_item_and_shows_a_returned_sale_once()
+    {
+        var (_, order) = await SellAsync();
+        await Node.Shop.RefundAsync(order.Id, Ada);
+        await BuyAsync(Ada, order.Item);
+        Assert.Equal([Phase.Pending, Phase.Voided], (await WalletAsync(Bob)).History.Select(line => line.Phase));
+        Assert.Equal(
+            [(Reason.Purchase, "Map 0"), (Reason.Refund, "Map 0"), (Reason.Purchase, "Map 0"), (Reason.Deposit, null)],
+            (await WalletAsync(Ada)).History.Select(line => (line.Reason, line.Title))
+        );
+    }
+
+    [Fact]
+    public async Task Without_a_holding_period_nothing_can_be_returned_even_before_the_release()
+    {
+        await RestartAsync(Rig.Options with { HoldDays = 0 });
+        var (_, order) = await SellAsync();
+        await RefusedAsync("final", () => Node.Shop.RefundAsync(order.Id, Ada));
+    }
+
+    [Fact]
     public async Task A_stolen_device_passes_on_a_bounded_amount_which_its_owner_can_return()
     {
         await DepositAsync(Ada, 5_000);

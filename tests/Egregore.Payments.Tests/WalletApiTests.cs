@@ -8,6 +8,7 @@ using Egregore.Cluster;
 using Egregore.Content;
 using Egregore.Content.Server;
 using Egregore.Payments.Server;
+using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Views;
 using Egregore.Payments.Tests.Support;
@@ -123,6 +124,43 @@ public sealed class WalletApiTests : IDisposable
         time.Advance(TimeSpan.FromDays(1));
         await eve.AskAsync("claim");
         Assert.Equal(1_000, await eve.BalanceAsync());
+    }
+
+    [Fact]
+    public async Task The_shop_shows_play_time_and_a_game_without_helpers_sets_nothing_aside_for_them()
+    {
+        await using var server = await EgregoreServer.StartAsync(new Reading(), Options("one", "Payments:HoldDays=0"));
+        using var ada = new Customer(server.Address);
+        await FundAsync(ada);
+        Assert.Equal(1, (int)(await ada.AskAsync("search"))["playMinutes"]!);
+        await ada.AskAsync(
+            "buy",
+            new
+            {
+                id = "b",
+                item = "time",
+                credits = 1,
+            }
+        );
+        Assert.Equal(3, (int)(await ada.AskAsync("search"))["playMinutes"]!);
+
+        var payments = server.Services.GetRequiredService<PaymentSystem>();
+        await payments.ReconcileAsync();
+        var books = await payments.Database.ReadAsync(sql => Overview.Read(sql, payments).Balances);
+        Assert.Equal((1, 0), (books[AccountKind.Revenue], books[AccountKind.HelperBudget]));
+    }
+
+    [Theory]
+    [InlineData("Provider=Manual", "Instructions must be a text that tells players where to send money, but is empty")]
+    [InlineData("WorldHelperPercent=100", "at most the 80 that HelperPercent leaves, but is 100")]
+    [InlineData("UnconfirmedPerDayMax=3000000000", "at least 0 and at most 2147483647")]
+    public void An_invalid_option_says_what_it_must_be(string setting, string expected)
+    {
+        var configuration = new ConfigurationBuilder().AddCommandLine([$"Egregore:Payments:{setting}"]).Build();
+        var error = Assert.Throws<EgregoreEnvironmentException>(() =>
+            ServerOptions.Read(configuration, ServerModules.Of(new Reading()), "")
+        );
+        Assert.Contains(expected, error.Message);
     }
 
     [Theory]

@@ -43,6 +43,24 @@ public class WithholdingTests : PaymentTest
         Assert.Empty(Rig.Rows<PaymentsModule.Entitlement>());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_second_open_dispute_postpones_a_revocation_until_it_is_decided(bool isWon)
+    {
+        var first = await DepositAsync(Ada);
+        await BuyAsync(Ada, "gems", 300);
+        var second = await DepositAsync(Ada);
+        Stripe.OpenDispute(second, 1_000);
+        await PassAsync();
+        await ChargeBackAsync(first, 1_000);
+        Assert.Single(Rig.Rows<Entitlement>());
+        Stripe.CloseDispute(second, isWon);
+        await PassAsync();
+        Assert.Equal(isWon ? 1 : 0, Rig.Rows<Entitlement>().Count);
+        await AssertHasAsync(Ada, bought: isWon ? 700 : 0, debt: isWon ? 0 : 300);
+    }
+
     [Fact]
     public async Task A_product_is_revoked_when_the_deposit_that_covered_its_chargeback_is_charged_back()
     {

@@ -28,6 +28,7 @@ public sealed class HelpersServer : ServerModule
     public override void ConfigureServices(IServiceCollection services)
     {
         services.AddModuleOptions<HelpersOptions>("Helpers");
+        services.TryAddSingleton(new Server.Seams.HelpersMarker());
         services.TryAddSingleton<WorkHost>();
         services.TryAddSingleton<IWorkHost>(s => s.GetRequiredService<WorkHost>());
         services.TryAddSingleton<Modules.IPathHelpers, PathHelpers>();

@@ -92,13 +92,15 @@ public sealed record PaymentOptions : IValidatableObject
     [Range(1, 32)]
     public int ContestEntriesMin { get; init; } = 3;
 
-    /// <summary>The share of a product's price that is set aside to pay helpers for its buyer's tasks.</summary>
+    /// <summary>
+    /// The share of a product's price that is set aside to pay helpers for its buyer's tasks, if the game has helpers.
+    /// </summary>
     [Range(0, 100)]
     public int HelperPercent { get; init; } = 20;
 
     /// <summary>
     /// The share of a product's price that pays helpers for the worlds' own tasks, such as physics. Players who pay
-    /// nothing can cause such tasks, and compute them for this money.
+    /// nothing can cause such tasks, and compute them for this money. With <c>HelperPercent</c>, at most 100.
     /// </summary>
     [Range(0, 100)]
     public int WorldHelperPercent { get; init; }
@@ -137,6 +139,8 @@ public sealed record PaymentOptions : IValidatableObject
 
     internal int GrantPerDay => DailyGrant ?? (Provider == PaymentProvider.PlayMoney ? 1_000 : 0);
 
+    internal int ReturnPeriodHours => Math.Min(RefundHours, 24 * HoldDays);
+
     internal bool HasHelperGrants => HelperGrants ?? (Provider == PaymentProvider.PlayMoney);
 
     /// <inheritdoc/>
@@ -145,25 +149,44 @@ public sealed record PaymentOptions : IValidatableObject
         var isStripe = Provider == PaymentProvider.Stripe;
         (bool IsBroken, string Option, string Rule)[] rules =
         [
-            (!Currencies.IsKnown(Currency), nameof(Currency), "an ISO 4217 code in lower case, such as usd"),
+            (!Currencies.IsKnown(Currency), nameof(Currency), $"an ISO 4217 code in lower case, but is '{Currency}'"),
             .. Products.Select(one =>
                 (one.Value.Price is < 0 or > Product.PriceMax, $"Products:{one.Key}:Price", $"0 to {Product.PriceMax}")
             ),
-            (DepositMax < DepositMin, nameof(DepositMax), "at least DepositMin"),
-            (HelperPercent + WorldHelperPercent > 100, nameof(WorldHelperPercent), "at most 100 with HelperPercent"),
-            (Provider == PaymentProvider.Manual && Instructions is "", nameof(Instructions), "set for manual payments"),
+            (DepositMax < DepositMin, nameof(DepositMax), $"at least DepositMin ({DepositMin}), but is {DepositMax}"),
+            (
+                HelperPercent + WorldHelperPercent > 100,
+                nameof(WorldHelperPercent),
+                $"at most the {100 - HelperPercent} that HelperPercent leaves, but is {WorldHelperPercent}"
+            ),
+            (
+                Provider == PaymentProvider.Manual && Instructions is "",
+                nameof(Instructions),
+                "a text that tells players where to send money, but is empty"
+            ),
             (
                 isStripe && !IsKey(Stripe.SecretKey, "sk_", "rk_"),
                 "Stripe:SecretKey",
-                "a key that begins with sk_ or rk_"
+                $"a key such as sk_…{IfEmpty(Stripe.SecretKey)}"
             ),
-            (isStripe && !IsKey(Stripe.WebhookSecret, "whsec_"), "Stripe:WebhookSecret", "a secret such as whsec_…"),
-            (isStripe && !IsSecure(Stripe.ReturnUrl), "Stripe:ReturnUrl", "such as https://game.example/account"),
+            (
+                isStripe && !IsKey(Stripe.WebhookSecret, "whsec_"),
+                "Stripe:WebhookSecret",
+                $"a secret such as whsec_…{IfEmpty(Stripe.WebhookSecret)}"
+            ),
+            (
+                isStripe && !IsSecure(Stripe.ReturnUrl),
+                "Stripe:ReturnUrl",
+                $"an address such as https://game.example/account{IfEmpty(Stripe.ReturnUrl)}"
+            ),
             (isStripe && !IsSecure(Stripe.ApiUrl), "Stripe:ApiUrl", "an https address"),
         ];
         return rules
             .Where(one => one.IsBroken)
-            .Select(one => new ValidationResult($"{one.Option} must be {one.Rule}, but is not", [one.Option]));
+            .Select(one => new ValidationResult($"{one.Option} must be {one.Rule}", [one.Option]));
+
+        // It never quotes the value, which may be a secret.
+        static string IfEmpty(string value) => value is "" ? ", but is empty" : "";
 
         static bool IsKey(string key, params string[] prefixes) =>
             key.Length >= 16 && !key.Any(char.IsWhiteSpace) && prefixes.Any(key.StartsWith);

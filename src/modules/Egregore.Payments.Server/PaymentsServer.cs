@@ -58,6 +58,8 @@ public sealed class PaymentsServer : ServerModule
     private static PaymentSystem Create(IServiceProvider services)
     {
         var (options, server, time) = (Get<PaymentOptions>(), Get<ServerOptions>(), Get<TimeProvider>());
+        if (services.GetService<HelpersMarker>() is null)
+            options = options with { HelperPercent = 0, WorldHelperPercent = 0 };
         var cluster = services.GetService<INodes>()?.Database;
         var file = Path.Combine(server.DataFolder, PaymentDatabase.FileName);
         PrivateFolder.Create(server.DataFolder);

@@ -68,7 +68,7 @@ public sealed partial class PaymentsModule : Module
 
     internal override bool PaysAuthors => true;
 
-    private bool SellsPlayTime => Products.Any(product => product.PlayMinutes > 0);
+    internal bool SellsPlayTime => Products.Any(product => product.PlayMinutes > 0);
 
     /// <inheritdoc/>
     public override WorldModule? CreateWorld(IWorldHost world) => SellsPlayTime ? new PlayMeter(world) : null;

@@ -9,3 +9,6 @@ export function formatMoney(credits: number, { currency, creditsPerUnit }: Curre
   const precision = Math.abs(credits) < 1 && { maximumFractionDigits: 6 };
   return (credits / creditsPerUnit || 0).toLocaleString('en', { style: 'currency', currency, ...precision });
 }
+
+/** A formatted number with its noun, as in `1 credit` and `1.5 credits`. */
+export const counted = (shown: string | number, noun: string) => `${shown} ${noun}${`${shown}` === '1' ? '' : 's'}`;

@@ -141,7 +141,12 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
     }
 
     private static string BoundsOf(PropertyInfo property) =>
-        property.GetCustomAttribute<RangeAttribute>() is { } range ? $", {OptionBounds.Describe(range)}" : "";
+        property.GetCustomAttribute<RangeAttribute>() switch
+        {
+            null => "",
+            { Maximum: int.MaxValue } range => $", {OptionBounds.Describe(range)} and at most {int.MaxValue}",
+            var range => $", {OptionBounds.Describe(range)}",
+        };
 
     /// <summary>Describes a type whose values are no secrets. Null for any other.</summary>
     private static string? Expected(Type type) =>

@@ -11,6 +11,9 @@ internal interface IHelperPayroll
     Task<bool> TryRecordAsync(IReadOnlyList<EarningsReceipt> batch);
 }
 
+/// <summary>A service of the helpers module. Without it, payments set nothing aside for helpers.</summary>
+internal sealed class HelpersMarker;
+
 /// <summary>
 /// The running total of one helper's verified work for one payer, in one hour. A receipt with a higher total replaces
 /// the one with the same id, so a repeated or late batch changes nothing.

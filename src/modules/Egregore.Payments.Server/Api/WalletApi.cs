@@ -2,6 +2,7 @@ using Egregore.Accounts.Server;
 using Egregore.Accounts.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
+using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 
 namespace Egregore.Payments.Server.Api;
@@ -33,7 +34,13 @@ internal sealed record WalletRequest(
 );
 
 /// <summary>Players' routes. They take no cookies, so other sites cannot make a browser use them.</summary>
-internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, AccountStore accounts, Game game)
+internal sealed class WalletApi(
+    PaymentSystem payments,
+    PlayerLogins logins,
+    AccountStore accounts,
+    Game game,
+    SharedHost shared
+)
 {
     private const int PagesMax = 10_000;
 
@@ -152,10 +159,17 @@ internal sealed class WalletApi(PaymentSystem payments, PlayerLogins logins, Acc
             Input.Text(request.View ?? "popular", "view")
         );
         Input.Number(request.Page, "page", 0, PagesMax);
-        return await payments.Database.ReadAsync(sql =>
+        var storefront = await payments.Database.ReadAsync(sql =>
             Storefront.Read(sql, payments, caller.Player, text, view, request.Page)
         );
+        return storefront with { PlayMinutes = PlayMinutesOf(caller.Player) };
     }
+
+    private int? PlayMinutesOf(PeerId player) =>
+        game.Modules.OfType<PaymentsModule>().Single() is { SellsPlayTime: true } module
+            ? shared.Read(db => db.Table<PaymentsModule.PlayTime, PeerId>().Find(player))?.Minutes
+                ?? module.FreePlayMinutes
+            : null;
 
     private async Task<object?> HelperAsync(Caller caller, WalletRequest request)
     {

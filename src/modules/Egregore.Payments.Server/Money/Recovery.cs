@@ -78,7 +78,7 @@ internal static class Recovery
     public static void BookManualPayout(Sql sql, PeerId player, long credits, string? reference, long sentMs)
     {
         if (sentMs > sql.NowMs + Times.DayMs || sentMs < sql.NowMs - (365 * Times.DayMs))
-            throw PaymentRefusal.Bad("Give the time of your transfer (sentMs), within the last year.");
+            throw PaymentRefusal.Bad("Give the time of your transfer, within the last year.");
         Input.Number(credits, "number of credits", 1, Ledger.AmountMax / Ledger.Credit);
         reference = Input.Text(reference, "reference");
         var known = sql.Rows<Payout>($"SELECT * FROM payment_payout WHERE player = {player} AND state = 'Paid'")

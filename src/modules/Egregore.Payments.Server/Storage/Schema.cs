@@ -8,7 +8,7 @@ internal static class Schema
     /// <summary>A setting that exists once the database has turned out to be a copy of the one last opened.</summary>
     public const string Copied = "copied";
 
-    private const int Version = 6;
+    private const int Version = 7;
 
     /// <exception cref="InvalidDataException">The tables are of another version.</exception>
     public static void Prepare(Sql sql, bool isPostgres)

@@ -101,7 +101,7 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             lineage.ForEach(one => KeepUpload(sql, one));
             if (isForSale)
                 OriginalsOf(lineage).ForEach(one => ForbidReturn(sql, seller, one.Id));
-            Orders.Recount(sql, asset.Id);
+            Tallies.Recount(sql, asset.Id);
         });
     }
 
@@ -112,7 +112,8 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             if (order is not { Kind: OrderKind.Asset, State: not OrderState.Refunded } || order.Buyer != buyer)
                 throw PaymentRefusal.Unknown("order");
             sql.Run($"UPDATE payment_order SET stars = {Input.Number(stars, "stars", 1, 5)} WHERE id = {order.Id}");
-            Orders.Recount(sql, order.Item);
+            Tallies.Remove(sql, order);
+            Tallies.Add(sql, order with { Stars = stars });
         });
 
     /// <summary>Ends the listings of assets that were taken down, and refunds their buyers.</summary>
@@ -172,17 +173,26 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     /// <summary>Returns whether all buyers have been refunded.</summary>
     private static bool RefundTakenDown(Sql sql)
     {
-        // The oldest earnings count as spent first, so what the seller has left belongs to the latest buyers.
-        var orders = sql.Rows<Order>(
+        var sold = sql.Rows<string>(
             $"""
-            SELECT o.* FROM payment_listing l JOIN payment_order o ON o.item = l.asset
-            WHERE l.state = 'TakenDown' AND o.state IN ('Held', 'Released')
-            ORDER BY o.at_ms DESC LIMIT {Upkeep.BatchSize}
+            SELECT asset FROM payment_listing l WHERE state = 'TakenDown'
+              AND EXISTS (SELECT 1 FROM payment_order o WHERE o.item = l.asset AND o.state <> 'Refunded')
             """
         );
+        // The oldest earnings count as spent first, so what the seller has left belongs to the latest buyers.
+        var orders = sold.SelectMany(LatestOf).OrderByDescending(one => one.AtMs).Take(Upkeep.BatchSize).ToList();
         orders.ForEach(order => Orders.Refund(sql, order, "It was taken down."));
         BuyerClaims.LockSpentShares(sql, orders);
         return orders.Count < Upkeep.BatchSize;
+
+        // One query for all assets would sort all their orders for each batch.
+        List<Order> LatestOf(string asset) =>
+            sql.Rows<Order>(
+                $"""
+                SELECT * FROM payment_order WHERE item = {asset} AND state <> 'Refunded'
+                ORDER BY at_ms DESC LIMIT {Upkeep.BatchSize}
+                """
+            );
     }
 
     private void Award(Sql sql, ContestResult contest)

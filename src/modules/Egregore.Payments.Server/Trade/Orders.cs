@@ -46,7 +46,10 @@ internal static class Orders
             );
         }
         if (left > 0)
-            throw PaymentRefusal.Conflict("balance", $"You need {Math.Ceiling(Ledger.InCredits(left))} more credits.");
+        {
+            var missing = (long)Math.Ceiling(Ledger.InCredits(left));
+            throw PaymentRefusal.Conflict("balance", $"You need {Currencies.Describe(missing, "more credit")}.");
+        }
 
         Distribute(chain, Escrow, shares, rest: Revenue);
         var sellers = shares.Where(share => share.To.Kind == Earned);
@@ -58,7 +61,7 @@ internal static class Orders
               {sql.NowMs}, {releaseMs}, {DueMs(sql, order)}, 0, '', 0)
             """
         );
-        Recount(sql, order.Item);
+        Tallies.Add(sql, order);
     }
 
     /// <summary>Delivered purchases whose holding period is over, and whose buyer's deposits are up to date.</summary>
@@ -139,17 +142,6 @@ internal static class Orders
         }
     }
 
-    /// <summary>Updates a listing's sales and ratings. Only buyers who paid at least half its price count.</summary>
-    public static void Recount(Sql sql, string asset) =>
-        sql.Run(
-            $"""
-            UPDATE payment_listing SET (sales, ratings, stars) = (
-              SELECT COUNT(*), COUNT(NULLIF(o.stars, 0)), COALESCE(SUM(o.stars), 0) FROM payment_order o
-              WHERE o.item = {asset} AND o.state <> 'Refunded' AND 2 * o.amount >= price * {Ledger.Credit})
-            WHERE asset = {asset}
-            """
-        );
-
     private static bool IsInDoubt(Sql sql, PeerId buyer) =>
         sql.IsFrozen(buyer)
         || sql.HasShortfall(buyer)
@@ -206,7 +198,7 @@ internal static class Orders
             WHERE id = {order.Id}
             """
         );
-        Recount(sql, order.Item);
+        Tallies.Remove(sql, order);
 
         // What sellers and the buyer's helpers have kept is never issued anew, except as play money.
         void Compensate(Account holder, long missing)

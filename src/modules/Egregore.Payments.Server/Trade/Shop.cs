@@ -26,7 +26,9 @@ internal sealed class Shop(
     {
         var id = Input.IdOf("order", buyer, requestId);
         var amount = Input.Number(price, "price", 0, Product.PriceMax) * Ledger.Credit;
-        var order = new Order(id, OrderKind.Product, buyer, default, Input.Text(item, "item"), "", amount);
+        // A free order has nothing to hold, and a flood of them must not delay the release of paid ones.
+        var state = amount == 0 ? OrderState.Released : OrderState.Held;
+        var order = new Order(id, OrderKind.Product, buyer, default, Input.Text(item, "item"), "", amount, state);
         var offer = await market.FindOfferAsync(order.Item);
         await database.WriteAsync(sql =>
         {
@@ -42,7 +44,7 @@ internal sealed class Shop(
     public string? ReturnRefusal(Sql sql, Order order) =>
         order.Kind != OrderKind.Asset || order.Amount == 0 ? "Only paid creations can be returned. Ask the operator."
         : order.State != OrderState.Held
-        || sql.NowMs >= sql.ReturnPeriodStartMs(order.AtMs) + (options.RefundHours * Times.HourMs)
+        || sql.NowMs >= sql.ReturnPeriodStartMs(order.AtMs) + (options.ReturnPeriodHours * Times.HourMs)
             ? "The time for returning this is over."
         : order.Note is not "" ? order.Note
         : sql.WasRefunded(order.Buyer, order.Item) ? "You have returned this once before."
@@ -185,7 +187,12 @@ internal sealed class Shop(
             if (isOwned)
                 throw PaymentRefusal.Conflict("owned", "You own this already.");
             if (price * Ledger.Credit != order.Amount)
-                throw PaymentRefusal.Conflict("price", $"The price is now {price} credits. Nothing was charged.");
+            {
+                throw PaymentRefusal.Conflict(
+                    "price",
+                    $"The price is now {Currencies.Describe(price)}. Nothing was charged."
+                );
+            }
         }
     }
 }

@@ -4,8 +4,10 @@ using Egregore.Server.Seams;
 
 namespace Egregore.Payments.Server.Views;
 
-/// <summary>An asset with its listing and the player's order, where they exist.</summary>
-internal sealed record AssetView(CatalogAsset Asset, Listing? Listing, OrderView? Order);
+/// <summary>
+/// An asset with its listing and the player's order, where they exist. After a refund, buying it again is final.
+/// </summary>
+internal sealed record AssetView(CatalogAsset Asset, Listing? Listing, OrderView? Order, bool WasRefunded);
 
 internal sealed record ProductView(Product Product, bool IsOwned);
 
@@ -20,6 +22,9 @@ internal sealed record Storefront(
 )
 {
     private const int PageSize = 24;
+
+    /// <summary>What the player has left; null if the game sells no play time.</summary>
+    public int? PlayMinutes { get; init; }
 
     /// <param name="sql">The snapshot.</param>
     /// <param name="payments">The system.</param>
@@ -53,7 +58,8 @@ internal sealed record Storefront(
                 Market.FindListing(sql, asset.Id),
                 sql.FindPurchase(player, asset.Id) is { } order
                     ? new(order, payments.Shop.ReturnRefusal(sql, order) is null)
-                    : null
+                    : null,
+                sql.WasRefunded(player, asset.Id)
             );
     }
 

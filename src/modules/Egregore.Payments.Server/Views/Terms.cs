@@ -19,6 +19,8 @@ internal sealed class Terms(PaymentSystem payments)
 
     public string Instructions => _options.Instructions;
 
+    public int DailyGrant => _options.GrantPerDay;
+
     public int DepositMin => _options.DepositMin;
 
     public int DepositMax => _options.DepositMax;
@@ -29,7 +31,7 @@ internal sealed class Terms(PaymentSystem payments)
 
     public int HoldDays => _options.HoldDays;
 
-    public int RefundHours => Math.Min(_options.RefundHours, 24 * HoldDays);
+    public int RefundHours => _options.ReturnPeriodHours;
 
     public int CreatorPercent => _options.CreatorPercent;
 

@@ -76,7 +76,8 @@ internal sealed record HistoryLine(
     Reason Reason,
     Phase Phase,
     AccountKind Account,
-    decimal Credits
+    decimal Credits,
+    string? Title
 );
 
 internal sealed record DayTotal(long AtMs, decimal Earned, decimal Spent);
@@ -132,7 +133,7 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
 
     public List<DayTotal> Days { get; } = ReadDays(sql, player);
 
-    /// <summary>One page of the entries below a number, the newest first.</summary>
+    /// <summary>One page of the entries below a number, the newest first, without ended reservations.</summary>
     public static List<HistoryLine> ReadHistory(Sql sql, PeerId player, long before)
     {
         AccountKind[] kinds = [AccountKind.Bought, AccountKind.Granted, AccountKind.Earned, AccountKind.Debt];
@@ -142,8 +143,10 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
         IEnumerable<HistoryLine> Lines(Account account) =>
             sql.Rows<Transfer>(
                     $"""
-                    SELECT * FROM ledger_transfer WHERE debit = {account} AND number < {before}
-                    UNION ALL SELECT * FROM ledger_transfer WHERE credit = {account} AND number < {before}
+                    SELECT * FROM ledger_transfer t WHERE debit = {account} AND number < {before}
+                      AND NOT EXISTS (SELECT 1 FROM ledger_transfer e WHERE e.id = t.id || {Transfer.EndSuffix})
+                    UNION ALL SELECT * FROM ledger_transfer t WHERE credit = {account} AND number < {before}
+                      AND NOT EXISTS (SELECT 1 FROM ledger_transfer e WHERE e.id = t.id || {Transfer.EndSuffix})
                     ORDER BY number DESC LIMIT {PageSize}
                     """
                 )
@@ -153,9 +156,13 @@ internal sealed class Wallet(Sql sql, PaymentSystem payments, PeerId player)
                     one.Reason,
                     one.Phase,
                     account.Kind,
-                    InCredits(one.Debit == account ? -one.Amount : one.Amount)
+                    InCredits(one.Debit == account ? -one.Amount : one.Amount),
+                    sql.FindOrder(OrderIdOf(one))?.Title
                 ));
     }
+
+    /// <summary>An order's transfers have ids such as <c>order-HASH/0</c> and <c>order-HASH-refund/0</c>.</summary>
+    private static string OrderIdOf(Transfer transfer) => string.Join('-', transfer.Id.Split('-', '/').Take(2));
 
     private static List<DayTotal> ReadDays(Sql sql, PeerId player)
     {

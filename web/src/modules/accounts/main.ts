@@ -33,7 +33,7 @@ account.onChange(draw);
 account.onChange(() => wallet?.refresh().catch((error: unknown) => showProblem(messageOf(error))));
 void run(async () => {
   await cryptoStart(location.search, true).then(session.load);
-  wallet = await loadWallet(run);
+  wallet = await loadWallet({ run, confirmThen });
   if (wallet) controls.prepend(wallet.element);
   await wallet?.refresh();
   if (location.hash === '#confirm') offerSignIn();
@@ -41,6 +41,7 @@ void run(async () => {
 
 async function run(action: () => Promise<unknown>): Promise<void> {
   const focused = document.activeElement as HTMLElement | null;
+  const section = wallet?.element.contains(focused) ? wallet.element : null;
   controls.disabled = true;
   showProblem(null);
   byId('again').hidden = true;
@@ -54,7 +55,8 @@ async function run(action: () => Promise<unknown>): Promise<void> {
     if (!account.id) text('state', 'Reload the page to try again.');
   }
   controls.disabled = false;
-  focused?.focus();
+  // A section that has drawn itself anew has lost the button.
+  (focused?.isConnected ? focused : section?.querySelector<HTMLElement>('[tabindex]'))?.focus();
 }
 
 function offerSignIn(): void {

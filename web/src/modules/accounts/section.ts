@@ -11,9 +11,17 @@ export interface AccountSection {
   deletionWarning(): string;
 }
 
+/** What the page does for a section. */
+export interface AccountPage {
+  /** Disables the page during an action, and shows its error. */
+  run(action: () => Promise<unknown>): Promise<void>;
+  /** Runs an action if the player confirms it in a dialog. */
+  confirmThen(question: string, consequence: string, yes: string, action: () => Promise<void>): void;
+}
+
 /** The wallet, if the game has payments. */
-export async function loadWallet(run: (action: () => Promise<unknown>) => unknown): Promise<AccountSection | null> {
+export async function loadWallet(page: AccountPage): Promise<AccountSection | null> {
   if (!(await describe()).modules.includes('payments')) return null;
   const script = device.address('/modules/wallet.js');
-  return ((await import(/* @vite-ignore */ script)) as typeof import('../payments/wallet')).createSection(device, run);
+  return ((await import(/* @vite-ignore */ script)) as typeof import('../payments/wallet')).createSection(device, page);
 }

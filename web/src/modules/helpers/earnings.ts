@@ -1,5 +1,5 @@
 import { describe } from '../../client/login';
-import { formatMoney, type Currency } from '../../dashboard/money';
+import { counted, formatMoney, type Currency } from '../../dashboard/money';
 import { table } from '../../dashboard/table';
 import { messageOf } from '../../edge/errors';
 import { post, request, sessionTicket } from '../../edge/session';
@@ -71,7 +71,7 @@ export class EarningsCard {
         const open = paid && terms!.provider !== 'PlayMoney' ? paid.credits - paid.settled : 0;
         return [
           new Date(atMs).toLocaleTimeString([], { timeStyle: 'short' }),
-          terms ? `${short(paid?.credits ?? 0)} credits` : `${short(own?.work ?? 0)} work credits`,
+          terms ? counted(short(paid?.credits ?? 0), 'credit') : counted(short(own?.work ?? 0), 'work credit'),
           (open > 0 ? 'up to ' : '') + money((paid?.backed ?? 0) + open),
           own ? `${short(wattHours)} Wh, ${money(cost)}` : '–',
         ];

@@ -1,4 +1,5 @@
 import { button, h } from '../../dashboard/dom';
+import { counted } from '../../dashboard/money';
 import { text } from '../../dashboard/table';
 import { fromBase64 } from '../../edge/bytes';
 import { cryptoStart } from '../../edge/crypto';
@@ -9,9 +10,10 @@ import { DETOUR, tabValue } from '../../edge/store';
 import { connect } from './client';
 import './market.css';
 import type { AssetView, Order, Storefront } from './types';
-import { between, field, note, number, price, type Cell } from './widgets';
+import { afterHold, askToReturn, between, field, inCredits, note, price, type Cell } from './widgets';
 
 const LICENCE = 'You buy the right to use a creation on this server. Its data is public, and others can see it too.';
+const FADE = { delay: 4_000, duration: 300, fill: 'forwards' } as const;
 
 const { ask, askOnce } = connect(device);
 const byId = <T extends HTMLElement>(id: string) => document.getElementById(id) as T;
@@ -19,15 +21,24 @@ const [search, view] = [byId<HTMLInputElement>('text'), byId<HTMLSelectElement>(
 const [controls, dialog] = [document.querySelector('fieldset')!, document.querySelector('dialog')!];
 let shop: Storefront;
 let page = 0;
+let fading: Animation | undefined;
 
 tabValue(DETOUR, 'account');
 for (const id of ['wallet', 'back']) byId<HTMLAnchorElement>(id).search = location.search;
 if (location.hash === '#sell') view.value = 'mine';
-else search.value = location.hash.slice(1);
+else search.value = decoded(location.hash.slice(1));
 search.form!.onsubmit = view.onchange = (event) => (event.preventDefault(), turnTo(0));
 byId('previous').onclick = () => turnTo(page - 1);
 byId('next').onclick = () => turnTo(page + 1);
 void run(() => cryptoStart(location.search, true));
+
+function decoded(fragment: string): string {
+  try {
+    return decodeURIComponent(fragment);
+  } catch {
+    return fragment; // A name such as "100%".
+  }
+}
 
 function turnTo(next: number): void {
   void run(async () => (page = next));
@@ -47,14 +58,29 @@ async function run(action: () => Promise<unknown>, success = ''): Promise<void> 
   if (errors[0] instanceof Refused && errors[0].errorCode === 'sign-in-required')
     byId('message').append(' ', h('a', { href: `account${location.search}#confirm` }, 'Sign in again'));
   byId('message').classList.toggle('warning', errors.length > 0);
+  // The message floats above the controls, so only an error stays.
+  fading?.cancel();
+  if (errors.length === 0) fading = byId('message').animate({ opacity: 0 }, FADE);
   (card ? byId(card) : focused)?.focus();
 }
 
+function confirmThen(question: string, consequence: string, yes: string, action: () => unknown): void {
+  text('question', question);
+  text('consequence', consequence);
+  text('confirm', yes);
+  dialog.returnValue = '';
+  dialog.onclose = () => dialog.returnValue === 'yes' && action();
+  dialog.showModal();
+}
+
 function draw(answer: Storefront): void {
-  const { terms, balances, products, assets, hasMore } = (shop = answer);
+  const { terms, balances, products, assets, hasMore, playMinutes } = (shop = answer);
   const isSelling = view.value === 'mine';
-  text('wallet', `Your wallet: ${number(balances.spendable)} credits`);
+  text('wallet', `Your wallet: ${inCredits(balances.spendable)}`);
   document.title = document.querySelector('h1')!.textContent = terms.hasMarket ? 'Marketplace' : 'Shop';
+  text('play-time', `Your play time: ${counted(Math.max(0, playMinutes ?? 0), 'minute')}.`);
+  byId('play-time').hidden = isSelling || playMinutes === null;
+  byId('products').hidden = isSelling;
   byId('products').replaceChildren(
     ...products.map(({ product: { id, title, description, price: credits }, isOwned }) =>
       offer(
@@ -68,7 +94,7 @@ function draw(answer: Storefront): void {
     ),
   );
   const shares =
-    `You get ${terms.creatorPercent} % of each sale, after ${terms.holdDays} days. A remix passes ` +
+    `You get ${terms.creatorPercent} % of each sale, ${afterHold(terms)}. A remix passes ` +
     `${terms.remixPercent} % of that to its original, and listing it ends your right to return the original. ` +
     'What a buyer pays in free credit reaches you as free credit.';
   text('terms', isSelling ? shares : LICENCE);
@@ -98,8 +124,7 @@ function creation(shown: AssetView): HTMLElement {
     listing && `${listing.sales} sold`,
     listing?.ratings && `★ ${(listing.stars / listing.ratings).toFixed(1)} (${listing.ratings})`,
   ];
-  const { refundHours } = shop.terms;
-  const licence = `${LICENCE} ${refundHours ? `You can return it once, within ${refundHours} hours.` : 'It is final.'}`;
+  const licence = `${LICENCE} ${rightOfReturn(shown)}`;
   return offer(
     asset.id,
     preview(asset),
@@ -108,6 +133,13 @@ function creation(shown: AssetView): HTMLElement {
     (isMine || !!order) && asset.playUrl !== '' && h('a', { href: asset.playUrl }, 'Play'),
     ...(isMine ? selling(shown) : order ? owning(order) : [buyButton(asset.id, asset.name, listing!.price, licence)]),
   );
+}
+
+function rightOfReturn({ listing, wasRefunded }: AssetView): string {
+  const { refundHours } = shop.terms;
+  if (!listing?.price) return '';
+  if (wasRefunded) return 'You have had a refund for it before, so you cannot return it.';
+  return refundHours ? `You can return it once, within ${counted(refundHours, 'hour')}.` : 'You cannot return it.';
 }
 
 function preview(asset: AssetView['asset']): Cell {
@@ -127,19 +159,16 @@ function buyButton(item: string, title: string, credits: number, conditions: str
     const order = await askOnce<Order>('buy', { item, credits });
     if (order.state === 'Refunded') throw new Error(`${order.note} You have your credits back.`);
   };
-  const confirm = () => {
-    text('question', `Buy “${title}” for ${price(credits, shop.terms)}?`);
-    text('consequence', conditions);
-    dialog.returnValue = '';
-    dialog.onclose = () => dialog.returnValue === 'yes' && run(buy, `You have bought “${title}”.`);
-    dialog.showModal();
-  };
+  const question = `Buy “${title}” for ${price(credits, shop.terms)}?`;
+  const confirm = () => confirmThen(question, conditions, 'Buy now', () => run(buy, `You have bought “${title}”.`));
   if (credits > shop.balances.spendable)
     return h('p', {}, `${price(credits, shop.terms)}. `, h('a', { href: `account${location.search}` }, 'Get credits'));
   return button(credits ? `Buy for ${price(credits, shop.terms)}` : 'Get it free', confirm, { className: 'primary' });
 }
 
-function owning({ id: order, stars: given, isReturnable }: Order): Cell[] {
+function owning(owned: Order): Cell[] {
+  const { id: order, stars: given, isReturnable } = owned;
+  const giveBack = () => run(() => ask('return', { order }), 'You have your credits back.');
   const star = (stars: number) =>
     button(stars <= given ? '★' : '☆', () => run(() => ask('rate', { order, stars }), 'Thank you for rating.'), {
       ariaLabel: `Rate ${stars} of 5`,
@@ -147,7 +176,7 @@ function owning({ id: order, stars: given, isReturnable }: Order): Cell[] {
     });
   return [
     h('div', { className: 'stars' }, ...[1, 2, 3, 4, 5].map(star)),
-    isReturnable && button('Return', () => run(() => ask('return', { order }), 'You have your credits back.')),
+    isReturnable && button('Return', () => confirmThen(...askToReturn(owned), giveBack)),
   ];
 }
 

@@ -2,7 +2,7 @@ import { button, h } from '../../dashboard/dom';
 import { askAsOperator, hasKey, keepKey, needsKey } from '../../dashboard/key';
 import { formatMoney } from '../../dashboard/money';
 import type { Deposit, Order, Overview, Terms, Wallet } from './types';
-import { day, entry, field, figures, note, number, warning, type Cell } from './widgets';
+import { day, entry, field, figures, inCredits, note, number, warning, type Cell } from './widgets';
 
 interface Problem {
   detail: string;
@@ -119,7 +119,7 @@ function queues(overview: Overview): Cell[] {
     list('Fraud warnings', fraudWarnings, (one) => deposit(one, terms)),
     list('Orders in doubt', blocked, ({ buyer, seller, order: { id, kind, state, title, credits, releaseMs } }) =>
       entry(
-        `${title}, ${number(credits)} credits`,
+        `${title}, ${inCredits(credits)}`,
         h(
           'span',
           {},
@@ -135,15 +135,11 @@ function queues(overview: Overview): Cell[] {
       ),
     ),
     list('Withheld prices', overview.withheld, ({ buyer, order }) =>
-      entry(
-        `${order.title}, ${number(order.credits)} credits`,
-        h('span', {}, 'Revoked from ', link(buyer)),
-        repay(order),
-      ),
+      entry(`${order.title}, ${inCredits(order.credits)}`, h('span', {}, 'Revoked from ', link(buyer)), repay(order)),
     ),
     list('Contest prizes', overview.prizes, ({ id, winner, title, credits, atMs }) =>
       entry(
-        `${title}, ${number(credits)} free credits`,
+        `${title}, ${inCredits(credits, 'free credit')}`,
         h('span', {}, `${day(atMs)} · `, link(winner)),
         action('Approve', `orders/${id}/release`),
         action('Reject', `orders/${id}/refund`, confirmed('Cancel the prize, and take the badge back?')),
@@ -211,7 +207,11 @@ function deposit({ id, atMs, credits, credited, state, provider, player }: Depos
     h('span', {}, `${state === 'ChargedBack' ? 'Charged back' : state} · ${day(atMs)} · `, link(player)),
     isManual &&
       action(state === 'Open' ? 'Received' : 'Correct', `deposits/${id}/record`, () =>
-        withCredits('The credits that you have received in all:', credited || credits, 'The payment’s reference:'),
+        withCredits(
+          'The credits that you have received in all:',
+          credited || credits,
+          'The bank’s or the blockchain’s id of this payment, from your own statement:',
+        ),
       ),
     isManual && state === 'Open' && action('Cancel', `deposits/${id}/record`, asked('The reason:', 0)),
     !isManual && state === 'Paid' && action('Refund', `deposits/${id}/refund`, confirmed(`Refund ${money}?`)),
@@ -221,7 +221,7 @@ function deposit({ id, atMs, credits, credited, state, provider, player }: Depos
 function purchase(order: Order): HTMLElement {
   const { id, title, atMs, state, credits, isWithheld } = order;
   return entry(
-    `${title}, ${number(credits)} credits`,
+    `${title}, ${inCredits(credits)}`,
     `${isWithheld ? 'Revoked' : state} · ${day(atMs)} · ${id}`,
     isWithheld && repay(order),
     state !== 'Refunded' && action('Refund', `orders/${id}/refund`, confirmed(`Refund “${title}”?`)),

@@ -6,6 +6,7 @@ export interface Terms extends Currency {
   hasManualPayouts: boolean;
   hasMarket: boolean;
   instructions: string;
+  dailyGrant: number;
   depositMin: number;
   depositMax: number;
   payoutMin: number;
@@ -63,6 +64,7 @@ export interface HistoryLine extends Omit<Entry, 'id'> {
   reason: string;
   phase: 'Immediate' | 'Pending' | 'Posted' | 'Voided';
   account: string;
+  title: string | null;
 }
 
 export interface Wallet {
@@ -86,6 +88,7 @@ export interface AssetView {
   asset: Record<'id' | 'author' | 'kind' | 'name' | 'original' | 'playUrl' | 'preview' | 'bytes', string>;
   listing: { price: number; state: string; sales: number; ratings: number; stars: number } | null;
   order: Order | null;
+  wasRefunded: boolean;
 }
 
 export interface Storefront {
@@ -95,6 +98,7 @@ export interface Storefront {
   products: { product: { id: string; title: string; description: string; price: number }; isOwned: boolean }[];
   assets: AssetView[];
   hasMore: boolean;
+  playMinutes: number | null;
 }
 
 export interface Overview {

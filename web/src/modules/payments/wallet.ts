@@ -1,18 +1,32 @@
 import { button, h } from '../../dashboard/dom';
 import type { Device } from '../../edge/device';
-import type { AccountSection } from '../accounts/section';
+import type { AccountPage, AccountSection } from '../accounts/section';
 import { chart } from './chart';
 import { connect } from './client';
 import type { Deposit, HistoryLine, Order, Wallet } from './types';
-import { between, day, entry, field, figures, note, number, price, warning, type Cell } from './widgets';
+import {
+  afterHold,
+  askToReturn,
+  between,
+  day,
+  entry,
+  field,
+  figures,
+  inCredits,
+  note,
+  number,
+  price,
+  warning,
+  type Cell,
+} from './widgets';
 
 const POLL_MS = 2_000;
 const POLLS_MAX = 60;
 const PAGE_SIZE = 50;
 const PHASES = { Immediate: '', Pending: ', pending', Posted: ', completed', Voided: ', cancelled' };
 
-/** The wallet on `/account`. `run` disables the page during an action, and shows its error. */
-export function createSection(device: Device, run: (action: () => Promise<unknown>) => unknown): AccountSection {
+/** The wallet on `/account`. */
+export function createSection(device: Device, { run, confirmThen }: AccountPage): AccountSection {
   const { ask, askOnce } = connect(device);
   const element = h('div', { id: 'wallet', className: 'payments' });
   const opened = new Set<string>();
@@ -30,7 +44,7 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
 
   /** Runs a request, and goes to the provider's page if the answer names one. */
   function act(request: () => Promise<{ url?: string }>): void {
-    run(async () => {
+    void run(async () => {
       const { url } = await request();
       if (url) location.assign(url);
       else await refresh();
@@ -58,11 +72,12 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
   }
 
   function funding({ terms, claimable, deposits }: Wallet): Cell[] {
+    const next = terms.dailyGrant > 0 ? ' You can claim more tomorrow.' : ' Ask the operator of this game for some.';
     const open = deposits.find(({ state }) => state === 'Open');
     return [
-      claimable > 0 && button(`Claim ${number(claimable)} free credits`, () => act(() => ask('claim'))),
+      claimable > 0 && button(`Claim ${inCredits(claimable, 'free credit')}`, () => act(() => ask('claim'))),
       terms.provider === 'PlayMoney'
-        ? note('This is play money. It has no value, and cannot be bought or paid out.')
+        ? note('This is play money. It has no value, and cannot be bought or paid out.', claimable === 0 && next)
         : field(
             `Credits to buy, from ${price(terms.depositMin, terms)}`,
             between(terms.depositMin, terms.depositMax, terms.depositMin),
@@ -74,7 +89,9 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
           'p',
           { role: 'status' },
           `Waiting for your payment of ${price(open.credits, terms)}. `,
-          open.url ? h('a', { href: open.url }, 'Open the checkout') : `${terms.instructions} Reference: ${open.id}`,
+          ...(open.url
+            ? [h('a', { href: open.url }, 'Open the checkout')]
+            : [`${terms.instructions} `, h('br', {}), `Reference: ${open.id}`]),
         ),
       h('a', { href: `market${location.search}` }, terms.hasMarket ? 'Go to the marketplace' : 'Go to the shop'),
     ];
@@ -83,7 +100,7 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
   function payouts({ terms, payee, payable, payouts: past }: Wallet): Cell[] {
     const onboard = (text = '') => act(() => ask('onboard', { text }));
     return [
-      note(`Earnings can be paid out after ${terms.holdDays} days, from ${price(terms.payoutMin, terms)}.`),
+      note(`Earnings can be paid out ${afterHold(terms)}, from ${price(terms.payoutMin, terms)}.`),
       terms.payoutDelayHours > 0 && note(`A payout is sent after a ${terms.payoutDelayHours}-hour wait.`),
       terms.hasManualPayouts
         ? field('Bank account or wallet address', { value: payee ?? '', maxLength: 200 }, 'Save', onboard)
@@ -102,13 +119,14 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
       ? `Revoked: ${order.note} If you have not used it, ask the operator to repay its price.`
       : `Refunded: ${order.note}`;
     const state = order.state === 'Refunded' ? refund : order.isDelivered ? '' : 'On its way.';
+    const giveBack = () => ask('return', { order: order.id }).then(() => refresh());
     const isPrize = order.kind === 'Prize';
     return entry(
       isPrize ? `🏆 ${order.title}` : order.title,
       [day(order.atMs), order.id, isPrize && order.state === 'Held' ? 'The prize awaits approval.' : state]
         .filter(Boolean)
         .join(' · '),
-      order.isReturnable && button('Return', () => act(() => ask('return', { order: order.id }))),
+      order.isReturnable && button('Return', () => confirmThen(...askToReturn(order), giveBack)),
       number(order.credits),
     );
   }
@@ -120,10 +138,13 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
       {},
       button('Show older entries', () => run(showOlder)),
     );
-    const rows = lines.map(({ reason, phase, atMs, account, credits }) => {
+    const rows = lines.map(({ reason, phase, atMs, account, credits, title }) => {
       const amount = (credits > 0 ? '+' : '') + number(credits);
-      const isMoved = phase === 'Immediate' || phase === 'Posted';
-      return entry(reason + PHASES[phase], `${day(atMs)} · ${account}`, isMoved ? amount : `(${amount})`);
+      return entry(
+        reason + PHASES[phase] + (title ? `: ${title}` : ''),
+        `${day(atMs)} · ${account}`,
+        phase === 'Voided' ? h('s', {}, number(credits)) : phase === 'Pending' ? `(${amount})` : amount,
+      );
     });
     return lines.length < PAGE_SIZE ? rows : [...rows, more];
   }
@@ -145,8 +166,8 @@ export function createSection(device: Device, run: (action: () => Promise<unknow
     },
     deletionWarning: () =>
       'You lose access to your purchases and ' +
-      `${number(wallet ? wallet.balances.spendable + wallet.balances.held : 0)} ` +
-      'credits. The records of your payments are kept.',
+      inCredits(wallet ? wallet.balances.spendable + wallet.balances.held : 0) +
+      '. The records of your payments are kept.',
   };
 }
 
@@ -159,11 +180,11 @@ function card(title: string, ...parts: Cell[]): HTMLElement | false {
 function summary({ balances, terms, isFrozen, claim }: Wallet): Cell[] {
   const held = number(balances.held + balances.heldGranted);
   return [
-    h('p', { id: 'balance', className: 'value' }, number(balances.spendable)),
+    h('p', { id: 'balance', className: 'value', tabIndex: -1 }, number(balances.spendable)),
     balances.debt > 0 &&
       warning(`You owe ${price(balances.debt, terms)} after a reversal. Deposits and earnings pay that off first.`),
-    balances.locked > 0 && note(`${number(balances.locked)} earned credits are locked until a payment is cleared.`),
-    claim > 0 && note(`A refund of ${number(claim)} credits waits until its seller has repaid it.`),
+    balances.locked > 0 && note(`Locked until a payment is cleared: ${inCredits(balances.locked, 'earned credit')}.`),
+    claim > 0 && note(`A refund of ${inCredits(claim)} waits until its seller has repaid it.`),
     isFrozen && warning('Your wallet is frozen. Contact the operator of this game.'),
     terms.provider === 'PlayMoney'
       ? balances.heldGranted > 0 && note(`${held} more from sales are held.`)

@@ -1,7 +1,7 @@
 import { h } from '../../dashboard/dom';
-import { formatMoney } from '../../dashboard/money';
+import { counted, formatMoney } from '../../dashboard/money';
 import styles from './payments.css?inline';
-import type { Terms } from './types';
+import type { Order, Terms } from './types';
 
 export type Cell = Node | string | false;
 
@@ -15,11 +15,22 @@ export function number(value: number): string {
   return (value || 0).toLocaleString('en', { maximumFractionDigits: digits, roundingMode: 'trunc' });
 }
 
+export const inCredits = (value: number, noun = 'credit') => counted(number(value), noun);
+
 /** As in `500 credits ($5.00)`. */
 export function price(credits: number, terms: Terms): string {
   const money = terms.provider === 'PlayMoney' || credits === 0 ? '' : ` (${formatMoney(credits, terms)})`;
-  return `${number(credits)} ${credits === 1 ? 'credit' : 'credits'}${money}`;
+  return inCredits(credits) + money;
 }
+
+export const afterHold = ({ holdDays }: Terms) => (holdDays > 0 ? `after ${counted(holdDays, 'day')}` : 'at once');
+
+/** The question, its consequence and the button's label, for a dialog. */
+export const askToReturn = ({ title }: Order): [string, string, string] => [
+  `Return “${title}”?`,
+  'You get your credits back. If you buy it again, that purchase is final.',
+  'Return it',
+];
 
 export const day = (atMs: number) => new Date(atMs).toLocaleDateString(undefined, { dateStyle: 'medium' });
 

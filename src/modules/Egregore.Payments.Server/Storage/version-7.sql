@@ -1,0 +1,9 @@
+-- An asset's orders that are not refunded, summed for each price at which it was sold.
+CREATE TABLE payment_tally (
+  asset text, amount bigint, sales bigint NOT NULL, ratings bigint NOT NULL, stars bigint NOT NULL,
+  PRIMARY KEY (asset, amount));
+INSERT INTO payment_tally SELECT item, amount, COUNT(*), COUNT(NULLIF(stars, 0)), SUM(stars) FROM payment_order
+  WHERE kind = 'Asset' AND state <> 'Refunded' GROUP BY item, amount;
+
+-- A takedown refunds the latest buyers first.
+CREATE INDEX payment_order_standing ON payment_order (item, at_ms) WHERE state <> 'Refunded';
