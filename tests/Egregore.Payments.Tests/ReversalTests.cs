@@ -435,7 +435,7 @@ public class ReversalTests : PaymentTest
         await BuyAsync(Bob, await ListAsync(Eve));
         await BuyAsync(Ada, await ListAsync(Bob));
         await PassAsync(days: 30);
-        await Node.Deposits.RecordAsync(own.Id, 0, "Recalled.");
+        await Node.Deposits.RecordAsync(own.Id, 0, "Recalled.", isForced: true);
         await AssertHasAsync(Bob, debt: 150);
         await Node.Deposits.RecordAsync(own.Id, 1_000, "first", isForced: true);
         await AssertHasAsync(Bob, earned: 850, locked: 850);
@@ -503,6 +503,33 @@ public class ReversalTests : PaymentTest
         await RefusedAsync("reference", () => Node.Deposits.RecordAsync(deposit.Id, 1_100, "Second."));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1_000)]
+    public async Task A_payment_that_was_recorded_without_credit_cannot_be_shown_again(int credited)
+    {
+        await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
+        var deposit = await Node.Deposits.BeginAsync(Eve, "a", 1_000);
+        if (credited > 0)
+            await Node.Deposits.RecordAsync(deposit.Id, credited, "first");
+        await Node.Deposits.RecordAsync(deposit.Id, credited, "0xabc");
+        var next = await Node.Deposits.BeginAsync(Eve, "b", 1_000);
+        await RefusedAsync("reference", () => Node.Deposits.RecordAsync(next.Id, 1_000, "ABC"));
+        await AssertHasAsync(Eve, bought: credited);
+    }
+
+    [Fact]
+    public async Task A_manual_refund_of_spent_credit_needs_force()
+    {
+        await RestartAsync(Rig.Options with { Provider = PaymentProvider.Manual });
+        var deposit = await Node.Deposits.BeginAsync(Eve, "a", 1_000);
+        await Node.Deposits.RecordAsync(deposit.Id, 1_000, "first");
+        await BuyAsync(Eve, "gems", 300);
+        await RefusedAsync("spent", () => Node.Deposits.RecordAsync(deposit.Id, 299, "back"));
+        await Node.Deposits.RecordAsync(deposit.Id, 300, "back");
+        await AssertHasAsync(Eve);
+    }
+
     [Fact]
     public async Task A_manual_payment_counts_once_and_a_corrected_mistake_costs_the_seller_nothing()
     {
@@ -515,7 +542,7 @@ public class ReversalTests : PaymentTest
         await BuyAsync(Ada, await ListAsync(Bob));
         await PassAsync(days: 30);
         await RequestPayoutAsync(Bob, 850);
-        await Node.Deposits.RecordAsync(deposit.Id, 0, "Recalled.");
+        await Node.Deposits.RecordAsync(deposit.Id, 0, "Recalled.", isForced: true);
         Assert.Single((await OverviewAsync()).UnsafePayouts);
         await Node.Deposits.RecordAsync(deposit.Id, 1_000, "0xabc", isForced: true);
         Assert.True(await OverviewAsync() is { Alerts: [], Frozen: [], Debts: 0 });

@@ -9,7 +9,7 @@ namespace Egregore.Payments.Server.Api;
 /// <summary>The body of the operator's changes. Each route reads the fields that it needs.</summary>
 /// <param name="Credits">Of a grant or a payout, or received in all for a manual deposit.</param>
 /// <param name="Reference">A bank's or a blockchain's reference, a reason, or the id that makes a grant unique.</param>
-/// <param name="Force">Refunds a deposit even if its credits are spent, or credits a reference again.</param>
+/// <param name="Force">Refunds or lowers a deposit even if its credits are spent, or reuses a reference.</param>
 /// <param name="SentMs">When a lost payout was sent, in milliseconds since 1970.</param>
 internal sealed record BooksRequest(long Credits = -1, string? Reference = null, bool Force = false, long SentMs = 0);
 
@@ -30,7 +30,7 @@ internal static class BooksApi
         Post("/reconcile", "Compares the books with the provider's statement now", () => payments.ReconcileAsync());
         Post("/pause", "Stops purchases, releases and payouts", () => database.WriteAsync(Pauses.Pause));
         Post("/resume", "Reconciles, and ends a pause", () => payments.ResumeAsync());
-        Post("/references/block", "Blocks the reference of a refunded manual deposit", (BooksRequest? body) =>
+        Post("/references/block", "Blocks the reference of a returned manual payment", (BooksRequest? body) =>
             database.WriteAsync(sql => Recovery.BlockReference(sql, body?.Reference))
         );
 

@@ -129,7 +129,11 @@ internal sealed class Deposits(
                 : DepositState.Refunded;
             var charge = Input.Text(reference?.Trim(), "reference");
             if (credits > deposit.Credited)
-                UseReference(sql, Input.Normalize(charge), id, isForced);
+                RequireNewReference(sql, Input.Normalize(charge), id, isForced);
+            else if (credits < deposit.Credited && !isForced)
+                RequireUnspent(sql, deposit, deposit.Credited - credits);
+            // Also if it credits nothing: a payment that was sent back stays on the operator's statement.
+            sql.Run($"INSERT INTO payment_reference VALUES ({Input.Normalize(charge)}, {id}) ON CONFLICT DO NOTHING");
             Apply(sql, deposit, new(state, credits, Charge: charge));
         });
 
@@ -138,9 +142,9 @@ internal sealed class Deposits(
         database.WriteAsync(sql =>
         {
             if (Find(sql, id) is not { Payment: not "" } deposit)
-                throw PaymentRefusal.Unknown("paid deposit at Stripe. For a manual one, record 0 credits");
-            if (!isForced && Unspent(sql, deposit) < deposit.Credited * Ledger.Credit)
-                throw PaymentRefusal.Conflict("spent", "These credits are spent, so a forced refund can be your loss.");
+                throw PaymentRefusal.Unknown("paid deposit at Stripe. For a manual one, first record 0 credits");
+            if (!isForced)
+                RequireUnspent(sql, deposit, deposit.Credited);
             sql.Run($"UPDATE payment_deposit SET wants_refund = 1, due_ms = 1, version = version + 1 WHERE id = {id}");
         });
 
@@ -169,15 +173,20 @@ internal sealed class Deposits(
     private static Deposit? Find(Sql sql, string id) =>
         sql.Find<Deposit>($"SELECT * FROM payment_deposit WHERE id = {id}");
 
-    private static void UseReference(Sql sql, string reference, string id, bool isForced)
+    private static void RequireNewReference(Sql sql, string reference, string id, bool isForced)
     {
         // Each deposit has its own id, so that would not show a payment that is presented twice.
         if (reference.Contains(Input.Normalize(id), StringComparison.Ordinal))
             throw PaymentRefusal.Bad("That is the deposit's id. Enter the id that your bank or blockchain has given.");
-        if (sql.Find<string>($"SELECT deposit FROM payment_reference WHERE reference = {reference}") is not { } first)
-            sql.Run($"INSERT INTO payment_reference VALUES ({reference}, {id})");
-        else if (!isForced)
-            throw PaymentRefusal.Conflict("reference", $"That payment has been credited before, to {first}.");
+        var first = sql.Find<string>($"SELECT deposit FROM payment_reference WHERE reference = {reference}");
+        if (first is not null && !isForced)
+            throw PaymentRefusal.Conflict("reference", $"That payment has been recorded before, for {first}.");
+    }
+
+    private static void RequireUnspent(Sql sql, Deposit deposit, long credits)
+    {
+        if (Unspent(sql, deposit) < credits * Ledger.Credit)
+            throw PaymentRefusal.Conflict("spent", "These credits are spent, so a forced refund can be your loss.");
     }
 
     private static void SetDue(Sql sql, string id, long dueMs) =>

@@ -42,12 +42,12 @@ internal static class Recovery
         );
     }
 
-    /// <summary>Marks the reference of a refunded manual deposit as used. That needs no help from its player.</summary>
+    /// <summary>Marks a manual payment that was sent back as used. That needs no help from its player.</summary>
     public static void BlockReference(Sql sql, string? reference) =>
         sql.Run(
             $"""
             INSERT INTO payment_reference
-            VALUES ({Input.Normalize(Input.Text(reference?.Trim(), "reference"))}, 'a deposit that you have refunded')
+            VALUES ({Input.Normalize(Input.Text(reference?.Trim(), "reference"))}, 'a payment that you have sent back')
             ON CONFLICT DO NOTHING
             """
         );

@@ -89,10 +89,9 @@ function totals(overview: Overview): Cell[] {
       ['Their work in a cloud', money(cloud)],
     ]),
     terms.provider === 'Stripe' && note(`Reconciled on ${day(reconciledMs)}. `, action('Reconcile now', 'reconcile')),
-    isPaused &&
-      terms.provider === 'Manual' &&
+    terms.provider === 'Manual' &&
       note(
-        'After a restore, block each transfer that you have refunded since the backup. ',
+        'Block each payment that you send back, or its player could show it again. ',
         action('Block a reference', 'references/block', asked('The reference of the payment that you had received:')),
       ),
     note(
@@ -213,7 +212,13 @@ function deposit({ id, atMs, credits, credited, state, provider, player }: Depos
           'The bank’s or the blockchain’s id of this payment, from your own statement:',
         ),
       ),
-    isManual && state === 'Open' && action('Cancel', `deposits/${id}/record`, asked('The reason:', 0)),
+    isManual &&
+      state === 'Open' &&
+      action(
+        'Cancel',
+        `deposits/${id}/record`,
+        asked('The id of the payment if you send one back, or else the reason:', 0),
+      ),
     !isManual && state === 'Paid' && action('Refund', `deposits/${id}/refund`, confirmed(`Refund ${money}?`)),
   );
 }
