@@ -179,10 +179,49 @@ public class TradeTests : PaymentTest
     }
 
     [Fact]
-    public async Task A_remix_stops_selling_when_its_original_is_refunded()
+    public async Task Neither_an_earlier_return_nor_a_new_price_lets_an_original_hold_its_remix_to_ransom()
+    {
+        var (_, order) = await SellAsync();
+        await Node.Shop.RefundAsync(order.Id, Ada);
+        await Node.Market.ListAsync(Bob, order.Item, 0, isForSale: true, isConfirmed: true);
+        var remix = await ListAsync(Ada, 500, order.Item);
+        await Node.Market.ListAsync(Bob, order.Item, 10_000, isForSale: true, isConfirmed: true);
+        await Node.Market.ListAsync(Ada, remix, 1_000, isForSale: true, isConfirmed: true);
+        await DepositAsync(Eve);
+        await BuyAsync(Eve, remix);
+        await AssertHasAsync(Ada, bought: 1_000, held: 680);
+    }
+
+    [Fact]
+    public async Task A_withdrawal_or_a_refused_listing_does_not_waive_the_price_of_an_original()
+    {
+        var remix = Rig.Assets.Add(Eve, await ListAsync(Bob));
+        await RefusedAsync("original", () => Node.Market.ListAsync(Eve, remix, 5, isForSale: true, isConfirmed: true));
+        await Node.Market.ListAsync(Eve, remix, 5, isForSale: false, isConfirmed: true);
+        await RefusedAsync("original", () => Node.Market.ListAsync(Eve, remix, 5, isForSale: true, isConfirmed: true));
+    }
+
+    [Fact]
+    public async Task An_original_that_is_uploaded_after_its_remix_was_listed_gets_nothing()
+    {
+        var late = $"{1:x16}".PadRight(64, 'a');
+        var remix = await ListAsync(Bob, 500, late);
+        Assert.Equal(late, await ListAsync(Eve));
+        await Node.Market.ListAsync(Bob, remix, 1_000, isForSale: true, isConfirmed: true);
+        await DepositAsync(Ada);
+        await BuyAsync(Ada, remix);
+        await AssertHasAsync(Bob, held: 850);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_remix_stops_selling_when_its_original_is_refunded(bool isUpgraded)
     {
         var (_, order) = await SellAsync();
         var remix = await ListAsync(Ada, 0, order.Item);
+        if (isUpgraded)
+            await RestartFromFirstSchemaAsync();
         await RefusedAsync("original", () => ListAsync(Eve, 0, remix));
         await Node.Shop.RefundAsync(order.Id, buyer: null);
         await RefusedAsync("original", () => BuyAsync(Eve, remix, 0));

@@ -59,6 +59,7 @@ public abstract class PaymentTest : IAsyncLifetime
             sql.RunScript("DROP INDEX payment_order_withheld; ALTER TABLE payment_order DROP COLUMN is_withheld");
             sql.RunScript("DROP TABLE payment_claim; DROP TABLE payment_asset; DROP TABLE payment_reference");
             sql.RunScript("DROP TABLE payment_tally; DROP INDEX payment_order_standing");
+            sql.RunScript("DROP TABLE payment_prerequisite; ALTER TABLE payment_listing DROP COLUMN ancestors");
             sql.RunScript("ALTER TABLE payment_deposit DROP COLUMN disputed");
             sql.RunScript("ALTER TABLE payment_payout DROP COLUMN is_attempted");
             sql.RunScript("DELETE FROM payment_setting WHERE name = 'identity'");

@@ -7,3 +7,9 @@ INSERT INTO payment_tally SELECT item, amount, COUNT(*), COUNT(NULLIF(stars, 0))
 
 -- A takedown refunds the latest buyers first.
 CREATE INDEX payment_order_standing ON payment_order (item, at_ms) WHERE state <> 'Refunded';
+
+-- A remix's terms are fixed when it is first listed: how many of its ancestors count, and which its author must own.
+ALTER TABLE payment_listing ADD COLUMN ancestors bigint NOT NULL DEFAULT 63;
+CREATE TABLE payment_prerequisite (remix text, original text, PRIMARY KEY (remix, original));
+INSERT INTO payment_prerequisite SELECT DISTINCT l.asset, o.item
+  FROM payment_listing l JOIN payment_order o ON o.buyer = l.seller WHERE o.kind = 'Asset' AND o.amount > 0;

@@ -7,8 +7,6 @@ using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Trade;
 
-internal sealed record AssetOffer(string Title, List<CatalogAsset> Originals, Share[] Shares);
-
 /// <summary>Listings of players' assets, with ratings, takedowns and contest prizes.</summary>
 internal sealed class Market(PaymentDatabase database, PaymentOptions options, IAssetCatalog? assets)
 {
@@ -24,9 +22,17 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
     public static Listing? FindListing(Sql sql, string asset) =>
         sql.Find<Listing>($"SELECT * FROM payment_listing WHERE asset = {asset}");
 
-    /// <summary>An original that has a price, and that the author of a remix does not own.</summary>
-    public static CatalogAsset? FindUnpaid(Sql sql, PeerId seller, List<CatalogAsset> originals) =>
-        originals.Find(one => FindListing(sql, one.Id) is { Price: > 0 } && !sql.Owns(seller, one.Id));
+    /// <summary>
+    /// An original that a remix's author has to buy. Only one that had a price at the first listing counts, or its
+    /// author could raise the price as a ransom.
+    /// </summary>
+    public static CatalogAsset? FindUnpaid(Sql sql, Listing remix, List<CatalogAsset> lineage) =>
+        OriginalsOf(remix, lineage)
+            .Find(one =>
+                sql.Exists($"SELECT 1 FROM payment_prerequisite WHERE remix = {remix.Asset} AND original = {one.Id}")
+                && HasPrice(sql, one)
+                && !sql.Owns(remix.Seller, one.Id)
+            );
 
     /// <summary>
     /// Once after the start: gives the game the listed assets that it has lost, because it was restored to an earlier
@@ -51,56 +57,57 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
         _areAssetsRestored = true;
     }
 
-    /// <summary>Who would get an asset's price; null if there is no such asset.</summary>
-    public async Task<AssetOffer?> FindOfferAsync(string id)
+    /// <summary>An asset and its ancestors, the oldest last; null if there is no such asset.</summary>
+    public async Task<List<CatalogAsset>?> FindLineageAsync(string id)
     {
         await RestoreAssetsAsync();
-        if (assets?.Find(id) is not { } asset)
-            return null;
+        return assets?.Find(id) is { } asset ? LineageOf(asset) : null;
+    }
+
+    /// <summary>Who gets an asset's price.</summary>
+    public Share[] SharesOf(Listing listing, List<CatalogAsset> lineage)
+    {
         // The oldest gets the royalty, so that an accomplice's remix in between diverts nothing.
-        var originals = OriginalsOf(LineageOf(asset));
-        var original = originals.LastOrDefault();
+        var original = OriginalsOf(listing, lineage).LastOrDefault();
         var royalty = original is null ? 0 : options.CreatorPercent * options.RemixPercent;
-        var sale = new Share(new(Earned, asset.Author), (100 * options.CreatorPercent) - royalty, Reason.Sale);
-        return new(
-            asset.Name,
-            originals,
-            original is null ? [sale] : [sale, new(new(Earned, original.Author), royalty, Reason.Royalty)]
-        );
+        var sale = new Share(new(Earned, lineage[0].Author), (100 * options.CreatorPercent) - royalty, Reason.Sale);
+        return original is null ? [sale] : [sale, new(new(Earned, original.Author), royalty, Reason.Royalty)];
     }
 
     /// <summary>Lists an asset, changes its price, or withdraws it. Earlier buyers keep it.</summary>
     public async Task ListAsync(PeerId seller, string? id, long price, bool isForSale, bool isConfirmed)
     {
         Input.Number(price, "price", 0, isForSale ? options.ListingPriceMax : Product.PriceMax);
-        await RestoreAssetsAsync();
-        if (assets?.Find(id ?? "") is not { } asset || asset.Author != seller)
+        if (await FindLineageAsync(id ?? "") is not [var asset, ..] lineage || asset.Author != seller)
             throw PaymentRefusal.Unknown("creation of yours. Share it in the studio first");
-        var (lineage, state) = (LineageOf(asset), isForSale ? ListingState.ForSale : ListingState.Withdrawn);
+        var state = isForSale ? ListingState.ForSale : ListingState.Withdrawn;
         var (shortId, words) = (ShortIdOf(asset.Id), $"{asset.Name} {asset.Kind} {asset.Tags}");
         if (isForSale && lineage.Count > RemixDepthMax)
             throw PaymentRefusal.Conflict("original", $"A listed remix can have {RemixDepthMax - 1} ancestors.");
         await database.WriteAsync(sql =>
         {
+            var earlier = FindListing(sql, asset.Id);
             // A stolen device must not give assets away, or end its owner's right of return by listing a remix.
-            if (!isConfirmed && (isForSale || price != FindListing(sql, asset.Id)?.Price))
+            if (!isConfirmed && (isForSale || price != earlier?.Price))
                 throw PaymentRefusal.SignInRequired("Listing a creation");
-            if (isForSale && FindUnpaid(sql, seller, OriginalsOf(lineage)) is { } original)
-            {
-                throw PaymentRefusal.Conflict("original", $"Buy “{original.Name}” before you list a remix of it.");
-            }
             sql.Run(
                 $"""
                 INSERT INTO payment_listing AS old VALUES ({asset.Id}, {shortId}, {seller},
-                  {words.ToLowerInvariant()}, {price}, {state}, {sql.NowMs}, 1, 0, 0, 0)
+                  {words.ToLowerInvariant()}, {price}, {state}, {sql.NowMs}, 1, 0, 0, 0, {lineage.Count - 1L})
                 ON CONFLICT (asset) DO UPDATE SET price = {price}, state = {state}, due_ms = 1,
                   version = CASE WHEN old.version < {sql.NowMs} THEN {sql.NowMs} ELSE old.version + 1 END
                 WHERE old.state IN ('ForSale', 'Withdrawn')
                 """
             );
+            var listing = FindListing(sql, asset.Id)!;
+            var originals = OriginalsOf(listing, lineage);
+            foreach (var priced in originals.Where(one => earlier is null && HasPrice(sql, one)))
+                sql.Run($"INSERT INTO payment_prerequisite VALUES ({asset.Id}, {priced.Id})");
+            if (isForSale && FindUnpaid(sql, listing, lineage) is { } unpaid)
+                throw PaymentRefusal.Conflict("original", $"Buy “{unpaid.Name}” before you list a remix of it.");
             lineage.ForEach(one => KeepUpload(sql, one));
             if (isForSale)
-                OriginalsOf(lineage).ForEach(one => ForbidReturn(sql, seller, one.Id));
+                originals.ForEach(one => ForbidReturn(sql, seller, one.Id));
             Tallies.Recount(sql, asset.Id);
         });
     }
@@ -142,9 +149,19 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
 
     private static string ShortIdOf(string id) => id[..IAssetCatalog.ShortIdLength];
 
-    /// <summary>An asset's ancestors by other players, the oldest last.</summary>
-    private static List<CatalogAsset> OriginalsOf(List<CatalogAsset> lineage) =>
-        lineage.FindAll(asset => !asset.Author.IsNone && asset.Author != lineage[0].Author);
+    private static bool HasPrice(Sql sql, CatalogAsset asset) => FindListing(sql, asset.Id) is { Price: > 0 };
+
+    /// <summary>
+    /// An asset's ancestors by other players, the oldest last. Those that were uploaded after its first listing do not
+    /// count, since anybody who has their bytes could do that.
+    /// </summary>
+    private static List<CatalogAsset> OriginalsOf(Listing listing, List<CatalogAsset> lineage) =>
+        [
+            .. lineage
+                .Skip(1)
+                .Take((int)listing.Ancestors)
+                .Where(one => !one.Author.IsNone && one.Author != lineage[0].Author),
+        ];
 
     /// <summary>The listing does this, not a sale, which the original's author could stage and then return.</summary>
     private static void ForbidReturn(Sql sql, PeerId remixer, string original) =>

@@ -45,7 +45,10 @@ internal enum ListingState
     TakenDown,
 }
 
-/// <summary>An asset's offer. <c>Stars</c> is the sum of its ratings.</summary>
+/// <summary>
+/// An asset's offer. <c>Stars</c> is the sum of its ratings. <c>Ancestors</c> is how many the server had when it was
+/// first listed.
+/// </summary>
 internal sealed record Listing(
     string Asset,
     string ShortId,
@@ -57,5 +60,6 @@ internal sealed record Listing(
     long DueMs,
     long Sales,
     long Ratings,
-    long Stars
+    long Stars,
+    long Ancestors
 );

@@ -1,6 +1,7 @@
 using Egregore.Payments.Server.Accounting;
 using Egregore.Payments.Server.Money;
 using Egregore.Payments.Server.Storage;
+using Egregore.Server.Seams;
 using static Egregore.Payments.Server.Accounting.AccountKind;
 
 namespace Egregore.Payments.Server.Trade;
@@ -29,11 +30,11 @@ internal sealed class Shop(
         // A free order has nothing to hold, and a flood of them must not delay the release of paid ones.
         var state = amount == 0 ? OrderState.Released : OrderState.Held;
         var order = new Order(id, OrderKind.Product, buyer, default, Input.Text(item, "item"), "", amount, state);
-        var offer = await market.FindOfferAsync(order.Item);
+        var lineage = await market.FindLineageAsync(order.Item);
         await database.WriteAsync(sql =>
         {
             if (sql.FindOrder(id) is not { } earlier)
-                Buy(sql, order, offer, isConfirmed);
+                Buy(sql, order, lineage, isConfirmed);
             else if ((earlier.Item, earlier.Amount) != (item, amount))
                 throw PaymentRefusal.IdReused();
         });
@@ -136,7 +137,7 @@ internal sealed class Shop(
             || sql.WasRefunded(order.Buyer, order.Item);
     }
 
-    private void Buy(Sql sql, Order order, AssetOffer? offer, bool isConfirmed)
+    private void Buy(Sql sql, Order order, List<CatalogAsset>? lineage, bool isConfirmed)
     {
         var (buyer, sinceMs) = (order.Buyer, sql.NowMs - Times.DayMs);
         sql.RequireActive(
@@ -160,22 +161,20 @@ internal sealed class Shop(
                 new Share(HelperBudget, 100 * options.WorldHelperPercent, Reason.HelperShare)
             );
         }
-        else if (offer is not null && Market.FindListing(sql, order.Item) is { State: ListingState.ForSale } listing)
+        else if (lineage is not null && Market.FindListing(sql, order.Item) is { State: ListingState.ForSale } listing)
         {
             Require(listing.Price, isOwned: listing.Seller == buyer || sql.Owns(buyer, listing.Asset));
             if (!isConfirmed && NeedsConfirmation(sql, order))
                 throw PaymentRefusal.SignInRequired("This purchase");
-            // Only refunded originals count here. Otherwise their author could raise a price as a ransom.
-            var returned = offer.Originals.FindAll(original => sql.WasRefunded(listing.Seller, original.Id));
-            if (Market.FindUnpaid(sql, listing.Seller, returned) is not null)
+            if (Market.FindUnpaid(sql, listing, lineage) is not null)
             {
                 throw PaymentRefusal.Conflict(
                     "original",
                     "This remix is not for sale until its author owns the original."
                 );
             }
-            var sale = order with { Kind = OrderKind.Asset, Seller = listing.Seller, Title = offer.Title };
-            Orders.Place(sql, sale, options.HoldDays, offer.Shares);
+            var sale = order with { Kind = OrderKind.Asset, Seller = listing.Seller, Title = lineage[0].Name };
+            Orders.Place(sql, sale, options.HoldDays, market.SharesOf(listing, lineage));
         }
         else
         {
