@@ -213,6 +213,31 @@ public class TradeTests : PaymentTest
         await AssertHasAsync(Bob, held: 850);
     }
 
+    [Fact]
+    public async Task Ancestors_that_are_uploaded_later_do_not_make_a_listed_remix_too_deep()
+    {
+        static string IdOf(int index) => $"{index:x16}".PadRight(64, 'a');
+        var remix = await ListAsync(Bob, 500, IdOf(1));
+        for (var i = 1; i <= 64; i++)
+            Rig.Assets.Add(Eve, IdOf(i + 1));
+        await Node.Market.ListAsync(Bob, remix, 600, isForSale: true, isConfirmed: true);
+        await RefusedAsync("original", () => ListAsync(Ada, 500, IdOf(1)));
+    }
+
+    [Theory]
+    [InlineData(PaymentProvider.PlayMoney, 1_000)]
+    [InlineData(PaymentProvider.Manual, 250)]
+    public async Task A_takedown_replaces_spent_free_credit_only_with_play_money(PaymentProvider provider, int refund)
+    {
+        await RestartAsync(Rig.Options with { Provider = provider });
+        await Node.Shop.GrantAsync(Ada, "gift", 1_000);
+        var order = await BuyAsync(Ada, await ListAsync(Bob));
+        await PassAsync(days: 30);
+        await BuyAsync(Bob, await ListAsync(Eve, 750), 750);
+        await TakeDownAsync(order);
+        await AssertHasAsync(Ada, granted: refund);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

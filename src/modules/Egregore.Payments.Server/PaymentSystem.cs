@@ -20,6 +20,7 @@ internal sealed record PaymentEnvironment(
 internal sealed class PaymentSystem : IDisposable
 {
     public const string CurrencySetting = "currency";
+    public const string ProviderSetting = "provider";
 
     private readonly PaymentEnvironment _host;
 
@@ -135,6 +136,7 @@ internal sealed class PaymentSystem : IDisposable
         var isCopy = sql.Run($"DELETE FROM payment_setting WHERE name = {Schema.Copied}") > 0;
         if (Options.StartPaused || (isCopy && Options.Provider != PaymentProvider.PlayMoney))
             sql.Pause();
+        sql.Set(ProviderSetting, $"{Options.Provider}");
         var isStripe = Options.Provider == PaymentProvider.Stripe;
         var currency = Options.Currency + (isStripe && Options.Stripe.IsTestMode ? "-test" : "");
         // A checkout that the provider has refused, perhaps for its currency, settles nothing.

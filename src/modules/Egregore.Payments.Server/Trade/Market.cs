@@ -82,8 +82,6 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
             throw PaymentRefusal.Unknown("creation of yours. Share it in the studio first");
         var state = isForSale ? ListingState.ForSale : ListingState.Withdrawn;
         var (shortId, words) = (ShortIdOf(asset.Id), $"{asset.Name} {asset.Kind} {asset.Tags}");
-        if (isForSale && lineage.Count > RemixDepthMax)
-            throw PaymentRefusal.Conflict("original", $"A listed remix can have {RemixDepthMax - 1} ancestors.");
         await database.WriteAsync(sql =>
         {
             var earlier = FindListing(sql, asset.Id);
@@ -100,6 +98,8 @@ internal sealed class Market(PaymentDatabase database, PaymentOptions options, I
                 """
             );
             var listing = FindListing(sql, asset.Id)!;
+            if (isForSale && listing.Ancestors >= RemixDepthMax)
+                throw PaymentRefusal.Conflict("original", $"A listed remix can have {RemixDepthMax - 1} ancestors.");
             var originals = OriginalsOf(listing, lineage);
             foreach (var priced in originals.Where(one => earlier is null && HasPrice(sql, one)))
                 sql.Run($"INSERT INTO payment_prerequisite VALUES ({asset.Id}, {priced.Id})");

@@ -206,7 +206,7 @@ internal static class Orders
             var isIssued = holder.Kind switch
             {
                 HelperBudget when !holder.Player.IsNone => false,
-                Granted => !sql.Exists($"SELECT 1 FROM payment_deposit LIMIT 1"),
+                Granted => sql.Setting(PaymentSystem.ProviderSetting) == $"{PaymentProvider.PlayMoney}",
                 _ => !(isReversal && holder.IsMoney),
             };
             if (isIssued)
