@@ -99,7 +99,8 @@ public abstract class SignInTests(ClubServer club)
             phone = club.NewDevice();
         using SoftPasskey passkey = new(),
             thiefs = new();
-        await stolen.LogInAsync(club.Token("ida"));
+        var token = club.Token("ida");
+        await stolen.LogInAsync(token);
         await passkey.AddAsync(stolen);
         await passkey.UseAsync(phone);
         var login = (await club.Accounts.FindAsync(stolen.Id)).Logins[0].Id;
@@ -109,6 +110,11 @@ public abstract class SignInTests(ClubServer club)
             .Server.Services.GetRequiredService<AccountDatabase>()
             .WriteAsync(sql => sql.RunAsync(Age, stolen.Id));
 
+        // The device still has its token. Repeating it renews nothing, also after a visit to another account.
+        await stolen.LogInAsync(token);
+        Assert.StartsWith("sign-in-required", await RefusalAsync(() => stolen.AskAsync("delete")));
+        await stolen.LogInAsync(club.Token("ida's thief"));
+        await stolen.LogInAsync(token);
         await stolen.LogInAsync();
         var store = club.Server.Services.GetRequiredService<AccountStore>();
         var refusal = await Assert.ThrowsAsync<AccountRefusal>(() =>

@@ -20,7 +20,7 @@ internal sealed partial class AccountStore
     public Task SignInAsync(PeerId device, string label, Proof proof, PeerId? owner = null) =>
         ChangeAsync(async sql =>
         {
-            await SpendAsync(sql, device, proof);
+            var isNew = await SpendAsync(sql, device, proof);
             var id = Proof.IdOf(proof.Provider, proof.Subject);
             var before = await PlayerOfAsync(sql, device);
             var player = await sql.PlayerAsync("SELECT player FROM account_login WHERE id = @p0", id)
@@ -40,7 +40,7 @@ internal sealed partial class AccountStore
                 proof.PasskeyJson,
                 NowMs
             );
-            await AddDeviceAsync(sql, device, label, player);
+            await AddDeviceAsync(sql, device, label, player, isFresh: isNew);
             return [player, before ?? player];
         });
 
@@ -156,10 +156,11 @@ internal sealed partial class AccountStore
             deletedMs
         );
 
-    private static async Task SpendAsync(Sql sql, PeerId device, Proof proof)
+    /// <returns>False if this device repeats a token that it has used before.</returns>
+    private static async Task<bool> SpendAsync(Sql sql, PeerId device, Proof proof)
     {
         if (proof.Once is not var (text, endsMs))
-            return;
+            return true;
         var (id, isToken) = (Proof.Hash(text), proof.Provider == Proof.Token);
         var users = await sql.RowsAsync("SELECT device FROM account_proof WHERE id = @p0", row => row.GetString(0), id);
         if (users is [])
@@ -174,6 +175,7 @@ internal sealed partial class AccountStore
                 ? AccountRefusal.BadToken("The token has been used already. Ask for a new one.")
                 : AccountRefusal.Failed("This sign-in has been used already. Try again.");
         }
+        return users is [];
     }
 
     /// <summary>Chooses the account of a login that has none, and creates it if necessary.</summary>
@@ -218,19 +220,23 @@ internal sealed partial class AccountStore
             throw AccountRefusal.Failed("The account of this login is still being deleted. Try again in a minute.");
     }
 
-    private async Task AddDeviceAsync(Sql sql, PeerId device, string label, PeerId player)
+    /// <remarks>A repeated token is no fresh sign-in, because the thief of a device has that token too.</remarks>
+    private async Task AddDeviceAsync(Sql sql, PeerId device, string label, PeerId player, bool isFresh)
     {
+        // Twice the period, since the clocks of nodes differ.
+        var addedMs = isFresh ? NowMs : NowMs - (2 * options.FreshSignInMinutes * 60_000L);
         await sql.RunAsync(
             "DELETE FROM account_device WHERE device = @p0 AND (player <> @p1 OR revoked <> 0)",
             device,
             player
         );
         await sql.RunAsync(
-            "INSERT INTO account_device VALUES (@p0, @p1, @p2, @p3, @p3, 0) ON CONFLICT (device) DO UPDATE "
-                + "SET added = excluded.added, seen = excluded.seen",
+            "INSERT INTO account_device VALUES (@p0, @p1, @p2, @p3, @p4, 0) ON CONFLICT (device) DO UPDATE "
+                + (isFresh ? "SET added = excluded.added, seen = excluded.seen" : "SET seen = excluded.seen"),
             device,
             player,
             label,
+            addedMs,
             NowMs
         );
         await sql.RunAsync(
