@@ -86,7 +86,7 @@ public sealed partial class CheatTests
         Assert.Contains("You were removed", refused.Message);
 
         // Anybody who has the game can judge the evidence again.
-        using var http = new HttpClient { BaseAddress = server.Address };
+        using var http = server.NewOperator();
         var evidence = await http.GetByteArrayAsync("api/incidents/1/evidence");
         var proof = MovementProof.Verify(evidence, WorldDefinition.Of(new Sprint()).Motion!);
         Assert.Equal(mallory.Self, proof!.Checkpoint.Peer);

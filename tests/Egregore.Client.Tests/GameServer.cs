@@ -8,6 +8,8 @@ namespace Egregore.Client.Tests;
 internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOptions> change, TimeProvider time)
     : IAsyncDisposable
 {
+    private const string ApiKey = "the-operators-key-for-all-tests";
+
     private readonly string _folder = Directory.CreateTempSubdirectory("egregore-client-").FullName;
     private EgregoreServer? _server;
 
@@ -41,12 +43,17 @@ internal sealed class GameServer(Func<Game> game, Func<ServerOptions, ServerOpti
             Url = Address.ToString(),
             DataFolder = Path.Combine(_folder, "data"),
             Log = false,
+            ApiKeys = [new("operator", ApiKey)],
             PagesFolder = "",
             BrowserFolder = "",
         };
         _server = await EgregoreServer.StartAsync(game(), change(options), services => services.AddSingleton(time));
         Address = _server.Address;
     }
+
+    /// <summary>A client with an API key.</summary>
+    public HttpClient NewOperator() =>
+        new() { BaseAddress = Address, DefaultRequestHeaders = { Authorization = new("Bearer", ApiKey) } };
 
     public ValueTask StopAsync() => _server?.DisposeAsync() ?? ValueTask.CompletedTask;
 

@@ -117,7 +117,7 @@ public sealed partial class SplitTests
 
     private static async Task<ZoneInfo[]> ZonesAsync(GameServer server)
     {
-        using var http = new HttpClient { BaseAddress = server.Address };
+        using var http = server.NewOperator();
         return (await http.GetFromJsonAsync<ZoneInfo[]>("api/zones"))!;
     }
 

@@ -44,7 +44,7 @@ public sealed class TickRateTests
             await Task.WhenAll(calls);
         }
 
-        using var http = new HttpClient { BaseAddress = server.Address };
+        using var http = server.NewOperator();
         Assert.Equal("[]", await http.GetStringAsync("api/incidents"));
         Assert.Empty(refusals);
         Assert.All(all, client => Assert.Equal((true, 0), (client.IsLive, client.ClientCore.Stats.Corrections)));

@@ -81,7 +81,7 @@ public sealed class ZoneTests
         await ActAsync(ada, Frontier.Calls.Plant(1, 0), [ada]);
 
         // She strolls less than a cell inside the main world, which has her socket but not her session.
-        using var http = new HttpClient { BaseAddress = server.Address };
+        using var http = server.NewOperator();
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (await http.GetFromJsonAsync<WorldStats>("api/stats", limit.Token) is not { Sessions: 0, Connections: 1 })
         {

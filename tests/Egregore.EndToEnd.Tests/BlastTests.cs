@@ -34,6 +34,7 @@ public sealed class BlastTests(BrowserFixture browser, ITestOutputHelper output)
     {
         using var server = await ServerProcess.StartAsync();
         _http.BaseAddress = new Uri(server.Address);
+        _http.DefaultRequestHeaders.Authorization = new("Bearer", server.Key);
         // Drawing by software would take the cores that are lent.
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
         await using var lend = await browser.LendAsync(server.Address);

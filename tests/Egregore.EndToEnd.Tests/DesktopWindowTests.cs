@@ -21,7 +21,7 @@ public sealed class DesktopWindowTests(BrowserFixture browser) : IClassFixture<B
         using var window = Start(server.Address, screen.Display);
         try
         {
-            await LinkedAsync(server.Address);
+            await LinkedAsync(server);
             await server.KillAsync();
 
             const string Bob =
@@ -52,9 +52,9 @@ public sealed class DesktopWindowTests(BrowserFixture browser) : IClassFixture<B
     }
 
     /// <summary>Waits until the server's report has a direct link.</summary>
-    private static async Task LinkedAsync(string address)
+    private static async Task LinkedAsync(ServerProcess server)
     {
-        using var http = new HttpClient { BaseAddress = new Uri(address) };
+        using var http = server.NewOperator();
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (true)
         {

@@ -55,8 +55,10 @@ public sealed partial class DialogGuideTests(BrowserFixture browser) : IClassFix
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("api/npcs/minds")).StatusCode);
         await using var dashboard = await browser.VisitAsync($"{maker.Address}/dashboard");
         var panel = dashboard.Page.Locator("[data-module=npcs]");
-        await panel
-            .GetByLabel("API key")
+        await Expect(dashboard.Page.Locator("#unlock-why")).ToContainTextAsync("The dashboard is for operators.");
+        await dashboard.PictureAsync("dashboard-locked");
+        await dashboard
+            .Page.Locator("#unlock input")
             .FillAsync(Regex.Match(server.Output, @"/inspect#key=([\w-]+)").Groups[1].Value);
         await dashboard.Page.Keyboard.PressAsync("Enter");
         await Expect(panel.Locator("tbody tr"))

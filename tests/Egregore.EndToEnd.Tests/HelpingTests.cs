@@ -13,7 +13,6 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
         """;
 
     private const string Status = "document.querySelector('egregore-help')?.dataset.status";
-    private const string Helpers = "fetch('/api/work').then(r => r.json()).then(work => work.helpers)";
 
     [Fact]
     public async Task A_player_computes_tasks_after_agreeing_and_disconnects_on_battery()
@@ -21,23 +20,23 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
         using var server = await ServerProcess.StartAsync();
         await using var ada = await browser.OpenAsync(server.Address, "Ada", Battery);
         await ada.UntilAsync($"{Status} === 'unasked'");
-        Assert.Equal(0, await ada.EvaluateAsync<int>($"{Helpers}.then(all => all.length)"));
+        Assert.Equal(0, await ada.EvaluateAsync<int>($"{server.WorkScript}.then(({{ helpers: all }}) => all.length)"));
 
         await ada.Page.Keyboard.PressAsync("Escape");
         await ada.Page.Locator("#menu-helping summary").ClickAsync();
         await ada.PictureAsync("helping-asked");
         await ada.Page.Locator("#menu-helping #agree").ClickAsync();
-        await ada.UntilAsync($"{Helpers}.then(all => all[0]?.name === 'player')");
+        await ada.UntilAsync($"{server.WorkScript}.then(({{ helpers: all }}) => all[0]?.name === 'player')");
         await ada.EvaluateAsync<object?>(
             $"void fetch('/api/demo/blast', {{ method: 'POST', ...{Authorized(server)} }})"
         );
-        await ada.UntilAsync($"{Helpers}.then(all => all[0]?.accepted > 0)");
+        await ada.UntilAsync($"{server.WorkScript}.then(({{ helpers: all }}) => all[0]?.accepted > 0)");
         await ada.UntilAsync(
             "document.querySelector('egregore-help').shadowRoot.textContent.match(/\\d task/) !== null"
         );
 
         await ada.EvaluateAsync<object?>("void (window.battery.charging = false)");
-        await ada.UntilAsync($"{Helpers}.then(all => all.length === 0)");
+        await ada.UntilAsync($"{server.WorkScript}.then(({{ helpers: all }}) => all.length === 0)");
         await Assertions.Expect(ada.Page.Locator("#helping #status")).ToHaveTextAsync("Paused on battery power");
         Assert.Empty(ada.Errors);
     }
@@ -78,7 +77,7 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
         await using var dashboard = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
         const string rows = "[...document.querySelectorAll('#demo-machines li')].map(row => row.dataset)";
         await dashboard.Page.ClickAsync("#demo-start");
-        await dashboard.UntilAsync("fetch('/api/work').then(r => r.json()).then(work => work.stats.parked === 4)");
+        await dashboard.UntilAsync($"{server.WorkScript}.then(work => work.stats.parked === 4)");
         await dashboard.Page.ClickAsync("#demo-blast");
         await dashboard.UntilAsync($"{rows}.every(row => row.tasks > 0)");
 
@@ -90,7 +89,7 @@ public sealed class HelpingTests(BrowserFixture browser) : IClassFixture<Browser
         Assert.Equal(before[0].GetInt32(), await dashboard.EvaluateAsync<int>($"+{rows}[0].tasks"));
 
         await dashboard.Page.ClickAsync("#demo-start");
-        await dashboard.UntilAsync($"{Helpers}.then(all => all.length === 0)");
+        await dashboard.UntilAsync($"{server.WorkScript}.then(({{ helpers: all }}) => all.length === 0)");
         Assert.Empty(dashboard.Errors);
     }
 

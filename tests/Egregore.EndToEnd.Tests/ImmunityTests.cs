@@ -28,7 +28,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     public async Task Illegal_steps_are_hidden_by_pages_then_corrected_by_the_server_and_cost_trust()
     {
         using var server = await ServerProcess.StartAsync();
-        using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
+        using var http = server.NewOperator();
         await using var ada = await browser.OpenAsync(server.Address, "Ada", drawn: Player.TakesPictures);
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
         await using var host = await browser.VisitAsync(server.Address + "/dashboard" + server.KeyFragment);
@@ -62,7 +62,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     public async Task A_page_whose_clock_runs_fast_is_removed_and_can_appeal()
     {
         using var server = await ServerProcess.StartAsync();
-        using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
+        using var http = server.NewOperator();
         await using var ada = await browser.OpenAsync(server.Address, "Ada");
         await using var bob = await browser.OpenAsync(server.Address, "Bob");
         await using var dora = await browser.OpenAsync(server.Address, "Dora", SpeedHack);
@@ -199,7 +199,7 @@ public sealed class ImmunityTests(BrowserFixture browser) : IClassFixture<Browse
     public async Task A_bot_that_teleports_is_removed_as_well()
     {
         using var server = await ServerProcess.StartAsync();
-        using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
+        using var http = server.NewOperator();
         // They do not build: a player who runs into a block that truth then refuses gets an incident, too.
         using var bots = CommandProcess.Bots(server.Address, "--count", "5", "--cheat", "teleport", "--walk-only");
         var steps = await UntilAsync(http, "Removed");

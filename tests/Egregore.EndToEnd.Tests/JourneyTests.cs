@@ -135,7 +135,7 @@ public sealed class JourneyTests(BrowserFixture browser)
         await using var tab = await browser.VisitAsync(server.Address + "/lend");
         await tab.Page.ClickAsync("#start");
         await tab.Page.UncheckAsync("#pause-use");
-        await tab.UntilAsync("fetch('/api/work').then((r) => r.json()).then((work) => work.stats.parked > 0)");
+        await tab.UntilAsync($"{ServerProcess.WorkScriptFor(Key)}.then((work) => work.stats.parked > 0)");
 
         // The kernel counts to the number that follows a 6. The deadline is the longest that a task can have.
         var count = BitConverter.GetBytes(100_000);

@@ -20,7 +20,7 @@ public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<Bro
 
         // Up to twelve members form a full mesh: each pair is linked, and none through the server.
         const int Links = (Bots + Pages) * (Bots + Pages - 1) / 2;
-        using var http = new HttpClient { BaseAddress = new Uri(server.Address) };
+        using var http = server.NewOperator();
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(90));
         var direct = 0;
         var rest = "";
@@ -60,7 +60,7 @@ public sealed class NativePeersTests(BrowserFixture browser) : IClassFixture<Bro
         }
 
         var dashboard = await bob.Page.Context.NewPageAsync();
-        await dashboard.GotoAsync(server.Address + "/dashboard");
+        await dashboard.GotoAsync(server.Address + "/dashboard" + server.KeyFragment);
         await dashboard.WaitForFunctionAsync(
             $"() => document.getElementById('links-count')?.textContent === '{Links}'",
             null,

@@ -48,7 +48,7 @@ public sealed class PhotoTests(BrowserFixture browser) : IClassFixture<BrowserFi
         var lender = await ada.Page.Context.Browser!.NewPageAsync();
         await lender.GotoAsync(server.Address + "/lend");
         await lender.Locator("#start").ClickAsync();
-        await ada.UntilAsync("fetch('/api/work').then(r => r.json()).then(work => work.stats.parked > 0)");
+        await ada.UntilAsync($"{server.WorkScript}.then(work => work.stats.parked > 0)");
 
         // What the game itself draws, without what lies over it, once all that it knows is drawn.
         await ada.UntilAsync("window.egregore.stats().chunksPending === 0");

@@ -32,6 +32,16 @@ internal sealed class ServerProcess : IDisposable
     /// <summary>What follows a page's address in the link that the server prints for its operator.</summary>
     public string KeyFragment => "#key=" + Key;
 
+    /// <summary>A JavaScript expression: the promise of the helpers' report.</summary>
+    public string WorkScript => WorkScriptFor(Key);
+
+    public static string WorkScriptFor(string key) =>
+        $"fetch('/api/work', {{ headers: {{ authorization: 'Bearer {key}' }} }}).then((answer) => answer.json())";
+
+    /// <summary>A client with the operator's key.</summary>
+    public HttpClient NewOperator() =>
+        new() { BaseAddress = new(Address), DefaultRequestHeaders = { Authorization = new("Bearer", Key) } };
+
     public string Log
     {
         get

@@ -80,16 +80,16 @@ public sealed class HttpTests
             ("main", "line/1", "server", "1"),
             (Text(world, "name"), Text(world, "game"), Text(world, "authority"), Text(world, "seed"))
         );
-        var sessions = await server.Http.GetFromJsonAsync<JsonElement>("/api/sessions");
+        var sessions = await server.Operator.GetFromJsonAsync<JsonElement>("/api/sessions");
         Assert.Equal((client.Key.Id.ToString(), "somebody"), (Text(sessions[0], "peer"), Text(sessions[0], "name")));
         Assert.Equal((2.0, 1.0), (sessions[0].GetProperty("x").GetDouble(), sessions[0].GetProperty("z").GetDouble()));
-        var stats = await server.Http.GetFromJsonAsync<JsonElement>("/api/stats");
+        var stats = await server.Operator.GetFromJsonAsync<JsonElement>("/api/stats");
         Assert.Equal(1, stats.GetProperty("connections").GetInt32());
-        var mesh = await server.Http.GetFromJsonAsync<JsonElement>("/api/mesh");
+        var mesh = await server.Operator.GetFromJsonAsync<JsonElement>("/api/mesh");
         Assert.Equal(1, mesh.GetProperty("nodes").GetArrayLength());
         foreach (var path in new[] { "/api/world", "/api/sessions", "/api/stats", "/api/mesh" })
         {
-            var text = await server.Http.GetStringAsync(path);
+            var text = await server.Operator.GetStringAsync(path);
             Assert.DoesNotContain("127.0.0.1", text, StringComparison.Ordinal);
             Assert.DoesNotContain(client.Welcome.Session.ToString(), text, StringComparison.Ordinal);
         }
@@ -101,7 +101,7 @@ public sealed class HttpTests
     public async Task The_stream_gives_a_report_a_second(bool pipes)
     {
         await using var server = await TestServer.StartAsync(pipes: pipes);
-        using var response = await server.Http.GetAsync("/api/stream", HttpCompletionOption.ResponseHeadersRead);
+        using var response = await server.Operator.GetAsync("/api/stream", HttpCompletionOption.ResponseHeadersRead);
         Assert.Equal("text/event-stream", response.Content.Headers.ContentType!.MediaType);
         using var reader = new StreamReader(await response.Content.ReadAsStreamAsync());
         for (var i = 0; i < 2; i++)
@@ -159,9 +159,9 @@ public sealed class HttpTests
     }
 
     [Fact]
-    public async Task Requests_too_large_malformed_or_too_many_are_refused()
+    public async Task Requests_that_are_too_large_or_malformed_are_refused()
     {
-        await using var server = await TestServer.StartAsync(o => o with { IdentityRequestsPerSecond = 1 });
+        await using var server = await TestServer.StartAsync();
         using var large = await server.Http.PostAsync(
             "/api/session/challenge",
             new StringContent(new string(' ', 20_000) + "{}", null, "application/json")
@@ -174,17 +174,6 @@ public sealed class HttpTests
         Assert.Equal(HttpStatusCode.BadRequest, malformed.StatusCode);
         using var empty = await server.Http.PostAsJsonAsync("/api/session/challenge", new { });
         Assert.Equal(HttpStatusCode.BadRequest, empty.StatusCode);
-        for (var i = 0; ; i++)
-        {
-            Assert.InRange(i, 0, 100);
-            using var response = await server.Http.PostAsJsonAsync("/api/session/challenge", new { publicKey = "" });
-            if (response.StatusCode == HttpStatusCode.TooManyRequests)
-                break;
-        }
-
-        // Others' paths have limits of their own.
-        using var world = await server.Http.GetAsync("/api/world");
-        Assert.Equal(HttpStatusCode.OK, world.StatusCode);
     }
 
     [Fact]

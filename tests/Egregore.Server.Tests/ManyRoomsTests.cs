@@ -40,7 +40,7 @@ public sealed class ManyRoomsTests
                     SessionsMax = 2 * Rooms,
                     ConnectionsPerAddressMax = 2 * Rooms,
                     RoomsPerAddressMax = Rooms,
-                    IdentityRequestsPerSecond = 100_000,
+                    RequestUnitsPerSecond = 100_000_000,
                 },
             game: new MarkGame()
         );

@@ -26,7 +26,6 @@ public sealed class ProxyTests
             o with
             {
                 SessionsMax = 640,
-                IdentityRequestsPerSecond = 100,
                 HelloTimeoutMs = 60_000,
             }
         );
@@ -38,11 +37,11 @@ public sealed class ProxyTests
 
         using var over = new CancellationTokenSource();
         var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var requests = Enumerable.Range(0, 8).Select(_ => AskAsync(server, refused, over.Token)).ToArray();
         var silent = new List<TestClient>();
         while (await TryConnectAsync(server) is { } socket)
             silent.Add(socket);
         Assert.InRange(silent.Count, 100, 300);
+        var requests = Enumerable.Range(0, 200).Select(_ => AskAsync(server, refused, over.Token)).ToArray();
         await refused.Task.WaitAsync(TimeSpan.FromSeconds(60));
 
         for (var i = 0; i < 5; i++)
@@ -92,7 +91,7 @@ public sealed class ProxyTests
         await using var attacker = await TestClient.JoinAsync(server, address: Attacker);
         await using var home = await TestClient.JoinAsync(server, address: Home);
         var sessions = server.Server.Services.GetRequiredService<WorldAuthority>().Sessions;
-        var queue = new CommandQueue(100);
+        var queue = new CommandQueue(100, server.Server.Services.GetRequiredService<AuthorityServices>().Budgets);
         Assert.Equal(50, Enumerable.Range(0, 200).Count(_ => Act(attacker)));
         Assert.True(Act(home));
         Assert.True(queue.TryTake(out _));
@@ -116,7 +115,7 @@ public sealed class ProxyTests
     }
 
     private static Task<HttpResponseMessage> StreamAsync(TestServer server, string address) =>
-        server.Http.SendAsync(
+        server.Operator.SendAsync(
             new HttpRequestMessage(HttpMethod.Get, "/api/stream") { Headers = { { "X-Forwarded-For", address } } },
             HttpCompletionOption.ResponseHeadersRead
         );
@@ -135,11 +134,9 @@ public sealed class ProxyTests
     /// <summary>Asks as fast as it can; tells when it is first told to wait.</summary>
     private static async Task AskAsync(TestServer server, TaskCompletionSource refused, CancellationToken over)
     {
-        await using var client = new TestClient { Address = Attacker };
         while (!over.IsCancellationRequested)
         {
-            using var answer = await client.TicketAsync(server, "", []);
-            if (answer.StatusCode == HttpStatusCode.TooManyRequests)
+            if (await MakeRoomAsync(server, Attacker) == HttpStatusCode.TooManyRequests)
                 refused.TrySetResult();
         }
     }

@@ -34,7 +34,7 @@ public sealed partial class ServerModuleTests
         Assert.Contains("Guest book", await server.Http.GetStringAsync("guest-book"), StringComparison.Ordinal);
         // A report is made once a second. This one is from after the message.
         await server.WaitAsync(_ => true);
-        var reports = await server.Http.GetFromJsonAsync<JsonElement>("api/modules");
+        var reports = await server.Operator.GetFromJsonAsync<JsonElement>("api/modules");
         Assert.Equal(room == "" ? 1 : 0, reports.GetProperty("guest-book").GetProperty("guests").GetInt32());
         Assert.Equal("open", reports.GetProperty("guest-book-server").GetString());
     }
@@ -44,7 +44,7 @@ public sealed partial class ServerModuleTests
     {
         var log = new TestLog();
         await using var server = await TestServer.StartAsync(game: new Ruin(), log: log);
-        var reports = await server.Http.GetFromJsonAsync<Dictionary<string, JsonElement>>("api/modules");
+        var reports = await server.Operator.GetFromJsonAsync<Dictionary<string, JsonElement>>("api/modules");
         Assert.Equal(["helpers", "mean"], reports!.Keys.Order());
         Assert.Equal("NaN", reports["mean"].GetString());
         Assert.Contains("module lazy failed in Report", log.Lines);

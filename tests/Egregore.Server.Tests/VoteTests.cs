@@ -86,7 +86,7 @@ public sealed class VoteTests
             Assert.Equal(HttpStatusCode.Unauthorized, await AppealAsync(before, "For somebody else.", "forged"));
             Assert.Equal(HttpStatusCode.BadRequest, await AppealAsync(before, new string('x', 501)));
             Assert.Equal(HttpStatusCode.OK, await AppealAsync(before, "It was my cat."));
-            Assert.DoesNotContain("my cat", await before.Http.GetStringAsync("api/incidents"), Ordinal);
+            Assert.DoesNotContain("my cat", await before.Operator.GetStringAsync("api/incidents"), Ordinal);
         }
 
         await using var server = await StartAsync(folder.Path);

@@ -11,6 +11,7 @@ using Egregore.World.Journal;
 namespace Egregore.Authority;
 
 /// <summary>What all worlds of one server share. Thread-safe.</summary>
+/// <param name="Options">The server's options.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Random">The source of randomness.</param>
 /// <param name="Tickets">Authenticates players.</param>
@@ -22,6 +23,7 @@ namespace Egregore.Authority;
 /// <param name="Game">Runs the game's effects, and takes its log lines.</param>
 /// <param name="ForModules">The services that modules can ask for.</param>
 internal sealed record AuthorityServices(
+    AuthorityOptions Options,
     TimeProvider Time,
     RandomSource Random,
     Tickets Tickets,
@@ -35,6 +37,8 @@ internal sealed record AuthorityServices(
 )
 {
     public RelayMonitor Relays { get; } = new();
+
+    public AddressBudgets Budgets { get; } = new(Options, Slots, Time);
 
     /// <summary>Null in a game without accounts, where each device is a player.</summary>
     public AccountDirectory? Accounts { get; init; } =

@@ -27,6 +27,9 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     // How far back a walker may find itself after a crash.
     private const int KeepSeconds = 10;
 
+    /// <summary>After so much time on commands, the loop ticks, and other worlds on its thread run.</summary>
+    private const double CommandsMsMax = 2.5 * AddressBudgets.CommandMsMax;
+
     private readonly AuthorityOptions _options;
     private readonly ILogger _log;
     private readonly TimeProvider _time;
@@ -35,6 +38,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
     private readonly long _awayFromMs;
     private readonly SessionTable _sessions;
     private readonly CommandQueue _commands;
+    private readonly AddressBudgets _budgets;
     private readonly Conduct _conduct;
     private readonly RelayMonitor _relays;
     private readonly TruthHost _host;
@@ -76,11 +80,12 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         _sessions = new SessionTable(options);
         _relays = services.Relays;
         Links = new LinkHost(LinkHost.PolicyOf(setup.Game, setup.Definition, options), _sessions, services.Random);
-        _commands = new CommandQueue(options.CommandsMax);
+        _budgets = services.Budgets;
+        _commands = new CommandQueue(options.CommandsMax, _budgets);
         _truth = Recover(setup, services.Random);
         _awayFromMs = _truth.WorldTimeMs;
         _room = new RoomState(setup.Game, _truth, isZone: ZoneId.TryParse(options.World, out var id) && id != default);
-        Chat = new ChatHost(options, _sessions, _truth, setup.Game.FiltersChat);
+        Chat = new ChatHost(options, _sessions, _truth, setup.Game.FiltersChat, _time);
         _seats = setup.Room is { } room ? new RoomSeats(options, _sessions, _truth, room, _room, OnRuleFailed) : null;
         if (setup.ReachableSinceMs is { } sinceMs)
             _truth.AwaitResume(sinceMs);
@@ -234,49 +239,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         Zone?.Take(nowMs);
         for (var left = _onTheWay.Count; left > 0 && _onTheWay.TryDequeue(out var hello); left--)
             Open(hello.Connection, hello.Greeting);
-        while (_commands.TryTake(out var command))
-        {
-            try
-            {
-                _receivedMs = command.ReceivedMs;
-                switch (command.Type)
-                {
-                    case CommandType.Hello:
-                        Open(command.Connection, command.Greeting!);
-                        break;
-                    case CommandType.Closed:
-                        Detach(command.Connection);
-                        break;
-                    case CommandType.Message
-                        when command.Session is { IsOpen: true } session && session.Connection == command.Connection:
-                        RestoreAccount(session, nowMs);
-                        MessageKinds.Find(command.Kind)!.OnLoop!(this, session, command.Payload, nowMs);
-                        break;
-                    case CommandType.Inputs when command.Session?.Connection == command.Connection:
-                        _crowd!.Simulation.ReceiveInputs(
-                            command.Session,
-                            command.Sequence,
-                            command.Payload,
-                            _receivedMs
-                        );
-                        break;
-                    case CommandType.Excess when command.Session?.Connection == command.Connection:
-                        MessageKinds.Find(command.Kind)!.OnExcess!(this, command.Session, command.Payload, nowMs);
-                        break;
-                    case CommandType.Removal when command.Session is { IsOpen: true } session:
-                        Moderation!.Enforce(session, nowMs);
-                        break;
-                }
-
-                // A kicked player's next call must not run.
-                RemoveKicked(nowMs);
-            }
-            finally
-            {
-                command.Return();
-            }
-        }
-
+        RunCommands(nowMs);
         foreach (var module in _modules)
             module.Poll(nowMs);
         RunRequests();
@@ -286,6 +249,63 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
         _effects?.Settle(nowMs);
         _crowd?.Update(nowMs);
         StorePositions();
+    }
+
+    private void RunCommands(long nowMs)
+    {
+        var totalMs = 0.0;
+        while (_commands.TryTake(out var command, takesAll: _host.IsFinishing))
+        {
+            var started = _time.GetTimestamp();
+            try
+            {
+                Run(command, nowMs);
+            }
+            finally
+            {
+                command.Return();
+            }
+
+            var ms = Math.Min(_time.GetElapsedTime(started).TotalMilliseconds, AddressBudgets.CommandMsMax);
+            _budgets.ChargeLoopTime(command.Connection.Address, ms);
+            totalMs += ms;
+            if (totalMs >= CommandsMsMax && !_host.IsFinishing)
+            {
+                _host.Wake();
+                return;
+            }
+        }
+    }
+
+    private void Run(in Command command, long nowMs)
+    {
+        _receivedMs = command.ReceivedMs;
+        switch (command.Type)
+        {
+            case CommandType.Hello:
+                Open(command.Connection, command.Greeting!);
+                break;
+            case CommandType.Closed:
+                Detach(command.Connection);
+                break;
+            case CommandType.Message
+                when command.Session is { IsOpen: true } session && session.Connection == command.Connection:
+                RestoreAccount(session, nowMs);
+                MessageKinds.Find(command.Kind)!.OnLoop!(this, session, command.Payload, nowMs);
+                break;
+            case CommandType.Inputs when command.Session?.Connection == command.Connection:
+                _crowd!.Simulation.ReceiveInputs(command.Session, command.Sequence, command.Payload, _receivedMs);
+                break;
+            case CommandType.Excess when command.Session?.Connection == command.Connection:
+                MessageKinds.Find(command.Kind)!.OnExcess!(this, command.Session, command.Payload, nowMs);
+                break;
+            case CommandType.Removal when command.Session is { IsOpen: true } session:
+                Moderation!.Enforce(session, nowMs);
+                break;
+        }
+
+        // A kicked player's next call must not run.
+        RemoveKicked(nowMs);
     }
 
     private void StorePositions()
@@ -383,6 +403,7 @@ internal sealed partial class WorldAuthority : ITruthWork, IDisposable
                 _options.Authority == AuthorityMode.Server
                 || _crowd is null
                 || _backlogged.Count > 0
+                || _commands.HasPostponed
                 || _effects is { IsBusy: true }
                 || _crowd.Simulation.IsBusy
                 || Array.Exists(_modules, static module => !module.IsIdle)

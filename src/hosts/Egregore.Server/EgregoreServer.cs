@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using Egregore.Authority;
 using Egregore.Server.Access;
+using Egregore.Server.Api;
 using Egregore.Server.Hosting;
 using Egregore.Server.Security;
 using Egregore.Server.Transport;
@@ -192,7 +193,7 @@ public sealed class EgregoreServer : IAsyncDisposable
         // A message must fit with its frame's header.
         kestrel.Limits.MaxRequestBufferSize = Math.Max(128 * 1024, 2 * options.MessageBytesMax);
         // Players, helpers and plain requests have places of their own: none can take another's.
-        var connections = new HttpConnections(options.HttpConnectionsMax);
+        var connections = new HttpConnections(options, kestrel.ApplicationServices.GetRequiredService<RateLimits>());
         kestrel.ConfigureEndpointDefaults(endpoint =>
         {
             // The WebSocket takes the connection over, which only HTTP/1.1 has one of for each session.

@@ -134,21 +134,11 @@ public static class EgregoreServices
                 .WhenWritingNull
         );
         services.AddProblemDetails();
-        services.AddOpenApi("v1", api => api.AddDocumentTransformer(
-                (document, _, _) =>
-                {
-                    document.Info.Title = "Egregore";
-                    document.Info.Version = "1";
-                    document.Info.Description =
-                        "Sessions and what the dashboard shows. The world itself speaks FlatBuffers on /ws "
-                        + "(docs/reference/wire.md).";
-                    return Task.CompletedTask;
-                }
-            ));
+        OpenApi.Add(services);
         services.AddResponseCompression(compression => compression.EnableForHttps = true);
         // A game's own pages are not compressed ahead of time, and Brotli's default level saves little.
         services.Configure<BrotliCompressionProviderOptions>(brotli => brotli.Level = CompressionLevel.Optimal);
-        services.AddSingleton<RateLimits>();
+        services.TryAddSingleton<RateLimits>();
         AddTelemetry(services);
         return services;
     }
@@ -188,6 +178,7 @@ public static class EgregoreServices
         app.UseExceptionHandler();
         app.UseStatusCodePages();
         app.UseResponseCompression();
+        app.Use(app.Services.GetRequiredService<RateLimits>().LimitAsync);
         CrossOrigin.Use(app);
         if (app.Services.GetService<INodes>() is { } nodes)
             NodeApi.Use(app, nodes);
@@ -198,7 +189,6 @@ public static class EgregoreServices
                     await next(context);
             }
         );
-        app.Use(app.Services.GetRequiredService<RateLimits>().LimitAsync);
         app.Use(
             async (context, next) =>
             {
@@ -224,22 +214,22 @@ public static class EgregoreServices
         InspectApi.Map(app, api);
         HealthApi.Map(app);
         NodeApi.Map(app);
-        app.MapOpenApi("/openapi/{documentName}.json");
+        OpenApi.Map(app);
         var sockets = app.Services.GetRequiredService<SocketEndpoint>();
-        var moduleRoutes = app.MapGroup("").WithMetadata(new RateLimited(RateOf.Api));
         foreach (var module in app.Services.GetRequiredService<ServerModules>())
-            module.Map(moduleRoutes);
+            module.Map(app.MapGroup(""));
         app.Map("/ws", context =>
                 main.World is { } world
                     ? sockets.HandleAsync(context, world.Router)
                     : NodeApi.Elsewhere().ExecuteAsync(context)
             )
+            .WithCost(SocketEndpoint.Cost)
             .ExcludeFromDescription();
         return app;
     }
 
     // The client is the last address that no known proxy has: what it wrote before itself is believed by nobody.
-    private static ForwardedHeadersOptions Forwarded(IReadOnlyList<string> proxies)
+    internal static ForwardedHeadersOptions Forwarded(IReadOnlyList<string> proxies)
     {
         var options = new ForwardedHeadersOptions
         {

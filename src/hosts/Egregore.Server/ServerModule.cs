@@ -74,14 +74,15 @@ public abstract class ServerModule
     public virtual void ConfigureServices(IServiceCollection services) { }
 
     /// <summary>
-    /// Maps routes. They are public and rate limited by address; <see cref="ApiKeyed.RequireApiKey"/> restricts one to
-    /// operators. A handler reaches the worlds through <see cref="EgregoreWorlds"/>.
+    /// Maps routes. They are public and rate limited by address. <see cref="ApiKeyed.RequireApiKey"/> restricts one to
+    /// operators, and <see cref="RouteLimits"/> marks an expensive one. A handler reaches the worlds through
+    /// <see cref="EgregoreWorlds"/>.
     /// </summary>
     public virtual void Map(IEndpointRouteBuilder routes) { }
 
     /// <summary>
     /// Returns metrics for the dashboard, as an object that serializes to JSON, or null. Called once a second on the
-    /// main world's thread while the dashboard is open. The dashboard is public, so include no secrets.
+    /// main world's thread while the dashboard is open. Every API key with the role auditor can read it.
     /// </summary>
     /// <remarks>
     /// The dashboard lists the report's values. To draw them yourself, add <c>modules/NAME/panel.js</c> to

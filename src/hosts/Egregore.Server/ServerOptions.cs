@@ -157,17 +157,12 @@ public sealed record ServerOptions : AuthorityOptions
     public IReadOnlyList<string> Proxies { get; init; } = [];
 
     /// <summary>
-    /// The rate limit for requests for challenges, tickets and rooms from one IP address. A login needs two, or three
-    /// in a room. It allows bursts of ten seconds' worth.
+    /// The budget for all HTTP traffic of one IP address. A unit is about 0.1 ms of CPU time: a file costs 2 and 1 more
+    /// for each 8 KiB, and a join about 40. It allows bursts of ten seconds' worth. Above it, requests wait for up to 5
+    /// s, and are then refused. Raise it if hundreds of players share an address.
     /// </summary>
-    [Range(1, 100_000)]
-    public int IdentityRequestsPerSecond { get; init; } = 300;
-
-    /// <summary>
-    /// The rate limit for other API requests from one IP address. It allows bursts of ten seconds' worth.
-    /// </summary>
-    [Range(1, 100_000)]
-    public int ApiRequestsPerSecond { get; init; } = 50;
+    [Range(1, 100_000_000)]
+    public int RequestUnitsPerSecond { get; init; } = 1_000;
 
     /// <summary>The size of the body of a request to <c>/api/call</c> or <c>/api/hooks</c>, in bytes.</summary>
     [Range(1_024, 1_048_576)]

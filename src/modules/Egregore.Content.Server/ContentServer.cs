@@ -40,6 +40,10 @@ public sealed class ContentServer : ServerModule
         var hasModel = routes.ServiceProvider.GetRequiredService<ProseOptions>().Url.Length > 0;
         routes.MapGet("/api/prose", () => hasModel);
         if (hasModel)
-            routes.MapPost("/api/prose", routes.ServiceProvider.GetRequiredService<LlmTextApi>().AnswerAsync);
+        {
+            routes
+                .MapPost("/api/prose", routes.ServiceProvider.GetRequiredService<LlmTextApi>().AnswerAsync)
+                .WithLimitPerMinute(LlmTextApi.PerAddressPerMinuteMax);
+        }
     }
 }

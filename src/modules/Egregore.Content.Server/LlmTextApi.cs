@@ -9,6 +9,8 @@ namespace Egregore.Content.Server;
 /// </summary>
 internal sealed class LlmTextApi(LlmTextWriter writer) : IDisposable
 {
+    public const int PerAddressPerMinuteMax = 10;
+
     private const int AtOnceMax = 4;
     private const int PerMinuteMax = 30;
     private const string Bytes = "application/octet-stream";

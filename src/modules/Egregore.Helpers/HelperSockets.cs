@@ -19,6 +19,9 @@ namespace Egregore.Helpers;
 /// </summary>
 internal sealed class HelperSockets : IConnectionHost, IDisposable
 {
+    /// <summary>All helpers of one address together may send as much as so many helpers.</summary>
+    private const int HelpersAtFullRate = 16;
+
     private const int SweepEveryMs = 1_000,
         RefusalIntervalMs = 100;
     private const ushort ProtocolVersion = 1;
@@ -58,6 +61,7 @@ internal sealed class HelperSockets : IConnectionHost, IDisposable
             _options.Enabled ? Descriptors.Left(options, _options.ConnectionsMax) : 0,
             _options.ConnectionsPerAddressMax
         );
+        Messages = new AddressRate((double)HelpersAtFullRate * _options.MessagesPerSecond, burstSeconds: 2, time);
         _sweep = time.CreateTimer(_ => Sweep(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         // The web server stops before any service does, and waits for open sockets.
         lifetime.ApplicationStopping.Register(CloseAll);
@@ -68,6 +72,8 @@ internal sealed class HelperSockets : IConnectionHost, IDisposable
     public long NowMs => _work.NowMs;
 
     public AddressSlots Places { get; }
+
+    public AddressRate Messages { get; }
 
     public bool IsPrompt => true;
 
@@ -113,7 +119,7 @@ internal sealed class HelperSockets : IConnectionHost, IDisposable
     {
         if (connection.IsClosing)
             return;
-        if (!connection.Allowance.Messages.TryTake(1, connection.LastReceivedMs))
+        if (!connection.TryTakeMessage(Messages, message.Length))
         {
             Refuse(connection, RefusalCode.RateLimited, "too many messages");
             return;
@@ -281,7 +287,7 @@ internal sealed class HelperSockets : IConnectionHost, IDisposable
             return 0;
         var bytes = address.GetAddressBytes();
         Span<byte> hash = stackalloc byte[32];
-        SHA256.HashData(bytes.AsSpan(0, bytes.Length == 4 ? 3 : 8), hash);
+        SHA256.HashData(bytes.AsSpan(0, bytes.Length == 4 ? 3 : 6), hash);
         return BitConverter.ToUInt64(hash) | 1;
     }
 }

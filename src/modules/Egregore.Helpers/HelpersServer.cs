@@ -47,7 +47,7 @@ public sealed class HelpersServer : ServerModule
         var helpers = routes.ServiceProvider.GetRequiredService<HelperSockets>();
         routes
             .Map("/work", context => sockets.HandleAsync(context, helpers))
-            .WithMetadata(new RateLimited(RateOf.Way))
+            .WithCost(SocketEndpoint.Cost)
             .ExcludeFromDescription();
     }
 

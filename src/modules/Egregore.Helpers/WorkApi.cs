@@ -32,13 +32,16 @@ internal static class WorkApi
             .WithSummary(
                 "A kernel's metered module: HASH.wasm; where its tasks are expected, the input of one: HASH.sample"
             )
-            .WithMetadata(new RateLimited(RateOf.Kernels))
             .Produces(StatusCodes.Status200OK, contentType: "application/wasm")
             .ProducesProblem(StatusCodes.Status404NotFound);
         var work = app.MapGroup("/api").WithTags("work");
-        work.MapGet("/kernels", (WorkHost host) => TypedResults.Ok(host.KernelCounts()))
+        var reports = work.MapGroup("");
+        reports.RequireApiKey(ApiRoles.Auditor);
+        reports
+            .MapGet("/kernels", (WorkHost host) => TypedResults.Ok(host.KernelCounts()))
             .WithSummary("Kernels, with what was computed by them");
-        work.MapGet("/work", async (WorldStatistics statistics, CancellationToken cancel) =>
+        reports
+            .MapGet("/work", async (WorldStatistics statistics, CancellationToken cancel) =>
                 TypedResults.Ok((await statistics.LookAsync(cancel)).Modules["helpers"])
             )
             .Produces<WorkReport>()
@@ -78,11 +81,11 @@ internal static class WorkApi
             .Produces<BlastResult>()
             .ProducesProblem(StatusCodes.Status401Unauthorized)
             .ProducesProblem(StatusCodes.Status409Conflict);
-        var ledger = work.MapGet("/ledger.csv", Ledger)
+        reports
+            .MapGet("/ledger.csv", Ledger)
             .WithSummary("The ledger: payments for tasks")
             .Produces(StatusCodes.Status200OK, contentType: "text/csv")
             .ProducesProblem(StatusCodes.Status401Unauthorized);
-        ledger.RequireApiKey(ApiRoles.Auditor);
     }
 
     private static IResult Module(string name, WorkHost host, HttpContext context)

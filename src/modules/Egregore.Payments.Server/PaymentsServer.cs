@@ -39,6 +39,7 @@ public sealed class PaymentsServer : ServerModule
         var api = routes
             .MapGroup("/api/payments")
             .WithTags("payments")
+            .WithCost(10)
             .AddEndpointFilter(new Answers(payments.Failures));
         routes.ServiceProvider.GetRequiredService<WalletApi>().Map(api);
         BooksApi.Map(api, payments);
@@ -51,7 +52,7 @@ public sealed class PaymentsServer : ServerModule
             .WithSummary("Takes the provider's signed events");
     }
 
-    /// <returns>Nothing but an empty object: the dashboard is public, so its panel asks with an API key.</returns>
+    /// <returns>An empty object: the panel reads the books itself, so that the world's thread never waits.</returns>
     /// <inheritdoc/>
     public override object Report(IServiceProvider services, int players, long nowMs) => new { };
 

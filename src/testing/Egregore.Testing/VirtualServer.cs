@@ -53,6 +53,7 @@ internal sealed partial class VirtualServer : IZoneTransport
             );
         }
         Services = new AuthorityServices(
+            options,
             test.Clock,
             test.Random,
             new Tickets(options, test.Clock, test.Random),

@@ -13,6 +13,9 @@ namespace Egregore.Server.Tests.Support;
 /// <summary>The real server on a free port with a journal in a folder of its own.</summary>
 internal sealed class TestServer : IAsyncDisposable
 {
+    /// <summary>An API key with all roles, unless a test sets other keys.</summary>
+    public const string OperatorKey = "the-operators-key-for-all-tests";
+
     private readonly TestFolder? _folder;
 
     private TestServer(EgregoreServer server, TestFolder? folder, ManualTime time)
@@ -21,6 +24,8 @@ internal sealed class TestServer : IAsyncDisposable
         _folder = folder;
         Time = time;
         Http = new HttpClient { BaseAddress = server.Address };
+        Operator = new HttpClient { BaseAddress = server.Address };
+        Operator.DefaultRequestHeaders.Authorization = new("Bearer", OperatorKey);
     }
 
     public EgregoreServer Server { get; }
@@ -30,6 +35,9 @@ internal sealed class TestServer : IAsyncDisposable
     public ManualTime Time { get; }
 
     public HttpClient Http { get; private set; }
+
+    /// <summary>Sends <see cref="OperatorKey"/>.</summary>
+    public HttpClient Operator { get; }
 
     public WorldReport Report => Server.Services.GetRequiredService<WorldStatistics>().Latest;
 
@@ -62,6 +70,7 @@ internal sealed class TestServer : IAsyncDisposable
             PagesFolder = "",
             BrowserFolder = "",
             Authority = AuthorityMode.Server,
+            ApiKeys = [new("operator", OperatorKey)],
             // Test clients do not ping.
             SilenceSeconds = 60,
         };
@@ -138,6 +147,7 @@ internal sealed class TestServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Http.Dispose();
+        Operator.Dispose();
         await Server.DisposeAsync();
         _folder?.Dispose();
     }

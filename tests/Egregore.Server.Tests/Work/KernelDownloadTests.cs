@@ -33,20 +33,6 @@ public sealed class KernelDownloadTests
         Assert.Equal(HttpStatusCode.NotModified, unchanged.StatusCode);
     }
 
-    [Fact]
-    public async Task An_address_may_download_so_often()
-    {
-        await using var server = await TestServer.StartAsync(o => o with { ApiRequestsPerSecond = 1 });
-        var kernel = server.Server.Services.GetRequiredService<WorkHost>().Library.All.First().Hash;
-        for (var i = 0; ; i++)
-        {
-            Assert.InRange(i, 0, 100);
-            using var response = await server.Http.GetAsync($"/kernels/{kernel}.wasm");
-            if (response.StatusCode == HttpStatusCode.TooManyRequests)
-                break;
-        }
-    }
-
     [Theory]
     [InlineData("POST /api/tasks")]
     [InlineData("POST /api/demo/blast")]

@@ -14,6 +14,9 @@ internal sealed class ServedGame : IAsyncDisposable
     /// <summary>Its address.</summary>
     public string Url { get; private set; } = "";
 
+    /// <summary>The operator's API key.</summary>
+    public string Key => File.ReadAllText(Path.Combine(_data.FullName, "operator.key"));
+
     /// <summary>Starts it, and waits until it can be played.</summary>
     /// <param name="cancellation">Ends it.</param>
     /// <param name="arguments">More for the command line.</param>

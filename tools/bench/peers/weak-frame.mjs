@@ -2,10 +2,11 @@
 // of CHUNKS. The player walks away and back for SECONDS, without help and with help in turn, RUNS times each. One JSON
 // line for each walk: {"isHelped", "frameMs", "triangles", "panoramaShare", "panoramas", "chunksHelped"}.
 //
-//   node weak-frame.mjs URL RUNS SECONDS THROTTLE CHUNKS
+//   node weak-frame.mjs URL API_KEY RUNS SECONDS THROTTLE CHUNKS
 import { launch } from './browser.mjs';
 
-const [url, runs, seconds, throttle, viewDistance] = [process.argv[2], ...process.argv.slice(3).map(Number)];
+const [url, key] = process.argv.slice(2);
+const [runs, seconds, throttle, viewDistance] = process.argv.slice(4).map(Number);
 const browser = await launch();
 process.on('exit', () => browser.close());
 
@@ -49,7 +50,8 @@ async function walk(seconds) {
 }
 
 // The helper compiles its kernels first, which would take long beside a page that draws.
-for (let tries = 0; (await (await fetch(`${url}/api/work`)).json()).stats.parked === 0; tries++) {
+const headers = { authorization: `Bearer ${key}` };
+for (let tries = 0; (await (await fetch(`${url}/api/work`, { headers })).json()).stats.parked === 0; tries++) {
   if (tries === 120) throw new Error('the helper never offered a slot');
   await new Promise((resolve) => setTimeout(resolve, 1_000));
 }

@@ -1,3 +1,4 @@
+import { askAsOperator } from './key';
 import type { IncidentInfo } from './types';
 
 /** The dashboard's part on players who broke the rules: what happened, step by step, and the proof of it. */
@@ -35,12 +36,20 @@ function entryOf(incident: IncidentInfo): HTMLElement {
   if (incident.steps.every(({ type }) => type === 'Seen' || type === 'Reported'))
     entry.append(' · truth has seen nothing of it');
   if (incident.hasEvidence) {
-    const evidence = document.createElement('a');
-    evidence.href = `api/incidents/${incident.id}/evidence`;
-    evidence.download = '';
-    evidence.textContent = 'signed evidence';
+    const evidence = document.createElement('button');
+    evidence.textContent = 'Download the signed evidence';
+    evidence.onclick = () =>
+      download(incident.id).catch(() => (evidence.textContent = 'The download failed. Try again'));
     entry.append(' · ', evidence);
   }
   entry.append(steps);
   return entry;
+}
+
+async function download(id: number): Promise<void> {
+  const answer = await askAsOperator(`/api/incidents/${id}/evidence`);
+  if (!answer.ok) throw new Error(answer.statusText);
+  const href = URL.createObjectURL(await answer.blob());
+  Object.assign(document.createElement('a'), { href, download: `incident-${id}.accusation` }).click();
+  URL.revokeObjectURL(href);
 }

@@ -24,13 +24,16 @@ export function sendKeyWith(link: HTMLAnchorElement): void {
 }
 
 /** Asks for what only operators may see. */
-export function askAsOperator(path: string, posted?: object): Promise<Response> {
+export async function askAsOperator(path: string, posted?: object): Promise<Response> {
   const key = sessionStorage.getItem(KEY);
-  return fetch(`.${path}`, {
+  const request: RequestInit = {
     headers: { ...(key && { authorization: `Bearer ${key}` }), ...(posted && { 'content-type': 'application/json' }) },
     ...(posted && { method: 'POST', body: JSON.stringify(posted) }),
     cache: 'no-store',
-  });
+  };
+  const answer = await fetch(`.${path}`, request);
+  // A node redirects to the main world's node, and browsers drop the key on the way.
+  return answer.redirected && answer.status === 401 ? fetch(answer.url, request) : answer;
 }
 
 /** Remembers a key until the tab is closed, for all pages of this server. */

@@ -3,7 +3,7 @@ import { Charts } from './charts';
 import { MeshGraph } from './graph';
 import { offerAppeals } from './appeals';
 import { showIncidents } from './incidents';
-import { takeKeyFromLink } from './key';
+import { hasKey, keepKey, takeKeyFromLink } from './key';
 import {
   formatBytes,
   formatCount,
@@ -19,6 +19,7 @@ import {
 } from './model';
 import { showModules } from './modules';
 import { showNodes } from './nodes';
+import { readReports } from './stream';
 import { text } from './table';
 import type { WorldReport } from './types';
 import { showZones } from './zones';
@@ -32,14 +33,14 @@ const history = new History();
 const charts = new Charts(history);
 const graph = new MeshGraph(document.querySelector<SVGSVGElement>('#mesh')!);
 const status = document.getElementById('status')!;
+const unlock = document.getElementById('unlock')!;
 let latest: WorldReport | null = null;
 let before: WorldReport | null = null;
 let receivedAtMs = 0;
 let damaged = 0;
 let sort: { key: SortKey; descending: boolean } = { key: 'name', descending: false };
 
-const stream = new EventSource('api/stream');
-stream.addEventListener('report', ({ data }: MessageEvent<string>) => {
+void readReports((data) => {
   const report = parseReport(data);
   if (!report) {
     damaged++;
@@ -51,11 +52,18 @@ stream.addEventListener('report', ({ data }: MessageEvent<string>) => {
   history.add(report, before);
   showStatus();
   if (!document.hidden) show(report);
-});
-// EventSource gives up on some answers; then it is made to try again by a reload of the page's own.
-stream.onerror = () => {
-  if (stream.readyState === EventSource.CLOSED) setTimeout(() => location.reload(), 5000);
+}).then(askForKey);
+unlock.onsubmit = (event) => {
+  event.preventDefault();
+  keepKey(
+    unlock
+      .querySelector('input')!
+      .value.replace(/.*#key=/, '')
+      .trim(),
+  );
+  location.reload();
 };
+window.addEventListener('hashchange', () => takeKeyFromLink() && location.reload());
 document.addEventListener('visibilitychange', () => {
   if (!document.hidden && latest) show(latest);
 });
@@ -63,6 +71,20 @@ setInterval(showStatus, 500);
 showStatus();
 void showNodes();
 offerAppeals();
+
+function askForKey(refusal: Response): void {
+  text(
+    'unlock-why',
+    refusal.status === 403
+      ? 'That API key lacks the role auditor.'
+      : hasKey()
+        ? 'That API key is not valid.'
+        : 'The dashboard is for operators. Enter an API key, or the link that the server printed when it started.',
+  );
+  unlock.hidden = false;
+  document.querySelector('main')!.hidden = status.hidden = true;
+  unlock.querySelector('input')!.focus();
+}
 
 function showStatus(): void {
   const age = performance.now() - receivedAtMs;

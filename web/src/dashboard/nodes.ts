@@ -1,4 +1,4 @@
-import { askAsOperator, keepKey, needsKey, sendKeyWith } from './key';
+import { askAsOperator, needsKey, sendKeyWith } from './key';
 import { formatCount, formatDuration } from './model';
 import { table } from './table';
 
@@ -14,23 +14,15 @@ const LOOK_MS = 2000;
 /** The dashboard's part on a cluster. A server that is alone has none. */
 export async function showNodes(): Promise<void> {
   const card = document.getElementById('nodes-card')!;
-  const unlock = document.getElementById('nodes-unlock')!;
   if (!(await hasNodes())) return;
-  unlock.addEventListener('submit', (event) => {
-    event.preventDefault();
-    keepKey(document.querySelector<HTMLInputElement>('#nodes-key')!.value);
-    void look();
-  });
   card.hidden = false;
   await look();
 
   async function look(): Promise<void> {
     const answer = await askAsOperator('/api/nodes').catch(() => null);
-    unlock.hidden = !needsKey(answer);
-    document.getElementById('nodes-report')!.hidden = !unlock.hidden;
     if (answer?.ok) sendKeyWith(card.querySelector<HTMLAnchorElement>('a[href*=orleans]')!);
     if (answer?.ok) show((await answer.json()) as NodesReport);
-    if (unlock.hidden) setTimeout(() => void look(), LOOK_MS);
+    if (!needsKey(answer)) setTimeout(() => void look(), LOOK_MS);
   }
 }
 

@@ -15,7 +15,7 @@ internal enum SlotResult : byte
 /// <summary>
 /// Slots shared between addresses. An address gets another slot while more are free than it holds, so alone it takes at
 /// most half, and a client from another address still finds one. The first four are always granted, so that a household
-/// gets into a small world. Thread-safe.
+/// gets into a small world. The rule applies to each <see cref="AddressPrefix"/>, by its weight. Thread-safe.
 /// </summary>
 /// <remarks>
 /// These are the dynamic thresholds of shared buffers (Choudhury and Hahne, 1998): a crowd behind one address gets in
@@ -28,7 +28,7 @@ internal sealed class AddressSlots(int max, int perAddressMax)
     public const int AlwaysGranted = 4;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, int> _byAddress = new(StringComparer.Ordinal);
+    private readonly Dictionary<AddressPrefix, int> _held = [];
     private int _taken;
 
     /// <summary>Whether <see cref="TryTake"/> would give a place.</summary>
@@ -36,13 +36,26 @@ internal sealed class AddressSlots(int max, int perAddressMax)
     {
         lock (_lock)
         {
-            var own = _byAddress.GetValueOrDefault(address);
             var free = max - _taken;
-            var share = perAddressMax > 0 ? perAddressMax : Math.Max(free, AlwaysGranted);
-            return free <= 0 ? SlotResult.Full
-                : own < share ? SlotResult.Taken
-                : SlotResult.AddressFull;
+            if (free <= 0)
+                return SlotResult.Full;
+            foreach (var prefix in AddressPrefix.Of(address))
+            {
+                var share =
+                    perAddressMax > 0 ? prefix.Weight * perAddressMax : Math.Max(prefix.Weight * free, AlwaysGranted);
+                if (_held.GetValueOrDefault(prefix) >= share)
+                    return SlotResult.AddressFull;
+            }
+
+            return SlotResult.Taken;
         }
+    }
+
+    /// <summary>Whether no other address holds a slot.</summary>
+    public bool HoldsAll(string address)
+    {
+        lock (_lock)
+            return _held.GetValueOrDefault(new AddressPrefix(address)) == _taken;
     }
 
     public SlotResult TryTake(string address)
@@ -61,7 +74,8 @@ internal sealed class AddressSlots(int max, int perAddressMax)
     {
         lock (_lock)
         {
-            _byAddress[address] = _byAddress.GetValueOrDefault(address) + 1;
+            foreach (var prefix in AddressPrefix.Of(address))
+                _held[prefix] = _held.GetValueOrDefault(prefix) + 1;
             _taken++;
         }
     }
@@ -71,13 +85,14 @@ internal sealed class AddressSlots(int max, int perAddressMax)
     {
         lock (_lock)
         {
-            if (!_byAddress.TryGetValue(address, out var own))
+            if (!_held.ContainsKey(new AddressPrefix(address)))
                 return;
             _taken--;
-            if (own > 1)
-                _byAddress[address] = own - 1;
-            else
-                _byAddress.Remove(address);
+            foreach (var prefix in AddressPrefix.Of(address))
+            {
+                if (--_held[prefix] == 0)
+                    _held.Remove(prefix);
+            }
         }
     }
 }

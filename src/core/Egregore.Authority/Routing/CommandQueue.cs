@@ -2,12 +2,14 @@ namespace Egregore.Authority.Routing;
 
 /// <summary>
 /// The bounded queue of the world's loop: many connections enqueue, the loop dequeues. Addresses share its capacity, so
-/// that a flood of reducer calls from one address leaves room for the others.
+/// that a flood of reducer calls from one address leaves room for the others. While an address has used its share of
+/// the loops' time, its commands are postponed, in their order.
 /// </summary>
-internal sealed class CommandQueue(int capacity)
+internal sealed class CommandQueue(int capacity, AddressBudgets budgets)
 {
     private readonly Lock _lock = new();
     private readonly Queue<Command> _queue = new();
+    private readonly Dictionary<string, Queue<Command>> _postponed = new(StringComparer.Ordinal);
     private readonly AddressSlots _places = new(capacity, perAddressMax: 0);
 
     /// <summary>Wakes the loop; set by it before the first command.</summary>
@@ -18,9 +20,12 @@ internal sealed class CommandQueue(int capacity)
         get
         {
             lock (_lock)
-                return _queue.Count;
+                return _queue.Count + _postponed.Values.Sum(commands => commands.Count);
         }
     }
+
+    /// <summary>Whether commands wait for a later iteration. For the loop only.</summary>
+    public bool HasPostponed => _postponed.Count > 0;
 
     /// <summary>
     /// False: full; the caller refuses. Ends of connections always fit: there are no more of them than connections.
@@ -46,15 +51,49 @@ internal sealed class CommandQueue(int capacity)
         return true;
     }
 
-    public bool TryTake(out Command command)
+    /// <param name="command">The next one that may run.</param>
+    /// <param name="takesAll">True: postpone nothing, since the world stops.</param>
+    public bool TryTake(out Command command, bool takesAll = false)
     {
         lock (_lock)
         {
-            if (!_queue.TryDequeue(out command))
+            if (!TryTakePostponed(out command, takesAll) && !TryTakeNew(out command, takesAll))
                 return false;
             if (command.Type != CommandType.Closed)
                 _places.Return(command.Connection.Address);
             return true;
         }
+    }
+
+    private bool TryTakePostponed(out Command command, bool takesAll)
+    {
+        foreach (var (address, commands) in _postponed)
+        {
+            if (!takesAll && budgets.HasUsedLoopTime(address))
+                continue;
+            command = commands.Dequeue();
+            if (commands.Count == 0)
+                _postponed.Remove(address);
+            return true;
+        }
+
+        command = default;
+        return false;
+    }
+
+    private bool TryTakeNew(out Command command, bool takesAll)
+    {
+        while (_queue.TryDequeue(out command))
+        {
+            var address = command.Connection.Address;
+            if (_postponed.TryGetValue(address, out var earlier))
+                earlier.Enqueue(command);
+            else if (!takesAll && budgets.HasUsedLoopTime(address))
+                _postponed[address] = new([command]);
+            else
+                return true;
+        }
+
+        return false;
     }
 }

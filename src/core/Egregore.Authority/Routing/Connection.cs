@@ -85,6 +85,12 @@ internal abstract class Connection(string address, AuthorityOptions limits, long
 
     public abstract bool IsClosing { get; }
 
+    /// <summary>
+    /// Counts a message against the client's rate and its address's, where each KiB counts as one more.
+    /// </summary>
+    public bool TryTakeMessage(AddressRate ofAddress, int bytes) =>
+        Allowance.Messages.TryTake(1, LastReceivedMs) && ofAddress.TryTake(Address, 1 + (bytes / 1_024));
+
     /// <summary>Queues one of the server's messages. If the queue is full, closes the connection.</summary>
     public bool Send(Kind kind, uint sequence, ReadOnlySpan<byte> payload) =>
         !IsClosing && (TryQueue(kind, sequence, payload) || CloseSlow());

@@ -12,6 +12,9 @@ internal interface IConnectionHost
     /// <summary>The places of its connections, which no other host's can take.</summary>
     AddressSlots Places { get; }
 
+    /// <summary>The limit of the messages of all connections from one address.</summary>
+    AddressRate Messages { get; }
+
     /// <summary>
     /// Whether its messages are decided at once, so that each is read when it comes. Otherwise they wait for the next
     /// tick, and may wait a millisecond for others.

@@ -4,7 +4,10 @@ using Egregore.Wire;
 
 namespace Egregore.Authority.Routing;
 
-/// <summary>The rate limit that a message counts against, besides those of all messages and bytes.</summary>
+/// <summary>
+/// The rate limit that a message counts against. Each message also counts against its player's limits of messages and
+/// bytes, and against its address's <see cref="AddressBudgets"/>.
+/// </summary>
 internal enum Budget : byte
 {
     None,
@@ -55,6 +58,12 @@ internal sealed record MessageKind(Kind Kind, string Noun)
 
     public Budget Budget { get; init; }
 
+    /// <summary>
+    /// The signatures that its handler may verify. Neighbours provoke such messages, so one that exceeds its address's
+    /// budget is dropped without blame.
+    /// </summary>
+    public int Signatures { get; init; }
+
     /// <summary>Handles the message at once, on the connection's thread.</summary>
     public ConnectionHandler? OnConnection { get; init; }
 
@@ -79,8 +88,13 @@ internal static class MessageKinds
         new(Kind.Ping, "ping") { OnConnection = MessageRouter.OnPing, IsForSpectators = true },
         new(Kind.MeshReport, "link report") { OnConnection = MessageRouter.OnLinkReport },
         new(Kind.Trust, "trust snapshot") { OnConnection = MessageRouter.OnTrustRequest, IsForSpectators = true },
-        new(Kind.Checkpoint, "checkpoint") { OnConnection = MessageRouter.OnCheckpoint },
-        new(Kind.Accusation, "accusation") { Budget = Budget.Reports, OnConnection = MessageRouter.OnAccusation },
+        new(Kind.Checkpoint, "checkpoint") { Signatures = 1, OnConnection = MessageRouter.OnCheckpoint },
+        new(Kind.Accusation, "accusation")
+        {
+            Budget = Budget.Reports,
+            Signatures = 1,
+            OnConnection = MessageRouter.OnAccusation,
+        },
         new(Kind.Action, "action")
         {
             Budget = Budget.Calls,

@@ -37,6 +37,8 @@ internal sealed partial class MessageRouter(
 
     public AddressSlots Places => _services.Slots;
 
+    public AddressRate Messages => _services.Budgets.Messages;
+
     public bool IsPrompt => false;
 
     public void Opened(Connection connection) => _sessions.Add(connection);
@@ -69,7 +71,7 @@ internal sealed partial class MessageRouter(
     {
         if (connection.IsClosing)
             return;
-        if (!connection.Allowance.Messages.TryTake(1, connection.LastReceivedMs))
+        if (!connection.TryTakeMessage(Messages, message.Length))
         {
             Refuse(connection, RefusalCode.RateLimited, 0, "too many messages");
             return;
@@ -139,6 +141,10 @@ internal sealed partial class MessageRouter(
             Refuse(connection, RefusalCode.RateLimited, header.Sequence, kind.TooMany);
             if (kind.OnExcess is not null)
                 Queue(connection, session, header, payload, wakes: false, CommandType.Excess);
+        }
+        else if (kind.Signatures > 0 && !_services.Budgets.Signatures.TryTake(connection.Address, kind.Signatures))
+        {
+            ServerMeter.Refused(RefusalCode.RateLimited);
         }
         else if (kind.OnConnection is null)
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
 using Egregore.Authority.Zones;
 using Egregore.Language;
@@ -9,11 +10,21 @@ namespace Egregore.Authority.Sessions;
 
 /// <summary>Passes chat messages on to all other players of a world, and to neighbouring zones.</summary>
 /// <remarks>Belongs to the world's loop.</remarks>
-internal sealed class ChatHost(AuthorityOptions options, SessionTable sessions, Truth truth, bool isFiltered)
+internal sealed class ChatHost(
+    AuthorityOptions options,
+    SessionTable sessions,
+    Truth truth,
+    bool isFiltered,
+    TimeProvider time
+)
 {
     /// <summary>With more players, messages wait for the next tick, which sends several in one system call.</summary>
     private const int FlushedMax = 64;
 
+    /// <summary>Below one half, so that an IPv6 network with twice the share leaves some to others.</summary>
+    private const double AddressShare = 0.4;
+
+    private readonly AddressRate _addressBytes = new(AddressShare * options.ChatBytesPerSecond, burstSeconds: 2, time);
     private readonly byte[] _envelope = new byte[EnvelopeCodec.SizeMax(ProtocolLimits.ChatBytesMax)];
     private TokenBucket _bytes = new(options.ChatBytesPerSecond, 2 * options.ChatBytesPerSecond, 0);
 
@@ -56,7 +67,8 @@ internal sealed class ChatHost(AuthorityOptions options, SessionTable sessions, 
         }
 
         var bytes = _envelope.AsSpan(0, EnvelopeCodec.Write(_envelope, Kind.Chat, 0, text, sender: sender.Peer));
-        if (!_bytes.TryTake(bytes.Length * sessions.All.Length, nowMs))
+        var cost = bytes.Length * sessions.All.Length;
+        if (!_addressBytes.TryTake(sender.Address, cost) || !_bytes.TryTake(cost, nowMs))
         {
             ServerMeter.Refused(RefusalCode.RateLimited);
             Refuse(sender, "The chat is too busy, so your message was not sent. Try again in a moment.");

@@ -1,5 +1,3 @@
-using Egregore.Server.Api;
-
 namespace Egregore.Server.Access;
 
 /// <summary><c>GET /api/audit</c>: who used which API key.</summary>
@@ -12,7 +10,6 @@ internal static class AccessApi
         var audit = api.MapGet("/audit", (AuditLog log) =>
                 TypedResults.Text(string.Concat(log.Newest(LinesMax).Select(line => line + "\n")), "application/jsonl")
             )
-            .WithMetadata(new RateLimited(RateOf.Api))
             .WithTags("access")
             .WithSummary($"Who used which API key, and for what: the newest {LinesMax} lines of the audit log")
             .Produces(StatusCodes.Status200OK, contentType: "application/jsonl")

@@ -14,7 +14,7 @@ internal static class AppealApi
 
     public static void Map(RouteGroupBuilder api)
     {
-        var group = api.MapGroup("").WithTags("appeals").WithMetadata(new RateLimited(RateOf.Api));
+        var group = api.MapGroup("").WithTags("appeals");
         group
             .MapPost("/penalty", AskAsync)
             .WithSummary("The penalty of the player with this ticket; with a text, an appeal against it")

@@ -31,7 +31,6 @@ internal sealed class CallApi(WorldDefinition game, WorldCalls calls, ServerOpti
                         self.CallAsync(request, reducer, room, create == true, isWebhook: role == ApiRoles.Webhook)
                 )
                 .WithTags("call")
-                .WithMetadata(new RateLimited(RateOf.Api))
                 .WithSummary(summary)
                 .RequireApiKey(role);
     }

@@ -55,7 +55,7 @@ internal static class InspectApi
         var tables = app
             .Services.GetRequiredService<WorldDefinition>()
             .Tables.ToDictionary(table => table.Name, table => new Columns(table), StringComparer.Ordinal);
-        var inspect = api.MapGroup("/inspect").WithTags("inspect").WithMetadata(new RateLimited(RateOf.Api));
+        var inspect = api.MapGroup("/inspect").WithTags("inspect");
         inspect.RequireApiKey(ApiRoles.Auditor);
         inspect
             .MapGet("", (string? room, string? @as, MainWorld main, GameRooms rooms) =>

@@ -1,48 +1,107 @@
+using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Sockets;
+using Egregore.Authority.Routing;
 using Egregore.Authority.Telemetry;
 using Egregore.Wire;
 
 namespace Egregore.Server.Api;
 
-/// <summary>Which of an address's requests are counted together.</summary>
-internal enum RateOf
-{
-    Identity,
-
-    /// <summary>Finding a world and entering a room: as many as of the first kind, since joins need both.</summary>
-    Way,
-    Api,
-    Kernels,
-
-    /// <summary>Room codes that do not exist.</summary>
-    WrongCode,
-}
-
 /// <summary>
-/// Limits for each address. An IPv6 address counts as its /64: one host has that many. ASP.NET Core's own limiter wakes
-/// two threads twenty times a second while nobody asks for anything, a quarter of what a quiet world costs.
+/// Gives each address one budget for all its HTTP traffic: connections, routes, files, unknown paths and the bytes of
+/// the responses. A unit is about 0.1 ms of CPU time. An address that has used its budget is slowed down first, and
+/// refused only if it keeps many requests waiting.
 /// </summary>
-internal sealed class RateLimits(ServerOptions options, TimeProvider time)
+/// <remarks>
+/// ASP.NET Core's limiter cannot charge by route or by size, and wakes two threads twenty times a second while idle.
+/// </remarks>
+internal sealed partial class RateLimits(ServerOptions options, TimeProvider time, ILogger<RateLimits> log)
 {
+    /// <summary>The cost of a file, of an unknown path, and of a route that states none.</summary>
+    public const int DefaultCost = 2;
+
+    private const int ResponseBytesPerUnit = 8_192;
     private const int BurstSeconds = 10;
     private const int MinuteSeconds = 60;
 
-    /// <summary>Addresses that are counted one by one; those that come beyond share one count.</summary>
-    private const int AddressesMax = 65_536;
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
-    private readonly Lock _lock = new();
-    private readonly Dictionary<(RateOf, string), Count> _counts = [];
-    private long _forgotMs;
+    /// <summary>A refusal waits too, or a flood would be answered as fast as it arrives.</summary>
+    private static readonly TimeSpan RefusalDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>Refuses the request with 429, or lets it pass.</summary>
-    public Task LimitAsync(HttpContext context, RequestDelegate next)
+    private readonly AddressRate _budget = new(options.RequestUnitsPerSecond, BurstSeconds, time);
+    private readonly AddressRate _wrongCodes = PerMinute(options.WrongCodesPerMinute, time);
+    private readonly AddressRate _logLines = PerMinute(1, time);
+    private readonly ConcurrentDictionary<RouteLimit, AddressRate> _routes = new();
+
+    /// <summary>The client's address, as quotas count it; see <see cref="AddressPrefix"/>.</summary>
+    public static string AddressOf(HttpContext context) => AddressOf(context.Connection.RemoteIpAddress);
+
+    /// <summary>The same of a connection.</summary>
+    public static string AddressOf(IPAddress? address)
     {
-        if (context.GetEndpoint()?.Metadata.GetMetadata<RateLimited>() is not { } limited)
-            return next(context);
-        if (TryTake(limited.As, AddressOf(context)))
-            return next(context);
+        address ??= IPAddress.None;
+        if (address.IsIPv4MappedToIPv6)
+            address = address.MapToIPv4();
+        return address.AddressFamily == AddressFamily.InterNetworkV6
+            ? AddressPrefix.FormatIPv6(BinaryPrimitives.ReadUInt64BigEndian(address.GetAddressBytes()))
+            : address.ToString();
+    }
+
+    /// <summary>The middleware: delays a request until its address can pay for it, or refuses it with 429.</summary>
+    public async Task LimitAsync(HttpContext context, RequestDelegate next)
+    {
+        var (address, metadata) = (AddressOf(context), context.GetEndpoint()?.Metadata);
+        var cost = metadata?.GetMetadata<RouteCost>()?.Units ?? DefaultCost;
+        if (
+            !await TryPayAsync(address, cost, context.RequestAborted)
+            || (metadata?.GetMetadata<RouteLimit>() is { } limit && !RateOf(limit).TryTake(address))
+        )
+        {
+            await RefuseAsync(context);
+            return;
+        }
+
+        var body = context.Response.Body;
+        context.Response.Body = new PacedStream(body, (bytes, cancel) =>
+            Task.Delay(_budget.Charge(address, (double)bytes / ResponseBytesPerUnit), time, cancel)
+        );
+        try
+        {
+            await next(context);
+            if (context.Response.BodyWriter.UnflushedBytes > 0)
+                await context.Response.BodyWriter.FlushAsync();
+        }
+        finally
+        {
+            context.Response.Body = body;
+        }
+    }
+
+    /// <summary>Waits until an address can pay. False: that would take too long, or the client has left.</summary>
+    public async Task<bool> TryPayAsync(string address, int cost, CancellationToken cancel)
+    {
+        var wait = _budget.Reserve(address, cost, WaitMax);
+        if (wait is null && _logLines.TryTake(""))
+            LogRefused(log, address);
+        await Task.Delay(wait ?? RefusalDelay, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return wait is not null && !cancel.IsCancellationRequested;
+    }
+
+    /// <summary>Whether an address may try a room code. If not, right codes are refused as well.</summary>
+    public bool MayTryCode(string address) => _wrongCodes.Has(address, cost: 1);
+
+    /// <summary>Counts a room code that does not exist.</summary>
+    public void CountWrongCode(string address) => _wrongCodes.Charge(address, cost: 1);
+
+    public static Task RefuseAsync(HttpContext context)
+    {
         ServerMeter.Refused(RefusalCode.RateLimited);
-        context.Response.Headers.RetryAfter = "1";
+        var headers = context.Response.Headers;
+        headers.RetryAfter = "1";
+        // Without these, a page of another origin could not tell the refusal from an outage.
+        (headers.AccessControlAllowOrigin, headers.AccessControlExposeHeaders) = ("*", "Retry-After");
         return TypedResults
             .Problem(
                 "too many requests from this address",
@@ -52,88 +111,15 @@ internal sealed class RateLimits(ServerOptions options, TimeProvider time)
             .ExecuteAsync(context);
     }
 
-    /// <summary>Whether an address may try a room code. If not, right codes are refused as well.</summary>
-    public bool MayTryCode(string address) => TryTake(RateOf.WrongCode, address, cost: 0, needs: MinuteSeconds);
+    private static AddressRate PerMinute(int count, TimeProvider time) =>
+        new((double)count / MinuteSeconds, MinuteSeconds, time);
 
-    /// <summary>Counts a room code that does not exist.</summary>
-    public void CountWrongCode(string address) => TryTake(RateOf.WrongCode, address, cost: 0, debt: MinuteSeconds);
+    private AddressRate RateOf(RouteLimit limit) => _routes.GetOrAdd(limit, _ => PerMinute(limit.PerMinute, time));
 
-    /// <summary>The address, as limits count it.</summary>
-    public static string AddressOf(HttpContext context) => AddressOf(context.Connection.RemoteIpAddress);
-
-    /// <summary>The same of a connection.</summary>
-    public static string AddressOf(IPAddress? address)
-    {
-        address ??= IPAddress.None;
-        if (address.IsIPv4MappedToIPv6)
-            address = address.MapToIPv4();
-        if (address.AddressFamily != System.Net.Sockets.AddressFamily.InterNetworkV6)
-            return address.ToString();
-        var bytes = address.GetAddressBytes();
-        bytes.AsSpan(8).Clear();
-        return new IPAddress(bytes).ToString();
-    }
-
-    private bool TryTake(RateOf what, string address, int cost = 1, int debt = 0, int needs = 0)
-    {
-        var nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        lock (_lock)
-        {
-            if (_counts.TryGetValue((what, address), out var count))
-                return count.Has(needs, nowMs) && count.TryTake(cost, debt, nowMs);
-            if (_counts.Count >= AddressesMax && nowMs - _forgotMs >= 1_000)
-                Forget(nowMs);
-            var key = (what, _counts.Count < AddressesMax ? address : "");
-            if (!_counts.TryGetValue(key, out count))
-            {
-                var perSecond = what is RateOf.Identity or RateOf.Way
-                    ? options.IdentityRequestsPerSecond
-                    : options.ApiRequestsPerSecond;
-                _counts[key] = count =
-                    what == RateOf.WrongCode
-                        // A rate per minute: each wrong code costs 60 tokens.
-                        ? new Count(options.WrongCodesPerMinute, MinuteSeconds, nowMs)
-                        : new Count(perSecond, BurstSeconds, nowMs);
-            }
-
-            return count.Has(needs, nowMs) && count.TryTake(cost, debt, nowMs);
-        }
-    }
-
-    /// <summary>
-    /// Forgets clients that were idle for a burst period: their allowance is full again, like a new one's.
-    /// </summary>
-    private void Forget(long nowMs)
-    {
-        _forgotMs = nowMs;
-        foreach (var (key, count) in _counts)
-        {
-            if (nowMs - count.UsedMs >= (key.Item1 == RateOf.WrongCode ? 2 * MinuteSeconds : BurstSeconds) * 1_000)
-                _counts.Remove(key);
-        }
-    }
-
-    private sealed class Count(int perSecond, int burstSeconds, long nowMs)
-    {
-        private TokenBucket _left = new(perSecond, burstSeconds * perSecond, nowMs);
-
-        public long UsedMs { get; private set; }
-
-        public bool Has(int tokens, long nowMs)
-        {
-            var copy = _left;
-            return tokens == 0 || copy.TryTake(tokens, nowMs);
-        }
-
-        public bool TryTake(int cost, int debt, long nowMs)
-        {
-            UsedMs = nowMs;
-            var isTaken = _left.TryTake(cost, nowMs);
-            _left.Charge(debt);
-            return isTaken;
-        }
-    }
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "requests from {Address} are refused, because it exceeds RequestUnitsPerSecond. If it is a proxy, "
+            + "name it with --proxy"
+    )]
+    private static partial void LogRefused(ILogger log, string address);
 }
-
-/// <summary>Says of an endpoint that its requests are limited.</summary>
-internal sealed record RateLimited(RateOf As);

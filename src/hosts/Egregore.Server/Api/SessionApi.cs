@@ -13,7 +13,7 @@ internal static class SessionApi
 {
     public static void Map(RouteGroupBuilder api)
     {
-        var session = api.MapGroup("/session").WithTags("session").WithMetadata(new RateLimited(RateOf.Identity));
+        var session = api.MapGroup("/session").WithTags("session");
         session.AddEndpointFilter(SecurityHeaders.ReduceToJson);
         session
             .MapPost("/challenge", Challenge)
@@ -24,6 +24,7 @@ internal static class SessionApi
             .ProducesProblem(StatusCodes.Status429TooManyRequests);
         session
             .MapPost("/ticket", Ticket)
+            .WithCost(8)
             .WithSummary("A single-use ticket for the WebSocket, against a signed challenge")
             .Produces<TicketResponse>()
             .ProducesProblem(StatusCodes.Status400BadRequest)

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Egregore.Authority.Routing;
 using Egregore.Authority.Sessions;
 using Egregore.Authority.Telemetry;
+using Egregore.Server.Access;
 using Egregore.Server.Nodes;
 using Egregore.Server.Pages;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -9,19 +9,19 @@ using Microsoft.Extensions.Options;
 
 namespace Egregore.Server.Api;
 
-/// <summary>What the dashboard shows: the world, its sessions, the mesh and figures, at once or as a stream.</summary>
+/// <summary>
+/// What the dashboard shows: sessions, the mesh and metrics, at once or as a stream. Only the world's description is
+/// public.
+/// </summary>
 internal static class WorldApi
 {
-    private const int StreamsMax = 64;
-
-    private static readonly AddressSlots _s_streams = new(StreamsMax, perAddressMax: 0);
-
     public static void Map(RouteGroupBuilder api)
     {
-        var world = api.MapGroup("").WithTags("world").WithMetadata(new RateLimited(RateOf.Api), new OfMainWorld());
-        world
-            .MapGet("/world", (WorldStatistics statistics) => TypedResults.Ok(statistics.Latest.World))
+        var main = api.MapGroup("").WithTags("world").WithMetadata(new OfMainWorld());
+        main.MapGet("/world", (WorldStatistics statistics) => TypedResults.Ok(statistics.Latest.World))
             .WithSummary("About the world");
+        var world = main.MapGroup("");
+        world.RequireApiKey(ApiRoles.Auditor);
         world
             .MapGet("/sessions", async (WorldStatistics statistics, CancellationToken cancel) =>
                 TypedResults.Ok((await statistics.LookAsync(cancel)).Sessions)
@@ -63,8 +63,7 @@ internal static class WorldApi
         world
             .MapGet("/stream", StreamAsync)
             .WithSummary("A report of all that once a second, as server-sent events named 'report'")
-            .Produces<WorldReport>(contentType: "text/event-stream")
-            .ProducesProblem(StatusCodes.Status503ServiceUnavailable);
+            .Produces<WorldReport>(contentType: "text/event-stream");
     }
 
     private static async Task StreamAsync(
@@ -74,15 +73,6 @@ internal static class WorldApi
         IHostApplicationLifetime lifetime
     )
     {
-        var address = RateLimits.AddressOf(context);
-        if (_s_streams.TryTake(address) != SlotResult.Taken)
-        {
-            await TypedResults
-                .Problem("too many streams are open already", statusCode: StatusCodes.Status503ServiceUnavailable)
-                .ExecuteAsync(context);
-            return;
-        }
-
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(
             context.RequestAborted,
             lifetime.ApplicationStopping
@@ -111,10 +101,6 @@ internal static class WorldApi
         catch (OperationCanceledException)
         {
             // The reader went, or the server goes.
-        }
-        finally
-        {
-            _s_streams.Return(address);
         }
     }
 }

@@ -25,21 +25,19 @@ internal static class NodeApi
 {
     public static void Map(IEndpointRouteBuilder app)
     {
-        var where = app.MapGroup("/where").WithMetadata(new RateLimited(RateOf.Way)).ExcludeFromDescription();
+        var where = app.MapGroup("/where").ExcludeFromDescription();
         where.AddEndpointFilter(AnswerOutageAsync).AddEndpointFilter(SecurityHeaders.ReduceToJson);
         where.MapGet("", (HttpContext context, CancellationToken cancel) => FindAsync(null, context, cancel));
         where.MapGet("/{room}", FindAsync);
         if (app.ServiceProvider.GetService<INodes>() is { } nodes)
         {
             var report = app.MapGet("/api/nodes", (CancellationToken cancel) => nodes.LookAsync(cancel))
-                .WithMetadata(new RateLimited(RateOf.Api))
                 .WithTags("world")
                 .WithSummary("Nodes, the worlds that run on them, and worlds that moved; for the operator")
                 .ProducesProblem(StatusCodes.Status403Forbidden);
             report.RequireApiKey(ApiRoles.Auditor);
             nodes
                 .MapDashboard(app, "/orleans")
-                .WithMetadata(new RateLimited(RateOf.Api))
                 .ExcludeFromDescription()
                 .RequireApiKey(ApiRoles.Host, takesCookie: true);
         }

@@ -28,9 +28,10 @@ internal static class MatchApi
 
     public static void Map(RouteGroupBuilder api) =>
         api.MapPost("/matches", SearchAsync)
+            .WithCost(10)
             .WithTags("rooms")
             .WithSummary("Searches for a match, for up to 15 s; closing the request cancels the search")
-            .WithMetadata(new RateLimited(RateOf.Way), new OfMainWorld())
+            .WithMetadata(new OfMainWorld())
             .Produces<SearchReply>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
             .ProducesProblem(StatusCodes.Status401Unauthorized)

@@ -51,17 +51,17 @@ public sealed record PlayerPlace(string? Room);
 /// <summary>The lobby, and the way into a room.</summary>
 internal static class RoomApi
 {
+    /// <summary>What it costs to open a room's journal and start its world; see <see cref="RouteLimits"/>.</summary>
+    private const int WakeCost = 100;
+
     public static void Map(WebApplication app, RouteGroupBuilder api)
     {
         var rooms = api.MapGroup("/rooms").WithTags("rooms").AddEndpointFilter(NodeApi.AnswerOutageAsync);
-        rooms
-            .MapGet("", ListAsync)
-            .WithSummary("Public rooms in which somebody is")
-            .WithMetadata(new RateLimited(RateOf.Api));
+        rooms.MapGet("", ListAsync).WithSummary("Public rooms in which somebody is");
         rooms
             .MapPost("", AskAsync)
             .WithSummary("A room to enter")
-            .WithMetadata(new RateLimited(RateOf.Identity))
+            .WithCost(20)
             .Produces<RoomInfo>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
             .ProducesProblem(StatusCodes.Status404NotFound)
@@ -71,11 +71,10 @@ internal static class RoomApi
         api.MapGet("/players/{id}", FindAsync)
             .WithTags("rooms")
             .WithSummary("Where a player is, by id")
-            .WithMetadata(new RateLimited(RateOf.Api))
             .Produces<PlayerPlace>()
             .ProducesProblem(StatusCodes.Status404NotFound);
         // A client that enters may wake a room.
-        app.Map("/ws/{room}", EnterAsync).WithMetadata(new RateLimited(RateOf.Way)).ExcludeFromDescription();
+        app.Map("/ws/{room}", EnterAsync).WithCost(SocketEndpoint.Cost).ExcludeFromDescription();
     }
 
     private static async Task<Ok<IReadOnlyList<RoomInfo>>> ListAsync(
@@ -196,6 +195,17 @@ internal static class RoomApi
         {
             // Only a socket wakes a room. Anything else asks why it got none.
             await sockets.ExplainAsync(context, services.Slots);
+            return;
+        }
+
+        if (
+            found is { IsAwake: false }
+            && !await context
+                .RequestServices.GetRequiredService<RateLimits>()
+                .TryPayAsync(RateLimits.AddressOf(context), WakeCost, context.RequestAborted)
+        )
+        {
+            await RateLimits.RefuseAsync(context);
             return;
         }
 

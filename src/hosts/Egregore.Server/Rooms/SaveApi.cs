@@ -32,13 +32,13 @@ internal static class SaveApi
     {
         var saves = api.MapGroup("/saves")
             .WithTags("saves")
-            .WithMetadata(new RateLimited(RateOf.Identity))
             .AddEndpointFilter(NodeApi.AnswerOutageAsync)
             .AddEndpointFilter(ExplainAsync);
         saves.MapGet("", ListAsync).WithSummary("The player's save slots").Produces<SlotInfo[]>();
         saves.MapGet("/{slot:int}", DownloadAsync).WithSummary("One of them as a sealed file");
         saves
             .MapPost("/load", LoadAsync)
+            .WithCost(300)
             .WithSummary("Starts a private room from one of them, or from the sealed file in the body")
             .Produces<LoadedRoom>();
         saves

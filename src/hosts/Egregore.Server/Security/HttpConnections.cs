@@ -12,10 +12,15 @@ namespace Egregore.Server.Security;
 /// a new connection replaces its oldest, so that idle connections keep no client out, not even one behind the same
 /// address. A proxy's connection counts for the client that its request names.
 /// </summary>
-internal sealed class HttpConnections(int max)
+internal sealed class HttpConnections(ServerOptions options, RateLimits limits)
 {
+    private const int PlainCost = 1;
+    private const int TlsCost = 20;
+
+    private readonly ForwardedHeadersOptions _proxies = EgregoreServices.Forwarded(options.Proxies);
+    private readonly int _cost = options.CertificateFile.Length > 0 ? TlsCost : PlainCost;
     private readonly Lock _lock = new();
-    private readonly AddressSlots _places = new(max, perAddressMax: 0);
+    private readonly AddressSlots _places = new(options.HttpConnectionsMax, perAddressMax: 0);
     private readonly Dictionary<string, LinkedList<Place>> _byAddress = new(StringComparer.Ordinal);
 
     /// <summary>Kestrel's connection middleware.</summary>
@@ -23,19 +28,27 @@ internal sealed class HttpConnections(int max)
         async connection =>
         {
             var place = new Place(this, connection);
-            if (!place.Enter(RateLimits.AddressOf((connection.RemoteEndPoint as IPEndPoint)?.Address)))
+            var from = (connection.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None;
+            var address = RateLimits.AddressOf(from);
+            if (!place.Enter(address))
                 return;
 
             connection.Features.Set(place);
             try
             {
-                await next(connection);
+                if (IsProxy(from) || await limits.TryPayAsync(address, _cost, connection.ConnectionClosed))
+                    await next(connection);
             }
             finally
             {
                 place.Leave();
             }
         };
+
+    /// <summary>A proxy opens connections for all its clients, who pay for their requests instead.</summary>
+    private bool IsProxy(IPAddress address) =>
+        _proxies.KnownProxies.Contains(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address)
+        || _proxies.KnownIPNetworks.Any(network => network.Contains(address));
 
     /// <summary>One connection's place: a feature of the connection, and so of its requests.</summary>
     internal sealed class Place(HttpConnections owner, ConnectionContext connection)

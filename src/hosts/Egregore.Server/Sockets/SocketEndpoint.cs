@@ -26,6 +26,9 @@ internal sealed class SocketEndpoint(
     ILogger<SocketEndpoint> log
 )
 {
+    /// <summary>What a handshake costs, with the hello that follows it; see <see cref="RouteLimits"/>.</summary>
+    public const int Cost = 10;
+
     private const int KeyBytes = 16;
 
     /// <summary>Whether a request has the headers of an opening handshake.</summary>

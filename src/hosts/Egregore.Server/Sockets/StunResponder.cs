@@ -13,7 +13,9 @@ namespace Egregore.Server.Sockets;
 /// Source addresses can be forged, so the rate limit keeps no state for each: addresses share a fixed number of token
 /// buckets, by a hash whose seed is random.
 /// </remarks>
-/// <param name="perSecond">The rate limit for one IPv4 address or one IPv6 /64.</param>
+/// <param name="perSecond">
+/// The rate limit for one IPv4 address or one IPv6 /48, which could otherwise empty all buckets.
+/// </param>
 internal sealed class StunResponder(int perSecond)
 {
     public const int ResponseBytesMax = HeaderBytes + 8 + 16;
@@ -43,7 +45,7 @@ internal sealed class StunResponder(int perSecond)
 
         var address = AddressOf(sender);
         var hash = new HashCode();
-        hash.AddBytes(address[..Math.Min(address.Length, 8)]);
+        hash.AddBytes(address[..Math.Min(address.Length, 6)]);
         if (!_rates[(uint)hash.ToHashCode() % _rates.Length].TryTake(1, nowMs))
             return 0;
 

@@ -303,6 +303,16 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
     private void Dispatch(byte opcode, bool final, ReadOnlySpan<byte> payload, int frameBytes)
     {
         LastReceivedMs = _host.NowMs;
+        // The host counts whole messages. Control frames and fragments must not be free either.
+        var isMessageEnd = final && opcode is WebSocketFrame.Binary or WebSocketFrame.Continuation;
+        var isWithinRate = isMessageEnd || TryTakeMessage(_host.Messages, bytes: 0);
+        if (!isWithinRate && !Allowance.Offences.TryTake(1, LastReceivedMs))
+        {
+            ServerMeter.Refused(RefusalCode.RateLimited);
+            Close(RefusalCode.RateLimited, "too many control frames or fragments", CloseStatus.Policy);
+            return;
+        }
+
         switch (opcode)
         {
             case WebSocketFrame.Binary when final && _fragments is null:
@@ -319,8 +329,7 @@ internal sealed partial class WebSocketConnection : Connection, IPollHandler
                 Append(payload, final);
                 break;
             case WebSocketFrame.Ping:
-                // A flood of pings is a flood of messages.
-                if (Allowance.Messages.TryTake(1, LastReceivedMs))
+                if (isWithinRate)
                     _outbox.TryAddFrame(WebSocketFrame.Pong, payload);
                 break;
             case WebSocketFrame.Pong:

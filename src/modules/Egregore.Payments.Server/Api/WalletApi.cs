@@ -2,6 +2,7 @@ using Egregore.Accounts.Server;
 using Egregore.Accounts.Server.Storage;
 using Egregore.Payments.Server.Trade;
 using Egregore.Payments.Server.Views;
+using Egregore.Server;
 using Egregore.Server.Hosting;
 using Egregore.Server.Identity;
 
@@ -44,6 +45,9 @@ internal sealed class WalletApi(
 {
     private const int PagesMax = 10_000;
 
+    /// <summary>For each address. The provider has one rate limit for the whole game.</summary>
+    private const int ProviderCallsPerMinuteMax = 120;
+
     private delegate Task<object?> Handler(Caller caller, WalletRequest request);
 
     [Flags]
@@ -85,11 +89,13 @@ internal sealed class WalletApi(
             new OrderView(await shop.RefundAsync(request.Order, caller.Player))
         );
         Post("/deposit", "Begins a purchase of credits", Needs.Member, async (caller, request) =>
-            await payments.Deposits.BeginAsync(caller.Player, request.Id, request.Credits)
-        );
+                await payments.Deposits.BeginAsync(caller.Player, request.Id, request.Credits)
+            )
+            .WithLimitPerMinute(ProviderCallsPerMinuteMax);
         Post("/onboard", "Sets where payouts go", Needs.FreshSignIn, async (caller, request) =>
-            new { Url = await payments.Payouts.OnboardAsync(caller.Player, request.Text) }
-        );
+                new { Url = await payments.Payouts.OnboardAsync(caller.Player, request.Text) }
+            )
+            .WithLimitPerMinute(ProviderCallsPerMinuteMax);
         Post("/payout", "Pays earnings out", Needs.SignIn, async (caller, request) =>
             await payments.Payouts.RequestAsync(caller.Player, request.Id, request.Credits)
         );
@@ -100,7 +106,7 @@ internal sealed class WalletApi(
         Change("/list", "Lists an asset, or changes its price", (caller, request) => ListAsync(caller, request, true));
         Change("/withdraw", "Ends an asset's sale", (caller, request) => ListAsync(caller, request, false));
 
-        void Post(string path, string summary, Needs needs, Handler handle) =>
+        RouteHandlerBuilder Post(string path, string summary, Needs needs, Handler handle) =>
             api.MapPost(path, (WalletRequest request) => AnswerAsync(request, needs, handle)).WithSummary(summary);
 
         void Change(string path, string summary, Func<Caller, WalletRequest, Task> change) =>

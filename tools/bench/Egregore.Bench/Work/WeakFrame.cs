@@ -39,7 +39,15 @@ internal static class WeakFrame
         );
         await using var tab = ChildProcess.Start(
             "node",
-            ["weak-frame.mjs", server.Url, $"{context.Repeats}", $"{WalkSeconds}", $"{Throttle}", $"{ViewChunks}"],
+            [
+                "weak-frame.mjs",
+                server.Url,
+                server.Key,
+                $"{context.Repeats}",
+                $"{WalkSeconds}",
+                $"{Throttle}",
+                $"{ViewChunks}",
+            ],
             context.PeersDirectory
         );
         var walks = new List<Walk>();

@@ -220,7 +220,7 @@ public sealed class WorkArea : IBenchArea
                 Log = false,
                 PagesFolder = "",
                 BrowserFolder = "",
-                IdentityRequestsPerSecond = 100_000,
+                RequestUnitsPerSecond = 100_000_000,
                 ReplayCacheMax = 1_000_000,
                 TicketSeconds = 300,
                 HelloTimeoutMs = 60_000,

@@ -1,4 +1,4 @@
-import { askAsOperator, keepKey, needsKey } from '../../dashboard/key';
+import { askAsOperator, needsKey } from '../../dashboard/key';
 import { formatCount, labelledValues } from '../../dashboard/model';
 import { showValues, table, text } from '../../dashboard/table';
 import markup from './panel.html?raw';
@@ -25,14 +25,13 @@ let query = '';
 let isAsking = false;
 let isRefused = false;
 
-/** The dashboard's panel of the NPC module: its counters and, for operators, each NPC's goal, plan, host and memory. */
+/** The dashboard's panel of the NPC module: its counters, and each NPC's goal, plan, host and memory. */
 export function render(element: HTMLElement, report: unknown): void {
   if (!element.firstChild) {
     element.innerHTML = markup;
     form = element.querySelector('form')!;
     form.onsubmit = (event) => {
       event.preventDefault();
-      if (field('key').value) keepKey(field('key').value);
       query = `${new URLSearchParams({ find: field('find').value, room: field('room').value })}`;
       isRefused = false;
       void refresh();
@@ -54,12 +53,9 @@ async function refresh(): Promise<void> {
   const minds = answer?.ok ? ((await answer.json().catch(() => null)) as Minds | null) : null;
   isAsking = false;
   isRefused = needsKey(answer) || answer?.status === 404;
-  field('key').hidden = !needsKey(answer);
   table('npcs', minds?.npcs ?? [], cellsOf, (npc) => (npc.problem ? 'stuck' : ''));
   if (minds) text('npcs-note', `${formatCount(minds.npcs.length)} of ${formatCount(minds.count)} shown`);
-  else if (needsKey(answer))
-    text('npcs-note', 'To see goals and memories, enter the key from the server’s /inspect link.');
-  else text('npcs-note', isRefused ? 'There is no such room.' : 'The server does not answer.');
+  else text('npcs-note', answer?.status === 404 ? 'There is no such room.' : 'The server does not answer.');
 }
 
 function cellsOf(npc: MindInfo): string[] {

@@ -22,7 +22,7 @@ const found = h('div', { className: 'payments', id: 'payments-player' });
 let shownId = '';
 let refreshAtMs = 0;
 
-/** The dashboard's panel. Its figures are not in the public report, but need an API key. */
+/** The dashboard's panel. It asks for its figures itself: they are not in the module's report. */
 export function render(element: HTMLElement): void {
   if (!element.firstChild) element.append(h('div', { className: 'payments' }, h('div', {}, login), books, status));
   if (hasKey() && Date.now() >= refreshAtMs && !books.contains(document.activeElement)) void refresh();

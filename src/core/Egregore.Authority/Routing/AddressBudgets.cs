@@ -1,0 +1,46 @@
+namespace Egregore.Authority.Routing;
+
+/// <summary>
+/// What the players of one address may cost together, in all worlds of a server. A player's own limits are not enough,
+/// because keys are free. Thread-safe.
+/// </summary>
+internal sealed class AddressBudgets(AuthorityOptions options, AddressSlots sockets, TimeProvider time)
+{
+    /// <summary>The most that one command is charged, so that a pause of the runtime holds no player back.</summary>
+    public const double CommandMsMax = 100;
+
+    /// <summary>A quarter of one thread.</summary>
+    private const double LoopMsPerSecond = 250;
+
+    private const int PlayersAtFullRateMin = 128;
+
+    /// <summary>About a tenth of a core.</summary>
+    private const int SignaturesPerSecond = 200;
+
+    private readonly AddressRate _loopMs = new(LoopMsPerSecond, 1.5 * CommandMsMax / LoopMsPerSecond, time);
+
+    /// <summary>Messages: what an eighth of the server's players may send.</summary>
+    public AddressRate Messages { get; } =
+        new(
+            (double)options.MessagesPerSecond
+                * Math.Max(PlayersAtFullRateMin, Math.Max(options.SessionsMax / 8, options.ConnectionsPerAddressMax)),
+            burstSeconds: 2,
+            time
+        );
+
+    /// <summary>Signatures that the server verifies, each of which costs as much as fifty plain messages.</summary>
+    public AddressRate Signatures { get; } = new(SignaturesPerSecond, burstSeconds: 2, time);
+
+    /// <summary>Whether an address's commands have to wait, because it has used its share of the loops' time.</summary>
+    public bool HasUsedLoopTime(string address) => !_loopMs.Has(address, cost: 0) && !sockets.HoldsAll(address);
+
+    /// <summary>
+    /// Charges the measured time of a command: only the game knows what its reducers cost. An address that is alone on
+    /// the server, such as a load test's, takes time from nobody.
+    /// </summary>
+    public void ChargeLoopTime(string address, double ms)
+    {
+        if (ms > 0 && !sockets.HoldsAll(address))
+            _loopMs.Charge(address, ms);
+    }
+}
