@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Egregore.Accounts.Server;
 using Egregore.Accounts.Server.Storage;
 using Egregore.Accounts.Tests.Support;
@@ -252,42 +253,29 @@ public abstract class SignInTests(ClubServer club)
     }
 
     [Fact]
-    public async Task A_provider_that_is_down_gives_a_clear_error_and_a_sign_in_returns_to_no_other_site()
+    public async Task A_provider_that_is_down_gives_a_clear_error()
     {
         using var device = club.NewDevice();
+        JsonObject begin = new()
+        {
+            ["id"] = "down",
+            ["home"] = Device.Origin,
+            ["page"] = Device.Origin,
+        };
         Assert.Equal(
             "provider-unavailable: Down does not answer. Nothing has changed; try again later.",
-            await RefusalAsync(() => device.AskAsync("provider/probe", new() { ["id"] = "down" }))
+            await RefusalAsync(() => device.AskAsync("provider/begin", begin))
         );
         Assert.Contains(
             "did not begin here",
             await RefusalAsync(() => device.AskAsync("provider/redeem", new() { ["state"] = "AAAA" }))
         );
-
-        var home = club.Server.Address.ToString();
-        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false })
-        {
-            BaseAddress = club.Server.Address,
-        };
-        Assert.StartsWith(
-            $"{home}#egregore-problem=Down",
-            (await StartAsync(home, home)).Headers.Location!.OriginalString
-        );
-        Assert.Equal(HttpStatusCode.BadRequest, (await StartAsync(home, "https://evil.example/")).StatusCode);
+        using var http = new HttpClient { BaseAddress = club.Server.Address };
+        Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("api/account/start?state=2")).StatusCode);
         Assert.Equal(
-            HttpStatusCode.BadRequest,
-            (await StartAsync("https://evil.example/", "https://evil.example/")).StatusCode
+            HttpStatusCode.Unauthorized,
+            (await http.GetAsync("api/account/callback/down?code=1&state=2")).StatusCode
         );
-        var forged = await http.GetAsync(new Uri("api/account/callback/down?code=1&state=2", UriKind.Relative));
-        Assert.Equal(HttpStatusCode.Unauthorized, forged.StatusCode);
-
-        Task<HttpResponseMessage> StartAsync(string server, string page) =>
-            http.GetAsync(
-                new Uri(
-                    $"api/account/start/down?home={server}&page={page}&challenge={new string('0', 64)}",
-                    UriKind.Relative
-                )
-            );
     }
 
     [Fact]

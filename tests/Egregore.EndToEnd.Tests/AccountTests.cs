@@ -88,14 +88,14 @@ public sealed class AccountTests(BrowserFixture browser) : IClassFixture<Browser
         await WinAsync(first, total: 2);
         Assert.Equal(server.Address + "/", first.Page.Url);
 
-        // An attacker who steals the code on its way to the page lacks that page's secret.
+        // An attacker who steals the code on its way to the page lacks the key of that device.
         await using var second = await browser.VisitAsync($"{server.Address}/account");
         var answer = second.Page.WaitForResponseAsync("**/api/account/callback/**", new() { Timeout = 60_000 });
         await OidcProvider.SignInAsync(second.Page, "text=Sign in with Test", "bob");
         await SeesAsync(second, "#logins", "bob");
         await using var eve = await browser.VisitAsync(
             (await (await answer).HeaderValueAsync("location"))!,
-            "sessionStorage.setItem('egregore.sign-in', 'a-guess')"
+            "sessionStorage.setItem('egregore.sign-in', location.pathname)"
         );
         await SeesAsync(eve, "#problem", "This sign-in began in another browser.");
 

@@ -14,6 +14,13 @@ public sealed record AccountOptions : IValidatableObject
     public IReadOnlyDictionary<string, ProviderOptions> Providers { get; init; } =
         new Dictionary<string, ProviderOptions>();
 
+    /// <summary>
+    /// The exact URLs of further pages on which players may use a provider or a passkey, without a query. The server's
+    /// own <c>/</c> and <c>/account</c> always may. Never list a page that shares its origin with strangers' pages, as
+    /// on most portals: each of them could take accounts over.
+    /// </summary>
+    public IReadOnlyList<string> SignInPages { get; init; } = [];
+
     /// <summary>The host's own tokens.</summary>
     public TokenOptions Token { get; init; } = new();
 
@@ -52,6 +59,14 @@ public sealed record AccountOptions : IValidatableObject
     /// <inheritdoc/>
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
+        foreach (var page in SignInPages.Where(page => SignIn.SignInPages.Parse(page) is null))
+        {
+            yield return new(
+                $"SignInPages holds '{page}'; a page is a whole URL without a query, such as https://play.example/",
+                [nameof(SignInPages)]
+            );
+        }
+
         foreach (var (name, provider) in Providers)
         {
             var isName =

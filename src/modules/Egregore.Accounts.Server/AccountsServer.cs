@@ -29,6 +29,7 @@ public sealed class AccountsServer : ServerModule
             .AddSingleton(s => SealOf(s.GetRequiredService<ServerOptions>()))
             .AddSingleton<ProviderHttp>()
             .AddSingleton<HostTokens>()
+            .AddSingleton<SignInPages>()
             .AddSingleton<Passkeys>()
             .AddSingleton<OpenIdProviders>()
             .AddSingleton<PlayerApi>()
@@ -38,7 +39,7 @@ public sealed class AccountsServer : ServerModule
     public override void Map(IEndpointRouteBuilder routes)
     {
         var players = routes.ServiceProvider.GetRequiredService<PlayerApi>();
-        var api = routes.MapGroup("/api").WithTags("accounts").AddEndpointFilter(players.AnswerAsync);
+        var api = routes.MapGroup("/api").WithTags("accounts").WithCost(10).AddEndpointFilter(players.AnswerAsync);
         players.Map(api.MapGroup("/account"));
         OperatorApi.Map(api.MapGroup("/accounts"), routes.ServiceProvider.GetRequiredService<EgregoreAccounts>());
     }

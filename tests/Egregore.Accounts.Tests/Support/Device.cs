@@ -56,16 +56,16 @@ public sealed class Device : IDisposable
     public async Task<string> LogInAsync(string? token = null) =>
         (string)(await AskAsync("login", new() { ["token"] = token }))["account"]!["id"]!;
 
-    /// <summary>Posts to <c>/api/account</c>, as a page at <see cref="Origin"/> does.</summary>
+    /// <summary>Posts to <c>/api/account</c>, as a page does.</summary>
     /// <exception cref="HttpRequestException">It was refused; the message is <c>CODE: TEXT</c>.</exception>
-    public async Task<JsonNode> AskAsync(string path, JsonObject? body = null)
+    public async Task<JsonNode> AskAsync(string path, JsonObject? body = null, string origin = Origin)
     {
         using var http = new HttpClient { BaseAddress = Server };
         body ??= [];
         body["ticket"] = await new TruthLogin(http).TicketAsync(_key, CancellationToken.None);
         body["publicKey"] = Base64Url.EncodeToString(_key.PublicKey.Span);
         http.DefaultRequestHeaders.Host = "localhost";
-        http.DefaultRequestHeaders.Add("Origin", Origin);
+        http.DefaultRequestHeaders.Add("Origin", origin);
         using var response = await http.PostAsJsonAsync($"api/account/{path}", body);
         var answer = (await response.Content.ReadFromJsonAsync<JsonNode>())!;
         return response.IsSuccessStatusCode

@@ -23,7 +23,7 @@ import { pollRooms, roomSource, writeRoomOptions, type ListedRoom } from './room
 import { dotnet, loadRuntime } from './runtime';
 import { fetchSaveFile, fetchSaves, loadSave, type SavedRoom } from './saves';
 import { connectScript, lacksScript } from './scripts';
-import { DETOUR, tabValue } from '../edge/store';
+import { DETOUR, restoreQuery, tabValue } from '../edge/store';
 import { enterWorld, type EnterOptions, type World } from './world';
 
 export type { Player } from './players';
@@ -99,6 +99,8 @@ const LOADED_FROM = 'loaded-from';
 
 /** Not written into `new URL`, where the bundler would take the result for a file to bundle. */
 const SCRIPT = import.meta.url;
+
+restoreQuery();
 
 let server = new URL('.', SCRIPT).href;
 let prepared: Promise<unknown> | null = null;

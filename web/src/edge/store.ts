@@ -30,6 +30,15 @@ export function storeOnDegraded(handler: (reason: string) => void): void {
 /** For {@link tabValue}: set while the tab is away from its game, at `/account` or at a sign-in provider. */
 export const DETOUR = 'egregore.detour';
 
+/** For {@link tabValue}: the URL of the page that has left for a sign-in provider. */
+export const SIGN_IN = 'egregore.sign-in';
+
+/** A sign-in returns to a fixed URL. This puts the page's query back, so call it before anything reads that. */
+export function restoreQuery(): void {
+  const before = location.hash.startsWith('#egregore-') && tabValue(SIGN_IN);
+  if (before) history.replaceState(history.state, '', before.split('#')[0] + location.hash);
+}
+
 /** Reads a text that survives a reload of this tab, after writing it if given; null where storage is blocked. */
 export function tabValue(key: string, value?: string): string | null {
   try {

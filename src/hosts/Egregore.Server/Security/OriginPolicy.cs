@@ -48,7 +48,7 @@ internal sealed partial class OriginPolicy(
             return null;
         if (origin.Count > 1 || origin[0] is not { Length: > 0 and <= 256 } text || !IsOrigin(text))
             return "This server takes no players from pages without an address.";
-        if (IsAllowed(text, request.Host))
+        if (IsAllowed(text) || IsOwn(text, request.Host))
             return null;
         var page = Normalize(text);
         if (IsNew(page))
@@ -85,10 +85,8 @@ internal sealed partial class OriginPolicy(
     public bool IsAllowed(string origin) =>
         _allowed.Contains(Normalize(origin)) || (nodes?.HasServed(Normalize(origin)) ?? false);
 
-    /// <summary>Whether an origin is allowed, or is the one that a request came to.</summary>
-    public bool IsAllowed(string origin, HostString host) => IsAllowed(origin) || IsOwn(origin, host);
-
-    private static bool IsOwn(string origin, HostString host) =>
+    /// <summary>Whether an origin is the one that a request came to.</summary>
+    public static bool IsOwn(string origin, HostString host) =>
         Uri.TryCreate(origin, UriKind.Absolute, out var uri)
         && uri.Scheme is "http" or "https"
         && string.Equals(

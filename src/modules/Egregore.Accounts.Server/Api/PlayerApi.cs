@@ -18,7 +18,8 @@ namespace Egregore.Accounts.Server.Api;
 /// <param name="Token">The host's own token.</param>
 /// <param name="Id">A device, a login or a provider.</param>
 /// <param name="State">A passkey challenge's state, or the code that a provider's sign-in has returned.</param>
-/// <param name="Secret">What the page chose before it left for the provider.</param>
+/// <param name="Home">The server's URL as the page knows it.</param>
+/// <param name="Page">The URL to which a provider's sign-in returns.</param>
 /// <param name="Credential">A <c>PublicKeyCredential</c> in its JSON form.</param>
 internal sealed record DeviceRequest(
     string? Ticket,
@@ -26,7 +27,8 @@ internal sealed record DeviceRequest(
     string? Token = null,
     string? Id = null,
     string? State = null,
-    string? Secret = null,
+    string? Home = null,
+    string? Page = null,
     JsonElement? Credential = null
 );
 
@@ -56,6 +58,9 @@ internal sealed class PlayerApi(
     OpenIdProviders providers
 )
 {
+    /// <summary>For each address. A provider that gets more could block the game for everybody.</summary>
+    private const int ProviderCallsPerMinuteMax = 120;
+
     private static readonly string[] Browsers = ["Edg", "Firefox", "Chrome", "Safari"];
     private static readonly string[] Systems = ["Android", "iPhone", "iPad", "Windows", "Mac", "Linux"];
 
@@ -63,9 +68,7 @@ internal sealed class PlayerApi(
 
     public void Map(RouteGroupBuilder api)
     {
-        // Each join makes this request.
-        Post("/login", "The player of a device; with a token, signs it in first", LoginAsync)
-            .WithMetadata(new RateLimited(RateOf.Way));
+        Post("/login", "The player of a device; with a token, signs it in first", LoginAsync);
         Post("/passkey/add/begin", "The options for creating a passkey", async (device, _, context) =>
             await passkeys.BeginAddAsync(context, device, (await store.RequireFreshAsync(device)).ToString())
         );
@@ -78,16 +81,28 @@ internal sealed class PlayerApi(
         Change("/passkey/use", "Signs in with a passkey", (device, request, context) =>
             passkeys.SignInAsync(context, device, LabelOf(context), request.State, $"{request.Credential}")
         );
-        Change("/provider/probe", "Checks that a provider answers", (_, request, _) =>
-            providers.ProbeAsync(request.Id ?? "")
-        );
-        api.MapGet("/start/{name}", providers.StartAsync).ExcludeFromDescription();
-        api.MapGet("/callback/{name}", providers.FinishAsync).ExcludeFromDescription();
+        Post("/provider/begin", "Begins a sign-in at a provider", async (device, request, context) =>
+                new
+                {
+                    State = await providers.BeginAsync(
+                        context.Request,
+                        device,
+                        request.Id ?? "",
+                        request.Home,
+                        request.Page
+                    ),
+                }
+            )
+            .WithLimitPerMinute(ProviderCallsPerMinuteMax);
+        api.MapGet("/start", providers.StartAsync).ExcludeFromDescription();
+        api.MapGet("/callback/{name}", providers.FinishAsync)
+            .WithLimitPerMinute(ProviderCallsPerMinuteMax)
+            .ExcludeFromDescription();
         Change(
             "/provider/redeem",
             "Signs in with the code that a provider's sign-in has returned",
             (device, request, context) =>
-                store.SignInAsync(device, LabelOf(context), providers.Redeem(request.State, request.Secret))
+                store.SignInAsync(device, LabelOf(context), providers.Redeem(device, request.State))
         );
         Change("/sign-out", "Signs this device out", (device, _, _) => store.SignOutAsync(device));
         Change("/revoke", "Signs another device out, and ends its sessions", (device, request, _) =>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Claims;
+using System.Security.Cryptography;
 using System.Text.Encodings.Web;
-using Egregore.Server.Security;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.Extensions.Options;
@@ -17,23 +17,24 @@ internal sealed record ProviderInfo(string Name, string Title);
 /// It is not registered as a scheme, so the authentication of a host's own application stays as it is.
 /// </summary>
 /// <remarks>
-/// The result returns to the page as a sealed code in the fragment of its address. Redeeming the code takes a secret
-/// that the page chose before it left. So a link from an attacker signs in neither the attacker's device as the
-/// victim, nor the victim's device as the attacker.
+/// A device begins a sign-in with its ticket. The result returns to one of the <see cref="SignInPages"/>, as a sealed
+/// code in the fragment of its address, and only that device can redeem it. So the code of an attacker's link ends on a
+/// page that discards it, and a stolen or planted code signs nobody in.
 /// </remarks>
 internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
 {
     public const string CallbackPath = "/api/account/callback/";
 
     private const int CodeMs = 300_000;
-    private const int AddressLengthMax = 1_000;
-    private const string Challenge = "egregore.challenge";
+    private const int StartMs = 60_000;
+    private const string Device = "egregore.device";
     private const string Home = "egregore.home";
 
     private readonly Dictionary<string, OpenIdConnectOptions> _handlers = [];
     private readonly ProviderHttp _http;
     private readonly Seal _codes;
-    private readonly OriginPolicy _origins;
+    private readonly Seal _starts;
+    private readonly SignInPages _pages;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _logs;
 
@@ -41,12 +42,13 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
         AccountOptions options,
         ProviderHttp http,
         Seal seal,
-        OriginPolicy origins,
+        SignInPages pages,
         TimeProvider time,
         ILoggerFactory logs
     )
     {
-        (_http, _codes, _origins, _time, _logs) = (http, seal.For("code"), origins, time, logs);
+        (_http, _pages, _time, _logs) = (http, pages, time, logs);
+        (_codes, _starts) = (seal.For("code"), seal.For("start"));
         All = [.. options.Providers.Select(one => new ProviderInfo(one.Key, TitleOf(one.Key, one.Value)))];
         foreach (var info in All)
         {
@@ -61,37 +63,35 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Makes sure that a provider answers, before the page leaves the game for it.</summary>
-    /// <exception cref="AccountRefusal">It is unknown, or does not answer.</exception>
-    public Task ProbeAsync(string name) =>
-        _http.AskAsync(Find(name).Title, () =>
-            _http.Client.GetByteArrayAsync(ProviderHttp.DiscoveryOf(_handlers[name].Authority!))
-        );
-
-    /// <summary>Sends the browser to the provider.</summary>
-    /// <param name="context">The browser's navigation.</param>
-    /// <param name="name">The provider.</param>
-    /// <param name="home">This server's address as the browser knows it, with any path prefix.</param>
-    /// <param name="page">Where the browser returns to.</param>
-    /// <param name="challenge">The SHA-256 of the page's secret, in hexadecimal.</param>
-    /// <exception cref="AccountRefusal">The provider is unknown, or an address is not of an allowed origin.</exception>
-    public async Task StartAsync(HttpContext context, string name, string home, string page, string challenge)
+    /// <summary>Begins a sign-in, and makes sure that the provider answers before the page leaves the game.</summary>
+    /// <returns>The state for <see cref="StartAsync"/>.</returns>
+    /// <exception cref="AccountRefusal">
+    /// The provider is unknown or does not answer, or the page may not sign in.
+    /// </exception>
+    public async Task<string> BeginAsync(HttpRequest request, PeerId device, string name, string? home, string? page)
     {
         var title = Find(name).Title;
-        var (server, back) = (Parse(home), Parse(page));
-        var (own, other) = (server.GetLeftPart(UriPartial.Authority), back.GetLeftPart(UriPartial.Authority));
-        if (!_origins.IsAllowed(own, context.Request.Host) || (other != own && !_origins.IsAllowed(other)))
-        {
-            throw AccountRefusal.Bad(
-                "A sign-in returns only to this server's pages, and to origins set with --origin."
-            );
-        }
+        (home, page) = _pages.RequirePage(request, home, page);
+        await _http.AskAsync(title, () =>
+            _http.Client.GetByteArrayAsync(ProviderHttp.DiscoveryOf(_handlers[name].Authority!))
+        );
+        return _starts.Close(new Start(device.ToString(), name, home, page), NowMs + StartMs);
+    }
 
-        if (challenge.Length != 64)
-            throw AccountRefusal.Bad("The challenge is a SHA-256 hash in hexadecimal.");
-        var properties = new AuthenticationProperties { RedirectUri = back.GetLeftPart(UriPartial.Query) };
-        properties.Items[Challenge] = challenge;
-        properties.Items[Home] = server.GetLeftPart(UriPartial.Path).TrimEnd('/');
+    /// <summary>Sends the browser to the provider.</summary>
+    /// <exception cref="AccountRefusal">
+    /// The state is forged or has expired, or a link on another site led here.
+    /// </exception>
+    public async Task StartAsync(HttpContext context, string state)
+    {
+        var (device, name, home, page) = _starts.Open<Start>(state, NowMs).Value;
+        // Browsers tell where a navigation comes from. The server's own pages are never on another site.
+        var isOwnPage = page.StartsWith(home + "/", StringComparison.Ordinal);
+        if (isOwnPage && context.Request.Headers["Sec-Fetch-Site"] is ["cross-site" or "none"])
+            throw AccountRefusal.Failed("This sign-in did not begin here. Go to the game, and sign in there.");
+        var title = Find(name).Title;
+        var properties = new AuthenticationProperties { RedirectUri = page };
+        (properties.Items[Device], properties.Items[Home]) = (device, home);
         try
         {
             await (await HandlerAsync(context, name)).ChallengeAsync(properties);
@@ -107,14 +107,14 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
     public async Task FinishAsync(HttpContext context, string name) =>
         await (await HandlerAsync(context, Find(name).Name)).HandleRequestAsync();
 
-    /// <exception cref="AccountRefusal">The code is forged, has expired, or belongs to another secret.</exception>
-    public Proof Redeem(string? code, string? secret)
+    /// <exception cref="AccountRefusal">The code is forged, has expired, or belongs to another device.</exception>
+    public Proof Redeem(PeerId device, string? code)
     {
         var (grant, endsMs) = _codes.Open<Grant>(code, NowMs);
-        return Proof.Hash(secret ?? "") == grant.Challenge
+        return grant.Device == device.ToString()
             ? grant.Proof with
             {
-                Once = (grant.Challenge, endsMs),
+                Once = (grant.Nonce, endsMs),
             }
             : throw AccountRefusal.Failed("This sign-in began in another browser. Try again.");
     }
@@ -125,15 +125,6 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
 
     private static string TitleOf(string name, ProviderOptions provider) =>
         provider.Title.Length > 0 ? provider.Title : CultureInfo.InvariantCulture.TextInfo.ToTitleCase(name);
-
-    private static Uri Parse(string address) =>
-        address.Length <= AddressLengthMax
-        && Uri.TryCreate(address, UriKind.Absolute, out var url)
-        && url is { Host.Length: > 0, UserInfo: "" }
-            ? url
-            : throw AccountRefusal.Bad(
-                $"An address of the sign-in is no URL of at most {AddressLengthMax} characters."
-            );
 
     private ProviderInfo Find(string name) =>
         All.FirstOrDefault(provider => provider.Name == name)
@@ -186,7 +177,8 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
             properties.RedirectUri = ticket.ReturnUri;
             if (Proof.Of(info.Name, (ClaimsIdentity)ticket.Principal!.Identity!, provider.RolesClaim) is { } proof)
             {
-                var code = _codes.Close(new Grant(proof, properties.Items[Challenge]!), NowMs + CodeMs);
+                var grant = new Grant(proof, properties.Items[Device]!, RandomNumberGenerator.GetHexString(32));
+                var code = _codes.Close(grant, NowMs + CodeMs);
                 ticket.Response.Redirect($"{properties.RedirectUri}#egregore-code={code}");
             }
             else
@@ -216,5 +208,7 @@ internal sealed class OpenIdProviders : IOptionsMonitor<OpenIdConnectOptions>
         context.Response.Redirect($"{properties.RedirectUri}#egregore-problem={Uri.EscapeDataString(text)}");
     }
 
-    private sealed record Grant(Proof Proof, string Challenge);
+    private sealed record Start(string Device, string Provider, string Home, string Page);
+
+    private sealed record Grant(Proof Proof, string Device, string Nonce);
 }

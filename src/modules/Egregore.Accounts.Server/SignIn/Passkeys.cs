@@ -14,7 +14,8 @@ internal sealed record PasskeyChallenge(JsonElement Options, string State);
 
 /// <summary>Registers and verifies passkeys with ASP.NET Core's <see cref="PasskeyHandler{TUser}"/>.</summary>
 /// <remarks>A user of that handler is a player's id.</remarks>
-internal sealed class Passkeys(AccountStore store, AccountOptions options, Seal seal, Game game) : IDisposable
+internal sealed class Passkeys(AccountStore store, AccountOptions options, SignInPages pages, Seal seal, Game game)
+    : IDisposable
 {
     private const int CeremonyMs = 300_000;
 
@@ -108,17 +109,17 @@ internal sealed class Passkeys(AccountStore store, AccountOptions options, Seal 
         new(JsonSerializer.Deserialize<JsonElement>(json), seal.For(purpose).Close(state, store.NowMs + CeremonyMs));
 
     /// <summary>
-    /// The page may come from another origin than the server's. The origin policy has checked that header, and the
-    /// handler compares it with the origin that the authenticator has signed.
+    /// The page may come from another origin than the server's. The handler compares that header with the origin that
+    /// the authenticator has signed.
     /// </summary>
     private PasskeyHandler<string> HandlerFor(HttpContext context)
     {
-        var domain = Uri.TryCreate(context.Request.Headers.Origin, UriKind.Absolute, out var page)
-            ? page.IdnHost
-            : throw AccountRefusal.Bad("Passkeys work only on a page with an origin.");
+        var page = SignInPages.Parse(context.Request.Headers.Origin)
+            ?? throw AccountRefusal.Bad("Passkeys work only on a page with an origin.");
+        pages.RequireOrigin(context.Request, page);
         var settings = new IdentityPasskeyOptions
         {
-            ServerDomain = options.PasskeyDomain.Length > 0 ? options.PasskeyDomain : domain,
+            ServerDomain = options.PasskeyDomain.Length > 0 ? options.PasskeyDomain : page.IdnHost,
             ResidentKeyRequirement = "required",
             AuthenticatorTimeout = TimeSpan.FromMilliseconds(CeremonyMs),
         };

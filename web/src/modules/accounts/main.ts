@@ -4,7 +4,7 @@ import { cryptoStart } from '../../edge/crypto';
 import { device } from '../../edge/device';
 import { messageOf } from '../../edge/errors';
 import type { Refused } from '../../edge/session';
-import { DETOUR, tabValue } from '../../edge/store';
+import { DETOUR, restoreQuery, tabValue } from '../../edge/store';
 import './account.css';
 import { loadWallet, type AccountSection } from './section';
 import { connect } from './session';
@@ -16,6 +16,7 @@ const controls = byId('controls') as HTMLFieldSetElement;
 const dialog = document.querySelector('dialog')!;
 let wallet: AccountSection | null = null;
 
+restoreQuery();
 tabValue(DETOUR, 'account');
 (byId('back') as HTMLAnchorElement).search = location.search;
 byId('add-passkey').onclick = () => run(account.addPasskey);

@@ -1,7 +1,7 @@
 import type { Account, EgregoreError } from '../../../npm/api';
-import { fromBase64, toBase64Url } from '../../edge/bytes';
+import { fromBase64 } from '../../edge/bytes';
 import type { AccountSession, Device } from '../../edge/device';
-import { DETOUR, tabValue } from '../../edge/store';
+import { DETOUR, SIGN_IN, tabValue } from '../../edge/store';
 import { runPasskey } from './passkeys';
 
 /** `LoginResponse` in src/modules/Egregore.Accounts.Server/Api/PlayerApi.cs. */
@@ -11,9 +11,6 @@ interface Login {
   key: string;
   providers: Account['providers'];
 }
-
-/** In `sessionStorage` while the browser is at a provider: the secret that redeems its answer, then the fragment. */
-const PENDING = 'egregore.sign-in';
 
 export function connect(device: Device): AccountSession {
   const listeners = new Set<() => void>();
@@ -110,30 +107,32 @@ export function connect(device: Device): AccountSession {
   }
 
   async function leaveFor(provider: string): Promise<void> {
-    await device.ask('provider/probe', { id: provider });
-    const secret = toBase64Url(crypto.getRandomValues(new Uint8Array(32)));
-    if (!tabValue(PENDING, secret + location.hash))
+    const page = location.href.replace(/[?#].*/, '');
+    const begun = await device.ask<{ state: string }>('provider/begin', {
+      id: provider,
+      home: device.address('/'),
+      page,
+    });
+    if (!tabValue(SIGN_IN, location.href))
       throw device.error('sign-in-failed', 'This browser stores nothing for this page, so it cannot sign in.');
-    const hash = new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret)));
-    const challenge = Array.from(hash, (byte) => byte.toString(16).padStart(2, '0')).join('');
-    const query = new URLSearchParams({ home: device.address('/'), page: location.href.split('#')[0]!, challenge });
     tabValue(DETOUR, 'provider');
-    location.assign(device.address(`/api/account/start/${provider}?${query}`));
+    location.assign(device.address(`/api/account/start?state=${begun.state}`));
   }
 
-  /** Redeems what a provider's sign-in has left in the page's address, if this tab began one. */
+  /** Redeems what a provider's sign-in has left in the page's address. If this tab began none, it is discarded. */
   async function finishSignIn(): Promise<void> {
     const [, kind, value] = /^#egregore-(code|problem)=(.*)/.exec(location.hash) ?? [];
-    const [, secret, fragment] = /^([^#]+)(.*)/.exec(tabValue(PENDING) ?? '') ?? [];
-    if (!value || !secret) return;
-    if (kind === 'problem') account.problem = decodeURIComponent(value);
-    else
-      await device.ask('provider/redeem', { state: value, secret }).catch((error: EgregoreError) => {
+    if (!value) return;
+    const before = tabValue(SIGN_IN);
+    if (before && kind === 'problem') account.problem = decodeURIComponent(value);
+    else if (before)
+      await device.ask('provider/redeem', { state: value }).catch((error: EgregoreError) => {
         // The code is still good for the next attempt.
         if (error.code === 'unreachable') throw error;
         account.problem = error.message;
       });
-    tabValue(PENDING, '');
+    tabValue(SIGN_IN, '');
+    const fragment = /#.*/.exec(before ?? '')?.[0] ?? '';
     history.replaceState(history.state, '', location.pathname + location.search + fragment);
   }
 }

@@ -1,0 +1,66 @@
+using Egregore.Server.Security;
+
+namespace Egregore.Accounts.Server.SignIn;
+
+/// <summary>
+/// The pages on which players may sign in: the server's own <c>/</c> and <c>/account</c>, and those in
+/// <see cref="AccountOptions.SignInPages"/>. An origin that may play is not among them, because a portal's origin also
+/// serves strangers' games.
+/// </summary>
+internal sealed class SignInPages(AccountOptions options)
+{
+    private const int UrlLengthMax = 1_000;
+
+    private const string Advice =
+        "The operator can add a page to Accounts:SignInPages, unless it shares its origin with strangers' pages.";
+
+    private static readonly string[] OwnPages = ["/", "/index.html", "/account"];
+
+    private readonly Uri[] _listed = [.. options.SignInPages.Select(page => new Uri(page))];
+
+    /// <summary>Parses an absolute URL without credentials, a query or a fragment; null if it is none.</summary>
+    public static Uri? Parse(string? text) =>
+        text is { Length: <= UrlLengthMax }
+        && Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url is { Host.Length: > 0, UserInfo: "", Query: "", Fragment: "" }
+            ? url
+            : null;
+
+    /// <summary>Checks where a provider's sign-in will end. Addresses match exactly (RFC 9700, section 4.1).</summary>
+    /// <param name="request">The request that begins it.</param>
+    /// <param name="home">
+    /// This server's URL as the browser knows it, with any path prefix. The provider checks it too, as a part of the
+    /// registered redirect URI.
+    /// </param>
+    /// <param name="page">Where the browser returns to.</param>
+    /// <returns>Both in their normal form, the first without a final slash.</returns>
+    /// <exception cref="AccountRefusal">The page is not one for signing in.</exception>
+    public (string Home, string Page) RequirePage(HttpRequest request, string? home, string? page)
+    {
+        if (Parse(home) is not { } server || Parse(page) is not { } back)
+        {
+            throw AccountRefusal.Bad(
+                $"home and page must be URLs of at most {UrlLengthMax} characters, without a query."
+            );
+        }
+
+        RequireOrigin(request, server);
+        var root = server.AbsoluteUri.TrimEnd('/');
+        var isOwn = IsOwn(request, server) && OwnPages.Any(path => root + path == back.AbsoluteUri);
+        return isOwn || _listed.Any(one => one.AbsoluteUri == back.AbsoluteUri)
+            ? (root, back.AbsoluteUri)
+            : throw AccountRefusal.Bad($"Players cannot sign in at {back.AbsoluteUri}. {Advice}");
+    }
+
+    /// <summary>Checks the origin of a passkey, which any page of that origin could ask the browser for.</summary>
+    /// <exception cref="AccountRefusal">It has no page for signing in.</exception>
+    public void RequireOrigin(HttpRequest request, Uri url)
+    {
+        if (!IsOwn(request, url) && !_listed.Any(one => OriginOf(one) == OriginOf(url)))
+            throw AccountRefusal.Bad($"Players cannot sign in at {OriginOf(url)}. {Advice}");
+    }
+
+    private static bool IsOwn(HttpRequest request, Uri url) => OriginPolicy.IsOwn(OriginOf(url), request.Host);
+
+    private static string OriginOf(Uri url) => url.GetLeftPart(UriPartial.Authority);
+}
