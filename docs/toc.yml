@@ -1,5 +1,7 @@
 - name: Overview
   href: README.md
+- name: Limits
+  href: limits.md
 - name: Make a game
   expanded: true
   items:
