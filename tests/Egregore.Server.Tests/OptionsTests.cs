@@ -30,7 +30,6 @@ public sealed class OptionsTests
             ["Proxies"] = "10.0.0.0/8",
             ["IceServers"] = "stun:stun.example",
             ["ApiKeys"] = $"ops={Secret}",
-            ["TicketKey"] = Convert.ToBase64String(new byte[32]),
             ["JournalBytesMax"] = "1048576",
             ["LanPort"] = "",
             ["StunPort"] = "3478",
@@ -49,7 +48,6 @@ public sealed class OptionsTests
         );
         Assert.Equal(5171, Read("LanPort=5171").LanPort);
         Assert.Equal(new ApiKey("ops", Secret), Assert.Single(options.ApiKeys));
-        Assert.Equal(new byte[32], options.TicketKey.ToArray());
         Assert.Contains("Helpers:Sandbox:CallDepthMax", defaults.Keys);
 
         static object Change(object? value) =>
@@ -90,7 +88,6 @@ public sealed class OptionsTests
     [InlineData("Helpers:Coordinator:LocalRunsMax=65", "Helpers:Coordinator:LocalRunsMax is 65; it must be 0 to 64")]
     [InlineData("Helpers:Sandbox:RunTimeMax=60", "Helpers:Sandbox:RunTimeMax is 60.00:00:00; it must be 00:00:00.001")]
     [InlineData($"TurnSecrets={Secret}", "TurnSecrets is not an option; the nearest name is TurnSecret")]
-    [InlineData($"TicketKey={Secret}", "TicketKey must be written in Base64")]
     [InlineData($"ApiKeys:0={Secret}", "ApiKeys: an API key is NAME=SECRET")]
     public void A_mistake_is_named_with_its_source_and_without_secrets(string setting, string start)
     {

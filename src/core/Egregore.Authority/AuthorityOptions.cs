@@ -102,13 +102,6 @@ public record AuthorityOptions : IValidatableObject
     /// </summary>
     public string TurnPassword { get; init; } = "";
 
-    /// <summary>
-    /// The key that signs login tickets: at least 32 bytes, written in Base64 in configuration. Servers of one world
-    /// must share it.
-    /// </summary>
-    /// <value>random for each process</value>
-    public ReadOnlyMemory<byte> TicketKey { get; init; }
-
     /// <summary>The lifetime of a login challenge and of a ticket, in seconds.</summary>
     [Range(1, 300)]
     public int TicketSeconds { get; init; } = 30;
@@ -254,8 +247,6 @@ public record AuthorityOptions : IValidatableObject
     /// <inheritdoc/>
     public virtual IEnumerable<ValidationResult> Validate(ValidationContext validationContext)
     {
-        if (TicketKey.Length is > 0 and < 32)
-            yield return new($"TicketKey has {TicketKey.Length} bytes; it must have 32 or more", [nameof(TicketKey)]);
         var hasTurnLogin = TurnSecret.Length > 0 || (TurnUsername.Length > 0 && TurnPassword.Length > 0);
         foreach (var server in IceServers)
         {

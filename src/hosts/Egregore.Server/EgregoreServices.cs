@@ -69,6 +69,7 @@ public static class EgregoreServices
             s.GetRequiredService<ILogger<OriginPolicy>>(),
             s.GetService<INodes>()
         ));
+        services.TryAddSingleton<LoginKeys>();
         services.TryAddSingleton<Tickets>();
         services.TryAddSingleton<PlayerLogins>();
         services.TryAddSingleton(s => new LanCertificate(options.DataFolder, s.GetRequiredService<TimeProvider>()));

@@ -1,11 +1,9 @@
 using System.CommandLine;
-using System.Security.Cryptography;
 using Egregore.Accounts.Server.Api;
 using Egregore.Accounts.Server.SignIn;
 using Egregore.Accounts.Server.Storage;
 using Egregore.Authority.Identity;
 using Egregore.Server;
-using Egregore.Server.Identity;
 
 namespace Egregore.Accounts.Server;
 
@@ -26,7 +24,7 @@ public sealed class AccountsServer : ServerModule
             .AddSingleton<AccountStore>()
             .AddSingleton<AccountDirectory>(s => s.GetRequiredService<AccountStore>())
             .AddSingleton(s => new EgregoreAccounts(s.GetRequiredService<AccountStore>()))
-            .AddSingleton(s => SealOf(s.GetRequiredService<ServerOptions>()))
+            .AddSingleton(s => new Seal(s.GetRequiredService<LoginKeys>()))
             .AddSingleton<ProviderHttp>()
             .AddSingleton<HostTokens>()
             .AddSingleton<Passkeys>()
@@ -39,13 +37,25 @@ public sealed class AccountsServer : ServerModule
     {
         var players = routes.ServiceProvider.GetRequiredService<PlayerApi>();
         var api = routes.MapGroup("/api").WithTags("accounts").AddEndpointFilter(players.AnswerAsync);
-        players.Map(api.MapGroup("/account"));
+        players.Map(api.MapGroup("/account").AddEndpointFilter(ClaimTicketAsync));
         OperatorApi.Map(api.MapGroup("/accounts"), routes.ServiceProvider.GetRequiredService<EgregoreAccounts>());
     }
 
-    private static Seal SealOf(ServerOptions options)
+    /// <summary>Uses a request's ticket up in the cluster. Its route then redeems it on this node.</summary>
+    private static async ValueTask<object?> ClaimTicketAsync(
+        EndpointFilterInvocationContext invocation,
+        EndpointFilterDelegate next
+    )
     {
-        using var key = TruthKey.Load(options);
-        return new Seal(SHA256.HashData(key.ExportPrivateKey())).For("accounts");
+        var tickets = invocation.HttpContext.RequestServices.GetRequiredService<Tickets>();
+        var result = await tickets.ClaimAsync(invocation.Arguments.OfType<DeviceRequest>().FirstOrDefault()?.Ticket);
+        return result switch
+        {
+            IdentityResult.Replayed => throw Refusal(StatusCodes.Status401Unauthorized, "refused"),
+            IdentityResult.Unavailable => throw Refusal(StatusCodes.Status503ServiceUnavailable, "unreachable"),
+            _ => await next(invocation),
+        };
+
+        AccountRefusal Refusal(int status, string code) => new(status, code, Authority.Routing.Texts.OfTicket(result));
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Egregore.Authority.Identity;
 using Egregore.Authority.Shared;
 using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
@@ -85,6 +86,9 @@ public static class EgregoreCluster
         services.AddSingleton(_ => data);
         services.AddSingleton<INodes, ClusterNodes>();
         services.AddSingleton<IClusterJournal, PgSharedJournal>();
+        services.AddSingleton<ClusterLogins>();
+        services.AddSingleton<IUsedNonces>(s => s.GetRequiredService<ClusterLogins>());
+        services.AddHostedService(s => s.GetRequiredService<ClusterLogins>());
         services.AddSingleton<EndedNodes>();
         services.AddSingleton<SharedRooms>();
         services.AddSingleton<NewRooms>();

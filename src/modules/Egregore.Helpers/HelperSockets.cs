@@ -174,7 +174,12 @@ internal sealed class HelperSockets : IConnectionHost, IDisposable
             return;
         }
 
-        if (_tickets.TryRedeem(hello!.Ticket, out var peer) is var result and not IdentityResult.Ok)
+        _tickets.Redeem(hello!.Ticket, (result, peer) => OnRedeemed(connection, hello, result, peer));
+    }
+
+    private void OnRedeemed(Connection connection, HelperHello hello, IdentityResult result, PeerId peer)
+    {
+        if (result != IdentityResult.Ok)
         {
             Turn(connection, Texts.CodeOf(result), Texts.OfTicket(result));
             return;

@@ -55,7 +55,7 @@ internal sealed partial class VirtualServer : IZoneTransport
         Services = new AuthorityServices(
             test.Clock,
             test.Random,
-            new Tickets(options, test.Clock, test.Random),
+            new Tickets(options, test.Clock, test.Random, new LoginKeys(test.Clock, test.Random)),
             conduct,
             new TrustSigner(test.ServerKey, conduct),
             new SchemaDigest(definition),

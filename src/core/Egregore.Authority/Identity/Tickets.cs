@@ -15,18 +15,35 @@ internal enum IdentityResult : byte
     Expired,
     Replayed,
     Overloaded,
+
+    /// <summary>The cluster's database does not answer.</summary>
+    Unavailable,
+}
+
+/// <summary>The nonces of the challenges and tickets that any node of a cluster has accepted.</summary>
+internal interface IUsedNonces
+{
+    /// <summary>Records a nonce until a Unix time. The task does not fail.</summary>
+    /// <returns>Ok, Replayed or Unavailable.</returns>
+    Task<IdentityResult> UseAsync(byte[] nonce, long expiresMs);
 }
 
 /// <summary>
-/// Challenges and tickets. Both are stateless until they are used: an HMAC-SHA256 under the server's key covers them,
-/// and a bounded cache remembers what was used until it expires.
+/// Challenges and tickets. Both are stateless until they are used: an HMAC-SHA256 under a login key covers them. A
+/// bounded cache remembers what was used until it expires, and in a cluster so does the database.
 /// <code>
 /// challenge: "egregore ticket 1\n" (18) | nonce 16 | expires u64 | mac 32 over these and the public key
 /// ticket:    1 | peer 16 | nonce 16 | expires u64 | mac 32
 /// </code>
 /// A client signs <c>"egregore login 2\n" | host name | "\n" | challenge</c>. Older ones sign the bare challenge.
 /// </summary>
-internal sealed class Tickets
+internal sealed class Tickets(
+    AuthorityOptions options,
+    TimeProvider time,
+    RandomSource random,
+    LoginKeys keys,
+    IUsedNonces? cluster = null
+)
 {
     private const int NonceBytes = 16;
     private const int MacBytes = 32;
@@ -34,140 +51,159 @@ internal sealed class Tickets
     public const int ChallengeBytes = 18 + NonceBytes + 8 + MacBytes;
     private const int TicketBytes = 1 + 16 + NonceBytes + 8 + MacBytes;
 
-    private readonly byte[] _key;
-    private readonly int _lifetimeMs;
-    private readonly TimeProvider _time;
-    private readonly RandomSource _random;
-    private readonly ReplayCache _challenges;
-    private readonly ReplayCache _tickets;
-
-    public Tickets(AuthorityOptions options, TimeProvider time, RandomSource random)
-    {
-        _key = options.TicketKey.IsEmpty ? random.NextBytes(32) : options.TicketKey.ToArray();
-        _lifetimeMs = options.TicketSeconds * 1000;
-        _time = time;
-        _random = random;
-        _challenges = new ReplayCache(options.ReplayCacheMax);
-        _tickets = new ReplayCache(options.ReplayCacheMax);
-    }
+    private readonly int _lifetimeMs = options.TicketSeconds * 1000;
+    private readonly ReplayCache _challenges = new(options.ReplayCacheMax);
+    private readonly ReplayCache _tickets = new(options.ReplayCacheMax);
 
     private static ReadOnlySpan<byte> Domain => "egregore ticket 1\n"u8;
 
-    private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>A challenge for the holder of this key, as base64url text.</summary>
     public string Challenge(ReadOnlySpan<byte> publicKey)
     {
         Span<byte> bytes = stackalloc byte[ChallengeBytes];
         Domain.CopyTo(bytes);
-        _random.Fill(bytes.Slice(18, NonceBytes));
+        random.Fill(bytes.Slice(18, NonceBytes));
         BinaryPrimitives.WriteInt64LittleEndian(bytes[34..], NowMs + _lifetimeMs);
-        Mac(bytes[..42], publicKey, bytes[42..]);
+        Mac(keys.Current, bytes[..42], publicKey, bytes[42..]);
         return Base64Url.EncodeToString(bytes);
     }
 
     /// <summary>Turns a signed challenge into a ticket. A challenge works once.</summary>
-    public IdentityResult TryIssue(
-        ReadOnlySpan<byte> publicKey,
-        ReadOnlySpan<byte> challenge,
-        ReadOnlySpan<byte> signature,
-        string? host,
-        out string ticket,
-        out long expiresMs
+    /// <returns>If the result is Ok, the ticket and the Unix time at which it expires.</returns>
+    public async Task<(IdentityResult Result, string Ticket, long ExpiresMs)> IssueAsync(
+        byte[] publicKey,
+        byte[] challenge,
+        byte[] signature,
+        string? host
     )
     {
-        ticket = "";
-        expiresMs = 0;
         if (
             publicKey.Length != EcdsaP256.PublicKeyBytes
             || challenge.Length != ChallengeBytes
             || signature.Length != EnvelopeCodec.SignatureBytes
         )
         {
-            return IdentityResult.Malformed;
+            return (IdentityResult.Malformed, "", 0);
         }
 
-        Span<byte> mac = stackalloc byte[MacBytes];
-        Mac(challenge[..42], publicKey, mac);
-        if (!CryptographicOperations.FixedTimeEquals(mac, challenge[42..]))
-            return IdentityResult.Forged;
-        var now = NowMs;
-        var challengeExpires = BinaryPrimitives.ReadInt64LittleEndian(challenge[34..]);
-        if (challengeExpires < now)
-            return IdentityResult.Expired;
         var prefix = host is null ? [] : System.Text.Encoding.UTF8.GetBytes($"egregore login 2\n{host}\n");
-        if (!EcdsaP256.Verify(publicKey, [.. prefix, .. challenge], signature))
-            return IdentityResult.Forged;
-        if (
-            Use(_challenges, challenge.Slice(18, NonceBytes), challengeExpires, now)
-            is var used
-                and not IdentityResult.Ok
-        )
+        var result = Verify(challenge, publicKey);
+        if (result == IdentityResult.Ok)
         {
-            return used;
+            result = EcdsaP256.Verify(publicKey, [.. prefix, .. challenge], signature)
+                ? UseHere(_challenges, challenge)
+                : IdentityResult.Forged;
         }
 
-        expiresMs = now + _lifetimeMs;
-        ticket = Issue(PeerId.FromPublicKey(publicKey), expiresMs);
-        return IdentityResult.Ok;
+        if (result == IdentityResult.Ok)
+            result = await UseInClusterAsync(challenge).ConfigureAwait(false);
+        var expiresMs = NowMs + _lifetimeMs;
+        return (
+            result,
+            result == IdentityResult.Ok ? Issue(PeerId.FromPublicKey(publicKey), expiresMs) : "",
+            expiresMs
+        );
     }
 
     /// <summary>A ticket for a device whose session comes from another zone, where it has logged in.</summary>
     public string IssueFor(PeerId peer) => Issue(peer, NowMs + _lifetimeMs);
+
+    /// <summary>Takes a ticket, once. It names a device, which is the player unless the game has accounts.</summary>
+    /// <remarks>On a single server, the task is complete when it is returned.</remarks>
+    public async Task<(IdentityResult Result, PeerId Device)> RedeemAsync(string? ticket)
+    {
+        var result = TryRedeem(ticket, out var device);
+        return (result == IdentityResult.Ok ? await ClaimAsync(ticket).ConfigureAwait(false) : result, device);
+    }
+
+    /// <summary>As <see cref="RedeemAsync"/>. A single server calls back at once, and a node on any thread.</summary>
+    public void Redeem(string ticket, Action<IdentityResult, PeerId> done)
+    {
+        var redeemed = RedeemAsync(ticket).ConfigureAwait(false).GetAwaiter();
+        if (redeemed.IsCompleted)
+            Finish();
+        else
+            redeemed.OnCompleted(Finish);
+
+        void Finish()
+        {
+            var (result, device) = redeemed.GetResult();
+            done(result, device);
+        }
+    }
+
+    /// <summary>The half of <see cref="RedeemAsync"/> that uses a ticket up on this node.</summary>
+    public IdentityResult TryRedeem(string? ticket, out PeerId device)
+    {
+        var result = Read(ticket, out var bytes);
+        device = result == IdentityResult.Ok ? PeerId.Read(bytes.AsSpan(1)) : default;
+        return result == IdentityResult.Ok ? UseHere(_tickets, bytes) : result;
+    }
+
+    /// <summary>The half of <see cref="RedeemAsync"/> that uses a ticket up in the cluster, if there is one.</summary>
+    public Task<IdentityResult> ClaimAsync(string? ticket) =>
+        Read(ticket, out var bytes) is var result and not IdentityResult.Ok
+            ? Task.FromResult(result)
+            : UseInClusterAsync(bytes);
 
     private string Issue(PeerId peer, long expiresMs)
     {
         Span<byte> bytes = stackalloc byte[TicketBytes];
         bytes[0] = TicketVersion;
         peer.Write(bytes[1..]);
-        _random.Fill(bytes.Slice(17, NonceBytes));
+        random.Fill(bytes.Slice(17, NonceBytes));
         BinaryPrimitives.WriteInt64LittleEndian(bytes[33..], expiresMs);
-        Mac(bytes[..41], [], bytes[41..]);
+        Mac(keys.Current, bytes[..41], [], bytes[41..]);
         return Base64Url.EncodeToString(bytes);
     }
 
-    /// <summary>Takes a ticket, once. It names a device, which is the player unless the game has accounts.</summary>
-    public IdentityResult TryRedeem(ReadOnlySpan<char> ticket, out PeerId peer)
+    private IdentityResult Read(string? ticket, out byte[] bytes)
     {
-        peer = default;
-        Span<byte> bytes = stackalloc byte[TicketBytes + 3];
-        if (
-            ticket.Length > 128
+        bytes = new byte[TicketBytes];
+        return
+            ticket is not { Length: <= 128 }
             || Base64Url.DecodeFromChars(ticket, bytes, out _, out var written) != OperationStatus.Done
             || written != TicketBytes
-        )
-        {
-            return IdentityResult.Malformed;
-        }
-
-        bytes = bytes[..TicketBytes];
-        Span<byte> mac = stackalloc byte[MacBytes];
-        Mac(bytes[..41], [], mac);
-        if (bytes[0] != TicketVersion || !CryptographicOperations.FixedTimeEquals(mac, bytes[41..]))
-            return IdentityResult.Forged;
-        var now = NowMs;
-        var expires = BinaryPrimitives.ReadInt64LittleEndian(bytes[33..]);
-        if (expires < now)
-            return IdentityResult.Expired;
-        if (Use(_tickets, bytes.Slice(17, NonceBytes), expires, now) is var used and not IdentityResult.Ok)
-            return used;
-        peer = PeerId.Read(bytes[1..]);
-        return IdentityResult.Ok;
+            ? IdentityResult.Malformed
+            : Verify(bytes, []);
     }
 
-    private static IdentityResult Use(ReplayCache cache, ReadOnlySpan<byte> nonce, long expiresMs, long nowMs) =>
-        cache.TryUse(nonce, expiresMs, nowMs) switch
+    // A token is a challenge or a ticket. Both end with nonce | expires | mac.
+    private static byte[] NonceOf(byte[] token) => token[^(NonceBytes + 8 + MacBytes)..^(8 + MacBytes)];
+
+    private static long ExpiryOf(byte[] token) => BinaryPrimitives.ReadInt64LittleEndian(token.AsSpan(^(8 + MacBytes)));
+
+    private IdentityResult Verify(byte[] token, ReadOnlySpan<byte> publicKey)
+    {
+        Span<byte> mac = stackalloc byte[MacBytes];
+        foreach (var key in keys.Accepted(_lifetimeMs))
+        {
+            Mac(key, token.AsSpan(..^MacBytes), publicKey, mac);
+            if (CryptographicOperations.FixedTimeEquals(mac, token.AsSpan(^MacBytes)))
+                return ExpiryOf(token) < NowMs ? IdentityResult.Expired : IdentityResult.Ok;
+        }
+
+        return IdentityResult.Forged;
+    }
+
+    private IdentityResult UseHere(ReplayCache cache, byte[] token) =>
+        cache.TryUse(NonceOf(token), ExpiryOf(token), NowMs) switch
         {
             ReplayCache.Result.Fresh => IdentityResult.Ok,
             ReplayCache.Result.Replayed => IdentityResult.Replayed,
             _ => IdentityResult.Overloaded,
         };
 
-    private void Mac(ReadOnlySpan<byte> head, ReadOnlySpan<byte> tail, Span<byte> mac)
+    private Task<IdentityResult> UseInClusterAsync(byte[] token) =>
+        cluster?.UseAsync(NonceOf(token), ExpiryOf(token)) ?? Task.FromResult(IdentityResult.Ok);
+
+    private static void Mac(byte[] key, ReadOnlySpan<byte> head, ReadOnlySpan<byte> tail, Span<byte> mac)
     {
         Span<byte> all = stackalloc byte[head.Length + tail.Length];
         head.CopyTo(all);
         tail.CopyTo(all[head.Length..]);
-        HMACSHA256.HashData(_key, all, mac);
+        HMACSHA256.HashData(key, all, mac);
     }
 }

@@ -180,7 +180,11 @@ internal sealed partial class MessageRouter(
             return;
         }
 
-        var result = _services.Tickets.TryRedeem(hello!.Ticket, out var device);
+        _services.Tickets.Redeem(hello!.Ticket, (result, device) => OnRedeemed(connection, hello, result, device));
+    }
+
+    private void OnRedeemed(Connection connection, Hello hello, IdentityResult result, PeerId device)
+    {
         if (result != IdentityResult.Ok)
         {
             Turn(connection, Texts.CodeOf(result), Texts.OfTicket(result));

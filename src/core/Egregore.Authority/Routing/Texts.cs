@@ -8,6 +8,8 @@ internal static class Texts
 {
     public const string NoAccounts = "Accounts cannot be reached at the moment. Try again.";
 
+    private const string NoLogins = "the cluster's database does not answer: try again";
+
     private static readonly string[] Errors =
     [
         .. Enum.GetValues<VerifyError>().Select(error => "not a valid message: " + error),
@@ -21,6 +23,7 @@ internal static class Texts
             IdentityResult.Malformed => RefusalCode.Malformed,
             IdentityResult.Replayed => RefusalCode.Replayed,
             IdentityResult.Overloaded => RefusalCode.Overloaded,
+            IdentityResult.Unavailable => RefusalCode.StorageUnavailable,
             _ => RefusalCode.Unauthenticated,
         };
 
@@ -30,6 +33,7 @@ internal static class Texts
             IdentityResult.Expired => "the ticket is too old: ask for another",
             IdentityResult.Replayed => "the ticket was used before",
             IdentityResult.Overloaded => "too many tickets in use",
+            IdentityResult.Unavailable => NoLogins,
             IdentityResult.Malformed => "not a ticket",
             _ => "the ticket was not issued here",
         };
@@ -39,6 +43,7 @@ internal static class Texts
         {
             IdentityResult.Expired => "the challenge is too old: ask for another",
             IdentityResult.Replayed => "the challenge was used before",
+            IdentityResult.Unavailable => NoLogins,
             IdentityResult.Overloaded => "too many challenges in use",
             IdentityResult.Malformed =>
                 "publicKey is a raw P-256 point of 65 bytes, signature 64 bytes r||s, challenge as it was given; "

@@ -23,7 +23,7 @@ internal static class SessionApi
             .ProducesProblem(StatusCodes.Status403Forbidden)
             .ProducesProblem(StatusCodes.Status429TooManyRequests);
         session
-            .MapPost("/ticket", Ticket)
+            .MapPost("/ticket", TicketAsync)
             .WithSummary("A single-use ticket for the WebSocket, against a signed challenge")
             .Produces<TicketResponse>()
             .ProducesProblem(StatusCodes.Status400BadRequest)
@@ -40,11 +40,11 @@ internal static class SessionApi
             : Refuse(IdentityResult.Malformed);
     }
 
-    private static IResult Ticket(TicketRequest request, Tickets tickets, ServerOptions options)
+    private static async Task<IResult> TicketAsync(TicketRequest request, Tickets tickets, ServerOptions options)
     {
-        Span<byte> key = stackalloc byte[EcdsaP256.PublicKeyBytes];
-        Span<byte> challenge = stackalloc byte[Tickets.ChallengeBytes];
-        Span<byte> signature = stackalloc byte[EnvelopeCodec.SignatureBytes];
+        var key = new byte[EcdsaP256.PublicKeyBytes];
+        var challenge = new byte[Tickets.ChallengeBytes];
+        var signature = new byte[EnvelopeCodec.SignatureBytes];
         if (
             !TryDecode(request.PublicKey, key)
             || !TryDecode(request.Challenge, challenge)
@@ -68,7 +68,7 @@ internal static class SessionApi
             );
         }
 
-        var result = tickets.TryIssue(key, challenge, signature, request.Host, out var ticket, out var expires);
+        var (result, ticket, expires) = await tickets.IssueAsync(key, challenge, signature, request.Host);
         return result == IdentityResult.Ok
             ? TypedResults.Ok(new TicketResponse(ticket, expires, PeerId.FromPublicKey(key).ToString()))
             : Refuse(result);
@@ -80,7 +80,7 @@ internal static class SessionApi
         var status = result switch
         {
             IdentityResult.Malformed => StatusCodes.Status400BadRequest,
-            IdentityResult.Overloaded => StatusCodes.Status503ServiceUnavailable,
+            IdentityResult.Overloaded or IdentityResult.Unavailable => StatusCodes.Status503ServiceUnavailable,
             _ => StatusCodes.Status401Unauthorized,
         };
         return TypedResults.Problem(Texts.OfChallenge(result), statusCode: status);

@@ -10,7 +10,10 @@ internal sealed class PlayerLogins(Tickets tickets, AccountDirectory? accounts =
     /// <returns>The player, who may be banned, and its device; or the response that says why not.</returns>
     public async Task<(PeerId Player, PeerId Device, IResult? Refusal)> RedeemAsync(string? ticket)
     {
-        if (tickets.TryRedeem(ticket, out var device) is var result and not IdentityResult.Ok)
+        var (result, device) = await tickets.RedeemAsync(ticket);
+        if (result == IdentityResult.Unavailable)
+            return Refuse(StatusCodes.Status503ServiceUnavailable, "unreachable", Texts.OfTicket(result));
+        if (result != IdentityResult.Ok)
             return Refuse(StatusCodes.Status401Unauthorized, "refused", Texts.OfTicket(result));
         if (accounts is null)
             return (device, device, null);

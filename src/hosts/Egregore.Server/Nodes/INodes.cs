@@ -55,6 +55,11 @@ internal interface INodes
     /// <summary>Nodes, worlds and moves, for the operator.</summary>
     Task<NodesReport> LookAsync(CancellationToken cancel);
 
+    /// <summary>Replaces the login key on all nodes.</summary>
+    /// <returns>The Unix time at which the new key starts, in milliseconds.</returns>
+    /// <exception cref="System.Data.Common.DbException">The database does not answer.</exception>
+    Task<long> RotateKeyAsync();
+
     /// <summary>Maps the pages of what runs the cluster below a path.</summary>
     IEndpointConventionBuilder MapDashboard(IEndpointRouteBuilder app, string path);
 

@@ -14,6 +14,10 @@ namespace Egregore.Server.Nodes;
 /// <param name="Nodes">All nodes that are up; any of them can be asked.</param>
 internal sealed record WorldPlace(Uri? Node, IReadOnlyList<Uri> Nodes);
 
+/// <summary>A rotation of the cluster's login key.</summary>
+/// <param name="StartsMs">The Unix time from which the nodes use the new key, in milliseconds.</param>
+internal sealed record KeyRotation(long StartsMs);
+
 /// <summary>Says of an endpoint that only the main world's node can answer it.</summary>
 internal sealed record OfMainWorld;
 
@@ -37,6 +41,12 @@ internal static class NodeApi
                 .WithSummary("Nodes, the worlds that run on them, and worlds that moved; for the operator")
                 .ProducesProblem(StatusCodes.Status403Forbidden);
             report.RequireApiKey(ApiRoles.Auditor);
+            app.MapPost("/api/nodes/rotate-key", async () => new KeyRotation(await nodes.RotateKeyAsync()))
+                .WithMetadata(new RateLimited(RateOf.Api))
+                .WithTags("access")
+                .WithSummary("Replaces the key of challenges, tickets and sign-ins on all nodes")
+                .AddEndpointFilter(AnswerOutageAsync)
+                .RequireApiKey(ApiRoles.Host);
             nodes
                 .MapDashboard(app, "/orleans")
                 .WithMetadata(new RateLimited(RateOf.Api))

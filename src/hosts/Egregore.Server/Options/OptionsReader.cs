@@ -119,8 +119,6 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
         {
             if (type == typeof(ApiKey))
                 return ApiKey.Parse(entry.Value ?? "");
-            if (type == typeof(ReadOnlyMemory<byte>))
-                return new ReadOnlyMemory<byte>(Convert.FromBase64String(entry.Value!));
             return entry.Get(type, binder => binder.ErrorOnUnknownConfiguration = true);
         }
         catch (EgregoreEnvironmentException e)
@@ -132,8 +130,7 @@ internal sealed class OptionsReader(IConfigurationRoot? root)
             // The exception is dropped, because its message may quote a secret.
             throw Error(
                 Expected(plain) is { } expected ? $"{name} is '{entry.Value}'; it must be {expected}{bounds}"
-                    : type == typeof(ReadOnlyMemory<byte>) || type == typeof(byte[])
-                        ? $"{name} must be written in Base64"
+                    : type == typeof(byte[]) ? $"{name} must be written in Base64"
                     : $"{name} cannot be read as {plain.Name}",
                 entry
             );

@@ -2,29 +2,33 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Egregore.Authority.Identity;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Egregore.Accounts.Server.SignIn;
 
 /// <summary>
 /// Encrypts and authenticates the state of a sign-in that a browser carries between two requests (AES-GCM). The key
-/// derives from the server's, so a sign-in survives a restart and may end on another node.
+/// derives from a login key and the purposes, so a sign-in may end on another node.
 /// </summary>
-internal sealed class Seal(byte[] key) : IDataProtector
+internal sealed class Seal(LoginKeys keys, string purposes = "accounts") : IDataProtector
 {
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
 
+    /// <summary>The longest that a sealed state lasts: the time that a player has at an OpenID provider.</summary>
+    private const int LifetimeMs = 15 * 60_000;
+
     public IDataProtector CreateProtector(string purpose) => For(purpose);
 
     /// <summary>A seal whose texts no other purpose accepts.</summary>
-    public Seal For(string purpose) => new(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(purpose)));
+    public Seal For(string purpose) => new(keys, $"{purposes}\n{purpose}");
 
     public byte[] Protect(byte[] plaintext)
     {
         var (nonce, tag) = (RandomNumberGenerator.GetBytes(NonceBytes), new byte[TagBytes]);
         var cipher = new byte[plaintext.Length];
-        using var aes = new AesGcm(key, TagBytes);
+        using var aes = CipherOf(keys.Current);
         aes.Encrypt(nonce, plaintext, cipher, tag);
         return [.. nonce, .. tag, .. cipher];
     }
@@ -35,9 +39,21 @@ internal sealed class Seal(byte[] key) : IDataProtector
         if (protectedData.Length < Head)
             throw new CryptographicException("The sealed text is too short.");
         var plain = new byte[protectedData.Length - Head];
-        using var aes = new AesGcm(key, TagBytes);
-        aes.Decrypt(protectedData[..NonceBytes], protectedData[Head..], protectedData[NonceBytes..Head], plain);
-        return plain;
+        foreach (var key in keys.Accepted(LifetimeMs))
+        {
+            try
+            {
+                using var aes = CipherOf(key);
+                aes.Decrypt(protectedData[..NonceBytes], protectedData[Head..], protectedData[NonceBytes..Head], plain);
+                return plain;
+            }
+            catch (AuthenticationTagMismatchException)
+            {
+                // It may be of an older key.
+            }
+        }
+
+        throw new CryptographicException("The text was not sealed here, or not for this purpose.");
     }
 
     /// <summary>Seals a value until a time, as base64url.</summary>
@@ -59,6 +75,8 @@ internal sealed class Seal(byte[] key) : IDataProtector
             throw AccountRefusal.Failed("This sign-in did not begin here. Try again.");
         }
     }
+
+    private AesGcm CipherOf(byte[] key) => new(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(purposes)), TagBytes);
 }
 
 internal sealed record Sealed<T>(T Value, long EndsMs);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
 using Egregore.Authority.Sessions;
+using Egregore.Cluster.Players;
 using Egregore.Cluster.Storage;
 using Egregore.Server;
 using Egregore.Server.Nodes;
@@ -22,6 +23,7 @@ internal sealed class ClusterNodes(
     EndedNodes ended,
     NpgsqlDataSource data,
     NewRooms rooms,
+    ClusterLogins logins,
     ServerOptions server,
     ClusterOptions options
 ) : INodes
@@ -129,6 +131,8 @@ internal sealed class ClusterNodes(
                 rooms.TryMakeAsync(room, address, server.RoomsMax * Math.Max(1, All.Count), server.RoomsPerAddressMax),
             cancel
         );
+
+    public Task<long> RotateKeyAsync() => logins.RotateAsync();
 
     public IEndpointConventionBuilder MapDashboard(IEndpointRouteBuilder app, string path) =>
         app.MapOrleansDashboard(path);
