@@ -33,7 +33,8 @@ need_debian() {
     # Exported clients: C and C++, and Mono with .NET Standard.
     command -v g++ >/dev/null || missing+=(g++)
     [ -e /usr/lib/mono/4.5/Facades/netstandard.dll ] || missing+=(mono-devel)
-    # The proxies of docs/guides/operations.md.
+    # The proxies and the alerts of the folder deploy.
+    command -v promtool >/dev/null || missing+=(prometheus)
     [ -x /usr/sbin/nginx ] || missing+=(nginx)
     command -v caddy >/dev/null || missing+=(caddy)
     # A game's container image.

@@ -5,7 +5,8 @@
 # - a certificate for play.example and *.play.example in the secret `tls`,
 # - a load balancer for UDP, and the name stun.play.example for the address of the Service `stun`,
 # - pods with IPv4 addresses, and an ingress controller. Unless that is ingress-nginx, change the Ingress's class
-#   and annotations, and the namespace in the NetworkPolicy.
+#   and annotations, and the namespace in the NetworkPolicy. The controller must see players' own addresses
+#   (externalTrafficPolicy: Local on its Service), or all players share one address's quotas.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -81,13 +81,7 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         await Expect(cay.Page.Locator(".hand")).ToBeVisibleAsync();
         Assert.Equal(hands, await Task.WhenAll(players.Select(HandAsync)));
 
-        Player? winner = null;
-        for (var moves = 0; winner is null; moves++)
-        {
-            Assert.True(moves < 500, "the round does not end");
-            winner = await MoveAsync(players);
-        }
-
+        var winner = await FinishRoundAsync(players);
         foreach (var player in all)
             Assert.False(await player.EvaluateAsync<bool>(ThinClientTests.HasRequestedDotnet));
         var name = new[] { "Ada", "Bob", "Cay" }[Array.IndexOf(players, winner)];
@@ -182,17 +176,33 @@ public sealed class EightsTests(BrowserFixture browser) : IClassFixture<BrowserF
         var player = await browser.VisitAsync(address, isPhone: isPhone);
         if (!isPhone)
             await player.Page.SetViewportSizeAsync(1280, 800);
+        return await NameAsync(player, name);
+    }
+
+    internal static async Task<Player> NameAsync(Player player, string name)
+    {
         await player.Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.Reduce });
         await player.Page.GetByLabel("Your name").FillAsync(name);
         await player.Page.GetByLabel("Your name").BlurAsync();
         return player;
     }
 
-    private static Task ClickAsync(Player player, string button) =>
+    internal static Task ClickAsync(Player player, string button) =>
         player.Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
 
-    private static Task ExpectSignedInAsync(Player player) =>
+    internal static Task ExpectSignedInAsync(Player player) =>
         Expect(player.Page.Locator(".account")).ToContainTextAsync("You are signed in");
+
+    /// <summary>Plays until a player has won, and returns that player.</summary>
+    internal static async Task<Player> FinishRoundAsync(Player[] players)
+    {
+        for (var moves = 0; ; moves++)
+        {
+            Assert.True(moves < 500, "the round does not end");
+            if (await MoveAsync(players) is { } winner)
+                return winner;
+        }
+    }
 
     private static Task<string> HandAsync(Player player) => player.EvaluateAsync<string>(Cards);
 

@@ -16,34 +16,56 @@ internal static class Guide
             .Select(match => match.Groups[1].Value)
             .First(block => block.Contains(with, StringComparison.Ordinal));
 
-    /// <summary>The guide's nginx in front of a server.</summary>
+    /// <summary>A file in the folder deploy.</summary>
+    public static string Deployed(string file) => File.ReadAllText(Path.Combine(Root(), "deploy", file));
+
+    /// <summary>nginx with deploy/nginx.conf in front of a server.</summary>
     /// <param name="server">The server.</param>
     /// <param name="without">A line that somebody forgot.</param>
     /// <param name="prefix">The path under which it serves the game.</param>
-    public static Task<ServiceProcess> StartNginxAsync(Uri server, string without = "", string prefix = "/") =>
+    /// <param name="client">The variable with the client's address.</param>
+    public static Task<ServiceProcess> StartNginxAsync(
+        Uri server,
+        string without = "",
+        string prefix = "/",
+        string client = "$remote_addr"
+    ) =>
+        StartNginxAsync([server.Authority], text =>
+            text.Replace(without + "\n", "\n", StringComparison.Ordinal)
+                .Replace("location / {", $"location {prefix} {{", StringComparison.Ordinal)
+                .Replace("//game;", prefix == "/" ? "//game;" : "//game/;", StringComparison.Ordinal)
+                .Replace("$remote_addr", client, StringComparison.Ordinal)
+        );
+
+    /// <summary>The same in front of nodes, each given as <c>HOST:PORT</c>.</summary>
+    public static Task<ServiceProcess> StartNginxAsync(string[] nodes, Func<string, string>? change = null) =>
         ServiceProcess.StartAsync("/usr/sbin/nginx", (folder, port) =>
         {
             var own = string.Concat(
                 from kind in (string[])["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
                 select $"  {kind}_temp_path {folder}/{kind};\n"
             );
-            File.WriteAllText(
-                $"{folder}/nginx.conf",
-                Block("nginx")
-                    .Replace("user www-data;\n", "", StringComparison.Ordinal)
-                    .Replace(without + "\n", "\n", StringComparison.Ordinal)
-                    .Replace("http {\n", "http {\n" + own, StringComparison.Ordinal)
-                    .Replace("location / {", $"location {prefix} {{", StringComparison.Ordinal)
-                    .Replace(":5170;", prefix == "/" ? ":5170;" : ":5170/;", StringComparison.Ordinal)
-                    .Replace("listen 80;", $"listen 127.0.0.1:{port};", StringComparison.Ordinal)
-                    .Replace("127.0.0.1:5170", server.Authority, StringComparison.Ordinal)
-            );
+            var text = Deployed("nginx.conf")
+                .Replace("user www-data;\n", "", StringComparison.Ordinal)
+                .Replace("http {\n", "http {\n" + own, StringComparison.Ordinal)
+                .Replace("127.0.0.1:5170", string.Join("; server ", nodes), StringComparison.Ordinal)
+                .Replace("listen 80;", $"listen 127.0.0.1:{port};", StringComparison.Ordinal);
+            File.WriteAllText($"{folder}/nginx.conf", change?.Invoke(text) ?? text);
             return $"-p {folder} -e stderr -c {folder}/nginx.conf -g \"daemon off; pid {folder}/pid;\"";
         });
 
     /// <summary>The guide's Caddy in front of a server, with a certificate of its own for <c>localhost</c>.</summary>
     public static Task<ServiceProcess> StartCaddyAsync(Uri server) =>
-        ServiceProcess.StartAsync("/usr/bin/caddy", (folder, port) =>
+        StartCaddyAsync(
+            Block("caddy")
+                .Replace("play.example", "localhost", StringComparison.Ordinal)
+                .Replace("127.0.0.1:5170", server.Authority, StringComparison.Ordinal)
+        );
+
+    /// <summary>Starts Caddy, and waits until it has signed a certificate for each site of a Caddyfile.</summary>
+    public static async Task<ServiceProcess> StartCaddyAsync(string caddyfile)
+    {
+        var caddy = await ServiceProcess.StartAsync("/usr/bin/caddy", (folder, port) =>
         {
             File.WriteAllText(
                 $"{folder}/Caddyfile",
@@ -52,17 +74,21 @@ internal static class Guide
                   admin off
                   auto_https disable_redirects
                   default_bind 127.0.0.1
+                  https_port {{port}}
+                  local_certs
                   skip_install_trust
                   storage file_system {{folder}}
                 }
 
+                {{caddyfile}}
                 """
-                    + Block("caddy")
-                        .Replace("play.example {", $"localhost:{port} {{\n  tls internal", StringComparison.Ordinal)
-                        .Replace("127.0.0.1:5170", server.Authority, StringComparison.Ordinal)
             );
             return $"run --config {folder}/Caddyfile --adapter caddyfile";
         });
+        foreach (Match site in Regex.Matches(caddyfile, @"^(\S+) \{$", RegexOptions.Multiline))
+            await caddy.SaysAsync($"\"certificate obtained successfully\",\"identifier\":\"{site.Groups[1]}\"");
+        return caddy;
+    }
 
     /// <summary>The guide's TURN server, which may relay on this machine alone.</summary>
     public static Task<ServiceProcess> StartTurnAsync(string secret) =>

@@ -9,6 +9,7 @@ internal sealed class ServiceProcess : IDisposable
 {
     private readonly Process _process;
     private readonly string _folder;
+    private readonly System.Collections.Concurrent.ConcurrentQueue<string> _errors = new();
 
     private ServiceProcess(Process process, string folder, int port)
     {
@@ -34,7 +35,7 @@ internal sealed class ServiceProcess : IDisposable
         };
         var service = new ServiceProcess(Process.Start(start)!, folder, port);
         service._process.OutputDataReceived += (_, _) => { };
-        service._process.ErrorDataReceived += (_, _) => { };
+        service._process.ErrorDataReceived += (_, line) => service._errors.Enqueue(line.Data ?? "");
         service._process.BeginOutputReadLine();
         service._process.BeginErrorReadLine();
         var until = DateTime.UtcNow.AddSeconds(20);
@@ -50,6 +51,17 @@ internal sealed class ServiceProcess : IDisposable
             {
                 await Task.Delay(50);
             }
+        }
+    }
+
+    /// <summary>Waits until it has written a text to its standard error.</summary>
+    public async Task SaysAsync(string text)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (!_errors.Any(line => line.Contains(text, StringComparison.Ordinal)))
+        {
+            Assert.False(patience.IsCancellationRequested, $"it did not say {text}:\n{string.Join('\n', _errors)}");
+            await Task.Delay(50);
         }
     }
 

@@ -30,7 +30,7 @@ public sealed class ProxyTests
                 HelloTimeoutMs = 60_000,
             }
         );
-        using var nginx = await Guide.StartNginxAsync(server.Server.Address);
+        using var nginx = await Guide.StartNginxAsync(server.Server.Address, client: "$http_x_forwarded_for");
         server.HideBehind(new Uri($"http://127.0.0.1:{nginx.Port}"));
         var school = await Task.WhenAll(
             Enumerable.Range(0, 300).Select(_ => TestClient.JoinAsync(server, address: School))
