@@ -1,13 +1,13 @@
 // node build/make.mjs STEP [ARGUMENTS]: what the scripts in the root folder run, on Linux, macOS and Windows.
 import { newGame, pack } from './packages.mjs';
-import { buildArena, buildArenaTab, buildTab, buildTools, buildWeb, installNpm, runTools } from './steps.mjs';
+import { buildArena, buildArenaTab, buildFor, buildTab, buildWeb, installNpm, runTools } from './steps.mjs';
 import { fail } from './system.mjs';
 
 const STEPS = {
   npm: installNpm,
   web: buildWeb,
   tab: buildTab,
-  tools: buildTools,
+  tools: buildFor,
   arena: buildArena,
   all: () => [buildWeb, buildTab, buildArena, buildArenaTab].forEach((step) => step()),
   pack,

@@ -45,9 +45,16 @@ export function buildTab() {
   touch(loader);
 }
 
-/** The command line and the arena's rules, with all that this command needs. */
-export function buildTools(command) {
-  if (command === 'serve') buildWeb();
+/** All that a command line needs. A server needs pages, and hosts the arena unless another game is named. */
+export function buildFor(...args) {
+  const isServer = args[0] === 'serve' && !args.includes('--help');
+  if (isServer) [buildWeb, buildTab].forEach((step) => step());
+  if (isServer && !process.env.EGREGORE_GAME && !args.some((arg) => arg.endsWith('.dll'))) buildArena();
+  else buildTools();
+}
+
+/** The command line and the arena's rules. */
+function buildTools() {
   const hasNewCode = isStale(TOOLS_DLL, ['src', 'games', 'tools', 'schema'], /\.(cs|csproj|fbs)$/);
   if (!hasNewCode && existsSync(ARENA_DLL) && !isStale(TOOLS_DLL, [CLIENT, 'engines'])) return;
   dotnet(['build', 'tools/Egregore.Tools', ...RELEASE]);
@@ -57,7 +64,7 @@ export function buildTools(command) {
 
 /** Runs the command line in the current folder. Its default game is the arena. */
 export function runTools(...args) {
-  buildTools(args[0]);
+  buildFor(...args);
   // Ctrl+C reaches the server too, which then needs time to store its worlds.
   process.on('SIGINT', () => {});
   dotnet([TOOLS_DLL, ...args], { cwd: '.', stdio: 'inherit', env: { EGREGORE_GAME: ARENA_DLL, ...process.env } });

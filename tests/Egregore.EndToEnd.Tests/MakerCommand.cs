@@ -56,14 +56,19 @@ internal sealed class MakerCommand : IDisposable
         }
     }
 
-    public async Task EndsAsync()
+    public async Task EndsAsync() => Assert.True(await ExitAsync() == 0, Output);
+
+    /// <summary>Waits for its exit code.</summary>
+    public async Task<int> ExitAsync()
     {
         await _process.WaitForExitAsync().WaitAsync(Patience);
-        Assert.True(_process.ExitCode == 0, _said.ToString());
+        return _process.ExitCode;
     }
 
     /// <summary>Waits until it has said something, so many times.</summary>
-    public async Task SaysAsync(string text, int times = 1)
+    public Task SaysAsync(string text, int times = 1) => SaysAsync(new Regex(Regex.Escape(text)), times);
+
+    public async Task SaysAsync(Regex text, int times = 1)
     {
         using var patience = new CancellationTokenSource(Patience);
         while (true)
@@ -71,7 +76,7 @@ internal sealed class MakerCommand : IDisposable
             Task more;
             lock (_said)
             {
-                if (Regex.Count(_said.ToString(), Regex.Escape(text)) >= times)
+                if (text.Count(_said.ToString()) >= times)
                     return;
                 Assert.True(_openStreams > 0, $"it ended before it said '{text}' {times} times:\n{_said}");
                 more = _more.Task;

@@ -69,9 +69,10 @@ public sealed partial class SharingRun
         for (var ms = 0; ms < DrainMs && (ms < 2 * StepMs || !run.IsEverywhere); ms += StepMs)
             run.Swarm.Advance(StepMs);
         run.HoldContest();
-        run.Finish();
+        var evicted = run.Finish();
         run.SeekOld();
         run._result.Roles.AddRange(run._honest.Select(run.RoleOf));
+        run.SeekMissed(evicted);
         run._result.Failures.AddRange(run.Swarm.Failures);
         return run._result;
     }
@@ -169,15 +170,21 @@ public sealed partial class SharingRun
         _result.Attacks++;
     }
 
-    private void Finish()
+    /// <returns>The assets that some players have missed, and that full libraries have evicted.</returns>
+    private List<Missed> Finish()
     {
         _result.Things = _things.Count;
-        _result.ValidBlocked = _things.Values.Count(thing => !HasArrived(thing));
+        List<Missed> evicted = [];
         foreach (var (id, thing) in _things.Where(one => !HasArrived(one.Value)))
         {
-            var holders = _honest.Count(player => player.Content.Has(id));
-            _result.Failures.Add($"an asset has reached only {thing.TimesMs.Count} players; {holders} have kept it");
+            var (reached, holders) = (thing.TimesMs.Count, _honest.Count(player => player.Content.Has(id)));
+            // Synchronisation repairs a missed asset only from a library that has it. The author's always does.
+            if (holders == 1 && reached > 1)
+                evicted.Add(new(id, FollowersOf(thing.Kind!).FindAll(player => !thing.HasReached(player))));
+            else
+                Block($"an asset has reached only {reached} players; {holders} have kept it");
         }
+
         _result.ConsensusMs.AddRange(_things.Values.SelectMany(thing => thing.TimesMs));
         foreach (var write in _writes.Values)
         {
@@ -185,7 +192,31 @@ public sealed partial class SharingRun
             _result.StateMs.AddRange(write.TimesMs.Skip(1));
             _result.StateAllMs.Add(write.TimesMs.LastOrDefault());
         }
+
+        return evicted;
     }
+
+    /// <summary>An asset that libraries have no room for is in the hash table, where a search must find it.</summary>
+    private void SeekMissed(List<Missed> evicted)
+    {
+        foreach (var (id, players) in evicted)
+        {
+            players.RemoveAll(player => !_honest.Contains(player));
+            players.ForEach(player => player.Content.Seek(id));
+            for (var ms = 0; ms < SeekMs && !players.TrueForAll(_things[id].HasReached); ms += StepMs)
+                Swarm.Advance(StepMs);
+            if (players.Count(player => !_things[id].HasReached(player)) is var lacking and > 0)
+                Block($"{players.Count} players have missed an evicted asset, and {lacking} of them cannot find it");
+        }
+    }
+
+    private void Block(string failure)
+    {
+        _result.ValidBlocked++;
+        _result.Failures.Add(failure);
+    }
+
+    private sealed record Missed(ContentId Asset, List<Player> Players);
 
     private sealed record Player(TestPlayer Test, ClientModule Part, ContentOptions? Options)
     {

@@ -19,6 +19,10 @@ internal sealed class BenchCommand : Command
         DefaultValueFactory = _ => 3,
     };
 
+    private readonly Option<bool> _quick = new("--quick")
+    {
+        Description = "cluster: a short run that only shows that the benchmark works",
+    };
     private readonly Option<RoomPart?> _part = new("--part")
     {
         Description = "room: only the lines room.hybrid_* or room.fight_cpu",
@@ -38,6 +42,7 @@ internal sealed class BenchCommand : Command
         Add(_area);
         Add(_json);
         Add(_repeats);
+        Add(_quick);
         Add(_part);
         Add(_ratings);
         Add(_folds);
@@ -55,6 +60,7 @@ internal sealed class BenchCommand : Command
             var context = new BenchContext(BenchContext.FindPeers(AppContext.BaseDirectory), Console.Error.WriteLine)
             {
                 Repeats = Math.Clamp(result.GetValue(_repeats), 1, 100),
+                IsQuick = result.GetValue(_quick),
                 RoomPart = result.GetValue(_part),
                 RatingsFile = result.GetValue(_ratings),
                 FoldsDirectory = result.GetValue(_folds),

@@ -9,7 +9,7 @@ namespace Egregore.Bench.Games;
 #endif
 
 /// <summary>Reducers of the kinds that games have, and two that do nothing but what the budget counts.</summary>
-public sealed partial class Dungeon : Game
+internal sealed partial class Dungeon : Game
 {
     private const int Side = 32;
 

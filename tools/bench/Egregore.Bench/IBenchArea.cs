@@ -30,6 +30,9 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
     /// <summary>How often a measure is repeated; the median counts.</summary>
     public int Repeats { get; init; } = 3;
 
+    /// <summary>Whether the area <c>cluster</c> only shows that it runs. Its figures then mean nothing.</summary>
+    public bool IsQuick { get; init; }
+
     /// <summary>The one part of the area <c>room</c> to run; null: all.</summary>
     public RoomPart? RoomPart { get; init; }
 
@@ -38,6 +41,9 @@ public sealed record BenchContext(string PeersDirectory, Action<string> Log)
 
     /// <summary>The folder with <c>u1.base</c>, <c>u1.test</c> and so on to <c>u5.test</c>; null: none.</summary>
     public string? FoldsDirectory { get; init; }
+
+    /// <summary>A duration or a count, or an eighth of it (rounded up) if <see cref="IsQuick"/> is set.</summary>
+    public int Scaled(int amount) => IsQuick ? (amount + 7) / 8 : amount;
 
     /// <summary>Finds tools/bench/peers from a folder inside the checkout.</summary>
     /// <exception cref="BenchException">No folder above holds it.</exception>

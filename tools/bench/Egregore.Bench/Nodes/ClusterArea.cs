@@ -43,8 +43,9 @@ public sealed class ClusterArea : IBenchArea
         var (data, _, _) = await ClusterDatabase.OpenAsync(options, seed: null, cancellation).ConfigureAwait(false);
         await using (data.ConfigureAwait(false))
         {
-            var ours = await CommitAsync(world => new PgJournalStore(data, world, options)).ConfigureAwait(false);
-            var peer = await CommitInSqliteAsync().ConfigureAwait(false);
+            var ours = await CommitAsync(context, world => new PgJournalStore(data, world, options))
+                .ConfigureAwait(false);
+            var peer = await CommitInSqliteAsync(context).ConfigureAwait(false);
             foreach (
                 var (name, part) in ((string, double)[])
                     [("cluster.commit_p50_ms", 0.5), ("cluster.commit_p99_ms", 0.99)]
@@ -70,18 +71,18 @@ public sealed class ClusterArea : IBenchArea
             Figure.Of(failovers),
             $"from the kill of one of {NodeGroup.Count} nodes until its world runs on another one"
         );
-        foreach (var crossing in await CrossAsync(cancellation).ConfigureAwait(false))
+        foreach (var crossing in await CrossAsync(context, cancellation).ConfigureAwait(false))
             yield return crossing;
         await foreach (var load in ClusterLoads.RunAsync(context, cancellation).ConfigureAwait(false))
             yield return load;
     }
 
-    private static async Task<double[]> CommitInSqliteAsync()
+    private static async Task<double[]> CommitInSqliteAsync(BenchContext context)
     {
         var folder = Directory.CreateTempSubdirectory("egregore-bench-").FullName;
         try
         {
-            return await CommitAsync(world => new SqliteJournalStore(Path.Combine(folder, world)))
+            return await CommitAsync(context, world => new SqliteJournalStore(Path.Combine(folder, world)))
                 .ConfigureAwait(false);
         }
         finally
@@ -91,14 +92,14 @@ public sealed class ClusterArea : IBenchArea
     }
 
     /// <summary>How long each commit took, in milliseconds, sorted.</summary>
-    private static async Task<double[]> CommitAsync(Func<string, IJournalStore> open)
+    private static async Task<double[]> CommitAsync(BenchContext context, Func<string, IJournalStore> open)
     {
         var times = await Task.WhenAll(
                 Enumerable
                     .Range(0, Worlds)
                     .Select(world =>
                         Task.Factory.StartNew(
-                            () => Commit(open, $"bench-{world}"),
+                            () => Commit(open, $"bench-{world}", context.Scaled(Seconds)),
                             CancellationToken.None,
                             TaskCreationOptions.LongRunning,
                             TaskScheduler.Default
@@ -109,13 +110,13 @@ public sealed class ClusterArea : IBenchArea
         return [.. times.SelectMany(time => time).Order()];
     }
 
-    private static List<double> Commit(Func<string, IJournalStore> open, string world)
+    private static List<double> Commit(Func<string, IJournalStore> open, string world, int seconds)
     {
         using var store = open(world);
         var times = new List<double>();
         var bytes = new byte[GroupBytes];
         var started = Stopwatch.GetTimestamp();
-        for (var group = 1; group <= (WarmSeconds + Seconds) * CommitsPerSecond; group++)
+        for (var group = 1; group <= (WarmSeconds + seconds) * CommitsPerSecond; group++)
         {
             var due = TimeSpan.FromSeconds((double)group / CommitsPerSecond) - Stopwatch.GetElapsedTime(started);
             if (due > TimeSpan.Zero)
@@ -151,14 +152,14 @@ public sealed class ClusterArea : IBenchArea
         }
     }
 
-    private static async Task<Measure[]> CrossAsync(CancellationToken cancellation)
+    private static async Task<Measure[]> CrossAsync(BenchContext context, CancellationToken cancellation)
     {
         using var postgres = new Postgres();
         var nodes = await NodeGroup.StartAsync(postgres.Database, cancellation).ConfigureAwait(false);
         await using (nodes.ConfigureAwait(false))
         {
             var (crossing, staying, again) = await Crossings
-                .MeasureAsync(nodes.Urls, cancellation)
+                .MeasureAsync(context, nodes.Urls, cancellation)
                 .ConfigureAwait(false);
             return
             [

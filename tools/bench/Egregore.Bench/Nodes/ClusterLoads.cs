@@ -34,7 +34,7 @@ internal static class ClusterLoads
         [EnumeratorCancellation] CancellationToken cancellation
     )
     {
-        for (var count = 1; count <= NodeGroup.Count; count++)
+        for (var count = context.IsQuick ? NodeGroup.Count : 1; count <= NodeGroup.Count; count++)
         {
             using var postgres = new Postgres();
             var nodes = await StartAsync(postgres, count, cancellation).ConfigureAwait(false);
@@ -58,9 +58,9 @@ internal static class ClusterLoads
     {
         using var crowd = new PlayerCrowd();
         string[] worlds = [.. Enumerable.Range(0, Worlds).Select(world => $"/ws/bench-{world}")];
-        await crowd.JoinAsync(nodes.Urls, worlds, Players / Worlds, cancellation).ConfigureAwait(false);
+        await crowd.JoinAsync(nodes.Urls, worlds, context.Scaled(Players / Worlds), cancellation).ConfigureAwait(false);
         var use = () => Used(nodes, postgres);
-        await WindowAsync(crowd, use, WarmSeconds, cancellation).ConfigureAwait(false);
+        await WindowAsync(crowd, use, context.Scaled(WarmSeconds), cancellation).ConfigureAwait(false);
         var windows = new List<Window>();
         for (var i = 0; i < context.Repeats; i++)
             windows.Add(await WindowAsync(crowd, use, WindowSeconds, cancellation).ConfigureAwait(false));
@@ -87,13 +87,17 @@ internal static class ClusterLoads
         {
             using var ours = new PlayerCrowd();
             using var theirs = new PlayerCrowd();
-            await ours.JoinAsync(nodes.Urls, ["/ws"], OneWorldPlayers, cancellation).ConfigureAwait(false);
-            await theirs.JoinAsync([single.Url], ["/ws"], OneWorldPlayers, cancellation).ConfigureAwait(false);
+            await ours.JoinAsync(nodes.Urls, ["/ws"], context.Scaled(OneWorldPlayers), cancellation)
+                .ConfigureAwait(false);
+            await theirs
+                .JoinAsync([single.Url], ["/ws"], context.Scaled(OneWorldPlayers), cancellation)
+                .ConfigureAwait(false);
             var ourUse = () => Used(nodes, postgres);
             var theirUse = () => new Use(single.Process.CpuSeconds(), 0, 0);
             var (our, their) = (new List<Window>(), new List<Window>());
             // The nodes are warm already.
-            await WindowAsync(theirs, theirUse, OneWorldWarmSeconds, cancellation).ConfigureAwait(false);
+            await WindowAsync(theirs, theirUse, context.Scaled(OneWorldWarmSeconds), cancellation)
+                .ConfigureAwait(false);
             for (var i = 0; i < context.Repeats; i++)
             {
                 // In turns, so that what else the machine does meets both.
@@ -124,9 +128,13 @@ internal static class ClusterLoads
             // What the first ones bring stays for all.
             var (few, fewBytes) = await JoinAsync(rooms[..IdleRoomsFirst]).ConfigureAwait(false);
             var (many, manyBytes) = await JoinAsync(rooms[IdleRoomsFirst..]).ConfigureAwait(false);
-            await crowd.IdleAsync(TimeSpan.FromSeconds(IdleSeconds), cancellation).ConfigureAwait(false);
+            await crowd
+                .IdleAsync(TimeSpan.FromSeconds(context.Scaled(IdleSeconds)), cancellation)
+                .ConfigureAwait(false);
             var (started, before) = (Stopwatch.GetTimestamp(), node.CpuSeconds());
-            await crowd.IdleAsync(TimeSpan.FromSeconds(IdleSeconds), cancellation).ConfigureAwait(false);
+            await crowd
+                .IdleAsync(TimeSpan.FromSeconds(context.Scaled(IdleSeconds)), cancellation)
+                .ConfigureAwait(false);
             var cpu = (node.CpuSeconds() - before) / Stopwatch.GetElapsedTime(started).TotalSeconds / many;
             var bytes = (manyBytes - fewBytes) / (many - few);
             var (byMemory, byCpu) = (few + ((NodeBytes - fewBytes) / bytes), 1 / cpu);
@@ -142,7 +150,9 @@ internal static class ClusterLoads
 
             async Task<(double Sessions, double Bytes)> JoinAsync(string[] worlds)
             {
-                await crowd.JoinAsync(node.Urls, worlds, IdleRoomPlayers, cancellation).ConfigureAwait(false);
+                await crowd
+                    .JoinAsync(node.Urls, worlds, context.Scaled(IdleRoomPlayers), cancellation)
+                    .ConfigureAwait(false);
                 await crowd.IdleAsync(TimeSpan.FromSeconds(SettleSeconds), cancellation).ConfigureAwait(false);
                 context.Log($"cluster: {crowd.Count} idle players, {node.PrivateBytes() / 1e6:0} MB");
                 return (crowd.Count, node.PrivateBytes());

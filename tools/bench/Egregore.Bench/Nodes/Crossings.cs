@@ -24,11 +24,13 @@ internal static class Crossings
     /// last two have ticks that can be compared: during the first, the compiler still takes a part of the cores.
     /// </summary>
     public static async Task<(Walk Crossing, Walk Staying, Walk Again)> MeasureAsync(
+        BenchContext context,
         IReadOnlyList<string> nodes,
         CancellationToken cancellation
     )
     {
         var walkers = new List<Walker>();
+        var seconds = context.Scaled(Seconds);
         try
         {
             for (var i = 0; i < Players; i++)
@@ -46,13 +48,13 @@ internal static class Crossings
             }
 
             await WalkAsync(walkers, nodes[0], WarmSeconds, cancellation).ConfigureAwait(false);
-            var crossing = await WalkAsync(walkers, nodes[0], Seconds, cancellation).ConfigureAwait(false);
+            var crossing = await WalkAsync(walkers, nodes[0], seconds, cancellation).ConfigureAwait(false);
             for (var i = 0; i < Players; i++)
                 walkers[i].Way = i % 2 == 0 ? (-90, -30) : (30, 90);
             await WalkAsync(walkers, nodes[0], SettleSeconds, cancellation).ConfigureAwait(false);
-            var staying = await WalkAsync(walkers, nodes[0], Seconds, cancellation).ConfigureAwait(false);
+            var staying = await WalkAsync(walkers, nodes[0], seconds, cancellation).ConfigureAwait(false);
             walkers.ForEach(walker => walker.Way = Across);
-            return (crossing, staying, await WalkAsync(walkers, nodes[0], Seconds, cancellation).ConfigureAwait(false));
+            return (crossing, staying, await WalkAsync(walkers, nodes[0], seconds, cancellation).ConfigureAwait(false));
         }
         finally
         {
@@ -89,11 +91,14 @@ internal static class Crossings
     private static async Task<double[]> ReadLatenessAsync(string node, int seconds, CancellationToken cancellation)
     {
         using var http = new HttpClient();
+        // A redirect to the main world's node would drop the key.
+        var main = (await http.GetFromJsonAsync<Place>($"{node}/where", cancellation).ConfigureAwait(false))!.Node;
+        http.DefaultRequestHeaders.Authorization = new("Bearer", NodeGroup.ApiKey);
         var late = new List<double>();
         while (late.Count < seconds)
         {
             await Task.Delay(1_000, cancellation).ConfigureAwait(false);
-            var stats = await http.GetFromJsonAsync<Stats>($"{node}/api/stats", cancellation).ConfigureAwait(false);
+            var stats = await http.GetFromJsonAsync<Stats>($"{main}/api/stats", cancellation).ConfigureAwait(false);
             late.Add(stats!.TickLateMsMax);
         }
 
@@ -105,6 +110,8 @@ internal static class Crossings
     /// <param name="Frames">Of the players, who share one thread. A crossing takes several.</param>
     /// <param name="TicksLate">For each second: the longest time by which a tick of the main world began late.</param>
     public sealed record Walk(double[] Waits, double[] Frames, double[] TicksLate);
+
+    private sealed record Place(string Node);
 
     private sealed record Stats(double TickLateMsMax);
 

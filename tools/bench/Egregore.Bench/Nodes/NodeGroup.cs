@@ -1,9 +1,14 @@
+using System.Security.Cryptography;
+
 namespace Egregore.Bench.Nodes;
 
 /// <summary>A few nodes of one cluster, each a process of its own.</summary>
 internal sealed class NodeGroup : IAsyncDisposable
 {
     public const int Count = 3;
+
+    /// <summary>The API key with which the benchmark reads the nodes' metrics.</summary>
+    public static readonly string ApiKey = RandomNumberGenerator.GetHexString(32);
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -46,7 +51,8 @@ internal sealed class NodeGroup : IAsyncDisposable
                 string[] arguments = ["serve", game.Assembly.Location, "--quiet", "--url", url];
                 string[] data = ["--data", Path.Combine(nodes._folder, $"{i}")];
                 string[] node = ["--cluster", database, "--node-endpoint", $"127.0.0.1:{Postgres.FreePort()}"];
-                nodes._nodes.Add(url, ChildProcess.StartCli([.. arguments, .. data, .. node, .. more]));
+                string[] key = ["--set", $"ApiKeys:0=bench={ApiKey}"];
+                nodes._nodes.Add(url, ChildProcess.StartCli([.. arguments, .. data, .. node, .. key, .. more]));
             }
 
             foreach (var node in nodes._nodes.Values)
