@@ -1,11 +1,9 @@
 using System.CommandLine;
-using System.Security.Cryptography;
 using Egregore.Accounts.Server.Api;
 using Egregore.Accounts.Server.SignIn;
 using Egregore.Accounts.Server.Storage;
 using Egregore.Authority.Identity;
 using Egregore.Server;
-using Egregore.Server.Identity;
 
 namespace Egregore.Accounts.Server;
 
@@ -26,7 +24,7 @@ public sealed class AccountsServer : ServerModule
             .AddSingleton<AccountStore>()
             .AddSingleton<AccountDirectory>(s => s.GetRequiredService<AccountStore>())
             .AddSingleton(s => new EgregoreAccounts(s.GetRequiredService<AccountStore>()))
-            .AddSingleton(s => SealOf(s.GetRequiredService<ServerOptions>()))
+            .AddSingleton(s => new Seal(s.GetRequiredService<LoginKeys>()))
             .AddSingleton<ProviderHttp>()
             .AddSingleton<HostTokens>()
             .AddSingleton<SignInPages>()
@@ -42,11 +40,5 @@ public sealed class AccountsServer : ServerModule
         var api = routes.MapGroup("/api").WithTags("accounts").WithCost(10).AddEndpointFilter(players.AnswerAsync);
         players.Map(api.MapGroup("/account"));
         OperatorApi.Map(api.MapGroup("/accounts"), routes.ServiceProvider.GetRequiredService<EgregoreAccounts>());
-    }
-
-    private static Seal SealOf(ServerOptions options)
-    {
-        using var key = TruthKey.Load(options);
-        return new Seal(SHA256.HashData(key.ExportPrivateKey())).For("accounts");
     }
 }

@@ -115,8 +115,8 @@ internal sealed class PlayerApi(
         Change("/delete", "Deletes the account and its rows", (device, _, _) => DeleteAsync(device));
 
         RouteHandlerBuilder Post(string path, string summary, Handler handle) =>
-            api.MapPost(path, (DeviceRequest request, HttpContext context) =>
-                    handle(DeviceOf(request), request, context)
+            api.MapPost(path, async (DeviceRequest request, HttpContext context) =>
+                    await handle(await DeviceOfAsync(request), request, context)
                 )
                 .WithSummary(summary);
 
@@ -159,10 +159,21 @@ internal sealed class PlayerApi(
         return Array.Find(Systems, agent.Contains) is { } system ? $"{browser} on {system}" : browser;
     }
 
-    private PeerId DeviceOf(DeviceRequest request) =>
-        tickets.TryRedeem(request.Ticket, out var device) is var result and not IdentityResult.Ok
-            ? throw new AccountRefusal(StatusCodes.Status401Unauthorized, "refused", Texts.OfTicket(result))
-            : device;
+    private async Task<PeerId> DeviceOfAsync(DeviceRequest request) =>
+        await tickets.RedeemAsync(request.Ticket) switch
+        {
+            (IdentityResult.Ok, var device) => device,
+            (IdentityResult.Unavailable and var result, _) => throw new AccountRefusal(
+                StatusCodes.Status503ServiceUnavailable,
+                "unreachable",
+                Texts.OfTicket(result)
+            ),
+            var (result, _) => throw new AccountRefusal(
+                StatusCodes.Status401Unauthorized,
+                "refused",
+                Texts.OfTicket(result)
+            ),
+        };
 
     private async Task<AccountInfo> RequireAsync(PeerId device) =>
         await store.FindByDeviceAsync(device) ?? throw AccountRefusal.SignedOut();
